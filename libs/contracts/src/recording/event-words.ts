@@ -1,0 +1,47 @@
+import type { Happening } from './recording.js';
+
+const processWords = { running: 'runs again', paused: 'is paused', dead: 'dies' } as const;
+const valueWords = { cache: 'caches', stock: 'has in stock', order: 'records' } as const;
+
+/** The nodes that an event is about; of a message, the sender first. */
+export function nodesOf(event: Happening): readonly string[] {
+  if (event.kind === 'message' || event.kind === 'cut' || event.kind === 'mend') return [event.from, event.to];
+  if (event.kind === 'broken' || event.kind === 'end') return [];
+  return 'node' in event && event.node !== undefined ? [event.node] : [];
+}
+
+/** An event in one line, the same on the page and in a terminal. Plain text, which may come from anybody's file. */
+export function describeEvent(event: Happening): string {
+  switch (event.kind) {
+    case 'message':
+      return `${event.from} → ${event.to}: ${event.text}${event.heardMs === null ? ' (not heard)' : ''}`;
+    case 'role':
+      return `${event.node} is ${event.role} in term ${event.term}`;
+    case 'vote':
+      return `${event.node} votes for ${event.candidate === event.node ? 'itself' : event.candidate} in term ${event.term}`;
+    case 'entries':
+      return `${event.node} ${describeEntries(event.index, event.terms)}`;
+    case 'commit':
+      return `${event.node} commits up to entry ${event.index}`;
+    case 'process':
+      return `${event.node} ${processWords[event.state]}`;
+    case 'cut':
+    case 'mend':
+      return `The link ${event.from} ${event.oneWay ? '→' : '↔'} ${event.to} is ${event.kind === 'cut' ? 'cut' : 'mended'}`;
+    case 'value':
+      if (event.value === null) return `${event.node} drops ${event.key}`;
+      return `${event.node} ${valueWords[event.topic]} ${event.key}: ${event.value}`;
+    case 'broken':
+      return `Broken: ${event.promise}. ${event.text}`;
+    case 'note':
+    case 'end':
+      return event.text;
+  }
+}
+
+function describeEntries(index: number, terms: readonly number[]): string {
+  if (terms.length === 0) return `loses its entries from ${index} on`;
+  const which = terms.length === 1 ? `entry ${index}` : `entries ${index}–${index + terms.length - 1}`;
+  const distinct = [...new Set(terms)];
+  return `has ${which} of ${distinct.length === 1 ? 'term' : 'terms'} ${distinct.join(', ')}`;
+}

@@ -1,0 +1,12 @@
+export { describeEvent, nodesOf } from './event-words.js';
+export type { Lesson, Rule } from './lesson.js';
+export { readRecording, type ReadRecording } from './read-recording.js';
+export {
+  type Happening,
+  type RecordedEvent,
+  type RecordedNode,
+  type Recording,
+  type RecordingHeader,
+  recordingLimits,
+} from './recording.js';
+export { writeRecording } from './write-recording.js';
