@@ -1,3 +1,4 @@
+export { Prng } from '../prng.js';
 export { AppliedState, CommandCounter } from './applied-state.js';
 export type { HostedStateMachine } from './applied-state.js';
 export { checkAcknowledgedOnce } from './checkers/acknowledged-once.js';
@@ -31,11 +32,13 @@ export type { Direction, Fault, FaultKind, TimedFault, Victim } from './schedule
 export { FaultInjector } from './schedule/inject-fault.js';
 export type { ScheduleFailure, ScheduleOutcome, ScheduleReport } from './schedule/outcome.js';
 export type { GroupPlan, SchedulePlan } from './schedule/plan.js';
+export { OutsideFaults } from './schedule/outside-faults.js';
 export { runPlan } from './schedule/run-plan.js';
 export { shrinkPlan } from './schedule/shrink-plan.js';
 export type { ShrunkPlan } from './schedule/shrink-plan.js';
 export { SimulatedCluster } from './simulated-cluster.js';
 export type { ClusterEvent, ClusterOptions } from './simulated-cluster.js';
+export type { SimulatedCore, StartCore } from './simulated-core.js';
 export { fastDisk, SimulatedDisk } from './simulated-disk.js';
 export type { DiskConditions } from './simulated-disk.js';
 export { calmNetwork, SimulatedNetwork } from './simulated-network.js';

@@ -21,6 +21,7 @@ import { OneResponse } from './checkers/one-response.js';
 import { PersistedBeforeSent } from './checkers/persisted-before-sent.js';
 import { TermsAreAdopted } from './checkers/terms-are-adopted.js';
 import { RunHash } from './run-hash.js';
+import type { StartCore } from './simulated-core.js';
 import { SimulatedNetwork } from './simulated-network.js';
 import { SimulatedReplica, type Observation } from './simulated-replica.js';
 import { bytesOf } from './text-bytes.js';
@@ -37,6 +38,8 @@ export interface ClusterOptions {
   readonly noticesGoneProcesses?: boolean;
   /** What each process applies its entries to. Default: counts commands. */
   readonly stateMachine?: () => HostedStateMachine;
+  /** Another Raft in place of this library's. */
+  readonly core?: StartCore | undefined;
 }
 
 /** A trace event with who and when. */
@@ -94,7 +97,11 @@ export class SimulatedCluster {
     this.replicas = [...voters.map(({ id }) => id), ...spares].map((id, ordinal) => {
       const joining = ordinal >= voters.length;
       const seed = this.prng.integer(0, 2 ** 31);
-      return this.createReplica(parseRaftOptions({ ...options.raft, id, voters, joining, seed }), ordinal);
+      return this.createReplica(
+        parseRaftOptions({ ...options.raft, id, voters, joining, seed }),
+        ordinal,
+        options.core,
+      );
     });
     this.byId = new Map(this.replicas.map((replica) => [replica.id, replica]));
     this.persisted = new PersistedBeforeSent((id) => this.replica(id).disk);
@@ -110,7 +117,8 @@ export class SimulatedCluster {
       new LogMatching(),
       this.committed,
       this.reads,
-      new OneResponse(),
+      // A promise of this library's core to its transport, not a rule of Raft.
+      ...(options.core === undefined ? [new OneResponse()] : []),
     ];
   }
 
@@ -228,7 +236,7 @@ export class SimulatedCluster {
     return [...events, ...replicas].join('\n');
   }
 
-  private createReplica(options: RaftOptions, ordinal: number): SimulatedReplica {
+  private createReplica(options: RaftOptions, ordinal: number, core: StartCore | undefined): SimulatedReplica {
     const surroundings = {
       clock: this.clock,
       prng: this.prng.fork(),
@@ -239,6 +247,7 @@ export class SimulatedCluster {
       },
       observe: (observation: Observation) => this.observe(observation),
       stateMachine: this.stateMachine,
+      core,
     };
     return new SimulatedReplica(options, surroundings, ordinal);
   }

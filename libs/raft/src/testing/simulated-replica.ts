@@ -6,9 +6,10 @@ import { invariant } from '../invariant.js';
 import type { Envelope } from '../message.js';
 import type { RaftOptions } from '../options.js';
 import type { Prng } from '../prng.js';
-import { createRaft, handOverDue, nextDeadline, statusOf, step, type Raft } from '../raft.js';
+import { handOverDue, type Raft } from '../raft.js';
 import { AppliedState, type HostedStateMachine } from './applied-state.js';
 import { LocalClock } from './local-clock.js';
+import { startLibraryCore, type SimulatedCore, type StartCore } from './simulated-core.js';
 import { SimulatedDisk } from './simulated-disk.js';
 import type { VirtualClock } from './virtual-clock.js';
 
@@ -29,6 +30,7 @@ export interface ReplicaSurroundings {
   readonly send: (envelope: Envelope) => void;
   readonly observe: (observation: Observation) => void;
   readonly stateMachine: (() => HostedStateMachine) | undefined;
+  readonly core?: StartCore | undefined;
 }
 
 const noResults: readonly unknown[] = Object.freeze([]);
@@ -37,7 +39,7 @@ const noResults: readonly unknown[] = Object.freeze([]);
 export class SimulatedReplica {
   readonly disk: SimulatedDisk;
   readonly clock: LocalClock;
-  /** Of the running process; undefined while it is down. */
+  /** Of the running process; undefined while it is down, and where another core runs. */
   raft: Raft | undefined;
   /** Counts the processes there have been. */
   incarnation = 0;
@@ -48,6 +50,9 @@ export class SimulatedReplica {
   onDiskFailure: () => void = () => this.crash();
   /** How late a timer fires at most, ms. */
   timerSlackMs = 1;
+  private core: SimulatedCore | undefined;
+  /** Arrived while the core was blocked. */
+  private backlog: Input[] = [];
   private paused = false;
   private isMakingWay = false;
   private held: Input[] = [];
@@ -79,7 +84,7 @@ export class SimulatedReplica {
   }
 
   get isUp(): boolean {
-    return this.raft !== undefined;
+    return this.core !== undefined;
   }
 
   get isRunning(): boolean {
@@ -87,23 +92,28 @@ export class SimulatedReplica {
   }
 
   get status(): RaftStatus {
-    invariant(this.raft !== undefined, () => `${this.id} is down`);
-    return statusOf(this.raft);
+    invariant(this.core !== undefined, () => `${this.id} is down`);
+    return this.core.status();
   }
 
   /** Undefined while it is down. */
   get role(): Role | undefined {
-    return this.raft === undefined ? undefined : this.latest?.role;
+    return this.core === undefined ? undefined : this.latest?.role;
   }
 
   /** The highest term it has been in, in memory or on disk. */
   get highestTerm(): Term {
     const stored = this.disk.term;
-    return this.raft === undefined || stored > this.status.term ? stored : this.status.term;
+    return this.core === undefined || stored > this.status.term ? stored : this.status.term;
+  }
+
+  /** The term of an entry in the log of the running process. */
+  termAt(index: number): Term | undefined {
+    return this.core?.termAt(index as LogIndex);
   }
 
   start(): void {
-    if (this.raft !== undefined) return;
+    if (this.core !== undefined) return;
     this.incarnation += 1;
     this.paused = false;
     this.held = [];
@@ -115,20 +125,23 @@ export class SimulatedReplica {
     this.restore(stored.snapshot);
     // Each process draws other random numbers, as real ones do.
     const options = { ...this.options, seed: this.options.seed + this.incarnation * 7919 };
-    this.raft = createRaft(options, stored, this.clock.now);
-    this.latest = statusOf(this.raft);
+    this.core = (this.around.core ?? startLibraryCore)(options, stored, this.clock.now);
+    this.raft = this.core.raft;
+    this.latest = this.core.status();
     this.armTimer();
   }
 
   crash(): void {
+    this.core = undefined;
     this.raft = undefined;
+    this.backlog = [];
     this.paused = false;
     this.disk.crash();
   }
 
   /** SIGSTOP: what arrives waits, time goes on. */
   pause(): void {
-    if (this.raft !== undefined) this.paused = true;
+    if (this.core !== undefined) this.paused = true;
   }
 
   resume(): void {
@@ -144,20 +157,25 @@ export class SimulatedReplica {
   }
 
   give(input: Input): void {
-    if (this.raft === undefined) return;
+    if (this.core === undefined) return;
     if (this.paused) {
       this.held.push(input);
       return;
     }
-    const before = this.latest ?? statusOf(this.raft);
-    const effects = step(this.raft, input, this.clock.now);
-    const after = statusOf(this.raft);
+    if (this.core.isBlocked && input.kind !== 'persisted') {
+      this.backlog.push(input);
+      return;
+    }
+    const before = this.latest ?? this.core.status();
+    const effects = this.core.step(input, this.clock.now);
+    const after = this.core.status();
     this.latest = after;
     const results = this.carryOut(effects);
     this.around.observe({ replica: this, input, before, after, effects, results });
     this.considerSnapshot();
     if (input.kind === 'tick') this.considerHandOver();
     this.armTimer();
+    if (this.backlog.length > 0) for (const waiting of this.backlog.splice(0)) this.give(waiting);
   }
 
   private carryOut(effects: Effects): readonly unknown[] {
@@ -173,7 +191,7 @@ export class SimulatedReplica {
   }
 
   private becameDurable(sequence: number): void {
-    if (this.raft === undefined) return;
+    if (this.core === undefined) return;
     this.durableSequence = sequence;
     // A stopped process sends nothing: it hears of its disk when it goes on.
     if (!this.paused) this.sendDeferred();
@@ -220,8 +238,8 @@ export class SimulatedReplica {
   }
 
   private armTimer(): void {
-    if (this.raft === undefined) return;
-    const deadline = nextDeadline(this.raft);
+    if (this.core === undefined) return;
+    const deadline = this.core.nextDeadline();
     if (deadline >= this.wakeAt) return;
     this.wakeAt = deadline;
     const { incarnation } = this;
@@ -230,17 +248,17 @@ export class SimulatedReplica {
   }
 
   private wake(deadline: number, incarnation: number): void {
-    if (incarnation !== this.incarnation || deadline !== this.wakeAt || this.raft === undefined) return;
+    if (incarnation !== this.incarnation || deadline !== this.wakeAt || this.core === undefined) return;
     this.wakeAt = Number.POSITIVE_INFINITY;
     if (this.paused) return;
     const { now } = this.clock;
-    if (now < nextDeadline(this.raft)) {
+    if (now < this.core.nextDeadline()) {
       this.armTimer();
       return;
     }
     this.give({ kind: 'tick' });
     invariant(
-      this.raft === undefined || nextDeadline(this.raft) > now,
+      this.core === undefined || this.core.nextDeadline() > now,
       () => `${this.id} would tick without end at ${now}`,
     );
   }

@@ -4,6 +4,7 @@ import type { Entry } from '../../entry.js';
 import { toLogIndex, toReplicaId, toTerm } from '../../ids.js';
 import type { Input } from '../../input.js';
 import type { Envelope, Message } from '../../message.js';
+import { entryTerm } from '../../raft.js';
 import type { TraceEvent } from '../../trace.js';
 import { DrivenReplica, logOf } from '../driven-replica.js';
 import { drivenLeader } from '../scenarios/driven-leader.js';
@@ -52,8 +53,17 @@ interface Step {
 }
 
 function step({ replica, input, before, after, effects, results }: Step): Observation {
+  const { raft } = { ...replica } as Partial<SimulatedReplica>;
+  const termAt = (index: number) => raft && entryTerm(raft, toLogIndex(index));
   return {
-    replica: { id: toReplicaId('a'), incarnation: 1, disk: disk({}), ...replica } as SimulatedReplica,
+    replica: {
+      id: toReplicaId('a'),
+      incarnation: 1,
+      disk: disk({}),
+      isUp: raft !== undefined,
+      termAt,
+      ...replica,
+    } as SimulatedReplica,
     input: input ?? { kind: 'tick' },
     before: { ...idle, ...before } as RaftStatus,
     after: { ...idle, ...before, ...after } as RaftStatus,

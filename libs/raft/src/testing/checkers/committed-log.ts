@@ -1,8 +1,7 @@
 import type { Member } from '../../configuration.js';
 import type { RaftStatus } from '../../effect.js';
 import type { Entry } from '../../entry.js';
-import type { LogIndex, ReplicaId } from '../../ids.js';
-import { entryTerm } from '../../raft.js';
+import type { ReplicaId } from '../../ids.js';
 import { AppliedState, type HostedStateMachine } from '../applied-state.js';
 import type { Observation, SimulatedReplica } from '../simulated-replica.js';
 import { textOf } from '../text-bytes.js';
@@ -164,12 +163,12 @@ export class CommittedLog implements Checker {
   private checkLeaderCompleteness({ replica, before, after, effects }: Observation): void {
     if (after.role !== 'leader' || (before.role === 'leader' && before.term === after.term)) return;
     const elected = effects.trace.find((event) => event.kind === 'becameLeader');
-    if (elected?.kind !== 'becameLeader' || replica.raft === undefined) return;
+    if (elected?.kind !== 'becameLeader' || !replica.isUp) return;
     const { firstLogIndex } = replica.status;
     for (let offset = Math.max(firstLogIndex - 1, 0); offset < this.history.length; offset += 1) {
       const committed = this.history[offset];
       if (committed === undefined || committed.inTerm >= elected.term) continue;
-      if (entryTerm(replica.raft, (offset + 1) as LogIndex) !== committed.entry.term) {
+      if (replica.termAt(offset + 1) !== committed.entry.term) {
         throw new PropertyViolation(
           'Leader Completeness',
           `${replica.id} leads term ${elected.term} without entry ${offset + 1}, committed in term ${committed.inTerm}`,

@@ -1,5 +1,4 @@
 import type { Entry } from '../../entry.js';
-import { entryTerm } from '../../raft.js';
 import type { Observation } from '../simulated-replica.js';
 import { textOf } from '../text-bytes.js';
 import { PropertyViolation, type Checker } from './checker.js';
@@ -21,8 +20,8 @@ export class LogMatching implements Checker {
   observe({ replica, effects }: Observation): void {
     const entries = effects.persist?.entries;
     const first = entries?.[0];
-    if (entries === undefined || first === undefined || replica.raft === undefined) return;
-    let previousTerm: number | undefined = entryTerm(replica.raft, (first.index - 1) as typeof first.index);
+    if (entries === undefined || first === undefined || !replica.isUp) return;
+    let previousTerm: number | undefined = replica.termAt(first.index - 1);
     for (const entry of entries) {
       this.check(replica.id, entry, previousTerm);
       previousTerm = entry.term;

@@ -1,23 +1,26 @@
 import type { Member, MembershipChange } from '../../configuration.js';
 import type { Term } from '../../ids.js';
+import type { Envelope } from '../../message.js';
 import type { SimulatedCluster } from '../simulated-cluster.js';
 import { fastDisk } from '../simulated-disk.js';
 import { calmNetwork, type NetworkConditions } from '../simulated-network.js';
 import type { SimulatedReplica } from '../simulated-replica.js';
-import type { Direction, Fault, FaultKind, TimedFault, Victim } from './fault.js';
+import type { Fault, FaultKind, TimedFault, Victim } from './fault.js';
+import { OutsideFaults } from './outside-faults.js';
 
 /** Carries a script of faults out on a cluster. */
 export class FaultInjector {
   /** How many faults of each kind struck. */
   readonly counts = new Map<FaultKind, number>();
+  private readonly outside: OutsideFaults<SimulatedReplica, Envelope>;
   private active = true;
 
   /** @param normal the network's conditions while no fault changes them. */
   constructor(
     private readonly cluster: SimulatedCluster,
-    private readonly normal: NetworkConditions = calmNetwork,
+    normal: NetworkConditions = calmNetwork,
   ) {
-    cluster.network.conditions = normal;
+    this.outside = new OutsideFaults(cluster, normal);
   }
 
   schedule(faults: readonly TimedFault[]): void {
@@ -31,10 +34,8 @@ export class FaultInjector {
   /** Ends all harm: everything runs, every link works, every disk is fast, every clock is right. */
   stop(): void {
     this.active = false;
-    const { network, replicas } = this.cluster;
-    network.heal();
-    network.conditions = this.normal;
-    for (const replica of replicas) {
+    this.outside.calmNetwork();
+    for (const replica of this.cluster.replicas) {
       replica.disk.conditions = fastDisk;
       replica.clock.setSpeed(1);
       replica.resume();
@@ -44,34 +45,7 @@ export class FaultInjector {
 
   inject(fault: Fault): void {
     this.counts.set(fault.kind, (this.counts.get(fault.kind) ?? 0) + 1);
-    const { cluster } = this;
     switch (fault.kind) {
-      case 'kill':
-        return this.kill(this.find(fault.victim), fault.downMs);
-      case 'killAll':
-        cluster.replicas.forEach((replica, offset) =>
-          this.kill(replica, fault.downMs[offset % fault.downMs.length] ?? 0),
-        );
-        return;
-      case 'pause':
-        return this.pause(this.find(fault.victim), fault.forMs);
-      case 'isolate':
-        return this.isolate(this.find(fault.victim), fault.direction, fault.forMs);
-      case 'cut':
-        return this.cut(fault.from, fault.to, fault);
-      case 'split':
-        return this.split(fault.side, fault.forMs);
-      case 'ring':
-        return this.cutToRing(fault.forMs);
-      case 'heal':
-        return cluster.network.heal();
-      case 'badNetwork':
-        cluster.network.conditions = fault.conditions;
-        return this.later(fault.forMs, () => {
-          if (this.active) cluster.network.conditions = this.normal;
-        });
-      case 'badLink':
-        return cluster.network.degrade(this.find(fault.from).id, this.find(fault.to).id, fault.conditions, fault.forMs);
       case 'slowDisk': {
         const { disk } = this.find(fault.victim);
         disk.conditions = fault.conditions;
@@ -106,25 +80,17 @@ export class FaultInjector {
         return;
       case 'changeMembership':
         return this.changeMembership(fault.change, this.find(fault.member));
+      default:
+        return this.outside.inject(fault);
     }
   }
 
   private find(victim: Victim): SimulatedReplica {
-    const { cluster } = this;
-    if (victim !== 'leader') return cluster.replica(victim);
-    const [first] = cluster.replicas;
-    if (first === undefined) throw new RangeError('a cluster has replicas');
-    return cluster.leader ?? first;
+    return this.outside.find(victim);
   }
 
   private later(delayMs: number, run: () => void): void {
     this.cluster.clock.after(delayMs, run);
-  }
-
-  private kill(victim: SimulatedReplica, downMs: number): void {
-    if (!victim.isUp) return;
-    this.cluster.kill(victim.id);
-    this.later(downMs, () => victim.start());
   }
 
   private loseStore(victim: SimulatedReplica, downMs: number): void {
@@ -163,11 +129,6 @@ export class FaultInjector {
     this.cluster.changeMembership(this.find('leader').id, change);
   }
 
-  private pause(victim: SimulatedReplica, forMs: number): void {
-    victim.pause();
-    this.later(forMs, () => victim.resume());
-  }
-
   private failDisk(victim: SimulatedReplica, downMs: number): void {
     if (!victim.isUp) return;
     victim.onDiskFailure = () => {
@@ -197,35 +158,5 @@ export class FaultInjector {
   private observedTerm(victim: SimulatedReplica, termOffset: number): Term {
     const observed = this.cluster.leader ?? victim;
     return Math.max(0, (observed.isUp ? observed.status.term : 0) + termOffset) as Term;
-  }
-
-  private cut(from: Victim, to: Victim, { oneWay, forMs }: { readonly oneWay: boolean; readonly forMs: number }): void {
-    const [left, right] = [this.find(from).id, this.find(to).id];
-    if (oneWay) this.cluster.network.cutOneWay(left, right, forMs);
-    else this.cluster.network.cut(left, right, forMs);
-  }
-
-  private isolate(victim: SimulatedReplica, direction: Direction, forMs: number): void {
-    const { network, replicas } = this.cluster;
-    for (const other of replicas) {
-      if (other === victim) continue;
-      if (direction !== 'in') network.cutOneWay(victim.id, other.id, forMs);
-      if (direction !== 'out') network.cutOneWay(other.id, victim.id, forMs);
-    }
-  }
-
-  private split(side: readonly Victim[], forMs: number): void {
-    const inside = new Set(side.map((victim) => this.find(victim).id));
-    const outside = this.cluster.replicas.map((replica) => replica.id).filter((id) => !inside.has(id));
-    this.cluster.network.partition([...inside], outside, forMs);
-  }
-
-  private cutToRing(forMs: number): void {
-    const { replicas, network } = this.cluster;
-    if (replicas.length <= 3) return;
-    replicas.forEach((replica, offset) => {
-      const opposite = replicas[(offset + Math.floor(replicas.length / 2)) % replicas.length];
-      if (opposite !== undefined && opposite !== replica) network.cut(replica.id, opposite.id, forMs);
-    });
   }
 }

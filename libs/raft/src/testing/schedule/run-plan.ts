@@ -5,6 +5,7 @@ import { PropertyViolation } from '../checkers/checker.js';
 import { LeaderLease } from '../checkers/leader-lease.js';
 import { checkLinearizable } from '../linearizability/check-linearizable.js';
 import { SimulatedCluster } from '../simulated-cluster.js';
+import type { StartCore } from '../simulated-core.js';
 import type { Observation } from '../simulated-replica.js';
 import { countedLogs } from '../workload/counted-logs.js';
 import { FrontDoor } from '../workload/front-door.js';
@@ -18,6 +19,13 @@ import type { ScheduleFailure, ScheduleOutcome, ScheduleReport } from './outcome
 import type { SchedulePlan } from './plan.js';
 import { SequenceRecorder } from './record-sequence.js';
 
+interface RunOptions {
+  /** Fills the outcome's `sequence`. */
+  readonly record?: boolean;
+  /** Another Raft in place of this library's. */
+  readonly core?: StartCore;
+}
+
 /**
  * Runs one schedule: load and faults, then calm. Safety is checked at every step; liveness at the end: every client
  * operation finishes and all replicas have applied the same. Then the history must be linearizable, and what was
@@ -26,9 +34,9 @@ import { SequenceRecorder } from './record-sequence.js';
 export function runPlan(
   plan: SchedulePlan,
   workload: Workload = countedLogs as unknown as Workload,
-  { record = false }: { readonly record?: boolean } = {},
+  options: RunOptions = {},
 ): ScheduleOutcome {
-  const run = new PlanRun(plan, workload, record);
+  const run = new PlanRun(plan, workload, options);
   let error: unknown;
   let failure: ScheduleFailure | undefined;
   try {
@@ -52,7 +60,7 @@ class PlanRun {
   constructor(
     private readonly plan: SchedulePlan,
     private readonly workload: Workload,
-    record: boolean,
+    { record, core }: RunOptions,
   ) {
     const source = new Prng(plan.seed);
     const { group } = plan;
@@ -62,6 +70,7 @@ class PlanRun {
       spares: group.spares ?? 0,
       noticesGoneProcesses: group.noticesGoneProcesses,
       raft: group.raft,
+      core,
       stateMachine: () => new SessionMachine(workload.stateMachine()),
     });
     const { cluster } = this;
@@ -86,6 +95,7 @@ class PlanRun {
     this.injector.stop();
     for (const client of clients) client.finish();
     this.await('every operation finishes', () => clients.every((client) => client.isDone));
+    this.await('a leader is elected', () => cluster.leader !== undefined);
     this.await('whoever lost its store is a voter again', () => {
       const { leader } = cluster;
       return leader !== undefined && leader.status.members.every(({ kind }) => kind !== 'returning');
