@@ -2,6 +2,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { type DynamicModule, type MiddlewareConsumer, Module, type NestModule, type Provider } from '@nestjs/common';
 import { APP_FILTER, DiscoveryModule, DiscoveryService, MetadataScanner } from '@nestjs/core';
 import { InvalidOptionsError } from '../primitives/errors/leader-errors.js';
+import { continueTrace } from '../primitives/tracing.js';
 import { DurableFences } from './fencing/durable-fences.js';
 import { groupFenceKeeperToken } from './fencing/fence-keeper-token.js';
 import type { FenceKeeper } from './fencing/fence-keeper.js';
@@ -60,9 +61,10 @@ export class LeaderModule implements NestModule {
         basePath: () => this.groups.basePath,
         timeoutMs: options.timeoutMs ?? 30_000,
       };
-      const forward = async (request: IncomingMessage, response: ServerResponse, next: () => void): Promise<void> => {
-        if (!(await forwardToLeader(member, request, response))) next();
-      };
+      const forward = (request: IncomingMessage, response: ServerResponse, next: () => void): Promise<void> =>
+        continueTrace(request.headers, async () => {
+          if (!(await forwardToLeader(member, request, response))) next();
+        });
       consumer
         .apply(forward)
         .exclude(...except)

@@ -1,5 +1,6 @@
 import type { Observable } from 'rxjs';
 import { BackpressureError, GroupStoppedError, ProposalRejectedError } from '../../primitives/errors/leader-errors.js';
+import { inSpan, isTracing } from '../../primitives/tracing.js';
 import type { LeaderCalls } from '../observing/leader-calls.js';
 import type { GroupReplica } from '../runtime/group-replica.js';
 import { encodeCommand, isIdempotencyKey } from './command-envelope.js';
@@ -30,6 +31,12 @@ export class GroupLog<C, R> extends ReplicatedLog<C, R> {
   }
 
   propose(command: C, options: ProposeOptions = {}): Promise<Outcome<R>> {
+    if (!isTracing()) return this.submit(command, options);
+    const span = { attributes: { 'leader.group': this.group }, describeResult: describeOutcome };
+    return inSpan<Outcome<R>>(`propose ${this.group}`, span, () => this.submit(command, options));
+  }
+
+  private submit(command: C, options: ProposeOptions): Promise<Outcome<R>> {
     try {
       const replica = this.started();
       const outcome =
@@ -125,6 +132,10 @@ export class GroupLog<C, R> extends ReplicatedLog<C, R> {
     replica.enqueue(flight.id, data);
     return flight.outcome;
   }
+}
+
+function describeOutcome({ index, term, replayed }: Outcome<unknown>): Record<string, number | boolean> {
+  return { 'leader.index': index, 'leader.term': term, 'leader.replayed': replayed };
 }
 
 function recordedOutcome(replica: GroupReplica, key: string): Promise<Outcome<unknown>> | undefined {

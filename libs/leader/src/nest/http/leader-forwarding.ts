@@ -3,10 +3,11 @@ import { pipeline } from 'node:stream/promises';
 import { HttpException } from '@nestjs/common';
 import type { Dispatcher } from 'undici/index.js';
 import { NoLeaderError } from '../../primitives/errors/leader-errors.js';
+import { inSpan, sendInTrace } from '../../primitives/tracing.js';
 import { type ParsedRequest, bodyOf } from './forwarded-body.js';
 import { type ClientRequest, clientHeaders, endToEnd } from './forwarded-headers.js';
 import { toHttp } from './leader-error-answer.js';
-import { type ForwardingMember, wayToLeader } from './way-to-leader.js';
+import { type ForwardingMember, type WayToLeader, wayToLeader } from './way-to-leader.js';
 
 /** undici and the system say with these that nothing was sent. */
 const neverArrived = new Set(['ECONNREFUSED', 'ENOTFOUND', 'EHOSTUNREACH', 'ENETUNREACH', 'UND_ERR_CONNECT_TIMEOUT']);
@@ -21,7 +22,24 @@ export async function forwardToLeader(
 ): Promise<boolean> {
   const way = await wayToLeader(member, incoming);
   if (way === undefined) return false;
+  await inSpan(
+    `forward ${member.group}`,
+    {
+      kind: 'client',
+      attributes: { 'leader.group': member.group, 'leader.id': way.leader, 'http.request.method': incoming.method },
+      describeResult: () => ({ 'http.response.status_code': outgoing.statusCode }),
+    },
+    () => relay(member, way, incoming, outgoing),
+  );
+  return true;
+}
 
+async function relay(
+  member: ForwardingMember,
+  way: WayToLeader,
+  incoming: Incoming,
+  outgoing: ServerResponse,
+): Promise<void> {
   const { body, described } = bodyOf(incoming);
   const gone = new AbortController();
   outgoing.once('close', () => gone.abort());
@@ -29,22 +47,25 @@ export async function forwardToLeader(
   let answer: Dispatcher.ResponseData;
   try {
     // Not by URL, which would resolve `..` in a path that the router here has taken as it came.
-    answer = await way.dispatcher.request({
-      origin: way.origin,
-      path: way.path,
-      method: incoming.method as Dispatcher.HttpMethod,
-      headers: {
-        ...endToEnd(incoming.headers),
-        ...described,
-        ...clientHeaders(incoming),
-        ...way.headers,
-      },
-      body,
-      headersTimeout: member.timeoutMs,
-      // An event stream may be silent for hours.
-      bodyTimeout: 0,
-      signal: gone.signal,
-    });
+    answer = await sendInTrace((trace) =>
+      way.dispatcher.request({
+        origin: way.origin,
+        path: way.path,
+        method: incoming.method as Dispatcher.HttpMethod,
+        headers: {
+          ...endToEnd(incoming.headers),
+          ...described,
+          ...clientHeaders(incoming),
+          ...way.headers,
+          ...trace,
+        },
+        body,
+        headersTimeout: member.timeoutMs,
+        // An event stream may be silent for hours.
+        bodyTimeout: 0,
+        signal: gone.signal,
+      }),
+    );
   } catch (cause) {
     if (neverArrived.has(String((cause as NodeJS.ErrnoException).code)))
       throw toHttp(new NoLeaderError(member.group, performance.now() - started, { cause }));
@@ -54,7 +75,6 @@ export async function forwardToLeader(
   // The first event may come much later than the headers.
   outgoing.flushHeaders();
   await pipeline(answer.body, outgoing).catch(() => outgoing.destroy());
-  return true;
 }
 
 function unknownOutcome(leader: string, cause: unknown): HttpException {

@@ -1,6 +1,7 @@
 import type { ServerResponse } from 'node:http';
 import { HttpException, Injectable } from '@nestjs/common';
 import { LeaderGroups } from '../hosting/leader-groups.js';
+import { continueTrace } from '../../primitives/tracing.js';
 import { groupHeader } from '../../wire/group-id/introduction.js';
 import { UnverifiedCallError } from './call-verification.js';
 import { LeaderAnswers } from './leader-answers.js';
@@ -57,7 +58,7 @@ export class MemberRoutes {
     const query = (call.query ?? {}) as Question['query'];
     const body = route.startsWith('POST') ? await contentOf(call) : undefined;
     refuseOtherGroup(this.groups.find(groupNamedIn(query, body)), call.headers[groupHeader], call.method);
-    sendJson(reply, 200, await answer({ query, body }));
+    sendJson(reply, 200, await continueTrace(call.headers, () => answer({ query, body })));
   }
 
   /** Answers on Node's own response, where no framework turns errors into answers. */

@@ -2,6 +2,7 @@ import { type Dispatcher, Pool } from 'undici/index.js';
 import type { MemberOptions, GroupMember } from '../../primitives/member.js';
 import type { CallAuthenticator } from '../signing/call-authenticator.js';
 import { splitMemberUrl } from '../../primitives/member-rules.js';
+import { sendInTrace } from '../../primitives/tracing.js';
 import { signatureAfterRefusal, signatureOf } from '../signing/signature.js';
 import { groupHeader } from '../group-id/introduction.js';
 import { type MemberRefusals, answerIn } from '../transport/member-refusals.js';
@@ -155,7 +156,15 @@ export class HttpMemberCalls implements MemberCalls {
       ...(introduction !== undefined && { [groupHeader]: introduction }),
     };
     const send = (signature: Record<string, string>): Promise<Dispatcher.ResponseData> =>
-      this.pool(member).request({ method, path, headers: { ...headers, ...signature }, body: body ?? null, signal });
+      sendInTrace((trace) =>
+        this.pool(member).request({
+          method,
+          path,
+          headers: { ...headers, ...trace, ...signature },
+          body: body ?? null,
+          signal,
+        }),
+      );
     const call = { method, path, receiver: member.id, body: body ?? new Uint8Array() };
     let response = await send(signatureOf(this.auth, call));
     let text = await response.body.text();

@@ -1,0 +1,140 @@
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
+import { Body, Controller, type DynamicModule, type INestApplicationContext, Post } from '@nestjs/common';
+import { NestFactory } from '@nestjs/core';
+import { ExpressAdapter } from '@nestjs/platform-express';
+import { FastifyAdapter } from '@nestjs/platform-fastify';
+import {
+  InMemorySpanExporter,
+  NodeTracerProvider,
+  type ReadableSpan,
+  SimpleSpanProcessor,
+} from '@opentelemetry/sdk-trace-node';
+import { freePort } from '../../engines/testing/server-process.js';
+import type { Election } from '../../group/election/election.js';
+import { ReplicatedLog } from '../../group/replicated-log/replicated-log.js';
+import type { CommittedEntry } from '../../group/replicated-log/state-machine.js';
+import { ReplicatedStateMachine } from '../decorators/replicated-state-machine.decorator.js';
+import { ForwardToLeader } from '../http/forward-to-leader.decorator.js';
+import { LeaderModule } from '../leader.module.js';
+import { electionToken, InjectReplicatedLog, replicatedLogToken } from '../tokens.js';
+
+const exporter = new InMemorySpanExporter();
+const provider = new NodeTracerProvider({ spanProcessors: [new SimpleSpanProcessor(exporter)] });
+provider.register();
+const tracer = provider.getTracer('application');
+
+@ReplicatedStateMachine()
+class Echo {
+  apply({ command }: CommittedEntry<string>): string {
+    if (command === '') throw new RangeError('nothing was said');
+    return command;
+  }
+  snapshot(): null {
+    return null;
+  }
+  restore(): void {}
+}
+
+@Controller('echo')
+@ForwardToLeader()
+class EchoController {
+  constructor(@InjectReplicatedLog() private readonly log: ReplicatedLog<string, string>) {}
+
+  @Post()
+  say(@Body() { text }: { text: string }): Promise<unknown> {
+    return this.log.propose(text);
+  }
+}
+
+/** The first span of that name to end. */
+async function ended(name: string): Promise<ReadableSpan> {
+  for (;;) {
+    const span = exporter.getFinishedSpans().find((finished) => finished.name === name);
+    if (span !== undefined) return span;
+    await sleep(2);
+  }
+}
+
+/** Names from the root down to the span. */
+function ancestry({ name, parentSpanContext }: ReadableSpan): string[] {
+  const parent = exporter.getFinishedSpans().find((span) => span.spanContext().spanId === parentSpanContext?.spanId);
+  return [...(parent === undefined ? [] : ancestry(parent)), name];
+}
+
+function inOwnSpan<T>(name: string, work: () => Promise<T>): Promise<T> {
+  return tracer.startActiveSpan(name, (span) => work().finally(() => span.end()));
+}
+
+describe.each([
+  ['Express', () => new ExpressAdapter()],
+  ['Fastify', () => new FastifyAdapter()],
+])('traces on %s', (_, adapter) => {
+  let folder: string;
+  let leader: INestApplicationContext;
+  let other: INestApplicationContext;
+  let otherUrl: string;
+
+  // The other instance only observes: however long the machine stalls, it never leads.
+  beforeAll(async () => {
+    folder = await mkdtemp(join(tmpdir(), 'traces-'));
+    const port = await freePort();
+    const members = [{ id: 'a', url: `http://127.0.0.1:${port}` }];
+    const start = async (own: { readonly port: number; readonly observer: boolean }) => {
+      const root: DynamicModule = {
+        module: class AppModule {},
+        imports: [
+          LeaderModule.forRoot({ members, dataDir: folder, metrics: false, auth: 'none', observer: own.observer }),
+        ],
+        controllers: [EchoController],
+        providers: [Echo],
+      };
+      const app = await NestFactory.create(root, adapter(), { logger: false, forceCloseConnections: true });
+      await app.listen(own.port, '127.0.0.1');
+      return app;
+    };
+    leader = await start({ port, observer: false });
+    while (!leader.get<Election>(electionToken()).state().serving) await sleep(2);
+    const observer = await start({ port: 0, observer: true });
+    [other, otherUrl] = [observer, await observer.getUrl()];
+  });
+  afterAll(async () => {
+    await other.close();
+    await leader.close();
+    await rm(folder, { recursive: true });
+  });
+  beforeEach(() => exporter.reset());
+
+  it("continues a caller's trace through a forwarded request to the leader's command", async () => {
+    const traceId = '1234'.repeat(8);
+    const headers = { 'content-type': 'application/json', traceparent: `00-${traceId}-${'56'.repeat(8)}-01` };
+
+    const answer = await fetch(`${otherUrl}/echo`, { method: 'POST', headers, body: '{"text":"hello"}' });
+
+    const { index } = (await answer.json()) as { index: number };
+    const [forwarded, command] = [await ended('forward main'), await ended('propose main')];
+    expect(ancestry(command)).toEqual(['forward main', 'propose main']);
+    expect(command.spanContext().traceId).toBe(traceId);
+    expect(command.attributes).toMatchObject({ 'leader.index': index, 'leader.replayed': false });
+    expect(forwarded.attributes).toMatchObject({ 'leader.id': 'a', 'http.response.status_code': 201 });
+  });
+
+  it("follows a script's command to the leader", async () => {
+    await inOwnSpan('script', () => other.get<ReplicatedLog<string, string>>(replicatedLogToken()).propose('hello'));
+
+    expect(ancestry(await ended('propose main'))).toEqual(['script', 'propose main', 'propose main']);
+  });
+
+  it('marks a command that fails, whose caller still gets the error', async () => {
+    const proposed = leader.get<ReplicatedLog<string, string>>(replicatedLogToken()).propose('');
+
+    await expect(proposed).rejects.toThrow('nothing was said');
+    expect((await ended('propose main')).status).toEqual({
+      code: 2,
+      message: expect.stringContaining('nothing was said'),
+    });
+  });
+});
