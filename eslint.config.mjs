@@ -42,6 +42,7 @@ export default tseslint.config(
   {
     ignores: [
       '**/dist/**',
+      '**/bundle/**',
       '**/node_modules/**',
       '**/test-results/**',
       '**/coverage/**',

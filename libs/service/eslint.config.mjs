@@ -8,6 +8,6 @@ export default [
     ['http', 'faults', 'metrics'], // the hardened server; injected faults; Prometheus
     ['problem', 'health'], // error answers; readiness
     ['auth', 'config'], // signed calls; flags and environment
-    ['log'], // log lines
+    ['log', 'launch'], // log lines; running a program from its bundle
   ]),
 ];

@@ -1,6 +1,3 @@
-import { runService, storeHome } from '@toystore/service';
-import { startCatalog } from './catalog.js';
-import { readCatalogConfig } from './catalog-config.js';
+import { launch } from '@toystore/service/launch';
 
-const home = storeHome(new URL('../../..', import.meta.url));
-await runService((service) => startCatalog(readCatalogConfig(process.env, home), service));
+await launch(import.meta.url, () => import('./program.js'));

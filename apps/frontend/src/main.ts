@@ -1,6 +1,3 @@
-import { runService, storeHome } from '@toystore/service';
-import { readFrontendConfig } from './frontend-config.js';
-import { startFrontend } from './frontend.js';
+import { launch } from '@toystore/service/launch';
 
-const home = storeHome(new URL('../../..', import.meta.url));
-await runService((service) => startFrontend(readFrontendConfig(process.env, home), service));
+await launch(import.meta.url, () => import('./program.js'));

@@ -1,6 +1,3 @@
-import { runService, storeHome } from '@toystore/service';
-import { readOrderConfig } from './order-config.js';
-import { startReplica } from './replica.js';
+import { launch } from '@toystore/service/launch';
 
-const home = storeHome(new URL('../../..', import.meta.url));
-await runService((service) => startReplica(readOrderConfig(process.env, home), service));
+await launch(import.meta.url, () => import('./program.js'));

@@ -27,7 +27,7 @@ const entriesOfSomeOrders = 30;
 const endlessStock = { RESTOCK_INTERVAL_MS: '200', RESTOCK_LEVEL: '1000000' };
 /** Also when the test is killed. */
 const endsWithTheTest = {
-  NODE_OPTIONS: `--import ${new URL('../../../tools/lab/preload/orphan-guard.mjs', import.meta.url).href}`,
+  NODE_OPTIONS: `--import=${new URL('../../../tools/lab/preload/orphan-guard.mjs', import.meta.url).href}`,
 };
 
 const isPossible = await canHaveMachines();

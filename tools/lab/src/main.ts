@@ -1,41 +1,4 @@
 #!/usr/bin/env node
-import { CommanderError } from 'commander';
-import type { StoreLocation } from './hints/commands-for-store.js';
-import { endProcess } from './cli/end-process.js';
-import { printFailure } from './cli/output.js';
-import { labProgram } from './cli/program.js';
-import { sendCommand } from './control/control-client.js';
+import { launch } from '@toystore/service/launch';
 
-// The reader of the output has ended (npm start | head); the store goes on.
-process.stdout.on('error', (error: NodeJS.ErrnoException) => {
-  if (error.code !== 'EPIPE') throw error;
-});
-
-const stdout = (text: string): void => void process.stdout.write(`${text}\n`);
-const stderr = (text: string): void => void process.stderr.write(`${text}\n`);
-
-let store: StoreLocation = {};
-const program = labProgram({
-  send: sendCommand,
-  sendToMembers: async (file, command) => {
-    const { readEnvironmentFile, runOnMembers } = await import('./store/member-store.js');
-    return runOnMembers(readEnvironmentFile(file), command);
-  },
-  // Loaded only here: the services' libraries take half a second that the other commands can do without.
-  up: async (options) => (await import('./cli/up.js')).up({ ...options, say: stdout }),
-  importStore: async (options) => (await import('./cli/import-store.js')).importStore(options),
-  demo: async () => (await import('./cli/demo.js')).demo({ say: stdout }),
-  stdout,
-  stderr,
-  onStore: (named) => (store = named),
-  exitCode: (code) => (process.exitCode = code),
-});
-
-try {
-  await program.parseAsync();
-} catch (error) {
-  // Commander has printed its own message; a mistake in the command line ends with 2, help with 0.
-  if (error instanceof CommanderError) process.exitCode = error.exitCode === 0 ? 0 : 2;
-  else process.exitCode = printFailure({ json: process.argv.includes('--json'), stdout, stderr }, error, store);
-}
-endProcess();
+await launch(import.meta.url, () => import('./program.js'));

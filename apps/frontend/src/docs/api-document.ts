@@ -6,28 +6,33 @@ import { staticFile, type StaticFile } from '../static-files/static-file.js';
 import { describeHeaders } from './described-headers.js';
 import { describeServiceRoutes } from './service-routes.js';
 
-/** The OpenAPI description of the public API, made once from the running application's own routes. */
+/** The OpenAPI description of the public API, made from the running application's own routes when it is first asked for. */
 export class ApiDocument {
+  private application: INestApplication | undefined;
   private described: StaticFile | undefined;
 
   describe(application: INestApplication): void {
-    describeMessages();
-    const outline = new DocumentBuilder()
-      .setTitle('Toy Store')
-      .setDescription('Query toys, place orders, look orders up. Every error is a problem document (RFC 9457).')
-      .setVersion('1')
-      .build();
-    const document = SwaggerModule.createDocument(application, outline, { extraModels: [ProblemDetails] });
-    describeServiceRoutes(document);
-    describeHeaders(document);
-    describeOtherProblems(document);
-    refuseUnknownProperties(document);
-    this.described = staticFile(Buffer.from(JSON.stringify(document)), 'application/json; charset=utf-8');
+    this.application = application;
   }
 
   get file(): StaticFile | undefined {
-    return this.described;
+    return (this.described ??= this.application && documentOf(this.application));
   }
+}
+
+function documentOf(application: INestApplication): StaticFile {
+  describeMessages();
+  const outline = new DocumentBuilder()
+    .setTitle('Toy Store')
+    .setDescription('Query toys, place orders, look orders up. Every error is a problem document (RFC 9457).')
+    .setVersion('1')
+    .build();
+  const document = SwaggerModule.createDocument(application, outline, { extraModels: [ProblemDetails] });
+  describeServiceRoutes(document);
+  describeHeaders(document);
+  describeOtherProblems(document);
+  refuseUnknownProperties(document);
+  return staticFile(Buffer.from(JSON.stringify(document)), 'application/json; charset=utf-8');
 }
 
 /** What any address may answer before a handler is asked: a wrong method, headers that are too large, a slow request. */

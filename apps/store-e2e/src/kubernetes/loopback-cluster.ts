@@ -73,7 +73,7 @@ export class LoopbackCluster {
   private async launch(pod: Pod): Promise<void> {
     await mkdir(join(this.folder, pod.name));
     const args = pod.container.args ?? this.image.args ?? [];
-    const child = spawn(process.execPath, ['--import', orphanGuard, ...args], {
+    const child = spawn(process.execPath, [`--import=${orphanGuard}`, ...args], {
       cwd: checkout,
       env: this.environmentOf(pod),
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],

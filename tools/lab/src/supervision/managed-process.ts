@@ -68,7 +68,7 @@ export class ManagedProcess {
     let child: ChildProcess;
     let spawnFailure: unknown;
     try {
-      child = spawn(process.execPath, ['--enable-source-maps', '--import', orphanGuard, fileOf(this.spec.entry)], {
+      child = spawn(process.execPath, [`--import=${orphanGuard}`, fileOf(this.spec.entry)], {
         // No balancer has to notice that a process of a local store ends. A delay that the user sets is kept.
         env: { SHUTDOWN_DELAY_MS: '0', ...this.inheritedEnv, ...this.spec.env },
         stdio: ['ignore', log.fd, log.fd, 'ipc'],

@@ -1,5 +1,7 @@
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { bundleFiles } from '@toystore/service/launch';
+import { bundledProjects } from '../bundling/bundle-programs.js';
 import { workspacePackages } from '../workspace-package.js';
 import { partsOf } from './parts.js';
 import { withRelativeImports } from './relative-imports.js';
@@ -31,6 +33,11 @@ export function assemble(root: string): void {
       const text = readFileSync(join(root, file), 'utf8').replace(/\n\/\/# sourceMappingURL=.*\s*$/, '\n');
       writeFileSync(join(target, file), withRelativeImports(text, { file, format, parts: byName }));
     } else cpSync(join(root, file), join(target, file));
+  }
+  for (const folder of bundledProjects) {
+    for (const file of Object.values(bundleFiles)) cpSync(join(root, folder, file), join(target, folder, file));
+    // Nothing is compiled again in an installation.
+    writeFileSync(join(target, folder, bundleFiles.inputs), '[]');
   }
   writeFileSync(join(target, 'package.json'), `${JSON.stringify({ type: 'module' })}\n`);
   cpSync(join(root, 'data/toys.csv'), join(target, 'data/toys.csv'));

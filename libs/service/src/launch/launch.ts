@@ -1,0 +1,90 @@
+import { createHash } from 'node:crypto';
+import { existsSync, openSync, readFileSync, statSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { join } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { Script } from 'node:vm';
+
+import { nameSourcesInStacks } from './source-lines.js';
+
+/** What a project's `program.ts` exports. Loading it starts nothing. */
+interface Program {
+  main(): Promise<void>;
+}
+
+/** A file that a bundle was made from, with its path from the root. */
+type BundleInput = readonly [path: string, modifiedMs: number, digest: string];
+
+/** The files of a bundle, from the folder of its project. */
+export const bundleFiles = {
+  code: 'bundle/program.js',
+  /** V8's bytecode. Another version of Node.js refuses it, and compiles the code. */
+  codeCache: 'bundle/program.cache',
+  sourceLines: 'bundle/program.lines',
+  /** Written last: without it there is no bundle. */
+  inputs: 'bundle/inputs.json',
+} as const;
+
+/**
+ * Runs the program of the `dist/main.js` at `mainUrl` from its bundle. The modules are run instead where they have changed
+ * since, and for whoever needs to see them.
+ */
+export async function launch(mainUrl: string, importModules: () => Promise<Program>): Promise<void> {
+  const project = fileURLToPath(new URL('..', mainUrl));
+  const isBundled = !areModulesWanted() && areInputsUnchanged(project);
+  await (isBundled ? loadBundle(project).program : await importModules()).main();
+}
+
+/** Debuggers, `node --watch` and preloaded hooks, such as those of tracing, cannot see into a bundle. The lab's guard is no hook. */
+function areModulesWanted(): boolean {
+  const flags = [...process.execArgv, ...(process.env['NODE_OPTIONS'] ?? '').split(' ')];
+  const seesModules = /^(--enable-source-maps|--inspect|--import|--require|-r$|--(experimental-)?loader)/;
+  const isWatched = process.env['WATCH_REPORT_DEPENDENCIES'] !== undefined;
+  return isWatched || flags.some((flag) => seesModules.test(flag) && !flag.endsWith('/orphan-guard.mjs'));
+}
+
+/** Evaluates the bundle of the project in that folder. Stack traces name source files from then on. */
+export function loadBundle(project: string): { readonly program: Program; readonly script: Script } {
+  const root = rootOf(project);
+  const filename = join(project, bundleFiles.code);
+  const codeCache = join(project, bundleFiles.codeCache);
+  // Opened now: a later build replaces the file while this process runs.
+  const sourceLines = openSync(join(project, bundleFiles.sourceLines), 'r');
+  nameSourcesInStacks({ filename, root, readTable: () => readFileSync(sourceLines) });
+  const script = new Script(readFileSync(filename, 'utf8'), {
+    filename,
+    cachedData: existsSync(codeCache) ? readFileSync(codeCache) : undefined,
+  });
+  const importMetaOf = (path: string): Partial<ImportMeta> => {
+    const file = join(root, path);
+    return { url: pathToFileURL(file).href, filename: file, dirname: join(file, '..') };
+  };
+  const program = {} as Program;
+  (script.runInThisContext() as (...scope: unknown[]) => void)(program, createRequire(filename), importMetaOf);
+  return { program, script };
+}
+
+/** Whether the project has a bundle, and every file that it was made from still has the same content. */
+export function areInputsUnchanged(project: string): boolean {
+  const list = join(project, bundleFiles.inputs);
+  if (!existsSync(list)) return false;
+  const root = rootOf(project);
+  return (JSON.parse(readFileSync(list, 'utf8')) as BundleInput[]).every(([path, modifiedMs, digest]) => {
+    const file = `${root}/${path}`;
+    const now = statSync(file, { throwIfNoEntry: false });
+    return now !== undefined && (now.mtimeMs === modifiedMs || digestOf(file) === digest);
+  });
+}
+
+/** One entry of a bundle's list of inputs. */
+export function describeInput(root: string, path: string): BundleInput {
+  return [path, statSync(join(root, path)).mtimeMs, digestOf(join(root, path))];
+}
+
+function digestOf(file: string): string {
+  return createHash('sha256').update(readFileSync(file)).digest('base64url');
+}
+
+function rootOf(project: string): string {
+  return join(project, '../..');
+}

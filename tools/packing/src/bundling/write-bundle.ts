@@ -1,0 +1,87 @@
+import { execFile } from 'node:child_process';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join, relative, resolve } from 'node:path';
+import { promisify } from 'node:util';
+import { bundleFiles, describeInput, encodeSourceLines } from '@toystore/service/launch';
+import { type Plugin, rolldown } from 'rolldown';
+import { leanPackages } from './lean-packages.js';
+import { sourceLinesOf } from './source-lines-of.js';
+
+/** Compiled (`dist`) and as a source the way to it is the same. */
+const compiledBundler = join(import.meta.dirname, '../../dist/bundling');
+
+/** Makes one script of the project's `dist/program.js` and all that it imports, with the files that `launch` reads. */
+export async function writeBundle(root: string, folder: string): Promise<void> {
+  const project = join(root, folder);
+  const file = join(project, bundleFiles.code);
+  const inputs = [
+    join(root, 'package-lock.json'),
+    ...readdirSync(compiledBundler).map((name) => join(compiledBundler, name)),
+  ]
+    .filter((path) => /\.js(on)?$/.test(path) && existsSync(path))
+    .map((path) => describeInput(root, relative(root, path)));
+  const build = await rolldown({
+    input: join(project, 'dist/program.js'),
+    cwd: root,
+    platform: 'node',
+    tsconfig: false,
+    plugins: [leanPackages(), modulesInPlace(root, (path) => inputs.push(describeInput(root, path)))],
+    onLog: (_level, { code, message }) => {
+      if (code === 'UNRESOLVED_IMPORT') throw new Error(`${folder} was not bundled. Run npm install. ${message}`);
+    },
+  });
+  const { output } = await build.generate({
+    file,
+    format: 'cjs',
+    strict: true,
+    codeSplitting: false,
+    // A script that comes from a code cache cannot `import()`.
+    dynamicImportInCjs: false,
+    // Names are in log lines, in stack traces and in the API's description.
+    keepNames: true,
+    // V8 keeps a script's text, and in two bytes a character if a single one needs them.
+    minify: { compress: false, mangle: false, codegen: { removeWhitespace: true, asciiOnly: true } },
+    comments: false,
+    postBanner: '(function (exports, require, importMetaOf) {',
+    postFooter: '})',
+    sourcemap: 'hidden',
+    sourcemapExcludeSources: true,
+  });
+  await build.close();
+  const [{ code, map }] = output;
+  const sourceLines = sourceLinesOf(code, map?.mappings ?? '');
+  const sources = (map?.sources ?? []).map((source) => relative(root, resolve(dirname(file), source ?? '')));
+
+  rmSync(dirname(file), { recursive: true, force: true });
+  mkdirSync(dirname(file), { recursive: true });
+  writeFileSync(file, code);
+  writeFileSync(join(project, bundleFiles.sourceLines), encodeSourceLines(sourceLines, sources));
+  // V8 refuses a cache that was made under other flags.
+  const env = { ...process.env, NODE_OPTIONS: '' };
+  await promisify(execFile)(process.execPath, [join(compiledBundler, 'write-code-cache.js'), project], { env });
+  writeFileSync(join(project, bundleFiles.inputs), JSON.stringify(inputs));
+}
+
+/** Every module keeps its own `import.meta`, and so finds its files. Ours bring the compiler's map to their source. */
+function modulesInPlace(root: string, onOwnModule: (path: string) => void): Plugin {
+  return {
+    name: 'modules-in-place',
+    load: {
+      filter: { id: { include: /\.js$/, exclude: [/node_modules/, /^\0/] } },
+      handler(id) {
+        onOwnModule(relative(root, id));
+        const map = existsSync(`${id}.map`) ? readFileSync(`${id}.map`, 'utf8') : null;
+        return { code: readFileSync(id, 'utf8'), map };
+      },
+    },
+    transform: {
+      filter: { code: 'import.meta.' },
+      // As long as what it replaces, and declared behind the last line: no position moves.
+      handler: (code, id) => ({
+        code: `${code.replaceAll('import.meta.', '__ownMeta().')}
+function __ownMeta() { return importMetaOf(${JSON.stringify(relative(root, id))}); }`,
+        map: null,
+      }),
+    },
+  };
+}
