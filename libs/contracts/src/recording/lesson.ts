@@ -18,6 +18,8 @@ export interface Rule {
 /** One schedule, run without a rule and with it. */
 export interface Lesson {
   readonly rule: Rule;
+  /** Why the rule is there, told along this schedule. */
+  readonly why?: string;
   /** How the schedule was found, in a sentence. */
   readonly found: string;
   /** The text of a recording, which has a `broken` event. */

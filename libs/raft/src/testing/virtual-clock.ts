@@ -6,6 +6,8 @@ interface ScheduledEvent {
 
 /** Time that passes only when the next event is due. Events at the same moment run in the order they were scheduled. */
 export class VirtualClock {
+  /** For whoever records the run. */
+  afterEvent: (() => void) | undefined;
   private time = 0;
   private scheduled = 0;
   private executed = 0;
@@ -43,6 +45,7 @@ export class VirtualClock {
     this.time = next.at;
     this.executed += 1;
     next.run();
+    this.afterEvent?.();
     return true;
   }
 

@@ -17,6 +17,7 @@ import {
   type Delivery,
 } from '../../core/subscriber-ledger.js';
 import type { Prng } from '../simulation/prng.js';
+import { answers, asks, type Witness, witnessed } from '../simulation/witness.js';
 import { ModelledCache } from './modelled-cache.js';
 
 export const keys: readonly CacheKey[] = ['p/1', 'p/2', 'p/3', 'p/4'];
@@ -61,7 +62,10 @@ export class LedgerTrial {
   constructor(
     private readonly random: Prng,
     private readonly rules: OwnerRules,
+    private readonly witness?: Witness,
   ) {
+    if (witness !== undefined) witness.now = () => this.now;
+    witness?.declare('catalog', ['owner']);
     this.ledger = openLedger(limits, { epoch: 1, graceEndsAt: 0 }, rules);
     for (const id of ['a', 'b', 'c', 'd']) this.startProcess(id);
   }
@@ -106,7 +110,7 @@ export class LedgerTrial {
     cache.beginSession();
     const { session, id } = cache;
     const name = formatSession(session);
-    this.send(() => {
+    this.send([id, 'owner', asks('Register me')], () => {
       const decision = subscribe(
         this.ledger,
         { id, session, callbackUrl: `http://${id}`, capability: undefined },
@@ -115,7 +119,7 @@ export class LedgerTrial {
       if (decision.kind !== 'superseded') this.checkEarlierGone(session);
       if (decision.kind !== 'granted') return;
       const { epoch } = this;
-      this.send(() => {
+      this.send(['owner', id, answers('Registered')], () => {
         if (formatSession(cache.session) === name) cache.granted ??= { epoch, grant: decision.grant };
       });
     });
@@ -127,10 +131,10 @@ export class LedgerTrial {
     const session = formatSession(cache.session);
     const request = { subscriberId: cache.id, session, ...granted, acknowledged: cache.acknowledge };
     const sentAt = this.now;
-    this.send(() => {
+    this.send([cache.id, 'owner', asks('A lease?', 'heartbeat')], () => {
       const decision = heartbeat(this.ledger, request, this.now);
       const { epoch } = this;
-      this.send(() => {
+      this.send(['owner', cache.id, answers(decision.kind, 'heartbeat')], () => {
         if (formatSession(cache.session) !== session) return;
         if (decision.kind === 'void' || epoch !== granted.epoch) this.register(cache);
         else cache.take({ ...decision, session, epoch, sentAt });
@@ -140,6 +144,8 @@ export class LedgerTrial {
 
   /** A process under an id that may be in use: the one before lives on, but what is sent to the id comes here. */
   private startProcess(id: string): void {
+    this.witness?.declare('frontend', [id]);
+    this.witness?.note(`A new process starts as ${id}.`, id);
     this.instances += 1;
     const cache = new ModelledCache(id, this.instances.toString(16).padStart(32, '0'));
     this.caches = [...this.caches, cache].slice(-8);
@@ -150,11 +156,12 @@ export class LedgerTrial {
   private stop(cache: ModelledCache): void {
     const session = formatSession(cache.session);
     cache.beginSession();
-    this.send(() => unsubscribe(this.ledger, session));
+    this.send([cache.id, 'owner', asks('Farewell')], () => unsubscribe(this.ledger, session));
   }
 
   private restartOwner(): void {
     this.epoch += 1;
+    this.witness?.note(`The owner begins epoch ${this.epoch}.`, 'owner');
     const next = openLedger(limits, { epoch: this.epoch, graceEndsAt: lastLeaseEnd(this.ledger) }, this.rules);
     adoptWaiting(next, this.ledger);
     this.ledger = next;
@@ -168,18 +175,19 @@ export class LedgerTrial {
       if (change === undefined) continue;
       if (change.released) throw new LedgerViolation('bounds', `change ${mutation} was released twice`);
       change.released = true;
+      this.witness?.note(`Change ${mutation} of ${change.keys.join(', ')} is acknowledged.`, 'owner');
       for (const key of change.keys)
         this.acknowledged.set(key, Math.max(change.sequence, this.acknowledged.get(key) ?? 0));
     }
   }
 
   private deliver(ledger: SubscriberLedger, delivery: Delivery): void {
-    this.send(() => {
+    this.send(['owner', delivery.subscriber.id, asks(`DELETE ${delivery.key} of ${delivery.sequence}`)], () => {
       const cache = this.addresses.get(delivery.subscriber.id) as ModelledCache;
       cache.invalidate(delivery.key, delivery.sequence);
       const { session } = cache;
       const answered = formatSession(session);
-      this.send(() => {
+      this.send([cache.id, 'owner', answers('Dropped')], () => {
         if (ledger !== this.ledger) return;
         if (answered === delivery.session) return acknowledge(ledger, delivery);
         answeredAs(ledger, delivery.session, answered);
@@ -189,13 +197,17 @@ export class LedgerTrial {
           throw new LedgerViolation('sessions', `${delivery.session} is known after ${answered} answered for it`);
       });
     });
-    this.send(() => {
+    this.later(() => {
       const next = ledger === this.ledger ? retryDelivery(ledger, delivery, this.now) : undefined;
       if (next !== undefined) this.deliver(ledger, next);
     });
   }
 
-  private send(arrive: () => void): void {
+  private send(message: Parameters<typeof witnessed>[1], arrive: () => void): void {
+    this.later(witnessed(this.witness, message, arrive));
+  }
+
+  private later(arrive: () => void): void {
     this.messages.push(arrive);
     if (this.messages.length > messagesMax) this.messages.splice(this.random.integer(0, messagesMax - 1), 1);
   }

@@ -1,5 +1,6 @@
 import type { OwnerRules } from '../../core/owner-rules.js';
 import { Prng } from '../simulation/prng.js';
+import type { Witness } from '../simulation/witness.js';
 import { LedgerTrial, LedgerViolation } from './ledger-trial.js';
 
 const stepsOfWalk = 400;
@@ -8,8 +9,9 @@ const stepsOfWalk = 400;
 export function walkLedger(
   seed: number,
   rules: OwnerRules,
+  witness?: Witness,
 ): { readonly promise: string; readonly detail: string } | undefined {
-  const trial = new LedgerTrial(new Prng(seed), rules);
+  const trial = new LedgerTrial(new Prng(seed), rules, witness);
   let step = 0;
   try {
     for (step = 1; step <= stepsOfWalk; step += 1) trial.step();

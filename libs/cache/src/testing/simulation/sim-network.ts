@@ -1,6 +1,7 @@
 import type { EventQueue } from './event-queue.js';
 import type { Prng } from './prng.js';
 import type { Scenario } from './scenario.js';
+import { type Witness, witnessed, type Words } from './witness.js';
 
 export type NodeName = 'owner' | `frontend-${number}`;
 
@@ -22,10 +23,12 @@ export class SimNetwork {
     private readonly queue: EventQueue,
     private readonly random: Prng,
     private readonly scenario: Scenario,
+    private readonly witness?: Witness,
   ) {}
 
   /** The receiver decides what to do with it when it arrives: it may have crashed meanwhile. */
-  send(from: NodeName, to: NodeName, arrive: () => void): void {
+  send(from: NodeName, to: NodeName, words: Words, receive: () => void): void {
+    const arrive = witnessed(this.witness, [from, to, words], receive);
     const { loss, duplication } = this.scenario;
     if (this.cutSince(from, to) !== undefined || (!this.healed && this.random.chance(loss))) return;
     this.runAt(to, this.queue.now + this.delayMs(), arrive);
@@ -52,6 +55,10 @@ export class SimNetwork {
   /** The process stands still: what arrives waits until it goes on. */
   pause(node: NodeName, forMs: number): void {
     this.pausedUntil.set(node, this.queue.now + forMs);
+  }
+
+  isPaused(node: NodeName): boolean {
+    return (this.pausedUntil.get(node) ?? 0) > this.queue.now;
   }
 
   /** From now on everything arrives, soon. */

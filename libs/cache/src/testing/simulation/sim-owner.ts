@@ -20,6 +20,7 @@ import type { Version } from '../../core/version.js';
 import { NodeClock } from './node-clock.js';
 import type { NodeName } from './sim-network.js';
 import type { SimWorld } from './sim-world.js';
+import { answers, asks } from './witness.js';
 
 /** How the owner of the data may be wrong; all false is the algorithm. */
 export interface OwnerFlaws {
@@ -160,6 +161,7 @@ export class SimOwner {
     if (order === undefined) return this.releaseAtCommit(mutation);
     this.waiting.delete(mutation);
     const { checker, scenario } = this.world;
+    this.world.witness?.note(`Revision ${order.revision} of ${order.keys.join(', ')} is acknowledged.`, 'owner');
     checker.orderAcknowledged(order.keys, order.revision, this.world.now() - order.committedAt, !scenario.background);
     this.world.ordered(order.keys, { revision: order.revision, version: order.version });
   }
@@ -174,7 +176,7 @@ export class SimOwner {
     const { world } = this;
     const to = delivery.subscriber.id as NodeName;
     let answered = false;
-    world.network.send('owner', to, () => {
+    world.network.send('owner', to, asks(`DELETE ${delivery.key}`), () => {
       const session = world.invalidateAt(
         to,
         delivery.key,
@@ -182,7 +184,7 @@ export class SimOwner {
         this.revisionAt.get(delivery.sequence),
       );
       if (session === undefined) return;
-      world.network.send(to, 'owner', () => {
+      world.network.send(to, 'owner', answers('Dropped'), () => {
         if (this.dead || answered) return;
         answered = true;
         if (session === delivery.session) acknowledge(this.ledger, delivery);

@@ -18,6 +18,7 @@ import { SimFrontend } from './sim-frontend.js';
 import { SimNetwork, type NodeName } from './sim-network.js';
 import { SimOwner, type DurableStock, type ReadAnswer } from './sim-owner.js';
 import { WaitMeter } from './wait-meter.js';
+import { answers, asks, type Witness } from './witness.js';
 
 const plush = cacheGroup('plush');
 
@@ -52,9 +53,10 @@ export class SimWorld {
   constructor(
     readonly scenario: Scenario,
     private readonly mutant: Mutant,
+    readonly witness?: Witness,
   ) {
     this.random = new Prng(scenario.seed ^ 0x5eed);
-    this.network = new SimNetwork(this.queue, this.random, scenario);
+    this.network = new SimNetwork(this.queue, this.random, scenario, witness);
     this.checker = new CoherenceChecker(() => this.now(), scenario.leaseMs + scenario.renewGuardMs + 1);
     this.waits = new WaitMeter(this.network, waitsOfCutMaxMs(scenario, this.network), (detail) =>
       this.checker.report('waits of a cut', detail),
@@ -70,6 +72,7 @@ export class SimWorld {
     const { seed, durationMs, leaseMs } = this.scenario;
     this.startOwner();
     for (let index = 1; index <= this.scenario.frontends; index += 1) this.startFrontend(`frontend-${index}`);
+    if (this.witness !== undefined) this.showTo(this.witness);
     this.every(this.scenario.readEveryMs, () => this.shop());
     this.every(this.scenario.orderEveryMs, () => this.order());
     if (this.scenario.offers) this.every(12, () => this.offer());
@@ -86,17 +89,19 @@ export class SimWorld {
   }
 
   callOwner<T>(from: NodeName, ask: (owner: SimOwner) => T, answered: (answer: T) => void): void {
-    this.network.send(from, 'owner', () => {
+    this.network.send(from, 'owner', asks('A lease?', 'heartbeat'), () => {
       const { owner } = this;
       if (owner === undefined) return;
       const answer = ask(owner);
-      this.network.send('owner', from, () => answered(answer));
+      this.network.send('owner', from, answers('About your lease', 'heartbeat'), () => answered(answer));
     });
   }
 
   readAtOwner(from: NodeName, key: CacheKey, answered: (answer: ReadAnswer) => void): void {
-    this.network.send(from, 'owner', () => {
-      this.owner?.read(key, (answer) => this.network.send('owner', from, () => answered(answer)));
+    this.network.send(from, 'owner', asks(`GET ${key}`), () => {
+      this.owner?.read(key, (answer) =>
+        this.network.send('owner', from, answers(`${key} of revision ${answer.revision}`), () => answered(answer)),
+      );
     });
   }
 
@@ -128,6 +133,25 @@ export class SimWorld {
       this.absences.get(`${frontend} ${key} ${entry.version.epoch}.${entry.version.sequence} ${entry.readAt}`)
         ?.revision ?? 0
     );
+  }
+
+  private showTo(witness: Witness): void {
+    const { network, frontends } = this;
+    const names = [...frontends.keys()];
+    witness.now = () => this.now();
+    witness.declare('catalog', ['owner']);
+    witness.declare('frontend', names);
+    witness.watch(() => {
+      witness.links<NodeName>(['owner', ...names], (from, to) => network.cutSince(from, to) !== undefined);
+      witness.process('owner', this.owner === undefined ? 'dead' : 'running');
+      for (const node of names) {
+        witness.process(node, frontends.has(node) ? (network.isPaused(node) ? 'paused' : 'running') : 'dead');
+        for (const key of this.keys) {
+          const revision = frontends.get(node)?.heldRevision(key);
+          witness.value({ node, topic: 'cache', key, value: revision === undefined ? null : `revision ${revision}` });
+        }
+      }
+    });
   }
 
   private shop(): void {
@@ -262,6 +286,6 @@ function waitsOfCutMaxMs(scenario: Scenario, { delayMaxMs }: SimNetwork): number
   return pauses || lateCopies > 0 ? Infinity : leaseMs + renewGuardMs + heartbeatMs + 2 * delayMaxMs;
 }
 
-export function simulate(seed: number, mutant: Mutant): SimulationReport {
-  return new SimWorld(scenarioOf(seed), mutant).run();
+export function simulate(seed: number, mutant: Mutant, witness?: Witness): SimulationReport {
+  return new SimWorld(scenarioOf(seed), mutant, witness).run();
 }

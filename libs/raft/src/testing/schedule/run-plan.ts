@@ -24,6 +24,8 @@ interface RunOptions {
   readonly record?: boolean;
   /** Another Raft in place of this library's. */
   readonly core?: StartCore;
+  /** Is shown the cluster when its replicas have started, before time passes. */
+  readonly watch?: ((cluster: SimulatedCluster) => void) | undefined;
 }
 
 /**
@@ -60,7 +62,7 @@ class PlanRun {
   constructor(
     private readonly plan: SchedulePlan,
     private readonly workload: Workload,
-    { record, core }: RunOptions,
+    { record, core, watch }: RunOptions,
   ) {
     const source = new Prng(plan.seed);
     const { group } = plan;
@@ -79,6 +81,7 @@ class PlanRun {
     cluster.listeners.push({ observe: (observation) => this.count(observation) });
     if (record) this.recorder = new SequenceRecorder(cluster);
     cluster.startAll();
+    watch?.(cluster);
     this.injector = new FaultInjector(cluster, group.network);
     this.injector.schedule(plan.faults);
     const door = new FrontDoor(cluster, plan.clients.gatherMs);
