@@ -13,6 +13,7 @@ export function wayToSubscribers(
       receiver: id,
       self,
       deriveKey,
+      sendsAtOnce: true,
       takes: () => true,
       http: {
         request: ({ path, headers = {}, deadlineMs }) =>

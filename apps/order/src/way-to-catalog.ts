@@ -27,6 +27,7 @@ export function wayToCatalog(catalogs: readonly MemberSetting[], auth: Caller): 
       receiver: id,
       self,
       deriveKey,
+      sendsAtOnce: true,
       takes: ({ method, path }) => method === 'POST' && sellingRoutes.includes(path),
       http: new UndiciTransport({ baseUrl: url, receiver: id, sign, connections }),
     });

@@ -32,6 +32,8 @@ export interface StreamTransportOptions {
   readonly deriveKey: (purpose: string) => Uint8Array;
   /** Which calls go over the stream. */
   readonly takes: (call: Pick<TransportCall, 'method' | 'path'>) => boolean;
+  /** As `StreamCallerOptions.sendsAtOnce`. */
+  readonly sendsAtOnce?: boolean;
   /** Takes all others, and these while there is no stream. Closed with this transport. */
   readonly http: HttpTransport;
 }
@@ -50,13 +52,14 @@ export class StreamTransport implements HttpTransport {
   private answeredAt = -Infinity;
 
   constructor(private readonly options: StreamTransportOptions) {
-    const { baseUrl, receiver, self, deriveKey } = options;
+    const { baseUrl, receiver, self, deriveKey, sendsAtOnce } = options;
     this.stream = new StreamCaller({
       baseUrl,
       path,
       secret: deriveKey(purpose),
       parties: { purpose, caller: self, host: receiver },
       now: () => performance.now(),
+      sendsAtOnce,
     });
   }
 

@@ -251,9 +251,8 @@ export class FileLogStore implements LogStore {
   }
 
   async #flush(log: OpenLog): Promise<void> {
-    // One turn of the event loop before each commit: whoever was just acknowledged, and whatever else is ready now,
-    // gets into it. Going at once would make two half-full groups that take turns, each waiting for the other's sync.
-    await turn();
+    // An idle store waits only until its caller has returned: what that appends in one go is one commit.
+    await Promise.resolve();
     for (let group = this.#queue.shift(); group !== undefined; group = this.#queue.shift()) {
       const startedAt = performance.now();
       try {
@@ -273,6 +272,8 @@ export class FileLogStore implements LogStore {
       });
       if (group.snapshot !== undefined) await this.#dropReplaced(log);
       if (group.writer.buffer.length <= keptBufferBytesMax) this.#spareWriter = group.writer;
+      // One turn of the event loop between two commits: whoever was just acknowledged, and whatever else is ready now, gets
+      // into the next. Going at once would make two half-full groups that take turns, each waiting for the other's sync.
       await turn();
     }
     this.#flushing = undefined;

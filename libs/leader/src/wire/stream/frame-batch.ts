@@ -1,7 +1,7 @@
 import { type FrameMac, macBytes, macRoomBytes } from './frame-mac.js';
 
 /*
- * What one turn of the event loop has to say goes out as one batch, big-endian:
+ * Frames that wait together go out as one batch, big-endian:
  *
  *   length:4 mac:16 (kind:1 id:4 headBytes:2 bodyBytes:4 head body)…
  *

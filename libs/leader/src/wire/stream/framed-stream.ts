@@ -11,6 +11,8 @@ export interface FramedStreamOptions {
   readonly receiveKey: Buffer;
   /** Of one frame, from the first that has proved where it is from. */
   readonly frameBytesMax: number;
+  /** Calls `write` when what has been sent until then is to leave. */
+  schedule(write: () => void): void;
   frame(frame: Frame): void;
   /** Once, whatever ends it. */
   closed(error: Error | undefined): void;
@@ -22,7 +24,7 @@ const batchBytesMax = 1024 * 1024;
 /** Of the first batch, which holds no more than a greeting and small calls. */
 const unprovenBytesMax = 64 * 1024;
 
-/** Frames in both directions over one connection. All frames of one turn of the event loop leave in one write. */
+/** Frames in both directions over one connection. Frames that wait together leave in one write. */
 export class FramedStream {
   private readonly sendMac: FrameMac;
   private readonly reader: BatchReader;
@@ -54,7 +56,7 @@ export class FramedStream {
     const frame = { kind, id, head, body };
     const bytes = frameSize(frame);
     if (this.waitingBytes + bytes > batchBytesMax) this.flush();
-    if (this.waiting.push(frame) === 1) setImmediate(this.flush);
+    if (this.waiting.push(frame) === 1) this.options.schedule(this.flush);
     this.waitingBytes += bytes;
   }
 

@@ -1,4 +1,5 @@
 import type { Duplex } from 'node:stream';
+import { afterPromises } from './after-promises.js';
 import { FramedStream } from './framed-stream.js';
 import type { SessionKeys } from './handshake.js';
 
@@ -60,6 +61,7 @@ export class HostedStream {
       sendKey: keys.toCaller,
       receiveKey: keys.toHost,
       frameBytesMax: service.callBytesMax ?? callBytesMaxDefault,
+      schedule: afterPromises,
       frame: ({ kind, id, head, body }) => {
         clearTimeout(this.unproven);
         if (kind === 'call') this.called(id, head, body as Buffer);

@@ -1,6 +1,7 @@
 import { type IncomingMessage, request as httpRequest } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import type { Duplex } from 'node:stream';
+import { afterPromises } from './after-promises.js';
 import { FramedStream, prepareSocket } from './framed-stream.js';
 import {
   callerHeader,
@@ -29,6 +30,8 @@ export interface StreamCallerOptions {
   readonly answerBytesMax?: number;
   /** With more than this on its way the stream takes no calls: the other side does not read. Default 8 MiB. */
   readonly backlogBytesMax?: number;
+  /** For a caller that makes batches itself. Default false: calls wait for the others of their turn of the event loop. */
+  readonly sendsAtOnce?: boolean | undefined;
   /** An open stream has ended. */
   readonly onClosed?: () => void;
 }
@@ -141,7 +144,7 @@ export class StreamCaller {
   }
 
   private opened(callerNonce: string, { headers }: IncomingMessage, socket: Duplex, early: Buffer): boolean {
-    const { secret, parties, answerBytesMax = answerBytesMaxDefault } = this.options;
+    const { secret, parties, answerBytesMax = answerBytesMaxDefault, sendsAtOnce = false } = this.options;
     const hostNonce = headers[nonceHeader];
     if (!isNonce(hostNonce)) return false;
     const keys = sessionKeys(secret, parties, { callerNonce, hostNonce });
@@ -153,6 +156,7 @@ export class StreamCaller {
       sendKey: keys.toHost,
       receiveKey: keys.toCaller,
       frameBytesMax: answerBytesMax,
+      schedule: sendsAtOnce ? afterPromises : (write) => setImmediate(write),
       frame: ({ kind, id, head, body }) => {
         if (kind === 'answer') this.answered(id, head, body as Buffer);
         else if (kind === 'leaving') this.left();

@@ -27,7 +27,7 @@ export class PeerWay {
   ) {
     const { baseUrl, now, answerBytesMax } = options;
     this.lane = new PeerLane(options);
-    this.stream = stream && new StreamCaller({ ...stream, baseUrl, now, answerBytesMax });
+    this.stream = stream && new StreamCaller({ ...stream, baseUrl, now, answerBytesMax, sendsAtOnce: true });
   }
 
   get inFlight(): number {
