@@ -18,8 +18,9 @@ import { callStreams } from '@toystore/domain/streams';
 import { filter, firstValueFrom, startWith } from 'rxjs';
 import type { CatalogConfig } from './catalog-config.js';
 import { CatalogProcessModule } from './catalog-process.module.js';
+import { DebitsController } from './debits.controller.js';
 import { LeaderGuard } from './leader.guard.js';
-import { streamedRoutes } from './streamed-routes.js';
+import { SalesController } from './sales.controller.js';
 import { ToysFileError } from './toys/toys-file-error.js';
 
 /** How long callers have to take their answers before the listener closes, ms. */
@@ -42,7 +43,8 @@ export async function startCatalog(config: CatalogConfig, service: ServiceRun): 
   const module = CatalogProcessModule.forRoot({ config, auth, readiness: service.readiness, faults, engine });
   const app = await createServiceApp(module, { kind: 'internal', logger, auth: authenticator });
   const streams = StreamHost.of(app.getHttpServer() as Server);
-  const serve = serveStreamedCalls(streamedRoutes(app, config), { logger });
+  const routes = { ...app.get(SalesController).streamed, ...app.get(DebitsController).streamed };
+  const serve = serveStreamedCalls(routes, { logger });
   const calls = callStreams(config.nodeId, auth.deriveKey, serve);
   streams.serve(calls.path, calls.service);
   // Behind the hand-over, which is added later and so runs first.

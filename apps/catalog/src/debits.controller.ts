@@ -1,16 +1,23 @@
 import { Body, Controller, HttpCode, Post, Res } from '@nestjs/common';
 import { formatMinimumVersion } from '@quorumkit/cache';
 import { catalogRoutes, DebitBatch, type DebitResults, headerNames, unreachable } from '@toystore/contracts';
-import { ProblemError } from '@toystore/service';
-import type { FastifyReply } from 'fastify';
+import { ProblemError, type ReplyHeaders, type StreamedRoutes } from '@toystore/service';
 import { CatalogEpoch, CatalogLeadership, TakeDebits, type TakenDebits } from '@toystore/domain/catalog';
 import { CatalogMetrics } from './catalog-metrics.js';
+import { refuseOnStandBy } from './leader.guard.js';
 import { openEpoch } from './open-epoch.js';
 import { repeatLater } from './repeat-later.js';
 
 /** `POST /debits`, for intents, which only earlier releases write into the order log. */
 @Controller(catalogRoutes.debits)
 export class DebitsController {
+  readonly streamed: StreamedRoutes = {
+    [`POST ${catalogRoutes.debits}`]: ({ message, reply }) => {
+      refuseOnStandBy(this.leadership);
+      return this.debit(message(DebitBatch), reply);
+    },
+  };
+
   constructor(
     private readonly takeDebits: TakeDebits,
     private readonly epoch: CatalogEpoch,
@@ -22,7 +29,7 @@ export class DebitsController {
   @HttpCode(200)
   async debit(
     @Body() { term, settledThrough, debits }: DebitBatch,
-    @Res({ passthrough: true }) reply: FastifyReply,
+    @Res({ passthrough: true }) reply: ReplyHeaders,
   ): Promise<DebitResults> {
     openEpoch(this.epoch);
     const request = {
@@ -35,7 +42,7 @@ export class DebitsController {
     });
     switch (taken.kind) {
       case 'answered':
-        void reply.header(headerNames.minCatalogSeq, formatMinimumVersion(taken.version));
+        reply.header(headerNames.minCatalogSeq, formatMinimumVersion(taken.version));
         return { results: taken.answers.map(({ intent, outcome, costCents }) => ({ intent, outcome, costCents })) };
       case 'fenced':
         this.metrics.batchFenced();

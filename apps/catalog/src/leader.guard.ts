@@ -31,9 +31,14 @@ export class LeaderGuard implements CanActivate {
       await this.leadership.confirm().catch((error: unknown) => {
         throw error instanceof LeaderError ? notLeader(error) : error;
       });
-    } else if (changing.includes(pattern) && !this.leadership.isServing) throw notLeader(this.leadership.notLeader());
+    } else if (changing.includes(pattern)) refuseOnStandBy(this.leadership);
     return true;
   }
+}
+
+/** For calls that change the stock; also for those on streams, before which no guard stands. */
+export function refuseOnStandBy(leadership: CatalogLeadership): void {
+  if (leadership.hasStandBys && !leadership.isServing) throw notLeader(leadership.notLeader());
 }
 
 /** Whoever asked is to ask the catalog that leads. */

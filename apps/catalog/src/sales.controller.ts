@@ -11,17 +11,24 @@ import {
   type SessionView,
   unreachable,
 } from '@toystore/contracts';
-import { ProblemError } from '@toystore/service';
-import type { FastifyReply } from 'fastify';
+import { ProblemError, type ReplyHeaders, type StreamedRoutes } from '@toystore/service';
 import { CatalogEpoch, CatalogLeadership, TakeSales } from '@toystore/domain/catalog';
 import { LogVersion } from '@toystore/domain/upgrade';
 import { CatalogMetrics } from './catalog-metrics.js';
+import { refuseOnStandBy } from './leader.guard.js';
 import { openEpoch } from './open-epoch.js';
 import { repeatLater } from './repeat-later.js';
 
 /** What the leader of the order group calls: it opens a session, and sells in it. */
 @Controller()
 export class SalesController {
+  readonly streamed: StreamedRoutes = {
+    [`POST ${catalogRoutes.sales}`]: ({ message, reply }) => {
+      refuseOnStandBy(this.leadership);
+      return this.sell(message(SalesBatch), reply);
+    },
+  };
+
   constructor(
     private readonly takeSales: TakeSales,
     private readonly epoch: CatalogEpoch,
@@ -32,7 +39,7 @@ export class SalesController {
 
   @Post(catalogRoutes.sessions)
   @HttpCode(200)
-  async open(@Body() { term }: SessionRequest, @Res({ passthrough: true }) reply: FastifyReply): Promise<SessionView> {
+  async open(@Body() { term }: SessionRequest, @Res({ passthrough: true }) reply: ReplyHeaders): Promise<SessionView> {
     const opened = await this.orLater('The session is not open yet', () => this.takeSales.openSession(term));
     switch (opened.kind) {
       case 'till': {
@@ -51,7 +58,7 @@ export class SalesController {
 
   @Post(catalogRoutes.sales)
   @HttpCode(200)
-  async sell(@Body() batch: SalesBatch, @Res({ passthrough: true }) reply: FastifyReply): Promise<SaleResults> {
+  async sell(@Body() batch: SalesBatch, @Res({ passthrough: true }) reply: ReplyHeaders): Promise<SaleResults> {
     const { term, till, first, recordedThrough } = batch;
     const request = { term, till, first, recordedThrough, orders: batch.orders.map(keyedOrderOf) };
     const taken = await this.orLater('The sales are not recorded yet', () => this.takeSales.take(request));
@@ -94,6 +101,6 @@ export class SalesController {
   }
 }
 
-function tellVersion(reply: FastifyReply, version: Version): void {
-  void reply.header(headerNames.minCatalogSeq, formatMinimumVersion(version));
+function tellVersion(reply: ReplyHeaders, version: Version): void {
+  reply.header(headerNames.minCatalogSeq, formatMinimumVersion(version));
 }

@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { MemoryLogStore } from '@quorumkit/leader/testing';
 import { createJsonLogger, serveStreamedCalls } from '@toystore/service';
-import { streamedRoutes } from './streamed-routes.js';
+import { DebitsController } from './debits.controller.js';
+import { SalesController } from './sales.controller.js';
 import { CatalogApp } from './testing/catalog-app.js';
 
 let folder: string;
@@ -30,7 +31,8 @@ async function byHttp(url: string, payload: object) {
 
 function byStream(url: string, body: object) {
   const logger = createJsonLogger({ level: 'silent', worker: 'test' });
-  const serve = serveStreamedCalls(streamedRoutes(catalog.app, { hasStandBys: false }), { logger });
+  const routes = { ...catalog.app.get(SalesController).streamed, ...catalog.app.get(DebitsController).streamed };
+  const serve = serveStreamedCalls(routes, { logger });
   return new Promise((resolve) => {
     const answer = (head: string, bytes: Uint8Array = Buffer.from('null')): void => {
       const [status, headers] = JSON.parse(head) as [number, Record<string, string>];

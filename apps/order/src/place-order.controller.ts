@@ -11,15 +11,26 @@ import {
   writeRefusal,
 } from '@toystore/contracts';
 import { PlaceOrder } from '@toystore/domain/order';
-import { ProblemError } from '@toystore/service';
-import type { FastifyReply } from 'fastify';
+import { ProblemError, type ReplyHeaders, type StreamedRoutes } from '@toystore/service';
 
 /** How long a caller waits that does not say, ms. */
 const deadlineMsDefault = 10_000;
 
-/** The leader's `POST /orders`. */
+export const placeOrderRoute = `POST ${orderRoutes.orders}`;
+
+/** The leader's `POST /orders`, by HTTP and on streams. */
 @Controller(orderRoutes.orders)
 export class PlaceOrderController {
+  readonly streamed: StreamedRoutes = {
+    [placeOrderRoute]: ({ message, headers, reply }) =>
+      this.place(
+        message(InternalOrderBody),
+        headers[headerNames.idempotencyKey],
+        headers[headerNames.deadlineMs],
+        reply,
+      ),
+  };
+
   constructor(private readonly placeOrder: PlaceOrder) {}
 
   @Post()
@@ -28,7 +39,7 @@ export class PlaceOrderController {
     @Body() order: InternalOrderBody,
     @Headers(headerNames.idempotencyKey) rawKey: string | undefined,
     @Headers(headerNames.deadlineMs) rawDeadline: string | undefined,
-    @Res({ passthrough: true }) reply: FastifyReply,
+    @Res({ passthrough: true }) reply: ReplyHeaders,
   ): Promise<OrderPlacedView> {
     const key = parseIdempotencyKey(rawKey);
     if (key === undefined)
@@ -36,7 +47,7 @@ export class PlaceOrderController {
     const deadline = performance.now() + deadlineMsOf(rawDeadline);
     const result = await this.placeOrder.place({ ...order, key, deadline });
     if (result.kind !== 'placed') throw ProblemError.of(writeRefusal(result));
-    void reply.headers(writePlacedHeaders(result));
+    reply.headers(writePlacedHeaders(result));
     return { order_number: result.orderNumber };
   }
 }

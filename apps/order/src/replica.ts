@@ -20,8 +20,8 @@ import {
   SettlementWaiters,
 } from '@toystore/domain/order';
 import type { OrderConfig } from './order-config.js';
+import { PlaceOrderController } from './place-order.controller.js';
 import { ReplicaModule } from './replica.module.js';
-import { streamedRoutes } from './streamed-routes.js';
 import { wayToCatalog } from './way-to-catalog.js';
 
 /** How long a replica that was the leader waits for its successor to end its pending orders, ms. */
@@ -52,7 +52,7 @@ export async function startReplica(config: OrderConfig, service: ServiceRun): Pr
   const engine = await storeEngine(config);
   const module = ReplicaModule.forRoot({ config, replica, auth, readiness: service.readiness, faults, engine });
   const app = await createServiceApp(module, { kind: 'internal', logger, auth: authenticator });
-  const routes = streamedRoutes(app);
+  const routes = app.get(PlaceOrderController).streamed;
   const serve = serveStreamedCalls(faults?.streamed(routes) ?? routes, { logger });
   const streams = StreamHost.of(app.getHttpServer() as Server);
   const calls = callStreams(config.nodeId, auth.deriveKey, serve);

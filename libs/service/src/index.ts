@@ -69,4 +69,10 @@ export { DataFolderError, type FolderOps, openDataFolder } from './run/data-fold
 export { runService, type RunServiceOptions, type ServiceRun } from './run/run-service.js';
 export { balancedDelayMs, shutdownDelay } from './run/shutdown-delay.js';
 export type { ShutdownHook } from './run/shutdown-sequence.js';
-export { serveStreamedCalls, type StreamedCall, StreamedReply, type StreamedRoutes } from './streams/streamed-calls.js';
+export {
+  type ReplyHeaders,
+  serveStreamedCalls,
+  type StreamedCall,
+  StreamedReply,
+  type StreamedRoutes,
+} from './streams/streamed-calls.js';

@@ -52,8 +52,8 @@ async function startReplica(name: string): Promise<LoopbackPeer & { readonly url
 }
 
 const askLeader = (group: DirectoryOrderGroup) =>
-  group.call(async ({ id }) => {
-    const found = await group.replica(id).getOrder(0, { deadlineMs: 5000 });
+  group.call(async (leader) => {
+    const found = await group.replica(leader).getOrder(0, { deadlineMs: 5000 });
     return found.kind === 'order' ? found.order.name : found.kind;
   });
 
@@ -79,15 +79,11 @@ describe('DirectoryOrderGroup', () => {
     expect([first, await askLeader(group)]).toEqual(['old', 'new']);
   });
 
-  it('knows the addresses of the present members, and says who they are when it is asked for another', () => {
+  it('knows the addresses of the present members', () => {
     const { directory, group } = setUp();
     directory.known = [{ id: 'order-4', url: 'http://order-4', priority: 4, kind: 'voter' }];
 
     expect([group.urlOf('order-4'), group.urlOf('order-1')]).toEqual(['http://order-4', undefined]);
-    expect(group.replica('order-4')).toBe(group.replica('order-4'));
-    expect(() => group.replica('order-1')).toThrow(
-      /'order-1' is not a member of the order group; its members are order-4/,
-    );
   });
 
   it('lets go of those that have not been asked for longest', async () => {

@@ -1,4 +1,4 @@
-import type { Attempt, CallOptions, Leader, LeaderDirectory } from '@quorumkit/leader';
+import type { Leader, LeaderDirectory } from '@quorumkit/leader';
 import { type CallSigner, type HttpTransport, OrderClient, orderRoutes, UndiciTransport } from '@toystore/contracts';
 import type { OrderGroup, OrderReplica } from '@toystore/domain/frontend';
 import { StreamTransport, type StreamTransportOptions } from '@toystore/domain/streams';
@@ -28,28 +28,15 @@ const replicasMax = 16;
  * are is the directory's knowledge: a replica may lead that joined the group while this process was running.
  */
 export class DirectoryOrderGroup implements OrderGroup {
+  readonly call: OrderGroup['call'];
   /** By id; the one that was asked least recently comes first. */
   private readonly connected = new Map<string, Connected>();
 
   constructor(
     private readonly directory: Pick<LeaderDirectory, 'call' | 'members'>,
     private readonly options: DirectoryOrderGroupOptions,
-  ) {}
-
-  call<T>(fn: (leader: Leader, attempt: Attempt) => Promise<T>, options?: CallOptions): Promise<T> {
-    return this.directory.call((leader, attempt) => {
-      this.connect(leader);
-      return fn(leader, attempt);
-    }, options);
-  }
-
-  replica(id: string): OrderReplica {
-    const connected = this.connected.get(id);
-    if (connected) return connected.replica;
-    const member = this.directory.members().find((candidate) => candidate.id === id);
-    if (member) return this.connect(member).replica;
-    const ids = this.directory.members().map((candidate) => candidate.id);
-    throw new Error(`'${id}' is not a member of the order group; its members are ${ids.join(', ')}.`);
+  ) {
+    this.call = directory.call.bind(directory);
   }
 
   urlOf(id: string): string | undefined {
@@ -60,7 +47,7 @@ export class DirectoryOrderGroup implements OrderGroup {
     await Promise.all([...this.connected.values()].map(({ transport }) => transport.close()));
   }
 
-  private connect({ id, url }: { readonly id: string; readonly url: string }): Connected {
+  replica({ id, url }: Leader): OrderReplica {
     const existing = this.connected.get(id);
     this.connected.delete(id);
     if (existing !== undefined && existing.url !== url) void existing.transport.close();
@@ -71,7 +58,7 @@ export class DirectoryOrderGroup implements OrderGroup {
       this.connected.delete(oldest);
       void transport.close();
     }
-    return connected;
+    return connected.replica;
   }
 
   private newConnection(id: string, url: string): Connected {

@@ -8,7 +8,6 @@ import {
   type RequestLog,
   StreamedReply,
 } from '@toystore/service';
-import type { FastifyReply, FastifyRequest } from 'fastify';
 import type { OrdersController } from './orders.controller.js';
 
 /** As the framework reads bodies of the public application. */
@@ -39,8 +38,8 @@ export function createOrderPath(
       const placed = await orders.place(
         parseBody(PlaceOrderBody, wish),
         request.headers[headerNames.idempotencyKey] as string | undefined,
-        request as unknown as FastifyRequest,
-        reply as unknown as FastifyReply,
+        request,
+        reply,
       );
       const headers = { ...reply.collected, 'content-type': 'application/json; charset=utf-8' };
       return { status: 200, headers, body: JSON.stringify(placed) };

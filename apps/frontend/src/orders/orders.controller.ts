@@ -15,8 +15,7 @@ import {
   writePlacedHeaders,
   writeRefusal,
 } from '@toystore/contracts';
-import { annotateRequest, ProblemError } from '@toystore/service';
-import type { FastifyReply, FastifyRequest } from 'fastify';
+import { annotateRequest, type AnyRequest, ProblemError, type ReplyHeaders } from '@toystore/service';
 import { ApiProblems } from '../docs/api-problems.decorator.js';
 import { LookUpOrder, SubmitOrder } from '@toystore/domain/frontend';
 import { CatalogReader } from '../products/catalog-reader.js';
@@ -69,8 +68,8 @@ export class OrdersController {
   async place(
     @Body() order: PlaceOrderBody,
     @Headers(headerNames.idempotencyKey) rawKey: string | undefined,
-    @Req() request: FastifyRequest,
-    @Res({ passthrough: true }) reply: FastifyReply,
+    @Req() request: AnyRequest,
+    @Res({ passthrough: true }) reply: ReplyHeaders,
   ): Promise<OrderPlacedAnswer> {
     const key = rawKey === undefined ? randomUUID() : parseIdempotencyKey(rawKey);
     if (key === undefined)
@@ -87,7 +86,7 @@ export class OrdersController {
         ? ProblemError.of(writeRefusal(outcome), extra)
         : unknownProduct(order.name, similar, extra);
     }
-    void reply.headers({ [headerNames.idempotencyKey]: key, ...writePlacedHeaders(outcome) });
+    reply.headers({ [headerNames.idempotencyKey]: key, ...writePlacedHeaders(outcome) });
     return { data: { order_number: outcome.orderNumber } };
   }
 
@@ -100,7 +99,7 @@ export class OrdersController {
   })
   @ApiOkResponse({ type: OrderAnswer })
   @ApiProblems('order-not-found', 'overloaded', 'bad-gateway', 'no-leader')
-  async find(@Param('number') rawNumber: string, @Req() request: FastifyRequest): Promise<OrderAnswer> {
+  async find(@Param('number') rawNumber: string, @Req() request: AnyRequest): Promise<OrderAnswer> {
     const number = parseOrderNumber(rawNumber);
     if (number === undefined) throw new ProblemError('order-not-found', 'Order numbers are 0, 1, 2, …');
     const { found, attempts, leader } = await this.lookUpOrder.execute(number);

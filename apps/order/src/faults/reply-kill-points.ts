@@ -3,7 +3,7 @@ import { orderRoutes } from '@toystore/contracts';
 import { FaultBoard, type StreamedRoutes } from '@toystore/service';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { type Observable, tap } from 'rxjs';
-import { placeOrderRoute } from '../streamed-routes.js';
+import { placeOrderRoute } from '../place-order.controller.js';
 
 /** The same points around the answer that goes over a stream. */
 export function withReplyKillPoints(real: StreamedRoutes, board: FaultBoard): StreamedRoutes {

@@ -23,7 +23,13 @@ export interface StreamedCall {
   readonly reply: StreamedReply;
 }
 
-export class StreamedReply {
+/** What a controller needs of a reply: Fastify's has it, and so has `StreamedReply`. */
+export interface ReplyHeaders {
+  header(name: string, value: string): unknown;
+  headers(values: Readonly<Record<string, string>>): unknown;
+}
+
+export class StreamedReply implements ReplyHeaders {
   readonly collected: Record<string, string> = {};
 
   header(name: string, value: string): this {

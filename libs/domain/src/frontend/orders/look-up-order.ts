@@ -48,7 +48,7 @@ export class LookUpOrder {
 
   private async ask(number: OrderNumber, leader: Leader, { deadline, signal }: Attempt): Promise<FoundOrder> {
     const answer = await this.group
-      .replica(leader.id)
+      .replica(leader)
       .getOrder(number, { deadlineMs: deadline - performance.now(), signal });
     switch (answer.kind) {
       case 'order':

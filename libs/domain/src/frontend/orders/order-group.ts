@@ -11,7 +11,7 @@ export type OrderReplica = Pick<OrderClient, 'placeOrder' | 'getOrder'>;
 export interface OrderGroup {
   /** Like `LeaderDirectory.call`: runs `fn` against the leader, again after a leader change, until the deadline. */
   call<T>(fn: (leader: Leader, attempt: Attempt) => Promise<T>, options?: CallOptions): Promise<T>;
-  replica(id: string): OrderReplica;
+  replica(leader: Leader): OrderReplica;
   /** The base URL of a member, for a hint that names it by id. */
   urlOf(id: string): string | undefined;
 }

@@ -81,7 +81,7 @@ export class SubmitOrder {
     { deadline, signal, indeterminateBefore }: Attempt,
   ): Promise<OrderOutcome> {
     const answer = await this.group
-      .replica(leader.id)
+      .replica(leader)
       .placeOrder({ ...request, deadlineMs: deadline - performance.now(), signal });
     const verdict = judgeAnswer(answer, indeterminateBefore);
     if (verdict.kind === 'final') return verdict.outcome;

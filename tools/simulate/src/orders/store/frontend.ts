@@ -161,7 +161,7 @@ export class Frontend implements Service {
     const { store, process, name } = this;
     return {
       call: (fn, options) => directory.call(fn, options),
-      replica: (id) => {
+      replica: ({ id }) => {
         const replica = this.store.replica(id);
         return {
           placeOrder: async (order) => {
