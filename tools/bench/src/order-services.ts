@@ -33,6 +33,8 @@ export async function bareRoute(): Promise<OrderService> {
   return { name: 'a bare route', url, cpuMicros: () => ({ route: cpuMicrosOf(pid) }), stop };
 }
 
+export const plainServiceName = 'a plain service on PostgreSQL';
+
 /** One transaction an order, on disk at a synchronous standby too; undefined where PostgreSQL is not installed. */
 export async function plainService(): Promise<OrderService | undefined> {
   if (!hasPostgres) return undefined;
@@ -43,7 +45,7 @@ export async function plainService(): Promise<OrderService | undefined> {
     const service = await startYardstick('plain-order-service.js', env);
     const servers = await Promise.all([primary, standby].map(postmasterOf));
     return {
-      name: 'a plain service on PostgreSQL',
+      name: plainServiceName,
       url: service.url,
       cpuMicros: () => ({
         service: cpuMicrosOf(service.pid),

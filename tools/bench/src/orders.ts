@@ -3,7 +3,7 @@ import { median, quantile, round } from './figures.js';
 import { lightOrderLoad } from './light-order-load.js';
 import { MachineSpeed, quickest, type Timed, whileIdle } from './machine-speed.js';
 import type { Measurement } from './measurement.js';
-import { bareRoute, type OrderService, plainService, storeService } from './order-services.js';
+import { bareRoute, type OrderService, plainService, plainServiceName, storeService } from './order-services.js';
 
 interface Round extends Timed {
   readonly perSecond: number;
@@ -17,6 +17,9 @@ interface Round extends Timed {
 const leadInSeconds = 1;
 /** A machine that others keep busy is not waited for longer than this. */
 const patienceMinutes = 12;
+
+/** What the store is to take, by connections; the plain service = 1. */
+const sharesAimedAt: Readonly<Record<number, number>> = { 1: 0.6, 16: 1.4, 64: 2.5 };
 
 interface Contestant {
   readonly service: OrderService;
@@ -111,7 +114,8 @@ async function measure(
 const sumOf = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0);
 
 function ratesOf(contestants: readonly Contestant[], conditions: string): Measurement {
-  const [store, plain] = contestants as [Contestant, Contestant];
+  const [store] = contestants as [Contestant];
+  const plain = contestants.find(({ service }) => service.name === plainServiceName);
   const rateAt = ({ rounds }: Contestant, count: number): number =>
     median((rounds.get(count) ?? []).map(({ perSecond }) => perSecond));
   const shareOf = (other: Contestant, count: number): number => round(rateAt(store, count) / rateAt(other, count), 2);
@@ -131,7 +135,16 @@ function ratesOf(contestants: readonly Contestant[], conditions: string): Measur
   );
   const at = (count: number): number => Math.round(rateAt(store, count));
   const p50AtOne = round(median((store.rounds.get(1) ?? []).map(({ p50Ms }) => p50Ms)));
-  const share = shareOf(plain, 16);
+  const shareGoals = [...store.rounds.keys()].flatMap((count) => {
+    const aim = sharesAimedAt[count];
+    if (plain === undefined || aim === undefined) return [];
+    const share = shareOf(plain, count);
+    return {
+      goal: `at ${count} connection${count === 1 ? '' : 's'} ${aim} times the orders of ${plainServiceName}`,
+      measured: `${share} times`,
+      met: share >= aim,
+    };
+  });
   return {
     title: 'Orders end to end: on disk at a majority, stock debited, caches invalidated',
     conditions,
@@ -141,11 +154,7 @@ function ratesOf(contestants: readonly Contestant[], conditions: string): Measur
       { goal: 'at least 2,000 orders/s at 16 connections', measured: `${at(16)}/s`, met: at(16) >= 2000 },
       { goal: 'at least 4,000 orders/s at 64 connections', measured: `${at(64)}/s`, met: at(64) >= 4000 },
       { goal: 'one shopper waits at most 5 ms (p50)', measured: `${p50AtOne} ms`, met: p50AtOne <= 5 },
-      {
-        goal: `at 16 connections at least half of what ${plain.service.name} takes`,
-        measured: `${share} of it`,
-        met: share >= 0.5,
-      },
+      ...shareGoals,
     ],
   };
 }
