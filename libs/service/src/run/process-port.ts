@@ -1,8 +1,12 @@
+import { optimizeEarly } from './early-optimization.js';
+
 /** What a running service needs of its process. A port, so that starts and ends can be tested without dying. */
 export interface ProcessPort {
   onSignal(signal: 'SIGTERM' | 'SIGINT', listener: () => void): void;
   /** What nobody caught, thrown or rejected. */
   onFailure(listener: (kind: 'uncaught exception' | 'unhandled rejection', error: unknown) => void): void;
+  /** The service is put together and listens. */
+  started?(): void;
   writeError(text: string): void;
   exit(code: number): void;
 }
@@ -14,6 +18,7 @@ export const ownProcess: ProcessPort = {
     process.on('uncaughtException', (error) => listener('uncaught exception', error));
     process.on('unhandledRejection', (error) => listener('unhandled rejection', error));
   },
+  started: optimizeEarly,
   writeError: (text) => void process.stderr.write(text),
   exit: (code) => process.exit(code),
 };

@@ -67,6 +67,7 @@ export async function runService(
   process.onSignal('SIGINT', () => run.onSignal('SIGINT'));
   try {
     await bootstrap(run);
+    process.started?.();
   } catch (error) {
     run.fail(error);
   }
