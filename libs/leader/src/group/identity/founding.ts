@@ -8,7 +8,8 @@ const tryAgainMs = 1000;
 
 /**
  * How a group comes by its id. Its leader draws one and puts it into the log, once every member is of a release that keeps
- * it: another one could write a snapshot in place of that entry, and come back without the id.
+ * it: another one could write a snapshot in place of that entry, and come back without the id. The version of a
+ * log (`ProposeOptions.needs`) cannot say so: it is the application's, and a group that only elects has none.
  */
 export class Founding {
   private tryAt = -Infinity;
