@@ -38,6 +38,11 @@ const noAmbient = [
   'console',
 ];
 
+const bannedSyntax = [
+  { selector: 'ExportDefaultDeclaration', message: 'Use a named export.' },
+  { selector: 'TSAsExpression > TSAnyKeyword', message: 'Say the type.' },
+];
+
 export default tseslint.config(
   {
     ignores: [
@@ -62,8 +67,8 @@ export default tseslint.config(
           enforceBuildableLibDependency: true,
           banTransitiveDependencies: false,
           allow: [],
-          // Its entries for database servers are loaded where one is used, the others always.
-          checkDynamicDependenciesExceptions: ['@quorumkit/leader'],
+          // Entries for database servers and the demonstration are loaded where they are used, the others always.
+          checkDynamicDependenciesExceptions: ['@quorumkit/leader', '@toystore/demo'],
           depConstraints: boundaries,
         },
       ],
@@ -72,11 +77,7 @@ export default tseslint.config(
       '@typescript-eslint/no-unused-vars': ['error', { argsIgnorePattern: '^_', varsIgnorePattern: '^_' }],
       'no-empty': ['error', { allowEmptyCatch: false }],
       'max-lines': ['error', { max: 400, skipBlankLines: true, skipComments: true }],
-      'no-restricted-syntax': [
-        'error',
-        { selector: 'ExportDefaultDeclaration', message: 'Use a named export.' },
-        { selector: 'TSAsExpression > TSAnyKeyword', message: 'Say the type.' },
-      ],
+      'no-restricted-syntax': ['error', ...bannedSyntax],
       'no-restricted-imports': [
         'error',
         { name: 'undici', message: 'Bun has an imitation of it that keeps no connections: import undici/index.js.' },
@@ -99,6 +100,22 @@ export default tseslint.config(
       },
     },
     rules: { '@typescript-eslint/no-require-imports': 'off', 'no-restricted-syntax': 'off' },
+  },
+  {
+    // Architecture invariant: a service does not know the demonstration. Its entry point may hand it one as an observer.
+    basePath: import.meta.dirname,
+    files: ['apps/{catalog,frontend,order}/src/**/*.ts'],
+    ignores: ['apps/*/src/program.ts', '**/*.spec.ts', '**/testing/**'],
+    rules: {
+      'no-restricted-syntax': [
+        'error',
+        ...bannedSyntax,
+        {
+          selector: 'Literal.source[value=/^@toystore.demo/]',
+          message: 'A service does not know the demonstration. Tell its Observer a ServiceEvent instead.',
+        },
+      ],
+    },
   },
   {
     // Architecture invariant: the consensus core and the cache core know no I/O, no clock and no randomness.

@@ -12,6 +12,6 @@ export default [
     ['catalog/calling', 'catalog/debits', 'catalog/import', 'catalog/products', 'catalog/restock', 'catalog/sales'],
     ['catalog/opening'],
     ['order/ledger', 'catalog/stock'], // the states that the two logs lead to
-    ['engine', 'products', 'streams', 'upgrade'],
+    ['engine', 'observer', 'products', 'streams', 'upgrade'],
   ]),
 ];

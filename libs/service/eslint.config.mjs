@@ -6,6 +6,7 @@ export default [
   layers(import.meta.dirname, [
     ['run', 'streams'], // start and shutdown; calls that come on a stream
     ['http', 'faults', 'metrics'], // the hardened server; injected faults; Prometheus
+    ['pages'], // files for browsers
     ['problem', 'health'], // error answers; readiness
     ['auth', 'config'], // signed calls; flags and environment
     ['log', 'launch'], // log lines; running a program from its bundle

@@ -1,6 +1,7 @@
 import type { Server } from 'node:http';
 import { CoherentCache, LeaseRenewer } from '@quorumkit/cache';
 import { StreamHost } from '@quorumkit/leader';
+import type { Observer } from '@toystore/domain/observer';
 import { callStreams } from '@toystore/domain/streams';
 import {
   authenticatorOf,
@@ -29,7 +30,7 @@ import { createHitPath } from './products/hit-path.js';
 import { createInvalidationPath } from './products/invalidation-path.js';
 import { serveInvalidations } from './products/streamed-invalidations.js';
 import { PublicModule } from './public.module.js';
-import { readPage } from './static-files/page.js';
+import { readStorefront } from './storefront/storefront-page.js';
 
 /** Longer than one question with its repetition. */
 const fillTimeoutMs = 1800;
@@ -42,7 +43,7 @@ const provenCaller = { verify: () => 'catalog' };
  * Puts the frontend together: two applications in one process, on two listeners, around one cache, one leader directory
  * and one authenticator. The internal one listens first: the catalog calls it back as soon as the cache asks for a lease.
  */
-export async function startFrontend(config: FrontendConfig, service: ServiceRun): Promise<void> {
+export async function startFrontend(config: FrontendConfig, service: ServiceRun, observer?: Observer): Promise<void> {
   const logger = createJsonLogger({ level: config.logLevel, worker: config.nodeId });
   service.useLogger(logger);
   service.useShutdownDelay(config.shutdownDelayMs);
@@ -72,16 +73,8 @@ export async function startFrontend(config: FrontendConfig, service: ServiceRun)
       },
       orders: { group: calls.orderGroup, deadlineMs: config.orderDeadlineMs, ordersMax: config.ordersMax },
       nomination: { directory: calls.directory, logger, heartbeatIntervalMs: config.heartbeatIntervalMs },
-      storefront: await readPage('storefront', { withoutLab: !config.hasLabPage }),
-      labPage: config.hasLabPage
-        ? {
-            // The lab's control endpoint, for those who have its token.
-            page: await readPage('lab-page', { connectTo: 'http://127.0.0.1:*' }),
-            frontend: config.nodeId,
-            orders: calls.directory,
-            catalog: calls.catalogGroup,
-          }
-        : undefined,
+      storefront: await readStorefront({ isObserved: observer !== undefined }),
+      observer,
       readiness: service.readiness,
       registry: register,
     }),
@@ -96,6 +89,13 @@ export async function startFrontend(config: FrontendConfig, service: ServiceRun)
   await compressLists(publicApp);
   publicApp.get(ApiDocument).describe(publicApp);
   const cache = publicApp.get(CoherentCache);
+  observer?.notice({
+    kind: 'started',
+    frontend: config.nodeId,
+    orders: calls.directory,
+    catalog: calls.catalogGroup,
+    cache,
+  });
   answerHit = createHitPath(cache, new RequestLog(logger, 'info'), publicApp);
   answerOrder = createOrderPath(publicApp.get(OrdersController), {
     log: new RequestLog(logger, 'info'),

@@ -5,5 +5,9 @@ import { startFrontend } from './frontend.js';
 
 export async function main(): Promise<void> {
   const home = storeHome(new URL('../../..', import.meta.url));
-  await runService((service) => startFrontend(readFrontendConfig(process.env, home), service));
+  await runService(async (service) => {
+    const config = readFrontendConfig(process.env, home);
+    const demo = config.hasLabPage ? await import('@toystore/demo/lab-page') : undefined;
+    await startFrontend(config, service, demo?.labPage());
+  });
 }

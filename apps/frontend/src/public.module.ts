@@ -1,12 +1,12 @@
 import { type DynamicModule, Module } from '@nestjs/common';
+import type { Observer } from '@toystore/domain/observer';
 import { HealthModule, MetricsModule, type Readiness } from '@toystore/service';
 import type { Registry } from 'prom-client';
 import { DocsModule } from './docs/docs.module.js';
-import { LabPageModule, type LabPageModuleOptions } from './lab-page/lab-page.module.js';
 import { NominationModule, type NominationModuleOptions } from './nomination/nomination.module.js';
 import { OrdersModule, type OrdersModuleOptions } from './orders/orders.module.js';
 import { ProductsModule, type ProductsModuleOptions } from './products/products.module.js';
-import type { Page } from './static-files/page.js';
+import type { Page } from '@toystore/service/pages';
 import { StorefrontModule } from './storefront/storefront.module.js';
 
 export interface PublicModuleOptions {
@@ -14,8 +14,7 @@ export interface PublicModuleOptions {
   readonly orders: Omit<OrdersModuleOptions, 'registry' | 'catalog'>;
   readonly nomination: NominationModuleOptions;
   readonly storefront: Page;
-  /** Undefined: the page does not exist here. */
-  readonly labPage: Omit<LabPageModuleOptions, 'products'> | undefined;
+  readonly observer: Observer | undefined;
   readonly readiness: Readiness;
   readonly registry: Registry;
 }
@@ -28,19 +27,18 @@ export class PublicModule {
     orders,
     nomination,
     storefront,
-    labPage,
+    observer,
     readiness,
     registry,
   }: PublicModuleOptions): DynamicModule {
-    const productsModule = ProductsModule.forRoot(products);
     return {
       module: PublicModule,
       imports: [
-        productsModule,
+        ProductsModule.forRoot(products),
         OrdersModule.forRoot({ ...orders, registry, catalog: products.catalog }),
         NominationModule.forRoot(nomination),
         StorefrontModule.forRoot(storefront),
-        ...(labPage === undefined ? [] : [LabPageModule.forRoot({ ...labPage, products: productsModule })]),
+        ...(observer === undefined ? [] : [observer.routes]),
         DocsModule,
         HealthModule.forRoot(readiness),
         MetricsModule.forRoot({ registry }),

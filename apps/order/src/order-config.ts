@@ -30,6 +30,8 @@ export const schema = {
   /** No delay by default: no balancer stands before a replica, and its callers find the next leader. */
   shutdownDelayMs: shutdownDelay({ defaultMs: 0 }),
   ...engineFields,
+  /** Off: the replica is started without an observer. */
+  hasMessageTrace: flag('MESSAGE_TRACE', { default: true }),
   /** Whether the process can be told to suffer faults; for tests of a store, never for one that is used. */
   faultInjection: flag('FAULT_INJECTION', { default: false }),
 };

@@ -1,11 +1,11 @@
 import { type DynamicModule, Module } from '@nestjs/common';
 import { type CallAuthenticator, type GroupOptions, LeaderModule, raft } from '@quorumkit/leader';
+import type { Observer } from '@toystore/domain/observer';
 import { HealthModule, MetricsModule, type Readiness } from '@toystore/service';
 import type { FaultMode } from './faults/fault-mode.js';
 import type { OrderConfig } from './order-config.js';
 import { OrderModule, type OrderModuleOptions } from './order.module.js';
-import { MessageTraceModule } from './message-trace/message-trace.module.js';
-import { MessageTracer } from './message-trace/message-tracer.js';
+import { observedPorts } from './observed-ports.js';
 
 export interface ReplicaModuleOptions {
   readonly config: OrderConfig;
@@ -17,6 +17,7 @@ export interface ReplicaModuleOptions {
   readonly engine?: GroupOptions['engine'];
   /** Present only when the process was started with fault injection. */
   readonly faults?: FaultMode | undefined;
+  readonly observer?: Observer | undefined;
 }
 
 /** The log since the last snapshot is in memory. Orders and keys are in parts, so that a snapshot is small however many there are. */
@@ -25,9 +26,16 @@ const limits = { snapshotEveryBytes: 16 * 1024 * 1024 };
 /** Everything that one process of the order group runs. All of its routes are internal. */
 @Module({})
 export class ReplicaModule {
-  static forRoot({ config, replica, auth, readiness, faults, ...given }: ReplicaModuleOptions): DynamicModule {
+  static forRoot({
+    config,
+    replica,
+    auth,
+    readiness,
+    faults,
+    observer,
+    ...given
+  }: ReplicaModuleOptions): DynamicModule {
     const { nodeId, members, dataDir } = config;
-    const tracer = new MessageTracer(nodeId);
     const engine = given.engine ?? raft({ priorityTakeoverStableMs: config.takeoverStableMs });
     return {
       module: ReplicaModule,
@@ -44,12 +52,12 @@ export class ReplicaModule {
               auth,
               engine,
               limits,
-              decorate: tracer.decorators(faults?.decorate),
+              decorate: observer === undefined ? faults?.decorate : observedPorts(nodeId, observer, faults?.decorate),
             },
           ],
         }),
         OrderModule.forRoot(replica),
-        MessageTraceModule.forRoot(tracer),
+        ...(observer === undefined ? [] : [observer.routes]),
         HealthModule.forRoot(readiness),
         MetricsModule.forRoot({ registry: replica.metrics }),
         ...(faults === undefined ? [] : [faults.module]),

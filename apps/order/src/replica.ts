@@ -11,6 +11,7 @@ import {
 } from '@toystore/service';
 import { register } from 'prom-client';
 import { storeEngine } from '@toystore/domain/engine';
+import type { Observer } from '@toystore/domain/observer';
 import { LogVersion } from '@toystore/domain/upgrade';
 import { callStreams } from '@toystore/domain/streams';
 import {
@@ -31,7 +32,7 @@ const succession = { waitMsMax: 1_200, lookAgainMs: 10 };
 const streamsGraceMs = 1_000;
 
 /** Puts one replica of the order group together and listens. */
-export async function startReplica(config: OrderConfig, service: ServiceRun): Promise<void> {
+export async function startReplica(config: OrderConfig, service: ServiceRun, observer?: Observer): Promise<void> {
   const logger = createJsonLogger({ level: config.logLevel, worker: config.nodeId });
   service.useLogger(logger);
   service.useShutdownDelay(config.shutdownDelayMs);
@@ -50,7 +51,15 @@ export async function startReplica(config: OrderConfig, service: ServiceRun): Pr
   };
 
   const engine = await storeEngine(config);
-  const module = ReplicaModule.forRoot({ config, replica, auth, readiness: service.readiness, faults, engine });
+  const module = ReplicaModule.forRoot({
+    config,
+    replica,
+    auth,
+    readiness: service.readiness,
+    faults,
+    engine,
+    observer,
+  });
   const app = await createServiceApp(module, { kind: 'internal', logger, auth: authenticator });
   const routes = app.get(PlaceOrderController).streamed;
   const serve = serveStreamedCalls(faults?.streamed(routes) ?? routes, { logger });

@@ -65,6 +65,7 @@ export { type Fault, type FaultKind, faultKinds, type KillPoint, killPoints, par
 export { faultMsMax, FaultRequest, FaultRequest as FaultOrder } from './faults/fault-request.js';
 export { FaultReport, PointPassages } from './faults/fault-report.js';
 export { Interrupts, type InterruptSignal } from './interrupts.js';
+export { LabError, type LabErrorCode } from './lab/lab-error.js';
 export type { Breakage, LabProcess, LabView } from './lab/lab-view.js';
 export {
   type MessageTrace,

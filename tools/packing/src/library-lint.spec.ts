@@ -9,6 +9,7 @@ type Case = readonly [title: string, file: string, code: string, complaint?: str
 
 const wire = 'leader/src/wire/calls/a.ts';
 const upwards = 'wire may not import group';
+const demonstration = "await import('@toystore/demo/message-trace');";
 const cases: readonly Case[] = [
   ['allows an import from below', wire, "import '../../primitives/b.js';"],
   ['allows a subfolder that is named like a higher layer', wire, "import '../group/b.js';"],
@@ -22,6 +23,8 @@ const cases: readonly Case[] = [
   ['refuses an import within a row', 'leader/src/engines/a.ts', "import '../directory/b.js';", 'engines may not'],
   ['refuses a clock in the consensus core', 'raft/src/election/a.ts', 'Date.now();', "Unexpected use of 'Date'"],
   ['refuses a clock in the core of the cache', 'cache/src/core/a.ts', 'Date.now();', "Unexpected use of 'Date'"],
+  ['refuses the demonstration in a service', '../apps/order/src/a.ts', demonstration, 'does not know the demo'],
+  ['allows the demonstration where a service is started', '../apps/order/src/program.ts', demonstration],
   ...libraries.map((name): Case => [`refuses an unlisted folder in ${name}`, `${name}/src/new/a.ts`, '', 'no layer']),
 ];
 

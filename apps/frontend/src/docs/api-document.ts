@@ -2,7 +2,7 @@ import type { INestApplication } from '@nestjs/common';
 import { DocumentBuilder, getSchemaPath, type OpenAPIObject, SwaggerModule } from '@nestjs/swagger';
 import { ProblemDetails } from '@toystore/contracts';
 import { describeMessages } from '@toystore/contracts/openapi';
-import { staticFile, type StaticFile } from '../static-files/static-file.js';
+import { staticFile, type StaticFile } from '@toystore/service/pages';
 import { describeHeaders } from './described-headers.js';
 import { describeServiceRoutes } from './service-routes.js';
 

@@ -1,6 +1,7 @@
 import { createRequire } from 'node:module';
 import { pathToFileURL } from 'node:url';
-import { applicationFolder, readStaticFile, type StaticFile } from '../static-files/static-file.js';
+import { readStaticFile, type StaticFile } from '@toystore/service/pages';
+import { applicationFolder } from '../application-folder.js';
 
 /**
  * The API page's files, read when they are first asked for: the bundle is large, and most processes never serve it.

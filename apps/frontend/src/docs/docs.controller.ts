@@ -2,7 +2,7 @@ import { Controller, Get, Param, Req, Res } from '@nestjs/common';
 import { ApiExcludeController } from '@nestjs/swagger';
 import { ProblemError } from '@toystore/service';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import { sendStaticFile } from '../static-files/static-file.js';
+import { sendStaticFile } from '@toystore/service/pages';
 import { ApiDocument } from './api-document.js';
 import { DocsFiles } from './docs-files.js';
 

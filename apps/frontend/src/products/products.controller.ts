@@ -22,7 +22,8 @@ import {
 } from '@toystore/contracts';
 import { ProblemError } from '@toystore/service';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import { entityTag, holds } from '../conditional-requests/entity-tag.js';
+import { holds } from '@toystore/service/pages';
+import { entityTag } from '../conditional-requests/entity-tag.js';
 import { ApiProblems } from '../docs/api-problems.decorator.js';
 import { CatalogReader, pagesMax } from './catalog-reader.js';
 import { compressedBytesMin } from './compressed-lists.js';

@@ -1,7 +1,7 @@
 import { Controller, Get, Inject, Param, Req, Res } from '@nestjs/common';
 import { ApiExcludeController } from '@nestjs/swagger';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import type { Page } from '../static-files/page.js';
+import type { Page } from '@toystore/service/pages';
 
 export const STOREFRONT = Symbol.for('@toystore/frontend:storefront');
 

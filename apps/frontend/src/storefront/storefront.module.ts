@@ -1,5 +1,5 @@
 import { type DynamicModule, Module } from '@nestjs/common';
-import type { Page } from '../static-files/page.js';
+import type { Page } from '@toystore/service/pages';
 import { STOREFRONT, StorefrontController } from './storefront.controller.js';
 
 @Module({})

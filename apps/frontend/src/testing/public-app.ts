@@ -1,6 +1,8 @@
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
+import { CoherentCache } from '@quorumkit/cache';
 import type { MemberReport } from '@quorumkit/leader';
 import { type ListCallOptions, productsPerPage, type StockListResult, type StockResult } from '@toystore/contracts';
+import { labPage } from '@toystore/demo/lab-page';
 import { createJsonLogger, createServiceApp, type FastPath, type JsonLogger, Readiness } from '@toystore/service';
 import { Registry } from 'prom-client';
 import { BehaviorSubject } from 'rxjs';
@@ -10,8 +12,7 @@ import { cacheRefusal } from '../products/cache-refusal.js';
 import { compressLists } from '../products/compressed-lists.js';
 import { CatalogReader } from '../products/catalog-reader.js';
 import { PublicModule } from '../public.module.js';
-import { Page } from '../static-files/page.js';
-import { staticFile } from '../static-files/static-file.js';
+import { Page, staticFile } from '@toystore/service/pages';
 import { ScriptedOrderGroup } from '@toystore/domain/testing';
 
 /** The catalog in memory: products in order, one version for all. */
@@ -85,6 +86,7 @@ export async function publicApp({
     leader$: () => new BehaviorSubject(undefined),
     checkLeader: async () => undefined,
   };
+  const observer = hasLabPage ? labPage() : undefined;
   const application = await createServiceApp(
     PublicModule.forRoot({
       products: {
@@ -102,19 +104,19 @@ export async function publicApp({
       orders: { group, deadlineMs: 1000 },
       nomination: { directory, logger, heartbeatIntervalMs: 3000 },
       storefront: page('Toy Store'),
-      labPage: hasLabPage
-        ? {
-            page: page('The lab page'),
-            frontend: 'frontend-test',
-            orders: { survey: async () => members, current: () => undefined },
-            catalog: { survey: async () => [] },
-          }
-        : undefined,
+      observer,
       readiness: new Readiness(),
       registry: new Registry(),
     }),
     { kind: 'public', logger, toProblem: cacheRefusal, ...(fastPath && { fastPath }) },
   );
+  observer?.notice({
+    kind: 'started',
+    frontend: 'frontend-test',
+    orders: { survey: async () => members, current: () => undefined },
+    catalog: { survey: async () => [] },
+    cache: application.get(CoherentCache),
+  });
   await compressLists(application);
   application.get(ApiDocument).describe(application);
   await application.init();

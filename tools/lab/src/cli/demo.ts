@@ -3,10 +3,10 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Interrupts } from '@toystore/contracts';
+import { tourOf } from '@toystore/demo/tour';
 import { messageOf } from '../lab-error.js';
 import type { LocalStore } from '../store/local-store.js';
 import { startStore } from '../store/start-store.js';
-import { tourOf } from '../tour/tour-steps.js';
 
 /**
  * Starts a store of its own, takes the guided tour by itself, and says whether every step went as promised. Resolves to the

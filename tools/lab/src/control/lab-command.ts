@@ -1,8 +1,8 @@
 import type { TrafficWish } from '@toystore/contracts';
+import { parseTrafficWish } from '@toystore/demo/traffic';
 import { LabError } from '../lab-error.js';
 import type { Cut, ProcessPair } from '../network/link-table.js';
 import { parseSignal } from '../supervision/kill-signal.js';
-import { parseTrafficWish } from '../traffic/arrivals.js';
 import type { AcknowledgedOrder } from '../verification/acknowledged-orders.js';
 
 /** What a running lab can be asked to do. */

@@ -1,4 +1,5 @@
 import type { MessageTrace, ToyImportReport } from '@toystore/contracts';
+import { Traffic } from '@toystore/demo/traffic';
 import { wishFault, type FaultedProcess, type FaultWish } from '../faults/process-faults.js';
 import { LabError } from '../lab-error.js';
 import { type ExportReport, exportStore } from '../moving/export-store.js';
@@ -12,8 +13,7 @@ import type { ServicePeers } from '../observation/service-peers.js';
 import { withRefusal } from '../observation/refused-orders.js';
 import { reportStatus, unobserved, type StatusReport } from '../observation/status-report.js';
 import type { NamedProcess, ServiceStanding, Supervisor } from '../supervision/supervisor.js';
-import { replicaPorts } from '../traffic/store-traffic.js';
-import { Traffic } from '../traffic/traffic.js';
+import { replicaPorts } from './store-traffic.js';
 import { exportToys, importToys, type ToyExport, type ToyImport } from '../toys/toy-list-transfer.js';
 import type { StoreMembers } from '../verification/take-snapshot.js';
 import { takeSnapshot } from '../verification/take-snapshot.js';
@@ -71,8 +71,9 @@ export class LocalStore {
     this.release = options.release;
     this.traffic = new Traffic({
       urls: this.urls,
-      ...replicaPorts(this.supervisor, this.peers),
-      verify: (acknowledged) => this.verify({ acknowledged, allowUnchecked: true }),
+      ...replicaPorts(this.supervisor, this.peers, (acknowledged) =>
+        this.verify({ acknowledged, allowUnchecked: true }),
+      ),
     });
     this.stopped = new Promise((resolve) => {
       this.noteStopped = resolve;

@@ -1,8 +1,8 @@
+import { tourOf, tourStep } from '@toystore/demo/tour';
 import type { LabCommand } from '../control/lab-command.js';
 import { parseFaultWish } from '../faults/process-faults.js';
 import { breakagesOf } from '../hints/breakages.js';
 import { suggestionsFor } from '../hints/suggestions.js';
-import { tourOf, tourStep } from '../tour/tour-steps.js';
 import { labViewOf } from './lab-view.js';
 import type { LocalStore } from './local-store.js';
 

@@ -1,0 +1,46 @@
+import type { LogStore, PeerTransport, PortDecorators } from '@quorumkit/leader';
+import type { Observer } from '@toystore/domain/observer';
+import { withMethods } from './with-methods.js';
+
+type Listener = Pick<Observer, 'notice'>;
+
+/** Tells an observer what passes a replica's disk and network, around the decorators that the group has already. */
+export function observedPorts(replica: string, observer: Listener, given: PortDecorators = {}): PortDecorators {
+  return {
+    ...given,
+    store: (real) => observedStore(given.store?.(real) ?? real, observer),
+    transport: (real) => observedTransport(given.transport?.(real) ?? real, observer, replica),
+  };
+}
+
+function observedStore(real: LogStore, observer: Listener): LogStore {
+  return withMethods(real, {
+    open: async () => {
+      const stored = await real.open();
+      observer.notice({ kind: 'stored', entries: stored.entries });
+      return stored;
+    },
+    append: async (batch) => {
+      await real.append(batch);
+      observer.notice({ kind: 'stored', entries: batch.entries, truncateFrom: batch.truncateFrom });
+    },
+  });
+}
+
+function observedTransport(real: PeerTransport, observer: Listener, replica: string): PeerTransport {
+  return withMethods(real, {
+    open: (receiver) =>
+      real.open(
+        withMethods(receiver, {
+          message: (from, message) => {
+            observer.notice({ kind: 'received', from, to: replica, message });
+            receiver.message(from, message);
+          },
+        }),
+      ),
+    send: (envelope) => {
+      observer.notice({ kind: 'sent', from: replica, to: envelope.to, message: envelope.message });
+      real.send(envelope);
+    },
+  });
+}

@@ -1,0 +1,12 @@
+import workspace from '../../eslint.config.mjs';
+import { layers } from '../../tools/eslint-layers.mjs';
+
+export default [
+  ...workspace,
+  layers(import.meta.dirname, [
+    ['server', 'tour'], // the player without a store; the guided tour
+    ['lab-page', 'message-trace', 'traffic'], // observers of frontend and order replica; shoppers
+    ['live', 'player'], // from here on down, code runs in browsers
+    ['picture', 'recording'],
+  ]),
+];

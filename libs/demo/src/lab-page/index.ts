@@ -1,0 +1,1 @@
+export { labPage } from './lab-page.module.js';

@@ -1,0 +1,62 @@
+import { Controller, Get, Header, Inject, Param, Req, Res } from '@nestjs/common';
+import { ApiExcludeEndpoint, ApiOkResponse, ApiOperation, ApiParam, ApiResponse, ApiTags } from '@nestjs/swagger';
+import { ClusterAnswer, ExplanationAnswer, problemTypes, problemTypeUri } from '@toystore/contracts';
+import { ProblemError } from '@toystore/service';
+import type { FastifyReply, FastifyRequest } from 'fastify';
+import { productKeyInPath } from '@toystore/domain/products';
+import type { ClusterWatch } from './cluster-watch.js';
+import { fileRoutes, PageFiles } from './page-files.js';
+
+export const CLUSTER_WATCH = Symbol('cluster watch');
+
+/** The live cluster page, and what it shows. For looking only: nothing can be changed here, and no address is told. */
+@ApiTags('lab')
+@Controller('lab')
+export class LabPageController {
+  constructor(
+    private readonly files: PageFiles,
+    @Inject(CLUSTER_WATCH) private readonly watch: () => ClusterWatch,
+  ) {}
+
+  @Get()
+  @ApiExcludeEndpoint()
+  async page(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
+    (await this.files.folder('files')).open(request, reply);
+  }
+
+  @Get(fileRoutes)
+  @ApiExcludeEndpoint()
+  file(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
+    return this.files.send(request, reply);
+  }
+
+  @Get('cluster')
+  @Header('cache-control', 'no-store')
+  @ApiOperation({
+    summary: 'The running store as this frontend sees it',
+    description: 'Who leads, what each member says of itself, and what the cache holds. Members are asked for this.',
+  })
+  @ApiOkResponse({ type: ClusterAnswer })
+  async cluster(): Promise<ClusterAnswer> {
+    return { data: await this.watch().view() };
+  }
+
+  @Get('explain/:name')
+  @Header('cache-control', 'no-store')
+  @ApiOperation({
+    summary: 'Why a request for a toy would be a hit or not',
+    description: "Of this frontend's cache, now, and what became of the requests so far. Changes nothing.",
+  })
+  @ApiParam({ name: 'name', example: 'tux' })
+  @ApiOkResponse({ type: ExplanationAnswer })
+  @ApiResponse({
+    status: 404,
+    description: `${problemTypes['unknown-product'].title} (\`${problemTypeUri('unknown-product')}\`)`,
+    content: { 'application/problem+json': { schema: { $ref: '#/components/schemas/ProblemDetails' } } },
+  })
+  explain(@Param('name') rawName: string): ExplanationAnswer {
+    const key = productKeyInPath(rawName);
+    if (key === undefined) throw new ProblemError('unknown-product', 'This cannot be the name of a product.');
+    return { data: this.watch().explain(key) };
+  }
+}

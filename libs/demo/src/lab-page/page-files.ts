@@ -1,0 +1,40 @@
+import { type Page, readPage } from '@toystore/service/pages';
+import type { FastifyReply, FastifyRequest } from 'fastify';
+
+const project = new URL('../../', import.meta.url);
+
+const own = (name: string): readonly string[] => [`src/${name}/`, `dist/browser/${name}/`];
+
+/** What browsers load, by its name below `/lab`. */
+const folders = {
+  files: own('live'),
+};
+type Folder = keyof typeof folders;
+
+/** The routes of all files, below `/lab`. */
+export const fileRoutes = Object.keys(folders).map((folder) => `${folder}/:file`);
+
+/** The files of the lab's pages. A folder is read when it is first asked for: most processes never serve one. */
+export class PageFiles {
+  private readonly read = new Map<Folder, Promise<Page>>();
+
+  /** Answers a request for one of the {@link fileRoutes}. */
+  async send(request: FastifyRequest, reply: FastifyReply): Promise<void> {
+    const page = await this.folder(request.routeOptions.url?.split('/').at(-2) as Folder);
+    page.sendFile((request.params as { readonly file: string }).file, request, reply);
+  }
+
+  folder(name: Folder): Promise<Page> {
+    let page = this.read.get(name);
+    if (page === undefined) {
+      page = readPage(
+        folders[name].map((folder) => new URL(folder, project)),
+        // The lab's control endpoint, for those who have its token.
+        name === 'files' ? { connectTo: 'http://127.0.0.1:*' } : {},
+      );
+      this.read.set(name, page);
+      page.catch(() => this.read.delete(name));
+    }
+    return page;
+  }
+}

@@ -1,0 +1,1 @@
+export { tourOf, tourStep } from './tour-steps.js';

@@ -1,0 +1,93 @@
+import { randomUUID } from 'node:crypto';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { LabError, StoreClient, type TourResult, UndiciTransport } from '@toystore/contracts';
+import type { TouredStore } from './toured-store.js';
+
+/** For a broken store, not for a slow machine. */
+export const patienceMs = 60_000;
+const pollMs = 50;
+/** So that a leader dies in the middle of orders. */
+const ordersBefore = 40;
+
+/** A store without faults has no network that can be cut: to the others a paused leader looks the same. */
+export async function silenceLeader(store: TouredStore): Promise<string> {
+  if (store.hasFaults && !store.isOnServer)
+    return `${(await store.cut('leader', 'replicas')).cut[0]?.a ?? 'The leader'} was cut off`;
+  const { name } = await store.pause('leader');
+  return store.isOnServer ? `${name} was paused` : `${name} was paused, for this store was started without --faults`;
+}
+
+export async function letShoppersIn({ traffic }: TouredStore): Promise<void> {
+  if (traffic.view().state === 'leaving') await traffic.stop();
+  if (traffic.view().state === 'idle') traffic.start({ perSecond: 40, orderShare: 0.5, seconds: 180 });
+  await until('shoppers have bought something', () => Promise.resolve(traffic.view().totals.orders >= ordersBefore));
+}
+
+/** Waits until orders go through again, and says how long they did not. */
+export async function missed({ traffic }: TouredStore, what: string): Promise<TourResult> {
+  const latest = () => traffic.view().marks.findLast(({ silentMs }) => silentMs !== null);
+  await until('orders go through again', () => Promise.resolve(latest()?.isSilent === false));
+  const seconds = ((latest()?.silentMs ?? 0) / 1_000).toFixed(2);
+  return { ok: true, found: `${what}. For ${seconds} s nobody got an order through.` };
+}
+
+/** Waits until every replica has applied what any of them has now; resolves to how many entries that are. */
+export async function untilAllHaveCaughtUp(store: TouredStore): Promise<number> {
+  const applied = async (): Promise<readonly number[]> =>
+    (await store.status()).services.flatMap(({ kind, appliedIndex }) => (kind === 'order' ? [appliedIndex ?? 0] : []));
+  const goal = Math.max(...(await applied()));
+  await until('everybody has caught up', async () => (await applied()).every((index) => index >= goal));
+  return goal;
+}
+
+/** One that every store has that was not given a list of its own. */
+const usualToy = 'tux';
+
+export async function toyOf(store: TouredStore): Promise<string> {
+  return withShop(store, async (shop) => {
+    if ((await shop.product(usualToy, { deadlineMs: 30_000 })).kind === 'product') return usualToy;
+    const list = await shop.products({ deadlineMs: 30_000 });
+    return list.kind === 'products' ? (list.products[0]?.name ?? usualToy) : usualToy;
+  });
+}
+
+/** Resolves to the number of the order. Shoppers may have left nothing; then it waits until the catalog restocks. */
+export async function buyToy(store: TouredStore, name: string): Promise<number> {
+  for (const deadline = performance.now() + patienceMs; ; await sleep(pollMs)) {
+    const order = { name, quantity: 1, key: randomUUID(), deadlineMs: 30_000 };
+    const answer = await withShop(store, (shop) => shop.placeOrder(order));
+    if (answer.kind === 'placed') return answer.orderNumber;
+    if (answer.kind !== 'insufficient_stock' || performance.now() > deadline)
+      throw new LabError('no-answer', `The order was not placed: ${answer.detail}`, { definite: false });
+  }
+}
+
+/** How many a shopper is shown who looks now; the next one may be answered from the cache. */
+export async function lookAtToy(store: TouredStore, name: string): Promise<number> {
+  const answer = await withShop(store, (shop) => shop.product(name, { deadlineMs: 5_000 }));
+  return answer.kind === 'product' ? answer.product.quantity : 0;
+}
+
+/** What a request for the toy would be at the first frontend. */
+export async function servingOf(store: TouredStore, name: string): Promise<string> {
+  const [frontend] = (await store.explain(name)).frontends;
+  return frontend?.kind === 'explained' ? frontend.wouldServe : 'nothing';
+}
+
+async function withShop<T>({ url }: TouredStore, ask: (shop: StoreClient) => Promise<T>): Promise<T> {
+  const transport = new UndiciTransport({ baseUrl: url, receiver: 'store', connections: 1 });
+  try {
+    return await ask(new StoreClient(transport, { sessionId: 'lab-tour' }));
+  } finally {
+    await transport.close();
+  }
+}
+
+export async function until(what: string, isSo: () => Promise<boolean>): Promise<void> {
+  const deadline = performance.now() + patienceMs;
+  while (!(await isSo())) {
+    if (performance.now() > deadline)
+      throw new LabError('not-ready', `Waited ${patienceMs / 1_000} s in vain until ${what}.`, { definite: false });
+    await sleep(pollMs);
+  }
+}

@@ -1,0 +1,25 @@
+import { LabError, trafficLimits, type TrafficWish } from '@toystore/contracts';
+
+/** Reads what came over the wire; throws a refusal that names what is wrong with it. */
+export function parseTrafficWish({ perSecond, orderShare, seconds }: Readonly<Record<string, unknown>>): TrafficWish {
+  const { perSecondMax, secondsMax } = trafficLimits;
+  const isWithin = (value: unknown, min: number, max: number): value is number =>
+    typeof value === 'number' && value >= min && value <= max;
+  const problems = [
+    ...(isWithin(perSecond, 1, perSecondMax) ? [] : [`'perSecond' must be a number from 1 to ${perSecondMax}`]),
+    ...(isWithin(orderShare, 0, 1) ? [] : [`'orderShare' must be a number from 0 to 1`]),
+    ...(isWithin(seconds, 1, secondsMax) ? [] : [`'seconds' must be a number from 1 to ${secondsMax}`]),
+  ];
+  if (problems.length > 0) throw new LabError('invalid-command', `No shopper came: ${problems.join('; ')}.`);
+  return { perSecond, orderShare, seconds } as TrafficWish;
+}
+
+/** How many requests are due after a time. They come evenly, however long the answers take. */
+export function arrivedAfter(ms: number, { perSecond, seconds }: TrafficWish): number {
+  return Math.floor((Math.min(ms, seconds * 1_000) * perSecond) / 1_000);
+}
+
+/** Whether a request, counted from 0, is an order: those are spread evenly among the looks. */
+export function isOrder(request: number, { orderShare }: TrafficWish): boolean {
+  return Math.floor((request + 1) * orderShare) > Math.floor(request * orderShare);
+}

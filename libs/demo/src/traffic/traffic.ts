@@ -1,0 +1,102 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { LabError, type TrafficCheck, type TrafficMark, type TrafficView, type TrafficWish } from '@toystore/contracts';
+import { type AcknowledgedOrder, Shopping } from './shopping.js';
+import { ShoppingRecord } from './shopping-record.js';
+
+export interface TrafficPorts {
+  /** The frontends. */
+  readonly urls: readonly string[];
+  /** Begins a check that looks at each order once, while more are placed. */
+  readonly runningCheck: () => { look(acknowledged: readonly AcknowledgedOrder[]): Promise<TrafficCheck> };
+  /** Checks all orders and every invariant, on the store at rest. Never rejects. */
+  readonly checkAll: (acknowledged: readonly AcknowledgedOrder[]) => Promise<TrafficCheck>;
+  /** Who leads the order replicas. */
+  readonly whoLeads: () => Promise<{ readonly name: string; readonly term: number } | undefined>;
+}
+
+const leaderPollMs = 100;
+const checkEveryMs = 1_500;
+
+/** The shoppers of a local store, what they see, and whether their orders are there. */
+export class Traffic {
+  private shopping: Shopping | undefined;
+  private isBusy = false;
+  private check: TrafficCheck | null = null;
+  private ended: Promise<void> = Promise.resolve();
+
+  constructor(private readonly ports: TrafficPorts) {}
+
+  /** Lets shoppers in; they leave after the time that is wished for. Refuses while others are there. */
+  start(wish: TrafficWish): void {
+    if (this.isBusy)
+      throw new LabError('already-running', 'There are shoppers already. Send them home first; nothing was changed.');
+    this.isBusy = true;
+    this.check = null;
+    this.shopping = new Shopping(this.ports.urls, wish);
+    this.ended = this.accompany(this.shopping);
+  }
+
+  /** Resolves when the shoppers have left and all their orders are checked. */
+  async stop(): Promise<TrafficView> {
+    this.shopping?.close();
+    await this.ended;
+    return this.view();
+  }
+
+  /** For a store that is being stopped: nobody waits for an answer, and nothing more is checked. */
+  async abandon(): Promise<void> {
+    this.shopping?.abandon();
+    await this.shopping?.left;
+  }
+
+  view(): TrafficView {
+    const nowMs = performance.now();
+    const { shopping, check } = this;
+    return {
+      state: !this.isBusy ? 'idle' : shopping?.isOpen === true ? 'shopping' : 'leaving',
+      wish: shopping?.wish ?? null,
+      remainingMs: shopping?.remainingMs ?? 0,
+      ...(shopping?.record ?? new ShoppingRecord(nowMs)).view(nowMs),
+      check,
+    };
+  }
+
+  /** Carries something out and marks it in the record of those who shop meanwhile. */
+  async noted<T>(kind: TrafficMark['kind'], carryOut: () => T | Promise<T>, text: (result: T) => string): Promise<T> {
+    const fromMs = performance.now();
+    const result = await carryOut();
+    this.shopping?.record.note({ kind, text: text(result), fromMs, doneMs: performance.now() });
+    return result;
+  }
+
+  /** Marks what has just happened by itself. */
+  note(kind: TrafficMark['kind'], text: string): void {
+    const nowMs = performance.now();
+    this.shopping?.record.note({ kind, text, fromMs: nowMs, doneMs: nowMs });
+  }
+
+  private async accompany(shopping: Shopping): Promise<void> {
+    await Promise.all([shopping.left, this.watchLeader(shopping), this.checkMeanwhile(shopping)]);
+    if (!shopping.isAbandoned) this.check = await this.ports.checkAll(shopping.acknowledged);
+    this.isBusy = false;
+  }
+
+  private async watchLeader(shopping: Shopping): Promise<void> {
+    let before = await this.ports.whoLeads();
+    while (shopping.isOpen) {
+      await sleep(leaderPollMs);
+      const now = await this.ports.whoLeads();
+      if (now === undefined) continue;
+      if (before !== undefined && now.term > before.term) this.note('election', `${now.name} leads`);
+      before = now;
+    }
+  }
+
+  private async checkMeanwhile(shopping: Shopping): Promise<void> {
+    const check = this.ports.runningCheck();
+    while (shopping.isOpen) {
+      await sleep(Math.min(checkEveryMs, shopping.remainingMs));
+      this.check = await check.look(shopping.acknowledged);
+    }
+  }
+}

@@ -1,0 +1,1 @@
+export type { Observer, ServiceEvent } from './observer.js';

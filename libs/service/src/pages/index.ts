@@ -1,0 +1,3 @@
+export { holds } from './if-none-match.js';
+export { Page, readPage } from './page.js';
+export { readStaticFile, sendStaticFile, staticFile, type StaticFile } from './static-file.js';

@@ -1,0 +1,67 @@
+import { readdir } from 'node:fs/promises';
+import { ProblemError } from '../problem/problem-error.js';
+import type { FastifyReply, FastifyRequest } from 'fastify';
+import { readStaticFile, sendStaticFile, staticFile, type StaticFile, type StaticFiles } from './static-file.js';
+
+export interface PageOptions {
+  /** Changes the markup of `index.html` when it is read. */
+  readonly edit?: ((markup: string) => string) | undefined;
+  /** Other origins that the page's scripts may call, in the form of a content security policy. */
+  readonly connectTo?: string;
+}
+
+/** One page of the store, and the few files that it consists of. */
+export class Page {
+  private readonly policy: string;
+
+  constructor(
+    private readonly files: StaticFiles,
+    { connectTo }: PageOptions = {},
+  ) {
+    // Scripts, styles, pictures and calls of this origin only; nothing inline, no framing.
+    this.policy =
+      "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; " +
+      `connect-src 'self'${connectTo === undefined ? '' : ` ${connectTo}`}; ` +
+      "base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+  }
+
+  /** Answers with the page itself. */
+  open(request: FastifyRequest, reply: FastifyReply): void {
+    this.sendFile('index.html', request, reply);
+  }
+
+  /** @throws ProblemError `not-found` */
+  sendFile(name: string, request: FastifyRequest, reply: FastifyReply): void {
+    const file = this.files.get(name);
+    if (!file) throw new ProblemError('not-found', 'This page has no such file.');
+    void reply.header('content-security-policy', this.policy);
+    sendStaticFile(file, request, reply);
+  }
+}
+
+/** `theme.css` and `icon.svg`, which every page has. */
+const themeFolder = new URL('../../src/pages/', import.meta.url);
+
+/** Reads the markup, styles, pictures and scripts in these folders. @throws when one is missing, as before a build */
+export async function readPage(folders: readonly URL[], options: PageOptions = {}): Promise<Page> {
+  const files = new Map<string, StaticFile>();
+  for (const folder of [themeFolder, ...folders]) {
+    for (const file of await filesIn(folder)) {
+      if (/\.(?:html|css|svg|js)$/.test(file)) files.set(file, await readStaticFile(new URL(file, folder)));
+    }
+  }
+  const index = files.get('index.html');
+  if (options.edit !== undefined && index !== undefined)
+    files.set('index.html', staticFile(Buffer.from(options.edit(index.body.toString('utf8'))), index.contentType));
+  return new Page(files, options);
+}
+
+async function filesIn(folder: URL): Promise<string[]> {
+  try {
+    return await readdir(folder);
+  } catch (cause) {
+    throw new Error(`The page's folder ${folder.pathname} cannot be read. Build the application first: npm run build`, {
+      cause,
+    });
+  }
+}

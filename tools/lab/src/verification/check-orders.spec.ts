@@ -1,0 +1,73 @@
+import { describe, expect, it } from '@jest/globals';
+import { shoppersName } from '@toystore/demo/traffic';
+import type { AcknowledgedOrder } from './acknowledged-orders.js';
+import { RunningCheck, wholeCheck } from './check-orders.js';
+
+const acknowledged = (number: number, key = `key-${number}`): AcknowledgedOrder => ({
+  number,
+  name: 'tux',
+  quantity: 1,
+  key,
+  source: shoppersName,
+});
+const held = (...numbers: number[]) => numbers.map((number) => ({ number, name: 'tux', quantity: 1 }));
+
+describe('the check while shoppers shop', () => {
+  it('asks for what is new and leaves what the replica may not have applied yet for later', async () => {
+    const asked: number[] = [];
+    const answers = [held(3, 4), held(5, 6)];
+    const check = new RunningCheck((from) => {
+      asked.push(from);
+      return Promise.resolve({ replica: 'order-1', orders: answers.shift() ?? [] });
+    });
+
+    const first = await check.look([acknowledged(3), acknowledged(5)]);
+    const second = await check.look([acknowledged(3), acknowledged(5), acknowledged(6)]);
+
+    expect(first).toMatchObject({ checked: 1, lost: 0, ok: true });
+    expect(second).toMatchObject({ checked: 3, lost: 0, ok: true });
+    expect(asked).toEqual([3, 5]);
+  });
+
+  it('finds an order that is lost, and one that was placed twice', async () => {
+    const check = new RunningCheck(() => Promise.resolve({ replica: 'order-1', orders: held(3, 5, 6) }));
+
+    const found = await check.look([acknowledged(3), acknowledged(4), acknowledged(5), acknowledged(6, 'key-5')]);
+
+    expect(found).toMatchObject({ checked: 4, lost: 1, doubled: 1, ok: false });
+    expect(found.remarks[0]).toBe('Order 4 was acknowledged as 1 tux (the shoppers), but it does not exist.');
+  });
+
+  it('checks nothing while no replica answers', async () => {
+    const check = new RunningCheck(() => Promise.resolve(undefined));
+
+    expect(await check.look([acknowledged(3)])).toMatchObject({ checked: 0, ok: true });
+  });
+});
+
+describe('the check when they have left', () => {
+  it('counts an order that every replica lacks once, and says who could not be asked', () => {
+    const lacks = (subject: string) => ({ invariant: 'acknowledged-orders' as const, subject, detail: `${subject}!` });
+
+    expect(
+      wholeCheck(
+        {
+          ok: false,
+          orders: 9,
+          replicas: [],
+          products: [],
+          unchecked: [{ name: 'order-3', state: 'dead' }],
+          violations: [lacks('order-1'), lacks('order-2')],
+        },
+        9,
+      ),
+    ).toEqual({
+      kind: 'whole',
+      checked: 9,
+      lost: 1,
+      doubled: 0,
+      remarks: ['order-1!', 'order-2!', 'order-3 is dead: its copy was not checked.'],
+      ok: false,
+    });
+  });
+});

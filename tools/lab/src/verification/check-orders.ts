@@ -1,0 +1,72 @@
+import type { OrderView, TrafficCheck } from '@toystore/contracts';
+import { shoppersName } from '@toystore/demo/traffic';
+import { acknowledgedViolations, duplicateViolations, type AcknowledgedOrder } from './acknowledged-orders.js';
+import type { VerifyReport } from './verify-report.js';
+
+const remarksMax = 5;
+
+/** One replica's orders from a number on. */
+export interface ListedOrders {
+  readonly replica: string;
+  readonly orders: readonly OrderView[];
+}
+
+/**
+ * Checks orders while more of them are placed, each once. A replica applies orders in the order of their numbers: one that
+ * has a higher number has this one too, or it is lost. What is higher than all it has waits for the next look.
+ */
+export class RunningCheck {
+  private waiting: readonly AcknowledgedOrder[] = [];
+  private seen = 0;
+  private checked = 0;
+  private readonly lost: string[] = [];
+
+  /** @param list the orders of any replica, from that number on */
+  constructor(private readonly list: (from: number) => Promise<ListedOrders | undefined>) {}
+
+  async look(acknowledged: readonly AcknowledgedOrder[]): Promise<TrafficCheck> {
+    this.waiting = [...this.waiting, ...acknowledged.slice(this.seen)];
+    this.seen = acknowledged.length;
+    const from = this.waiting.reduce((least, { number }) => Math.min(least, number), Infinity);
+    const listed = from === Infinity ? undefined : await this.list(from);
+    const last = listed?.orders.at(-1)?.number ?? -1;
+    const due = this.waiting.filter(({ number }) => number <= last);
+    if (listed !== undefined) {
+      const replica = { audit: { replica: listed.replica }, orders: listed.orders };
+      this.lost.push(...acknowledgedViolations(due, replica).map(({ detail }) => detail));
+    }
+    this.waiting = this.waiting.filter(({ number }) => number > last);
+    this.checked += due.length;
+    const doubled = duplicateViolations(acknowledged.slice(0, this.seen)).map(({ detail }) => detail);
+    const remarks = [...this.lost, ...doubled];
+    return {
+      kind: 'running',
+      checked: this.checked,
+      lost: this.lost.length,
+      doubled: doubled.length,
+      remarks: remarks.slice(0, remarksMax),
+      ok: remarks.length === 0,
+    };
+  }
+}
+
+/** What `verify` found of the shoppers' orders. */
+export function wholeCheck({ violations, unchecked = [], ok }: VerifyReport, checked: number): TrafficCheck {
+  const broken = violations.filter(({ invariant }) => invariant === 'acknowledged-orders');
+  const doubled = broken.filter(({ subject }) => subject === shoppersName).length;
+  // Each replica that lacks an order says so.
+  const lackedBy = new Map<string, number>();
+  for (const { subject } of broken)
+    if (subject !== shoppersName) lackedBy.set(subject, (lackedBy.get(subject) ?? 0) + 1);
+  return {
+    kind: 'whole',
+    checked,
+    lost: Math.max(0, ...lackedBy.values()),
+    doubled,
+    remarks: [
+      ...violations.map(({ detail }) => detail),
+      ...unchecked.map(({ name, state }) => `${name} is ${state}: its copy was not checked.`),
+    ].slice(0, remarksMax),
+    ok,
+  };
+}
