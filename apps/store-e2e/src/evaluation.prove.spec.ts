@@ -8,7 +8,7 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { Browser, Page } from 'playwright-core';
 import { hasBrowser, launchBrowser } from './browser.js';
 
-const program = fileURLToPath(new URL('../../../tools/evaluate/dist/main.js', import.meta.url));
+const program = fileURLToPath(new URL('../../../tools/simulate/dist/main.js', import.meta.url));
 const toys = ['<b onclick="alert(1)">bear</b>', "=SUM(1,2)&'x'", '"tux"'];
 
 /** As far as it is compared with the page. */
@@ -41,9 +41,13 @@ interface Figures {
     const quoted = (name: string): string => `"${name.replaceAll('"', '""')}"`;
     await writeFile(list, ['name,quantity,price', ...toys.map((name) => `${quoted(name)},100,9.99`)].join('\n'));
     const html = join(folder, 'report.html');
-    const child = spawn(process.execPath, [program, '--quick', '--seed', '5', '--toys', list, '--html', html], {
-      stdio: ['ignore', 'pipe', 'inherit'],
-    });
+    const child = spawn(
+      process.execPath,
+      [program, 'evaluate', '--quick', '--seed', '5', '--toys', list, '--html', html],
+      {
+        stdio: ['ignore', 'pipe', 'inherit'],
+      },
+    );
     child.stdout.on('data', (text) => (output += String(text)));
     const [code] = (await once(child, 'close')) as [number];
     expect([code, output]).toEqual([0, expect.stringContaining(html)]);

@@ -1,5 +1,3 @@
-export { runCampaign } from './raft/campaign/campaign.js';
-export type { CampaignOptions, CampaignProgress } from './raft/campaign/campaign.js';
-export { runSeeds } from './raft/campaign/run-seeds.js';
-export type { FailedSeed, SeedRange, SeedsRun } from './raft/campaign/run-seeds.js';
-export type { Totals } from './raft/campaign/totals.js';
+export { type ChaosOptions, type ChaosReport, runChaos } from './live/chaos-run.js';
+export { runCoherence } from './live/coherence/coherence-run.js';
+export type { Victim } from './live/faults/fault-plan.js';

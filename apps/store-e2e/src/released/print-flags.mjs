@@ -10,7 +10,9 @@ function flagsOf(command, path) {
 }
 
 function printFlags() {
-  process.stdout.write(JSON.stringify(Object.fromEntries(flagsOf(this, this.name()))), () => process.exit(0));
+  // `npm run chaos` is one command of a larger program.
+  const tool = this.commands.find((command) => command.name() === process.argv[2]) ?? this;
+  process.stdout.write(JSON.stringify(Object.fromEntries(flagsOf(tool, tool.name()))), () => process.exit(0));
   return new Promise(() => undefined);
 }
 

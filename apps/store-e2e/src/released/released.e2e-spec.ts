@@ -24,14 +24,15 @@ function valuesOf(source: string): readonly string[] {
     .filter((name) => name !== '' && !name.startsWith('type '));
 }
 
-const folders: Readonly<Record<string, string>> = { client: 'apps/client' };
+const { scripts } = JSON.parse(read('package.json')) as { scripts: Record<string, string> };
 const printFlags = new URL('print-flags.mjs', import.meta.url).href;
 
-/** Runs one of the tools; resolves with its exit code and what it printed. */
+/** Runs one of the tools as its npm script does; resolves with its exit code and what it printed. */
 function run(tool: string, args: readonly string[], nodeArguments: readonly string[] = []) {
-  const main = fileURLToPath(new URL(`${folders[tool] ?? `tools/${tool}`}/dist/main.js`, root));
+  const [path = '', ...command] = scripts[tool]?.split(' node ').at(-1)?.split(' ') ?? [];
+  const main = fileURLToPath(new URL(path, root));
   return new Promise<{ code: unknown; stdout: string }>((resolve) => {
-    execFile(process.execPath, [...nodeArguments, main, ...args], (error, stdout) =>
+    execFile(process.execPath, [...nodeArguments, main, ...command, ...args], (error, stdout) =>
       resolve({ code: error === null ? 0 : error.code, stdout }),
     );
   });

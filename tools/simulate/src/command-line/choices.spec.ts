@@ -1,23 +1,45 @@
 import { describe, expect, it } from '@jest/globals';
-import { partOf, seedOrFile, someOf } from './choices.js';
+import { campaigns } from '../campaigns.js';
+import { chooseMutants } from '../mutants/choose.js';
+import { inWorkspace } from '../workspace.js';
+import { seedOrFile } from './choices.js';
+import { programFor } from './program.js';
 
 describe('a choice on the command line', () => {
-  const names = ['debit lost', 'vote twice'];
+  const mutants = campaigns.flatMap((campaign) => campaign.mutants);
 
   it.each([
-    ['names that there are', someOf(names), 'vote twice,debit lost'],
-    ['a part of a name', partOf(names), 'debit'],
-    ['a seed', seedOrFile, '4711'],
-    ['a file', seedOrFile, import.meta.filename],
-  ])('may be %s', (_, read, text) => {
-    expect(read(text)).toBe(text);
+    ['a name that is also a part of others', 'lease', ['lease']],
+    ['several names', 'quorum-of-half,no-pre-vote', ['quorum-of-half', 'no-pre-vote']],
+    ['a part of names', 'watermark', ['no settled watermark', 'watermark passes open intents']],
+    ['an earlier name', 'till forgets keys', ['session forgets keys']],
+  ])('of bugs may be %s', (_, text, names) => {
+    expect(chooseMutants(mutants, text).map(({ name }) => name)).toEqual(names);
+  });
+
+  it.each(['4711', import.meta.filename])('of a schedule may be a seed or a file (%#)', (text) => {
+    expect(seedOrFile(text)).toBe(text);
   });
 
   it.each([
-    ['a name that there is not', someOf(names), 'vote twice,nobody', 'There is no nobody.'],
-    ['a part of no name', partOf(names), 'nobody', 'It occurs in no name.'],
-    ['a path that leads nowhere', seedOrFile, '/no/such/file', 'It is neither a seed nor a file.'],
-  ])('may not be %s, which would run nothing and find nothing', (_, read, text, reason) => {
-    expect(() => read(text)).toThrow(reason);
+    [['oders'], /no campaign or command 'oders'.* raft\n.*Did you mean 'orders'\?/s],
+    [['list', 'cahce'], /Did you mean 'cache'\?/],
+    [['mutants', 'evaluate'], /no campaign with planted bugs 'evaluate'/],
+    [['mutants', '--only', 'quorum-of-half,no-prevote'], /old-term-commit.*Did you mean 'no-pre-vote'\?/s],
+    [['mutants', '--only', 'doubt forgotten'], /mutants orders --only 'doubt forgotten'/],
+    [['order-mutants', '--only', 'nobody'], /no planted bug 'nobody'.*\nNothing was run/s],
+    [['run', '--without', 'Old term commit'], /Did you mean 'old-term-commit'\?/],
+    [['run', '--seed', '4,711'], /whole number from 0 to \d+. Did you mean 4711\?/],
+    [['run', '--seed', ''], /whole number from 0 to \d+. Nothing/],
+    [['replay', 'seed-12'], /Did you mean 12\?/],
+    [['replay', '/no/such/file'], /neither a seed nor a file/],
+    [['replay', inWorkspace('pakage.json')], /Did you mean '.*package.json'\?/],
+  ])('that would run nothing is refused with what was meant (%#)', async (args, message) => {
+    const parsed = programFor(args).then((program) => {
+      for (const command of program.commands) command.configureOutput({ writeErr: () => undefined });
+      return program.parseAsync(args, { from: 'user' });
+    });
+
+    await expect(parsed).rejects.toThrow(message);
   });
 });

@@ -1,26 +1,43 @@
-import { existsSync } from 'node:fs';
+import { existsSync, readdirSync, statSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { InvalidArgumentError } from 'commander';
+import leven from 'leven';
+import { seedNumber } from './numbers.js';
+import { UsageError } from './usage-error.js';
 
-/** Reads names with commas between them, each of which there must be. */
-export const someOf =
-  (names: readonly string[]) =>
-  (text: string): string => {
-    const unknown = text.split(',').filter((name) => !names.includes(name));
-    if (unknown.length > 0) throw new InvalidArgumentError(`There is no ${unknown.join(', ')}. Nothing was run.`);
-    return text;
-  };
+const typedLengthMax = 200;
 
-/** Reads a text that occurs in one of the names at least. */
-export const partOf =
-  (names: readonly string[]) =>
-  (text: string): string => {
-    if (!names.some((name) => name.includes(text)))
-      throw new InvalidArgumentError('It occurs in no name. Nothing was run.');
-    return text;
-  };
+/** Says what there is and, last because the list may be long, what was probably meant. */
+export function unknown(what: string, typed: string, names: readonly string[]): UsageError {
+  const shown = typed.slice(0, typedLengthMax);
+  const meant = nearest(shown, names);
+  return new UsageError(
+    [
+      `There is no ${what} '${shown}'. There are${names.length === 0 ? ' none.' : ':'}`,
+      ...names.map((name) => `  ${name}`),
+      `${meant === undefined ? '' : `Did you mean '${meant}'? `}Nothing was run.`,
+    ].join('\n'),
+  );
+}
+
+function nearest(typed: string, names: readonly string[]): string | undefined {
+  const plain = (text: string): string => text.toLowerCase().replaceAll(/[-_]/g, ' ');
+  const ranked = names
+    .map((name) => ({ name, distance: leven(plain(typed), plain(name)) }))
+    .sort((one, other) => one.distance - other.distance);
+  const isClose = ({ name, distance }: (typeof ranked)[number]): boolean =>
+    distance <= Math.max(2, typed.length / 3) || plain(name).includes(plain(typed));
+  return ranked.find(isClose)?.name;
+}
 
 /** Reads a seed or the path of a written failure. */
 export function seedOrFile(text: string): string {
-  if (!/^\d+$/.test(text) && !existsSync(text)) throw new InvalidArgumentError('It is neither a seed nor a file.');
-  return text;
+  if (statOf(text)?.isFile() === true) return text;
+  if (!/[/\\]|\.json/.test(text)) return String(seedNumber(text));
+  const folder = statOf(text)?.isDirectory() === true ? text : dirname(text);
+  const files = statOf(folder)?.isDirectory() === true ? readdirSync(folder) : [];
+  const paths = files.filter((name) => name.endsWith('.json')).map((name) => join(folder, name));
+  throw new InvalidArgumentError(`It is neither a seed nor a file. ${unknown('schedule', text, paths).message}`);
 }
+
+const statOf = (path: string) => (existsSync(path) ? statSync(path) : undefined);

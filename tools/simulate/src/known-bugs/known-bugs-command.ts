@@ -1,5 +1,5 @@
 import { Command } from 'commander';
-import { allKnownBugs } from './all-known-bugs.js';
+import { campaigns } from '../campaigns.js';
 import type { KnownBug } from './known-bug.js';
 import { rerunCommand } from './rerun-command.js';
 
@@ -8,9 +8,12 @@ export function knownBugsCommand(): Command {
     .description('Lists how other systems have failed, with the commands that test the same here.')
     .argument('[words...]', 'only failures that mention all of these words, such as a project or "snapshot"')
     .action((words: readonly string[]) => {
-      const found = Object.entries(allKnownBugs).flatMap(([subject, bugs]) => {
+      const subjects = campaigns.flatMap(({ name, knownBugs = {} }) =>
+        Object.entries(knownBugs).map(([subject, bugs]) => ({ name, subject, bugs })),
+      );
+      const found = subjects.flatMap(({ name, subject, bugs }) => {
         const shown = bugs.filter((bug) => mentions(`${subject} ${textOf(bug)}`, words));
-        return shown.length === 0 ? [] : [`\n${subject}`, ...shown.map(textOf)];
+        return shown.length === 0 ? [] : [`\n${subject} (campaign ${name})`, ...shown.map(textOf)];
       });
       console.log(found.length === 0 ? `Nothing mentions ${words.join(' and ')}.` : found.join('\n'));
       process.exitCode = found.length === 0 ? 1 : 0;

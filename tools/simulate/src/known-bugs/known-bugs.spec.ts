@@ -3,11 +3,12 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from '@jest/globals';
 import { scenarios } from '@quorumkit/raft/testing';
 import { orderMutants } from '../orders/mutants/order-mutants.js';
-import { raftMutants } from '../raft/mutants/list/raft-mutants.js';
-import { allKnownBugs } from './all-known-bugs.js';
+import { raftMutants } from '../raft/mutants/raft-mutants.js';
+import { campaigns } from '../campaigns.js';
+import { runTool } from '../testing/run-tool.js';
 import { pathInProject, rerunCommand, scenarioFolder, titlePattern } from './rerun-command.js';
 
-const bugs = Object.values(allKnownBugs).flat();
+const bugs = campaigns.flatMap(({ knownBugs = {} }) => Object.values(knownBugs).flat());
 const evidence = bugs.flatMap((bug) => bug.evidence);
 const tests = evidence.filter((each) => each.kind === 'test');
 const mutants = evidence.filter((each) => each.kind === 'mutant');
@@ -17,16 +18,11 @@ describe('the known bugs of other systems', () => {
     expect(bugs.filter((bug) => bug.evidence.length === 0)).toEqual([]);
   });
 
-  it('stand in docs/guarantees.md, with their sources, and nothing else does', () => {
-    const [, table = ''] = readFileSync(absolute('docs/guarantees.md'), 'utf8').split('## Failures of other systems');
-    const rows = [...table.matchAll(/^\| (.*?) +\| (.*?) +\|$/gm)].map(
-      ([, situation, source]) => `${situation}: ${source}`,
-    );
+  it('are printed with their sources, as many as docs/guarantees.md says', async () => {
+    const { output } = await runTool(['known-bugs']);
 
-    expect(rows.filter((row) => !/^(situation: source|-+: -+)$/.test(row))).toEqual(
-      bugs.map(({ situation, source }) => `${situation}: ${source}`),
-    );
-    expect(table).toContain(`${bugs.length} situations`);
+    expect(output.match(/^ {2}\S.*/gm)).toEqual(bugs.map(({ situation, source }) => `  ${situation} (${source})`));
+    expect(readFileSync(absolute('docs/guarantees.md'), 'utf8')).toContain(`${bugs.length} situations`);
   });
 
   it('have at least 60 directed tests, besides mutants', () => {

@@ -3,7 +3,7 @@ import { drawWishes } from './schedule/draw-order-plan.js';
 import { keysOfADay } from './schedule/order-plan.js';
 import { runOrderPlan } from './schedule/run-order-plan.js';
 import { calmGroup, calmTuning, type OrderGroupPlan } from './store/group-tuning.js';
-import { Prng } from './world/prng.js';
+import { Prng } from '../world/prng.js';
 
 /** A member that comes back is sent a snapshot. */
 const forgetful: OrderGroupPlan = { ...calmGroup, tuning: { ...calmTuning, raft: { trailingEntries: 0 } } };

@@ -4,7 +4,7 @@ import { keysOfADay } from './schedule/order-plan.js';
 import { runOrderPlan } from './schedule/run-order-plan.js';
 import { calmGroup } from './store/group-tuning.js';
 import { timing } from './store/timing.js';
-import { Prng } from './world/prng.js';
+import { Prng } from '../world/prng.js';
 
 const refusedMs = 10 * timing.orderDeadlineMs;
 

@@ -4,7 +4,7 @@ import { keysOfADay } from './schedule/order-plan.js';
 import type { OrderReport } from './schedule/plan-outcome.js';
 import { runOrderPlan } from './schedule/run-order-plan.js';
 import { calmGroup } from './store/group-tuning.js';
-import { Prng } from './world/prng.js';
+import { Prng } from '../world/prng.js';
 
 const seeds = Array.from({ length: 6 }, (_, offset) => offset + 1);
 

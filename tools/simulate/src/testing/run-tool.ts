@@ -12,9 +12,10 @@ export interface Finished {
 }
 
 /** Runs the built tool as a process of its own: inside a test environment the same takes twice the time. */
-export function runTool(args: readonly string[], nodeArguments: readonly string[] = []): Promise<Finished> {
+export function runTool(args: readonly string[], planted: Record<string, string> = {}): Promise<Finished> {
+  const env = { ...process.env, ...planted };
   return new Promise((resolve) => {
-    const child = execFile(process.execPath, [...nodeArguments, main, ...args], (_error, output, complaints) => {
+    const child = execFile(process.execPath, [main, ...args], { env }, (_error, output, complaints) => {
       resolve({ exitCode: child.exitCode, output, complaints, text: output + complaints });
     });
   });

@@ -1,6 +1,6 @@
 // Lets a child process of a test run this package's TypeScript sources: `node --import <this file> file.ts`.
 // Jest compiles only what it loads itself, and a test must not depend on an earlier build.
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { register } from 'node:module';
 import { fileURLToPath, URL } from 'node:url';
 import { isMainThread } from 'node:worker_threads';
@@ -24,7 +24,9 @@ export async function resolve(specifier, context, next) {
 export async function load(url, context, next) {
   if (!url.endsWith('.ts')) return next(url, context);
   const { transformSync } = await import('@swc/core');
-  const { code } = transformSync(readFileSync(fileURLToPath(url), 'utf8'), {
+  // Through the other hooks, one of which may plant a bug.
+  const { source } = await next(url, { ...context, format: 'module' });
+  const { code } = transformSync(String(source), {
     ...options,
     filename: fileURLToPath(url),
   });

@@ -26,7 +26,6 @@ async function run(
   code: string,
 ): Promise<{ readonly exitCode: number | null; readonly lines: string[]; readonly log: string }> {
   const hooks = here('../../log-store/testing/typescript-hooks.mjs');
-  const { NODE_OPTIONS: _, ...env } = process.env;
   const args = [
     '-C',
     '@quorumkit/source',
@@ -37,7 +36,7 @@ async function run(
     folder,
     code,
   ];
-  const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'pipe'], env });
+  const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'pipe'] });
   const [out, log] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'exit')]);
   return { exitCode: child.exitCode, lines: out.split('\n'), log };
 }

@@ -1,4 +1,4 @@
-import type { LeaderMutant } from '../leader-mutant.js';
+import type { Mutant } from '../../mutants/mutant.js';
 import { callers } from './callers.js';
 import { directory } from './directory.js';
 import { disk } from './disk.js';
@@ -10,7 +10,7 @@ import { replicatedState } from './replicated-state.js';
 import { starts } from './starts.js';
 
 /** Every rule of @quorumkit/leader that is taken away. */
-export const leaderMutants: readonly LeaderMutant[] = [
+export const leaderMutants: readonly Mutant[] = [
   ...disk,
   ...recovery,
   ...starts,

@@ -1,6 +1,6 @@
 import type { ProductSeen } from '../store/frontend.js';
 import type { Wish } from '../store/shoppers.js';
-import type { World } from '../world/world.js';
+import type { World } from '../../world/world.js';
 import type { Truth } from './truth.js';
 
 /** A read that has begun, and how new its answer must be. */

@@ -1,7 +1,7 @@
 import type { OrderRequest } from '@toystore/contracts';
 import type { OrderCommand, OrderCommandResult, Settlement } from '@toystore/domain/order';
 import type { StockCommand, StockResult } from '@toystore/domain/catalog';
-import type { World } from '../world/world.js';
+import type { World } from '../../world/world.js';
 
 interface AppliedEntry<C> {
   readonly index: number;

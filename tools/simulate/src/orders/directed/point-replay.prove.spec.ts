@@ -1,9 +1,11 @@
 import { describe, expect, it } from '@jest/globals';
-import { plantArguments } from '../mutants/run-order-mutants.js';
+import { mutantCalled } from '../../mutants/choose.js';
+import { plant } from '../../mutants/plant.js';
+import { orderMutants } from '../mutants/order-mutants.js';
 import { runTool } from '../../testing/run-tool.js';
 
 describe('a run at a named point', () => {
-  const mutant = plantArguments('debit not idempotent');
+  const mutant = plant(mutantCalled(orderMutants, 'debit not idempotent'));
 
   it.each([['bare'], ['module', '--module']])(
     'that fails is told with the command that replays it (%s)',

@@ -1,7 +1,8 @@
-import { Command, Option } from 'commander';
-import { countingNumbers, wholeNumber } from '../../command-line/numbers.js';
+import { type Command, Option } from 'commander';
+import { unknown } from '../../command-line/choices.js';
+import { countingNumbers, seedNumber, wholeNumber } from '../../command-line/numbers.js';
 import { type HostOption, hostOf, hostOption } from '../host-option.js';
-import { type ProtocolPoint, protocolPoints } from '../store/protocol-points.js';
+import { pointsCalled, type ProtocolPoint, protocolPoints } from '../store/protocol-points.js';
 import {
   allDirectedRuns,
   type DirectedFault,
@@ -22,12 +23,9 @@ interface PointsOptions extends HostOption {
 }
 
 /** `simulate order-points`: each fault at each point of an order's way. */
-export function orderPointsCommand(): Command {
-  return new Command('order-points')
-    .description(
-      'Runs each fault at each point of an order’s way. Exit code 1 when a rule was broken or a fault never struck.',
-    )
-    .option('--seed <number>', 'seed of the first run', wholeNumber, 1)
+export function definePoints(command: Command): Command {
+  return command
+    .option('--seed <number>', 'seed of the first run', seedNumber, 1)
     .option('--seeds <n>', 'how many seeds to run each fault at each point with', wholeNumber, 1)
     .option(
       '--visits <list>',
@@ -36,14 +34,10 @@ export function orderPointsCommand(): Command {
     )
     .addOption(hostOption())
     .option('--only <text>', 'only points whose name contains this text', '')
-    .addOption(
-      new Option('--point <name>', 'repeat one run and print its messages: at this point…').choices(
-        protocolPoints.map(({ name }) => name),
-      ),
-    )
+    .option('--point <name>', 'repeat one run and print its messages: at this point…', pointCalled)
     .addOption(new Option('--fault <name>', '…with this fault').choices(directedFaults))
     .option('--lines <n>', 'how many lines of messages to print, from the end', wholeNumber, 200)
-    .action(async (options: PointsOptions, command: Command) => {
+    .action(async (options: PointsOptions) => {
       const problem = problemOf(options);
       if (problem !== undefined) command.error(`error: ${problem} Nothing was run.`);
       const { point, fault } = options;
@@ -52,9 +46,16 @@ export function orderPointsCommand(): Command {
     });
 }
 
+function pointCalled(typed: string): ProtocolPoint {
+  const [point] = pointsCalled((name) => name === typed);
+  if (point !== undefined) return point;
+  const names = protocolPoints.map(({ name }) => name);
+  throw unknown('point', typed, names);
+}
+
 function problemOf({ point, fault, seeds, visits = [], only }: PointsOptions): string | undefined {
   if (seeds < 1) return '--seeds must be at least 1.';
-  if (!protocolPoints.some(({ name }) => name.includes(only))) return `No point has "${only}" in its name.`;
+  if (pointsCalled((name) => name.includes(only)).length === 0) return `No point has "${only}" in its name.`;
   if ((point === undefined) !== (fault === undefined)) return '--point and --fault belong together.';
   if (point !== undefined && (seeds > 1 || visits.length > 1)) return 'With --point there is one seed and one visit.';
   return undefined;
@@ -70,7 +71,8 @@ interface Tally {
 async function all(options: PointsOptions): Promise<boolean> {
   const { seed, seeds, visits, only } = options;
   const choice = { seed, seeds, host: hostOf(options), ...(visits !== undefined && { visits }) };
-  const runs = allDirectedRuns(choice).filter(({ point }) => point.includes(only));
+  const points = pointsCalled((name) => name.includes(only));
+  const runs = allDirectedRuns(choice).filter(({ point }) => points.includes(point));
   const tallies = new Map<string, Tally>();
   let broken = 0;
   for (const run of runs) {

@@ -11,8 +11,8 @@ import { Shoppers } from '../store/shoppers.js';
 import { replicaNames } from '../store/process-names.js';
 import { Store } from '../store/store.js';
 import { timing } from '../store/timing.js';
-import { Prng } from '../world/prng.js';
-import { withVirtualGlobals } from '../world/virtual-globals.js';
+import { Prng } from '../../world/prng.js';
+import { withVirtualGlobals } from '../../world/virtual-globals.js';
 
 /** What happens at the point: to the process that is there, or to others at that very moment. */
 export const directedFaults = [
@@ -57,10 +57,10 @@ const troubleMs = 1_200;
 /** Reached seldom, so that the first visit must do where none is asked for. */
 const rarePoints: ReadonlySet<ProtocolPoint> = new Set([
   'term begins with open intents',
-  'till not opened',
-  'till logged',
-  'till opened',
-  'till opened with open sales',
+  'session not opened',
+  'session logged',
+  'session opened',
+  'session opened with open sales',
   'restock logged',
   'snapshot taken',
 ]);
@@ -68,7 +68,7 @@ const rarePoints: ReadonlySet<ProtocolPoint> = new Set([
 /** Points that are reached after a leader that was killed at another one. */
 const leftOpenAt: ReadonlyMap<ProtocolPoint, ProtocolPoint> = new Map([
   ['term begins with open intents', 'intent committed'],
-  ['till opened with open sales', 'sale answer received'],
+  ['session opened with open sales', 'sale answer received'],
 ]);
 
 /** One product sells out in a run, once. */

@@ -4,7 +4,7 @@ import { describeOrderFault } from '../schedule/order-fault.js';
 import type { Disk } from '../store/disk.js';
 import type { Store } from '../store/store.js';
 import { replicaNames } from '../store/process-names.js';
-import { firstWallTimeMs } from '../world/virtual-process.js';
+import { firstWallTimeMs } from '../../world/virtual-process.js';
 import { Operator } from './operator.js';
 
 const hourMs = 3_600_000;
@@ -56,7 +56,7 @@ export class FaultInjector {
       case 'kill frontend':
         return this.kill(fault.victim, fault.downMs);
       case 'kill catalog':
-        return this.kill('catalog in office', fault.downMs);
+        return this.kill('serving catalog', fault.downMs);
       case 'kill group':
         for (const { name } of store.replicas) this.kill(name, fault.downMs);
         return;
@@ -110,7 +110,7 @@ export class FaultInjector {
   }
 
   private nameOf(victim: Victim): string {
-    if (victim === 'catalog in office') return this.store.catalog.name;
+    if (victim === 'serving catalog' || victim === 'catalog in office') return this.store.catalog.name;
     return victim === 'leader' ? (this.store.leader?.name ?? replicaNames[0]) : victim;
   }
 

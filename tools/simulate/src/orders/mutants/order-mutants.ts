@@ -1,286 +1,309 @@
-import type { Mutant } from '../../mutants/mutant.js';
+import { mutantsIn } from '../../mutants/mutant.js';
 import { salesMutants } from './sales-mutants.js';
 
-/** A bug that is easily written in the order protocol. */
-export interface OrderMutant extends Mutant {
-  /** A schedule that has caught it quickly, where a hunt in a hurry begins. 0: none is known. */
-  readonly likelySeed: number;
-  /**
-   * What each schedule of the hunt is made into. `intents`: replicas of the release before take two rounds, and leave what is
-   * open to their successors. `upgrade`: one replica stays of that release. `elected again`: catalogs take turns.
-   */
-  readonly where?: 'intents' | 'upgrade' | 'elected again';
-}
+const order = 'domain/dist/order';
+const catalog = 'domain/dist/catalog';
+const frontend = 'domain/dist/frontend';
+const publisher = 'cache/dist/publishing/cache-publisher.js';
 
-const order = 'libs/domain/dist/order';
-const catalog = 'libs/domain/dist/catalog';
-const frontend = 'libs/domain/dist/frontend';
-const publisher = 'libs/cache/dist/publishing/cache-publisher.js';
+const source = 'docs/decisions.md#an-order-is-sold-first-recorded-once-and-only-rolls-forward';
 
 /** The order protocol's bugs that the simulation must catch, each by itself. */
-export const orderMutants: readonly OrderMutant[] = [
+export const orderMutants = mutantsIn('libs', { source, breaks: 'Liveness' }, [
   {
     name: 'no settled watermark',
-    rule: 'a debit that arrives after its record was forgotten is not executed again',
+    sentence: 'A very late copy of a debit takes stock again.',
+    rule: 'A debit that arrives after its record was forgotten is not executed again.',
+    breaks: 'Sold Once',
     likelySeed: 1,
     where: 'intents',
-    edits: [
-      { file: `${catalog}/stock/debit-memory.js`, find: 'if (debit.intent <= this.watermark)', replace: 'if (false)' },
-    ],
+    edits: [[`${catalog}/stock/debit-memory.js`, 'if (debit.intent <= this.watermark)', 'if (false)']],
   },
   {
     name: 'watermark passes open intents',
-    rule: 'an open intent is never called settled',
+    sentence: 'The catalog is told to forget debits that are still open.',
+    rule: 'An open intent is never called settled.',
     likelySeed: 1,
     where: 'intents',
     edits: [
-      {
-        file: `${order}/ledger/order-ledger.js`,
-        find: 'return oldest === undefined ? this.lastIndex : oldest.intent - 1;',
-        replace: 'return this.lastIndex;',
-      },
+      [
+        `${order}/ledger/order-ledger.js`,
+        'return oldest === undefined ? this.lastIndex : oldest.intent - 1;',
+        'return this.lastIndex;',
+      ],
     ],
   },
   {
     name: 'debit not idempotent',
-    rule: 'a repeated debit is answered with its record',
+    sentence: 'Each copy of a debit takes stock.',
+    rule: 'A repeated debit is answered with its record.',
+    breaks: 'Sold Once',
     likelySeed: 17,
     where: 'intents',
-    edits: [{ file: `${catalog}/stock/debit-memory.js`, find: 'if (record === undefined)', replace: 'if (true)' }],
+    edits: [[`${catalog}/stock/debit-memory.js`, 'if (record === undefined)', 'if (true)']],
   },
   {
     name: 'no term check at the catalog',
-    rule: 'a deposed leader’s debits are refused',
+    sentence: 'The catalog obeys a deposed leader.',
+    rule: 'A deposed leader’s debits are refused.',
+    breaks: 'Terms Rise',
     likelySeed: 35,
     where: 'intents',
     edits: [
-      { file: `${catalog}/debits/take-debits.js`, find: 'if (request.term < term)', replace: 'if (false)' },
-      { file: `${catalog}/stock/stock-ledger.js`, find: 'if (command.term < this.highestTerm)', replace: 'if (false)' },
+      [`${catalog}/debits/take-debits.js`, 'if (request.term < term)', 'if (false)'],
+      [`${catalog}/stock/stock-ledger.js`, 'if (command.term < this.highestTerm)', 'if (false)'],
     ],
   },
   {
     name: 'last outcome wins',
-    rule: 'the first outcome of an intent counts, later ones change nothing',
+    sentence: 'An intent ends again with each outcome.',
+    rule: 'The first outcome of an intent counts, later ones change nothing.',
+    breaks: 'No Crash',
     likelySeed: 213,
     where: 'intents',
     edits: [
-      {
-        file: `${order}/ledger/order-ledger.js`,
-        find: 'const intent = this.intents.close(outcome.intent);',
-        replace:
-          'this.ended ??= new Map(); const intent = this.intents.close(outcome.intent) ?? this.ended.get(outcome.intent); if (intent !== undefined) this.ended.set(outcome.intent, intent);',
-      },
+      [
+        `${order}/ledger/order-ledger.js`,
+        'const intent = this.intents.close(outcome.intent);',
+        'this.ended ??= new Map(); const intent = this.intents.close(outcome.intent) ?? this.ended.get(outcome.intent); if (intent !== undefined) this.ended.set(outcome.intent, intent);',
+      ],
     ],
   },
   {
     name: 'intent not deduplicated by key',
-    rule: 'a second intent of a key is ignored when it is applied',
+    sentence: 'Two requests of one key become two intents.',
+    rule: 'A second intent of a key is ignored when it is applied.',
+    breaks: 'One Intent a Key',
     likelySeed: 2,
     where: 'intents',
     edits: [
-      {
-        file: `${order}/ledger/order-ledger.js`,
-        find: 'const known = this.lookup(command.key, command.fingerprint);',
-        replace: "const known = { kind: 'unknown' };",
-      },
-      {
-        file: `${order}/ledger/open-intents.js`,
-        find: 'invariant(!this.byKey.has(intent.key), `key of intent ${intent.intent} already has an open intent`);',
-        replace: '',
-      },
+      [
+        `${order}/ledger/order-ledger.js`,
+        'const known = this.lookup(command.key, command.fingerprint);',
+        "const known = { kind: 'unknown' };",
+      ],
+      [
+        `${order}/ledger/open-intents.js`,
+        'invariant(!this.byKey.has(intent.key), `key of intent ${intent.intent} already has an open intent`);',
+        '',
+      ],
     ],
   },
   {
     name: 'order number at propose',
-    rule: 'numbers are assigned when an outcome is applied',
+    sentence: 'A leader numbers orders before they are committed.',
+    rule: 'Numbers are assigned when an outcome is applied.',
+    breaks: 'Acknowledged Stays',
     likelySeed: 4,
     where: 'intents',
     edits: [
-      {
-        file: `${order}/batching/settle-intents.js`,
-        find: 'outcomes.push({ intent, result: outcome });',
-        replace: 'outcomes.push({ intent, result: outcome, number: ledger.orderCount + outcomes.length });',
-      },
-      {
-        file: `${order}/ledger/order-ledger.js`,
-        find: 'return [this.end(intent, outcome.result, { time, version })];',
-        replace: 'this.proposed = outcome.number; return [this.end(intent, outcome.result, { time, version })];',
-      },
-      {
-        file: `${order}/ledger/order-ledger.js`,
-        find: 'const number = this.orders.place(order);',
-        replace:
-          'this.orders.place(order); const number = this.proposed ?? this.orders.count - 1; this.proposed = undefined;',
-      },
+      [
+        `${order}/batching/settle-intents.js`,
+        'outcomes.push({ intent, result: outcome });',
+        'outcomes.push({ intent, result: outcome, number: ledger.orderCount + outcomes.length });',
+      ],
+      [
+        `${order}/ledger/order-ledger.js`,
+        'return [this.end(intent, outcome.result, { time, version })];',
+        'this.proposed = outcome.number; return [this.end(intent, outcome.result, { time, version })];',
+      ],
+      [
+        `${order}/ledger/order-ledger.js`,
+        'const number = this.orders.place(order);',
+        'this.orders.place(order); const number = this.proposed ?? this.orders.count - 1; this.proposed = undefined;',
+      ],
     ],
   },
   {
     name: 'open intents not taken up',
-    rule: 'a new leader rolls forward what is open in its applied state',
+    sentence: 'A new leader leaves its predecessor’s orders open.',
+    rule: 'A new leader rolls forward what is open in its applied state.',
     likelySeed: 16,
     where: 'intents',
-    edits: [
-      {
-        file: `${order}/batching/leadership.js`,
-        find: 'void settleIntents(term);',
-        replace: '',
-      },
-    ],
+    edits: [[`${order}/batching/leadership.js`, 'void settleIntents(term);', '']],
   },
   {
     name: 'outcome proposed once',
-    rule: 'an outcome is proposed until it is committed or the term is over',
+    sentence: 'An outcome whose proposal failed is dropped.',
+    rule: 'An outcome is proposed until it is committed or the term is over.',
     likelySeed: 275,
     where: 'intents',
     edits: [
-      {
-        file: `${order}/batching/leader-term.js`,
-        find: 'for (let failures = 1; !this.isOver; failures++) {\n            try',
-        replace: 'for (let failures = 1; failures === 1; failures++) {\n            try',
-      },
-      {
-        file: `${order}/batching/settle-intents.js`,
-        find: 'await term.commit(answer,',
-        replace: '(term.proposed = answer.outcomes.at(-1).intent), await term.commit(answer,',
-      },
-      {
-        file: `${order}/batching/settle-intents.js`,
-        find: '.openIntents()',
-        replace: '.openIntents().filter(({ intent }) => intent > (term.proposed ?? 0))',
-      },
+      [
+        `${order}/batching/leader-term.js`,
+        'for (let failures = 1; !this.isOver; failures++) {\n            try',
+        'for (let failures = 1; failures === 1; failures++) {\n            try',
+      ],
+      [
+        `${order}/batching/settle-intents.js`,
+        'await term.commit(answer,',
+        '(term.proposed = answer.outcomes.at(-1).intent), await term.commit(answer,',
+      ],
+      [
+        `${order}/batching/settle-intents.js`,
+        '.openIntents()',
+        '.openIntents().filter(({ intent }) => intent > (term.proposed ?? 0))',
+      ],
     ],
   },
   {
     name: 'failed batch not asked again',
-    rule: 'debits whose call failed are asked again',
+    sentence: 'A leader gives up after one failed call.',
+    rule: 'Debits whose call failed are asked again.',
     likelySeed: 12,
     where: 'intents',
-    edits: [{ file: `${order}/batching/settle-intents.js`, find: 'await term.pause();', replace: 'return;' }],
+    edits: [[`${order}/batching/settle-intents.js`, 'await term.pause();', 'return;']],
   },
   {
     name: 'DELETE not awaited',
-    rule: 'a sale is acknowledged when no cache can show the stock before it',
+    sentence: 'A sale is acknowledged while its DELETEs are under way.',
+    rule: 'A sale is acknowledged when no cache can show the stock before it.',
+    source: 'docs/cache-coherence.md',
+    breaks: 'Fresh Reads',
     likelySeed: 57,
-    edits: [{ file: publisher, find: 'if (!awaited)\n            return 0;', replace: 'return 0;' }],
+    edits: [[publisher, 'if (!awaited)\n            return 0;', 'return 0;']],
   },
   {
     name: 'restocking not invalidated',
-    rule: 'a round of restocking is over when no cache can show the stock before it',
+    sentence: 'Caches hear nothing of a restocking.',
+    rule: 'A round of restocking is over when no cache can show the stock before it.',
+    source: 'docs/cache-coherence.md',
+    breaks: 'Fresh Reads',
     likelySeed: 6,
     edits: [
-      {
-        file: `${catalog}/restock/restock.js`,
-        find: 'await this.publisher.mutate(names.map(productKey), async () => {',
-        replace: 'await (async (_keys, fn) => fn())(names.map(productKey), async () => {',
-      },
+      [
+        `${catalog}/restock/restock.js`,
+        'await this.publisher.mutate(names.map(productKey), async () => {',
+        'await (async (_keys, fn) => fn())(names.map(productKey), async () => {',
+      ],
     ],
   },
   {
     name: 'no grace after a restart',
-    rule: 'a restarted catalog waits for leases of its earlier life',
+    sentence: 'A restarted catalog sells while caches that it has forgotten still serve.',
+    rule: 'A restarted catalog waits for leases of its earlier life.',
+    source: 'docs/cache-coherence.md',
+    breaks: 'Fresh Reads',
     likelySeed: 57,
-    edits: [
-      { file: publisher, find: 'const graceMs = options.graceMs ?? config.leaseMs;', replace: 'const graceMs = 0;' },
-    ],
+    edits: [[publisher, 'const graceMs = options.graceMs ?? config.leaseMs;', 'const graceMs = 0;']],
   },
   {
     name: 'leases forgotten in a later term',
-    rule: 'a catalog that is elected again forgets no lease of the one that led in between',
+    sentence: 'A catalog erases the record of leases that another one granted.',
+    rule: 'A catalog that is elected again forgets no lease of the one that led in between.',
+    source: 'docs/cache-coherence.md',
+    breaks: 'Fresh Reads',
     likelySeed: 1,
     where: 'elected again',
-    edits: [{ file: publisher, find: 'if (signal?.aborted !== true)', replace: 'if (true)' }],
+    edits: [[publisher, 'if (signal?.aborted !== true)', 'if (true)']],
   },
   {
     name: 'version ahead of the read',
-    rule: 'value and version of a read are of one turn',
+    sentence: 'A read carries the version of the next change.',
+    rule: 'Value and version of a read are of one turn.',
+    source: 'docs/cache-coherence.md',
+    breaks: 'Fresh Reads',
     likelySeed: 1,
     edits: [
-      {
-        file: `${catalog}/products/read-stock.js`,
-        find: 'const at = { epoch, sequence: ledger.sequence };',
-        replace: 'const at = { epoch, sequence: ledger.sequence + 1 };',
-      },
+      [
+        `${catalog}/products/read-stock.js`,
+        'const at = { epoch, sequence: ledger.sequence };',
+        'const at = { epoch, sequence: ledger.sequence + 1 };',
+      ],
     ],
   },
   {
     name: 'repetitions not invalidated',
-    rule: 'a debit that was repeated is answered when its invalidation is acknowledged',
+    sentence: 'A repeated debit is answered before the caches know of it.',
+    rule: 'A debit that was repeated is answered when its invalidation is acknowledged.',
+    source: 'docs/cache-coherence.md',
+    breaks: 'Fresh Reads',
     likelySeed: 137,
     where: 'intents',
     edits: [
-      {
-        file: `${catalog}/stock/debit-memory.js`,
-        find: "return { kind: 'answer', answer: answerOf(record) };",
-        replace: "return { kind: 'answer', answer: { ...answerOf(record), repeated: true } };",
-      },
-      {
-        file: `${catalog}/debits/take-debits.js`,
-        find: 'result.answers.forEach(({ outcome }, offset) => {',
-        replace: 'result.answers.forEach(({ outcome, repeated }, offset) => { if (repeated) return;',
-      },
+      [
+        `${catalog}/stock/debit-memory.js`,
+        "return { kind: 'answer', answer: answerOf(record) };",
+        "return { kind: 'answer', answer: { ...answerOf(record), repeated: true } };",
+      ],
+      [
+        `${catalog}/debits/take-debits.js`,
+        'result.answers.forEach(({ outcome }, offset) => {',
+        'result.answers.forEach(({ outcome, repeated }, offset) => { if (repeated) return;',
+      ],
     ],
   },
   {
     name: 'retry with a new key',
-    rule: 'every attempt at one order carries the same key',
+    sentence: 'The frontend makes a new key for each attempt.',
+    rule: 'Every attempt at one order carries the same key.',
+    breaks: 'Placed If Sold',
     likelySeed: 3,
     edits: [
-      {
-        file: `${frontend}/orders/submit-order.js`,
-        find: 'async attempt(request, leader, { deadline, signal, indeterminateBefore }) {',
-        replace:
-          'async attempt({ key, ...wanted }, leader, { deadline, signal, indeterminateBefore, number }) { const request = { ...wanted, key: number === 1 ? key : `${key}/${number}` };',
-      },
+      [
+        `${frontend}/orders/submit-order.js`,
+        'async attempt(request, leader, { deadline, signal, indeterminateBefore }) {',
+        'async attempt({ key, ...wanted }, leader, { deadline, signal, indeterminateBefore, number }) { const request = { ...wanted, key: number === 1 ? key : `${key}/${number}` };',
+      ],
     ],
   },
   {
     name: 'doubt forgotten',
-    rule: 'an attempt in doubt is not answered with "nothing was placed"',
+    sentence: 'An order that may be placed is reported as not placed.',
+    rule: 'An attempt in doubt is not answered with "nothing was placed".',
+    breaks: 'Nothing Placed',
     likelySeed: 12,
     edits: [
-      {
-        file: `${frontend}/orders/attempt-failure.js`,
-        find: "return definite === false ? 'indeterminate' : 'final';",
-        replace: "return definite === false ? 'unreachable' : 'final';",
-      },
+      [
+        `${frontend}/orders/attempt-failure.js`,
+        "return definite === false ? 'indeterminate' : 'final';",
+        "return definite === false ? 'unreachable' : 'final';",
+      ],
     ],
   },
   {
     name: 'log time is a wall clock',
-    rule: 'no wall clock that jumps makes a key be forgotten while its client may ask',
+    sentence: 'A clock that jumps ahead makes keys expire.',
+    rule: 'No wall clock that jumps makes a key be forgotten while its client may ask.',
+    source: 'docs/decisions.md#log-time-is-measured-by-leaders-monotonic-clocks',
+    breaks: 'Keys Remembered',
     likelySeed: 147,
     edits: [
-      {
-        file: 'libs/leader/dist/group/replicated-log/log-time.js',
-        find: 'return { ms, term, leadingMs: Math.max(',
-        replace: 'return { ms: Math.max(before.ms, stamp.wallMs), term, leadingMs: Math.max(',
-      },
+      [
+        'leader/dist/group/replicated-log/log-time.js',
+        'return { ms, term, leadingMs: Math.max(',
+        'return { ms: Math.max(before.ms, stamp.wallMs), term, leadingMs: Math.max(',
+      ],
     ],
   },
   {
     name: 'keys remembered for half the time',
-    rule: 'a key is remembered for the retention of log time',
+    sentence: 'Keys expire after half their time.',
+    rule: 'A key is remembered for the retention of log time.',
+    source: 'docs/guarantees.md#limits',
+    breaks: 'Keys Remembered',
     likelySeed: 6,
     edits: [
-      {
-        file: `${order}/ledger/key-memory.js`,
-        find: 'this.oldestFinishedAt + this.retentionMs <= now',
-        replace: 'this.oldestFinishedAt + this.retentionMs / 2 <= now',
-      },
+      [
+        `${order}/ledger/key-memory.js`,
+        'this.oldestFinishedAt + this.retentionMs <= now',
+        'this.oldestFinishedAt + this.retentionMs / 2 <= now',
+      ],
     ],
   },
   {
     name: 'answered before the outcome is committed',
-    rule: 'an order is acknowledged when it is durable on a majority',
+    sentence: 'A shopper is answered before the order is in the log.',
+    rule: 'An order is acknowledged when it is durable on a majority.',
+    breaks: 'Acknowledged Stays',
     likelySeed: 16,
     where: 'intents',
     edits: [
-      {
-        file: `${order}/admission/place-order.js`,
-        find: 'const settlement = await this.ports.waiters.wait({ ...order, deadline });',
-        replace: "const settlement = { kind: 'placed', number: this.ports.machine.ledger.orderCount };",
-      },
+      [
+        `${order}/admission/place-order.js`,
+        'const settlement = await this.ports.waiters.wait({ ...order, deadline });',
+        "const settlement = { kind: 'placed', number: this.ports.machine.ledger.orderCount };",
+      ],
     ],
   },
-  ...salesMutants,
-];
+]).concat(salesMutants);

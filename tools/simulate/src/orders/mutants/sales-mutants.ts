@@ -1,220 +1,230 @@
-import type { OrderMutant } from './order-mutants.js';
+import { type Edit, mutantsIn } from '../../mutants/mutant.js';
 
-const order = 'libs/domain/dist/order';
-const catalog = 'libs/domain/dist/catalog';
+const order = 'domain/dist/order';
+const catalog = 'domain/dist/catalog';
 
 /** A new session would tell what became of the sale, and so hide these bugs. */
-const noNewSession = {
-  file: `${order}/batching/sales-batcher.js`,
-  find: 'giveUp() {\n        this.session = undefined;',
-  replace: 'giveUp() {',
-};
+const noNewSession: Edit = [
+  `${order}/batching/sales-batcher.js`,
+  'giveUp() {\n        this.session = undefined;',
+  'giveUp() {',
+];
+
+const source = 'docs/decisions.md#an-order-is-sold-first-recorded-once-and-only-rolls-forward';
 
 /** Bugs in the way of an order in a session of the catalog, in one consensus round. */
-export const salesMutants: readonly OrderMutant[] = [
+export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Key' }, [
   {
-    name: 'till forgets what it sold',
-    rule: 'the catalog keeps each sale whole until the order log has it',
+    name: 'session forgets what it sold',
+    alias: 'till forgets what it sold',
+    sentence: 'A new leader hears nothing of sales that were never recorded.',
+    rule: 'The catalog keeps each sale whole until the order log has it.',
     likelySeed: 44,
     edits: [
-      {
-        file: `${catalog}/stock/sales-sessions.js`,
-        find: 'return { till: session, first: this.recordedThrough + 1, open: [...this.sales] };',
-        replace: 'return { till: session, first: this.recordedThrough + this.sales.length + 1, open: [] };',
-      },
+      [
+        `${catalog}/stock/sales-sessions.js`,
+        'return { till: session, first: this.recordedThrough + 1, open: [...this.sales] };',
+        'return { till: session, first: this.recordedThrough + this.sales.length + 1, open: [] };',
+      ],
     ],
   },
   {
-    name: 'till forgets keys',
-    rule: 'the catalog keeps the key of each sale that the order log may lack',
+    name: 'session forgets keys',
+    alias: 'till forgets keys',
+    sentence: 'A new leader hears of sales, but not of their keys.',
+    rule: 'The catalog keeps the key of each sale that the order log may lack.',
     likelySeed: 41,
     edits: [
-      {
-        file: `${catalog}/stock/sales-sessions.js`,
-        find: 'this.sales.push(sale);',
-        replace: 'this.sales.push({ ...sale, key: `lost-${this.recordedThrough + this.sales.length}` });',
-      },
+      [
+        `${catalog}/stock/sales-sessions.js`,
+        'this.sales.push(sale);',
+        'this.sales.push({ ...sale, key: `lost-${this.recordedThrough + this.sales.length}` });',
+      ],
     ],
   },
   {
-    name: 'orders taken before the till is open',
-    rule: 'a new leader knows what was sold before it takes orders',
+    name: 'orders taken before the session is open',
+    alias: 'orders taken before the till is open',
+    sentence: 'A new leader sells again what its predecessor has sold.',
+    rule: 'A new leader knows what was sold before it takes orders.',
     likelySeed: 31,
     edits: [
-      {
-        file: `${order}/batching/sales-batcher.js`,
-        find: 'return this.session !== undefined;',
-        replace: 'return true;',
-      },
-      {
-        file: `${order}/batching/pending-orders.js`,
-        find: 'const known = this.byKey.get(sale.key) ?? {',
-        replace: 'const known = {',
-      },
-      {
-        file: `${order}/batching/pending-orders.js`,
-        find: "if (order.stage === 'sold' || this.byKey.get(order.key) !== order)",
-        replace: "if (order.stage !== 'waiting' && this.byKey.get(order.key) !== order)",
-      },
+      [`${order}/batching/sales-batcher.js`, 'return this.session !== undefined;', 'return true;'],
+      [`${order}/batching/pending-orders.js`, 'const known = this.byKey.get(sale.key) ?? {', 'const known = {'],
+      [
+        `${order}/batching/pending-orders.js`,
+        "if (order.stage === 'sold' || this.byKey.get(order.key) !== order)",
+        "if (order.stage !== 'waiting' && this.byKey.get(order.key) !== order)",
+      ],
     ],
   },
   {
-    name: 'earlier tills go on selling',
-    rule: 'no sale of an earlier leader follows after a new one has opened its session',
+    name: 'earlier sessions go on selling',
+    alias: 'earlier tills go on selling',
+    sentence: 'The catalog sells for a deposed leader.',
+    rule: 'No sale of an earlier leader follows after a new one has opened its session.',
+    breaks: 'Terms Rise',
     likelySeed: 14,
     edits: [
-      {
-        file: `${catalog}/stock/sales-sessions.js`,
-        find: 'return till === this.session && first',
-        replace: 'return first',
-      },
-      {
-        file: `${catalog}/sales/take-sales.js`,
-        find: 'if (batch.term < term)',
-        replace: 'if (false)',
-      },
-      {
-        file: `${catalog}/stock/stock-ledger.js`,
-        find: 'sell({ term, till, first, recordedThrough, orders }) {\n        if (term < this.highestTerm)',
-        replace: 'sell({ term, till, first, recordedThrough, orders }) {\n        if (false)',
-      },
+      [`${catalog}/stock/sales-sessions.js`, 'return till === this.session && first', 'return first'],
+      [`${catalog}/sales/take-sales.js`, 'if (batch.term < term)', 'if (false)'],
+      [
+        `${catalog}/stock/stock-ledger.js`,
+        'sell({ term, till, first, recordedThrough, orders }) {\n        if (term < this.highestTerm)',
+        'sell({ term, till, first, recordedThrough, orders }) {\n        if (false)',
+      ],
     ],
   },
   {
-    name: 'till opened before the log is applied',
-    rule: 'a new leader applies its log before it looks for sales that are missing there',
+    name: 'session opened before the log is applied',
+    alias: 'till opened before the log is applied',
+    sentence: 'A new leader takes all open sales for recorded.',
+    rule: 'A new leader applies its log before it looks for sales that are missing there.',
     likelySeed: 41,
     edits: [
-      {
-        file: `${order}/batching/pending-orders.js`,
-        find: 'this.sold = items.slice(Math.max(0, recordedThrough + 1 - first));',
-        replace: 'this.sold = [];',
-      },
+      [
+        `${order}/batching/pending-orders.js`,
+        'this.sold = items.slice(Math.max(0, recordedThrough + 1 - first));',
+        'this.sold = [];',
+      ],
     ],
   },
   {
     name: 'key in hand not joined',
-    rule: 'requests of one key are one order also before the log has it',
+    sentence: 'Two requests of one key that come together are both sold.',
+    rule: 'Requests of one key are one order also before the log has it.',
     likelySeed: 2,
     edits: [
-      {
-        file: `${order}/batching/sales-batcher.js`,
-        find: 'const taken = this.pending.find(order.key) ?? this.pending.add(order);',
-        replace: 'const taken = this.pending.add(order);',
-      },
+      [
+        `${order}/batching/sales-batcher.js`,
+        'const taken = this.pending.find(order.key) ?? this.pending.add(order);',
+        'const taken = this.pending.add(order);',
+      ],
     ],
   },
   {
     name: 'unanswered sale given up',
-    rule: 'an unanswered sale is asked for under its number until it is answered',
+    sentence: 'A leader drops a sale whose answer was lost.',
+    rule: 'An unanswered sale is asked for under its number until it is answered.',
+    breaks: 'Liveness',
     likelySeed: 51,
     edits: [
-      {
-        file: `${order}/batching/sales-batcher.js`,
-        find: 'if (!reachability.isReachable)',
-        replace: 'this.pending.asked = []; if (!reachability.isReachable)',
-      },
+      [
+        `${order}/batching/sales-batcher.js`,
+        'if (!reachability.isReachable)',
+        'this.pending.asked = []; if (!reachability.isReachable)',
+      ],
       noNewSession,
     ],
   },
   {
     name: 'unanswered sale asked for under a new number',
-    rule: 'an unanswered sale is asked for under its number until it is answered',
+    sentence: 'A sale whose answer was lost is asked for as a new one.',
+    rule: 'An unanswered sale is asked for under its number until it is answered.',
     likelySeed: 51,
     edits: [
-      {
-        file: `${order}/batching/sales-batcher.js`,
-        find: 'if (!reachability.isReachable)',
-        replace:
-          'if (this.session !== undefined) this.pending.next += this.pending.asked.length; if (!reachability.isReachable)',
-      },
+      [
+        `${order}/batching/sales-batcher.js`,
+        'if (!reachability.isReachable)',
+        'if (this.session !== undefined) this.pending.next += this.pending.asked.length; if (!reachability.isReachable)',
+      ],
       noNewSession,
-      {
-        file: `${catalog}/stock/sales-sessions.js`,
-        find: 'first > this.recordedThrough && first <= next',
-        replace: 'first > this.recordedThrough',
-      },
+      [
+        `${catalog}/stock/sales-sessions.js`,
+        'first > this.recordedThrough && first <= next',
+        'first > this.recordedThrough',
+      ],
     ],
   },
   {
     name: 'sale in doubt called not placed',
-    rule: 'an order is refused for a dead catalog only when no copy of it can have arrived there',
+    sentence: 'An order that the catalog may have sold is refused.',
+    rule: 'An order is refused for a dead catalog only when no copy of it can have arrived there.',
+    breaks: 'Nothing Placed',
     likelySeed: 57,
-    edits: [{ file: `${order}/batching/pending-orders.js`, find: 'if (this.timesAsked === 1)', replace: 'if (true)' }],
+    edits: [[`${order}/batching/pending-orders.js`, 'if (this.timesAsked === 1)', 'if (true)']],
   },
   {
     name: 'repeated sale sold again',
-    rule: 'each number is sold once',
+    sentence: 'Each copy of a sale takes stock.',
+    rule: 'Each number is sold once.',
+    breaks: 'Sold Once',
     likelySeed: 14,
     edits: [
-      {
-        file: `${catalog}/stock/sales-sessions.js`,
-        find: 'return this.sales[number - this.recordedThrough - 1]?.outcome;',
-        replace: 'return undefined;',
-      },
+      [
+        `${catalog}/stock/sales-sessions.js`,
+        'return this.sales[number - this.recordedThrough - 1]?.outcome;',
+        'return undefined;',
+      ],
     ],
   },
   {
     name: 'sale recorded as often as it is proposed',
-    rule: 'each number is recorded once',
+    sentence: 'A sale that is proposed twice becomes two orders.',
+    rule: 'Each number is recorded once.',
+    breaks: 'Same Outcome',
     likelySeed: 57,
     edits: [
-      {
-        file: `${order}/ledger/order-ledger.js`,
-        find: 'const next = this.lastSale === undefined ? first : Math.max(first, this.lastSale + 1);',
-        replace: 'const next = first;',
-      },
+      [
+        `${order}/ledger/order-ledger.js`,
+        'const next = this.lastSale === undefined ? first : Math.max(first, this.lastSale + 1);',
+        'const next = first;',
+      ],
     ],
   },
   {
     name: 'sales written for members that cannot apply them',
-    rule: 'an order has a new field only when every order replica knows it',
+    sentence: 'A new field is logged while an earlier release still reads the log.',
+    rule: 'An order has a new field only when every order replica knows it.',
+    source: 'docs/decisions.md#a-logs-version-rises-when-something-new-is-first-used',
+    breaks: 'No Crash',
     likelySeed: 4,
-    edits: [
-      {
-        file: `${order}/admission/field-gate.js`,
-        find: 'if (obstacle !== undefined)',
-        replace: 'if (false)',
-      },
-    ],
+    edits: [[`${order}/admission/field-gate.js`, 'if (obstacle !== undefined)', 'if (false)']],
   },
   {
     name: 'new field sold before the catalog knows it',
-    rule: 'an order has a new field only when every catalog knows it',
+    sentence: 'A new field is sent to a catalog of an earlier release.',
+    rule: 'An order has a new field only when every catalog knows it.',
+    source: 'docs/decisions.md#a-logs-version-rises-when-something-new-is-first-used',
+    breaks: 'No Crash',
     likelySeed: 52,
-    edits: [{ file: `${order}/admission/field-gate.js`, find: "if (reply?.kind !== 'raised')", replace: 'if (false)' }],
+    edits: [[`${order}/admission/field-gate.js`, "if (reply?.kind !== 'raised')", 'if (false)']],
   },
   {
     name: 'silent member taken for a new one',
-    rule: 'a member that has never answered is not taken to know a new field',
+    sentence: 'A silent member is taken to be upgraded.',
+    rule: 'A member that has never answered is not taken to know a new field.',
+    source: 'docs/decisions.md#a-logs-version-rises-when-something-new-is-first-used',
+    breaks: 'No Crash',
     likelySeed: 38,
     where: 'upgrade',
-    edits: [
-      { file: 'libs/domain/dist/upgrade/log-version.js', find: '[, known = 0]', replace: '[, known = Infinity]' },
-    ],
+    edits: [['domain/dist/upgrade/log-version.js', '[, known = 0]', '[, known = Infinity]']],
   },
   {
     name: 'session forgets optional fields',
-    rule: 'the catalog keeps every field of a sale that the order log may lack',
+    sentence: 'An order loses its note when the leader changes.',
+    rule: 'The catalog keeps every field of a sale that the order log may lack.',
+    breaks: 'Acknowledged Stays',
     likelySeed: 57,
     edits: [
-      {
-        file: `${catalog}/stock/sales-sessions.js`,
-        find: 'this.sales.push(sale);',
-        replace: 'this.sales.push({ ...sale, note: undefined });',
-      },
+      [
+        `${catalog}/stock/sales-sessions.js`,
+        'this.sales.push(sale);',
+        'this.sales.push({ ...sale, note: undefined });',
+      ],
     ],
   },
   {
     name: 'asked order called not placed',
-    rule: 'who is told that nothing was placed was certainly sold nothing',
+    sentence: 'An order is given up while the catalog is selling it.',
+    rule: 'Who is told that nothing was placed was certainly sold nothing.',
     likelySeed: 17,
     edits: [
-      {
-        file: `${order}/batching/sales-batcher.js`,
-        find: "if (order.stage !== 'waiting' || (order.requests > 0 && !this.hasGivenUp))",
-        replace: 'if (order.requests > 0 && !this.hasGivenUp)',
-      },
+      [
+        `${order}/batching/sales-batcher.js`,
+        "if (order.stage !== 'waiting' || (order.requests > 0 && !this.hasGivenUp))",
+        'if (order.requests > 0 && !this.hasGivenUp)',
+      ],
     ],
   },
-];
+]);

@@ -1,5 +1,5 @@
 import { CallAbortedError, ConnectionFailedError, DeadlineExceededError } from '@toystore/contracts';
-import type { VirtualProcess } from '../world/virtual-process.js';
+import type { VirtualProcess } from '../../world/virtual-process.js';
 import { type Network, refusalMs } from './network.js';
 
 /** A request that expects an answer, as over one HTTP connection. */

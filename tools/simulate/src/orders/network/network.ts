@@ -1,5 +1,5 @@
-import type { VirtualProcess } from '../world/virtual-process.js';
-import type { World } from '../world/world.js';
+import type { VirtualProcess } from '../../world/virtual-process.js';
+import type { World } from '../../world/world.js';
 
 /** What may happen on every link. Probabilities 0 to 1. */
 export interface LinkConditions {

@@ -1,6 +1,6 @@
 import type { PeerReceiver, PeerTransport } from '@quorumkit/leader';
 import type { Message, ReplicaId } from '@quorumkit/raft';
-import type { VirtualProcess } from '../world/virtual-process.js';
+import type { VirtualProcess } from '../../world/virtual-process.js';
 import { type Network, refusalMs } from './network.js';
 
 /** The replicas' messages. Lost, late, repeated: the core must live with all of it, more than the port's contract asks. */

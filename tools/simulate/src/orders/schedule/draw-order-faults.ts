@@ -1,6 +1,6 @@
 import { calmLinks } from '../network/network.js';
 import { frontendNames, replicaNames } from '../store/process-names.js';
-import type { Prng } from '../world/prng.js';
+import type { Prng } from '../../world/prng.js';
 import type { OrderFault, OrderFaultKind, TimedOrderFault } from './order-fault.js';
 
 /** The processes that a fault can hit. */

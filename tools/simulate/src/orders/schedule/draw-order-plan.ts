@@ -2,7 +2,7 @@ import type { HostKind } from '../store/group-host.js';
 import type { OrderGroupPlan } from '../store/group-tuning.js';
 import type { Wish } from '../store/shoppers.js';
 import { replicaNames, spareName } from '../store/process-names.js';
-import { Prng } from '../world/prng.js';
+import { Prng } from '../../world/prng.js';
 import { drawKinds, drawOrderFaults } from './draw-order-faults.js';
 import { drawRefusals, firstSeedWithRefusals } from './draw-refusals.js';
 import { drawStandBys, drawTurns, firstSeedWithStandBys } from './draw-stand-bys.js';

@@ -1,5 +1,5 @@
 import { frontendNames, replicaNames } from '../store/process-names.js';
-import type { Prng } from '../world/prng.js';
+import type { Prng } from '../../world/prng.js';
 import type { TimedOrderFault } from './order-fault.js';
 
 /**

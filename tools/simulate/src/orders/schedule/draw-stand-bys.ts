@@ -1,6 +1,6 @@
 import { catalogNames } from '../store/process-names.js';
 import { timing } from '../store/timing.js';
-import type { Prng } from '../world/prng.js';
+import type { Prng } from '../../world/prng.js';
 import type { OrderFault, TimedOrderFault } from './order-fault.js';
 import type { StandByPlan } from './order-plan.js';
 
@@ -10,7 +10,7 @@ import type { StandByPlan } from './order-plan.js';
  */
 export const firstSeedWithStandBys = 2_000_000;
 
-const inOffice = 'catalog in office';
+const serving = 'serving catalog';
 
 export function drawStandBys(random: Prng): StandByPlan {
   return { leaseMs: Object.fromEntries(catalogNames.map((name) => [name, random.pick(timing.leaseMsOfLives)])) };
@@ -32,9 +32,9 @@ function drawTurn(random: Prng): OrderFault {
     case 1:
       return { kind: 'kill catalog', downMs: forMs };
     case 2:
-      return { kind: 'pause', victim: inOffice, forMs };
+      return { kind: 'pause', victim: serving, forMs };
     case 3:
-      return { kind: 'isolate', victim: inOffice, forMs };
+      return { kind: 'isolate', victim: serving, forMs };
     case 4:
       return { kind: 'slow disk', victim: to, syncMs: random.integer(10, 100), forMs: 2 * forMs };
     default:

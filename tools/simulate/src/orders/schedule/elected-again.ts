@@ -1,7 +1,7 @@
 import { calmGroup } from '../store/group-tuning.js';
 import { catalogNames } from '../store/process-names.js';
 import { timing } from '../store/timing.js';
-import { Prng } from '../world/prng.js';
+import { Prng } from '../../world/prng.js';
 import { drawWishes } from './draw-order-plan.js';
 import type { OrderFault, TimedOrderFault } from './order-fault.js';
 import { keysOfADay, type OrderPlan } from './order-plan.js';

@@ -2,7 +2,7 @@ import type { LinkConditions } from '../network/network.js';
 
 /**
  * A process by its name, or `leader`: the replica that leads when the fault strikes (the first one while none does), or
- * `catalog in office`.
+ * `serving catalog` (in earlier replay files: `catalog in office`).
  */
 export type Victim = string;
 

@@ -4,7 +4,7 @@ import { Freshness } from '../checks/freshness.js';
 import { FaultInjector } from '../faults/fault-injector.js';
 import { Shoppers } from '../store/shoppers.js';
 import { Store } from '../store/store.js';
-import { withVirtualGlobals } from '../world/virtual-globals.js';
+import { withVirtualGlobals } from '../../world/virtual-globals.js';
 import type { PlanOutcome } from './plan-outcome.js';
 import type { OrderPlan } from './order-plan.js';
 

@@ -1,6 +1,6 @@
 import type { PlanOutcome } from './plan-outcome.js';
 import type { OrderPlan } from './order-plan.js';
-import { shrinkList } from './shrink-list.js';
+import { shrinkList } from '../../campaign/shrink-list.js';
 
 export interface ShrunkOrderPlan {
   readonly plan: OrderPlan;

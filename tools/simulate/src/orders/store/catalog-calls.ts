@@ -8,7 +8,7 @@ import {
   type SalesBatchResult,
   type SessionResult,
 } from '@toystore/contracts';
-import type { VirtualProcess } from '../world/virtual-process.js';
+import type { VirtualProcess } from '../../world/virtual-process.js';
 import type { Catalog } from './catalog.js';
 import { CatalogWay, type Misdirected } from './catalog-way.js';
 import type { ProtocolPoint } from './protocol-points.js';
@@ -44,9 +44,9 @@ export class CatalogCalls extends CatalogClient {
   override async openSession(term: number, options: CallOptions = {}): Promise<SessionResult> {
     const { store, from } = this;
     const serve = (catalog: Catalog) => catalog.openSession(term);
-    const reply = await this.call({ what: 'POST /tills', term, serve }, options, { before: 'till not opened' });
+    const reply = await this.call({ what: 'POST /tills', term, serve }, options, { before: 'session not opened' });
     if (reply.kind === 'till')
-      store.points.reach(reply.till.open.length > 0 ? 'till opened with open sales' : 'till opened', from.name);
+      store.points.reach(reply.till.open.length > 0 ? 'session opened with open sales' : 'session opened', from.name);
     return reply;
   }
 

@@ -3,7 +3,7 @@ import type { LeaderDirectory } from '@quorumkit/leader';
 import type { TransportAnswer, TransportCall } from '@toystore/contracts';
 import { CatalogGroupTransport } from '@toystore/domain/catalog';
 import { carry } from '../network/calls.js';
-import type { VirtualProcess } from '../world/virtual-process.js';
+import type { VirtualProcess } from '../../world/virtual-process.js';
 import type { Catalog } from './catalog.js';
 import { type FoundGroup, groupDirectory } from './group-directory.js';
 import type { Store } from './store.js';

@@ -40,7 +40,7 @@ import {
 } from '@toystore/domain/catalog';
 import type { LogVersion } from '@toystore/domain/upgrade';
 import { carry } from '../network/calls.js';
-import type { VirtualProcess } from '../world/virtual-process.js';
+import type { VirtualProcess } from '../../world/virtual-process.js';
 import type { ProtocolPoint } from './protocol-points.js';
 import { type Misdirected, misdirected } from './catalog-way.js';
 import { Disk } from './disk.js';
@@ -160,7 +160,7 @@ export class Catalog implements Service {
         const debitLog = this.watched(log, { before: 'debit not logged', after: 'debit logged' });
         const salesLog = this.watched(log, {
           before: 'sale not logged',
-          after: (command) => (command.kind === 'till' ? 'till logged' : 'sale logged'),
+          after: (command) => (command.kind === 'till' ? 'session logged' : 'sale logged'),
         });
         const restockLog = this.watched(log, { after: 'restock logged' });
         const epoch = new CatalogEpoch();

@@ -1,6 +1,6 @@
 import { type LogStore, StorageFailedError, type StoreCondition } from '@quorumkit/leader';
 import { MemoryLogStore } from '@quorumkit/leader/testing';
-import type { VirtualProcess } from '../world/virtual-process.js';
+import type { VirtualProcess } from '../../world/virtual-process.js';
 import { timing } from './timing.js';
 
 type PersistBatch = Parameters<LogStore['append']>[0];

@@ -5,7 +5,7 @@ import type { OrderNumber, OrderOutcome, OrderRequest } from '@toystore/contract
 import { productKey } from '@toystore/domain/products';
 import { LookUpOrder, type FoundOrder, type OrderGroup, SubmitOrder } from '@toystore/domain/frontend';
 import { carry } from '../network/calls.js';
-import type { VirtualProcess } from '../world/virtual-process.js';
+import type { VirtualProcess } from '../../world/virtual-process.js';
 import { CatalogWay } from './catalog-way.js';
 import { groupDirectory } from './group-directory.js';
 import type { Service } from './service.js';

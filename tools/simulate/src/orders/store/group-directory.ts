@@ -1,6 +1,6 @@
 import { type DirectoryPorts, LeaderDirectory, type ReplicaStatus } from '@quorumkit/leader';
 import { carry } from '../network/calls.js';
-import type { VirtualProcess } from '../world/virtual-process.js';
+import type { VirtualProcess } from '../../world/virtual-process.js';
 import { memberOptions } from './group-host.js';
 import type { Store } from './store.js';
 

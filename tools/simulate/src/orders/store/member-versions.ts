@@ -1,6 +1,6 @@
 import { LogVersion } from '@toystore/domain/upgrade';
 import { carry } from '../network/calls.js';
-import type { VirtualProcess } from '../world/virtual-process.js';
+import type { VirtualProcess } from '../../world/virtual-process.js';
 import type { Hosted } from './group-host.js';
 import type { Store } from './store.js';
 

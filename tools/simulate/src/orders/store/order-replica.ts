@@ -25,7 +25,7 @@ import {
   OrderStateMachine,
 } from '@toystore/domain/order';
 import type { Observable } from 'rxjs';
-import type { VirtualProcess } from '../world/virtual-process.js';
+import type { VirtualProcess } from '../../world/virtual-process.js';
 import { CatalogCalls } from './catalog-calls.js';
 import { Disk, type DiskListener } from './disk.js';
 import { type Hosted, hostGroup, memberOptions } from './group-host.js';

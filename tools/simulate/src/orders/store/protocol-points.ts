@@ -36,15 +36,22 @@ export const protocolPoints = [
   { name: 'answer received', where: 'frontend' },
   { name: 'shopper answered', where: 'frontend' },
   { name: 'term begins with open intents', where: 'leader', way: 'intents' },
-  { name: 'till not opened', where: 'leader' },
-  { name: 'till logged', where: 'catalog' },
-  { name: 'till opened', where: 'leader' },
-  { name: 'till opened with open sales', where: 'leader' },
+  { name: 'session not opened', alias: 'till not opened', where: 'leader' },
+  { name: 'session logged', alias: 'till logged', where: 'catalog' },
+  { name: 'session opened', alias: 'till opened', where: 'leader' },
+  { name: 'session opened with open sales', alias: 'till opened with open sales', where: 'leader' },
   { name: 'restock logged', where: 'catalog' },
   { name: 'snapshot taken', where: 'leader' },
 ] as const;
 
 export type ProtocolPoint = (typeof protocolPoints)[number]['name'];
+
+/** The points whose name fits, or their earlier one. */
+export function pointsCalled(fits: (name: string) => boolean): readonly ProtocolPoint[] {
+  return protocolPoints
+    .filter((point) => fits(point.name) || ('alias' in point && fits(point.alias)))
+    .map(({ name }) => name);
+}
 
 /** Points that only orders in two rounds come by. */
 export const pointsOfIntents: ReadonlySet<ProtocolPoint> = new Set(

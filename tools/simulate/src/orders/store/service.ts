@@ -1,4 +1,4 @@
-import type { VirtualProcess } from '../world/virtual-process.js';
+import type { VirtualProcess } from '../../world/virtual-process.js';
 
 /** One of the store's processes. */
 export interface Service {

@@ -1,8 +1,8 @@
 import { isSameContent, type OrderRequest } from '@toystore/contracts';
 import type { Freshness } from '../checks/freshness.js';
 import { carry } from '../network/calls.js';
-import type { VirtualProcess } from '../world/virtual-process.js';
-import { type Prng } from '../world/prng.js';
+import type { VirtualProcess } from '../../world/virtual-process.js';
+import { type Prng } from '../../world/prng.js';
 import type { Frontend } from './frontend.js';
 import type { Store } from './store.js';
 

@@ -3,10 +3,11 @@ import { type LinkConditions, Network } from '../network/network.js';
 import { PeerLinks } from '../network/peer-links.js';
 import type { KeyPlan, ReleasePlan, StandByPlan } from '../schedule/order-plan.js';
 import { KeyWatch } from '../checks/key-watch.js';
+import type { OrderRule } from '../checks/order-rule.js';
 import { Truth } from '../checks/truth.js';
-import { World } from '../world/world.js';
+import { World } from '../../world/world.js';
 import { Catalog } from './catalog.js';
-import type { VirtualProcess } from '../world/virtual-process.js';
+import type { VirtualProcess } from '../../world/virtual-process.js';
 import type { Disk } from './disk.js';
 import { Frontend } from './frontend.js';
 import type { HostKind } from './group-host.js';
@@ -43,7 +44,7 @@ export interface SentToCatalog {
 
 /** One world with all of the store's processes in it. */
 export class Store {
-  readonly world: World;
+  readonly world: World<OrderRule>;
   readonly network: Network;
   readonly peers: PeerLinks;
   readonly truth: Truth;

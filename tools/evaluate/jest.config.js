@@ -1,4 +1,0 @@
-export default {
-  displayName: 'evaluate',
-  preset: '../../jest.preset.js',
-};

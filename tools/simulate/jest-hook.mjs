@@ -1,0 +1,16 @@
+// Jest loads modules itself, past Node's hooks: this transformer does for it what src/mutants/load-hook.ts does.
+import { createTransformer } from '@swc/jest';
+import { plantedMutant, withMutant } from './dist/mutants/plant.js';
+
+const mutant = plantedMutant();
+
+export default {
+  createTransformer(options) {
+    const swc = createTransformer(options);
+    const planted =
+      (step) =>
+      (text, path, ...rest) =>
+        swc[step](withMutant(mutant, { path, text }), path, ...rest);
+    return { process: planted('process'), processAsync: planted('processAsync'), getCacheKey: planted('getCacheKey') };
+  },
+};

@@ -1,0 +1,173 @@
+import { mutantCalled } from '../../mutants/choose.js';
+import { type Mutant, mutantsIn } from '../../mutants/mutant.js';
+import { cacheMutants } from '../cache-mutants.js';
+
+const service = 'tools/simulate/dist/cache/modules/real-store.js';
+const renewer = 'lease/lease-renewer.js';
+const publisher = 'publishing/cache-publisher.js';
+const readThrough = 'serving/read-through.js';
+
+/** Bugs in what carries out the core's decisions. */
+const wiring = mutantsIn('libs/cache/dist', { source: 'docs/cache-coherence.md', breaks: 'Fresh Reads' }, [
+  {
+    name: 'counts the lease from the arrival of the answer, in the lease renewer',
+    sentence: 'The renewer tells the core when the answer came.',
+    rule: 'A lease counts from when it was asked for.',
+    edits: [
+      [
+        renewer,
+        'takeLeaseAnswer(state, { session, sentAt,',
+        'takeLeaseAnswer(state, { session, sentAt: scheduler.now(),',
+      ],
+    ],
+  },
+  {
+    name: 'acknowledges what a heartbeat’s answer brought and does not apply it',
+    sentence: 'Invalidations in the answer to a heartbeat are skipped.',
+    rule: 'An invalidation is applied before it is acknowledged.',
+    edits: [
+      [
+        'core/cache-session.js',
+        'for (const { key, sequence } of cache.rules.appliesAnswers() ? answer.invalidations : []) {',
+        'for (const { key, sequence } of []) {',
+      ],
+    ],
+  },
+  {
+    name: 'acknowledges in a heartbeat what its answer is still to bring',
+    sentence: 'A heartbeat acknowledges changes that the cache has not heard of.',
+    rule: 'A cache acknowledges only what it has applied.',
+    edits: [
+      [
+        renewer,
+        'acknowledged: this.acknowledge }',
+        "acknowledged: ['tux', 'fox', 'owl'].map((name) => ({ key: `products/${name}`, sequence: 1_000_000 })) }",
+      ],
+    ],
+  },
+  {
+    name: 'answers the DELETE before it is applied',
+    sentence: 'The entry outlives the answer to its DELETE.',
+    rule: 'An invalidation is applied before it is acknowledged.',
+    edits: [
+      [
+        'invalidation/apply-invalidation.js',
+        'const applied = cache.invalidate(key, version);',
+        "cache.runtime.scheduler.after(1, () => cache.invalidate(key, version)); const applied = 'raised';",
+      ],
+    ],
+  },
+  {
+    name: 'takes any answer to a DELETE for an acknowledgement',
+    sentence: 'A DELETE that failed releases the sale.',
+    rule: 'Only a 204 acknowledges a DELETE.',
+    edits: [
+      ['publishing/subscriber-calls.js', 'if (answer.status !== 204)', 'if (false)'],
+      [
+        'publishing/subscriber-calls.js',
+        "return { kind: 'failed', why: error instanceof Error ? error.message : String(error) };",
+        "return { kind: 'acknowledged' };",
+      ],
+    ],
+  },
+  {
+    name: 'waits after a restart for its own lease, whatever is on record',
+    sentence: 'An owner with a shorter lease than before sells too early.',
+    rule: 'A restarted owner waits for the longest lease on record.',
+    edits: [[publisher, 'this.open(epoch, { graceMs });', 'this.open(epoch);']],
+  },
+  {
+    name: 'grants its first lease before that is on record',
+    sentence: 'A restart forgets how long leases were.',
+    rule: 'The length of a lease is on record before one is granted.',
+    edits: [[publisher, 'if (longestMs !== recordedMs)', 'if (false)']],
+  },
+  {
+    name: 'resolves a mutation when its DELETEs are sent',
+    sentence: 'A sale is acknowledged while its DELETEs are under way.',
+    rule: 'A change waits for each cache, or for the end of its lease.',
+    edits: [
+      [
+        publisher,
+        'this.thisTick.push({ mutation, keys, sequence, awaited });',
+        'this.thisTick.push({ mutation, keys, sequence, awaited: false });',
+      ],
+    ],
+  },
+  {
+    name: 'takes no notice of what the client has seen acknowledged',
+    sentence: 'The interceptor drops the version that the client names.',
+    rule: 'An entry must meet the version that the client names.',
+    edits: [
+      [
+        'interceptor/cache.interceptor.js',
+        'minimum: parseMinimumVersion(request.headers[this.cache.runtime.config.minimumVersionHeader]),',
+        'minimum: undefined,',
+      ],
+    ],
+  },
+  {
+    name: 'answers who joined a load without a look at what it brought',
+    sentence: 'A buyer shares a read from before the own order.',
+    rule: 'A joined load must meet the version that the client names.',
+    edits: [[readThrough, 'if (asked.round === 2 ||', 'if (true ||']],
+  },
+  {
+    name: 'starts a load at once that others may join until it starts',
+    sentence: 'Requests join a private load that has read already.',
+    rule: 'Without a lease a load is joined only before it starts.',
+    edits: [[readThrough, 'turn.then(() => this.perform(ticket, asked))', 'this.perform(ticket, asked)']],
+  },
+  {
+    name: 'goes on with a session that the owner has voided',
+    sentence: 'A cache never registers again.',
+    rule: 'A cache whose session is void begins a new one.',
+    breaks: 'Liveness',
+    edits: [
+      [
+        renewer,
+        'return this.loseSession(sentAt);\n        const kept',
+        'return this.untilNext(sentAt);\n        const kept',
+      ],
+    ],
+  },
+]);
+
+const ofCore = (name: string): Mutant => mutantCalled(cacheMutants, name);
+
+/** The real modules must show bugs of the core too. Those of the owning service are planted in this campaign's. */
+export const moduleMutants: readonly Mutant[] = [
+  ofCore('stores whatever a load brings, whether an invalidation overtook it or not'),
+  ofCore('knows a load by the placeholder under the key, not by its own identity'),
+  ofCore('lets those who come after an invalidation join the load from before it'),
+  ofCore('counts the lease from the arrival of the answer'),
+  {
+    ...ofCore('acknowledges right after a restart of the owner'),
+    edits: [['libs/cache/dist/core/owner-rules.js', 'now < graceEndsAt', 'false']],
+  },
+  ofCore('keeps the entries when it registers anew'),
+  ofCore('joins loads without a lease'),
+  ofCore('joins private loads that are under way'),
+  ofCore('serves entries without a lease'),
+  {
+    ...ofCore('takes the version when the answer is sent'),
+    edits: [[service, 'resolve(present ?', '(version.sequence = owner.sequence, resolve)(present ?']],
+  },
+  {
+    ...ofCore('sends the DELETE before the commit'),
+    edits: [
+      [
+        service,
+        '.mutate(keys, commit, { mode: how.mode })',
+        '.invalidate(keys, owner.sequence + 1, { mode: how.mode }).then(() => ({ version: { epoch: owner.epoch, sequence: commit().sequence }, waitedMs: 0 }))',
+      ],
+    ],
+  },
+  ofCore('acknowledges orders without waiting for the caches'),
+  { ...ofCore('has no epochs'), edits: [[service, 'const epoch = this.lives;', 'const epoch = 1;']] },
+  ofCore('forgets floors without raising the global floor'),
+  ofCore('renews leases past an outstanding invalidation'),
+  ofCore('counts an acknowledgement for later changes too'),
+  ofCore('serves entries older than what the client has seen acknowledged'),
+  ...wiring,
+];

@@ -1,0 +1,62 @@
+import { Logger } from '@nestjs/common';
+import type { Outcome, Simulation } from '../../campaign/campaign.js';
+import { digestOf } from '../../campaign/digest.js';
+import { shrinkList } from '../../campaign/shrink-list.js';
+import { Prng } from '../../world/prng.js';
+import { RealStore } from './real-store.js';
+import { type Step, take, tell } from './step.js';
+import { type Theme, themes } from './themes.js';
+
+const stepsMin = 10;
+const stepsMax = 60;
+const shrinkRunsMax = 300;
+
+/** One way things may go. */
+export interface History {
+  readonly theme: string;
+  readonly steps: readonly Step[];
+}
+
+export const simulation: Simulation<History> = {
+  draw(seed) {
+    const random = Prng.fromState(seed);
+    // Seeds that follow one another begin alike.
+    random.next();
+    const theme = random.pick(themes);
+    const steps = [...theme.opening(random)];
+    for (let left = random.integer(stepsMin, stepsMax); left > 0; left -= 1) steps.push(drawStep(theme, random));
+    return { theme: theme.name, steps };
+  },
+  run,
+  async shrink(history) {
+    const { breach } = await run(history);
+    let runs = 0;
+    const fails = async (steps: readonly Step[]): Promise<boolean> =>
+      ++runs <= shrinkRunsMax && (await run({ ...history, steps })).breach?.promise === breach?.promise;
+    return { ...history, steps: await shrinkList(history.steps, fails) };
+  },
+  describe: ({ steps }) => steps.map((step, offset) => `${String(offset + 1).padStart(3)}. ${tell(step)}`),
+};
+
+async function run({ theme, steps }: History): Promise<Outcome> {
+  Logger.overrideLogger(false);
+  const store = new RealStore();
+  await store.start();
+  for (const step of steps) {
+    await take(step, store);
+    store.checkBounds();
+    if (store.broken.length > 0) break;
+  }
+  if (store.broken.length === 0) await store.checkRecovery();
+  const counts = { steps: steps.length, reads: store.reads, themes: { [theme]: 1 } };
+  return { breach: store.broken[0], digest: digestOf([store.broken, counts]), counts };
+}
+
+function drawStep({ weights }: Theme, random: Prng): Step {
+  let left = random.next() * weights.reduce((sum, [weight]) => sum + weight, 0);
+  for (const [weight, draw] of weights) {
+    left -= weight;
+    if (left < 0) return draw(random);
+  }
+  return (weights.at(-1) as Theme['weights'][number])[1](random);
+}

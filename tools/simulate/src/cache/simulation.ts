@@ -1,0 +1,54 @@
+import { pathToFileURL } from 'node:url';
+import type * as testing from '@quorumkit/cache/testing';
+import type { Breach, Simulation } from '../campaign/campaign.js';
+import { digestOf } from '../campaign/digest.js';
+import { inWorkspace } from '../workspace.js';
+import type { cachePromises } from './promises.js';
+
+type Models = typeof testing & { walkLedger(seed: number, rules: testing.Mutant['owner']): Breach | undefined };
+
+// By path: the package does not export the ledger's model, and its entry would load Nest for every mutant.
+const model = (file: string) =>
+  import(pathToFileURL(inWorkspace(`libs/cache/dist/testing/${file}`)).href) as Promise<Models>;
+const { simulate } = await model('simulation/sim-world.js');
+const { theAlgorithm } = await model('simulation/mutants.js');
+const { walkLedger } = await model('ledger-model/walk-ledger.js');
+
+/** By the names that the models give them. */
+const promises: Readonly<Record<string, keyof typeof cachePromises>> = {
+  'S1 acknowledged invalidation': 'Fresh Reads',
+  'S2 acknowledged order': 'Fresh Reads',
+  'S4 own order': 'Fresh Reads',
+  'order wait': 'Bounded Wait',
+  'waits of a cut': 'One Wait a Cut',
+  'newest kept': 'Newest Kept',
+  sessions: 'One Session',
+  bounds: 'Bounds',
+  liveness: 'Liveness',
+};
+
+export const simulation: Simulation<{ readonly seed: number; readonly model: string }> = {
+  variants: { ledger: 'run the owner’s ledger alone, among modelled caches' },
+  draw: (seed, variant = 'store') => ({ seed, model: variant }),
+  run(plan, { sought } = {}) {
+    const { breaches, ...counts } = plan.model === 'ledger' ? inLedger(plan.seed) : inStore(plan.seed);
+    const breach = breaches
+      .map((each) => ({ ...each, promise: promises[each.promise] ?? each.promise }))
+      .find(({ promise }) => promise === (sought ?? promise));
+    return { breach, digest: digestOf([breaches, counts]), counts };
+  },
+};
+
+function inStore(seed: number): { readonly breaches: readonly Breach[] } {
+  const { seed: _, violations, ...counts } = simulate(seed, theAlgorithm);
+  const breaches = violations.map(({ promise, at, detail }) => ({
+    promise,
+    detail: `at ${at} ms: ${detail.replaceAll('\n', ' for ')}`,
+    atMs: at,
+  }));
+  return { breaches, ...counts };
+}
+
+function inLedger(seed: number): { readonly breaches: readonly Breach[] } {
+  return { breaches: [walkLedger(seed, theAlgorithm.owner) ?? []].flat() };
+}

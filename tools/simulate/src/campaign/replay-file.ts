@@ -1,0 +1,49 @@
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { UsageError } from '../command-line/usage-error.js';
+import type { Outcome, Simulation } from './campaign.js';
+
+/** A failing schedule that needs no generator any more. */
+export interface ReplayFile {
+  /** The campaign. */
+  readonly of: string;
+  readonly plan: unknown;
+  /** Another one now means that the code or the simulator has changed since. */
+  readonly digest: unknown;
+}
+
+/** Adds the failure, the faults and the messages for readers. @returns its path */
+export async function writeReplayFile<Plan>(
+  folder: string,
+  simulation: Simulation<Plan>,
+  { of, seed, plan, outcome }: { of: string; seed: number; plan: Plan; outcome: Outcome },
+): Promise<string> {
+  const { breach: failure, digest, sequence } = outcome;
+  const { name, fields } = simulation.format?.file(plan, outcome) ?? {
+    name: `${of}-${seed}`,
+    fields: { failure, digest },
+  };
+  const file = { version: 1, of, ...fields, plan, sequence, script: simulation.describe?.(plan) };
+  const path = join(folder, `${name}.json`);
+  await mkdir(folder, { recursive: true });
+  await writeFile(path, `${JSON.stringify(file, undefined, 1)}\n`);
+  return path;
+}
+
+/** @param campaign whose schedule it must be; default: anybody's. @throws UsageError */
+export async function readReplayFile(path: string, campaign?: string): Promise<ReplayFile> {
+  const refusal = (why: string): UsageError =>
+    new UsageError(
+      `${path} is not a schedule written by \`simulate${campaign ? ` ${campaign}` : ''}\`: ${why}. Nothing was run.`,
+    );
+  const file = await readFile(path, 'utf8')
+    .then((text) => (JSON.parse(text) ?? {}) as Record<string, unknown>)
+    .catch((error: Error) => Promise.reject(refusal(error.message)));
+  // Earlier files of the core name no campaign.
+  const { version, of = 'raft', plan, digest, hash, traceDigest } = file;
+  if (plan === undefined) throw refusal('it has no plan');
+  if (version !== 1) throw refusal(`its format is ${String(version)}, and only 1 is known`);
+  if (campaign !== undefined && of !== campaign)
+    throw refusal(`it is one of ${String(of)}, which \`simulate replay\` runs`);
+  return { of: String(of), plan, digest: digest ?? hash ?? traceDigest };
+}

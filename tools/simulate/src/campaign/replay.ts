@@ -1,0 +1,70 @@
+import { Command } from 'commander';
+import { simulationCalled } from '../campaigns.js';
+import { seedOrFile } from '../command-line/choices.js';
+import { wholeNumber } from '../command-line/numbers.js';
+import { UsageError } from '../command-line/usage-error.js';
+import type { Outcome, Simulation } from './campaign.js';
+import { readReplayFile } from './replay-file.js';
+
+export interface ReplayOptions {
+  /** How many lines of the sequence are printed, from its end. */
+  readonly lines: number;
+  readonly shrink?: boolean;
+  /** Default: the file's, and `raft` for a seed. */
+  readonly campaign?: string;
+  readonly variant?: string | undefined;
+}
+
+export function replayCommand(): Command {
+  return new Command('replay')
+    .description('Runs schedules again and prints their messages.')
+    .argument('<what...>', 'files of failures, or seeds of raft', (what: string, before: readonly string[] = []) => [
+      ...before,
+      seedOrFile(what),
+    ])
+    .option('--lines <n>', 'how many lines of messages to print, from the end', wholeNumber, 80)
+    .option('--shrink', 'shrink the schedule first')
+    .action(async (what: readonly string[], options: ReplayOptions) => {
+      for (const source of what) if (!(await replay(source, options))) process.exitCode = 1;
+    });
+}
+
+/** Runs the schedule of a seed or a file and tells what happened. Resolves with whether every promise held. */
+export async function replay(source: string, options: ReplayOptions): Promise<boolean> {
+  const file = /^\d+$/.test(source) ? undefined : await readReplayFile(source, options.campaign);
+  const simulation = await simulationCalled(file?.of ?? options.campaign ?? 'raft');
+  const drawn = file === undefined ? simulation.draw(Number(source), options.variant) : file.plan;
+  const { plan, outcome, story } = await retell(simulation, drawn, options).catch((cause: unknown) => {
+    if (file === undefined) throw cause;
+    throw new UsageError(`The plan in ${source} cannot be run: ${String(cause)}. Was it edited?`, { cause });
+  });
+  const { breach, digest, counts } = outcome;
+  const sums = Object.entries(counts).flatMap(([name, sum]) =>
+    typeof sum === 'number' ? `${name} ${Math.round(sum)}` : [],
+  );
+
+  // The faults follow in words.
+  console.log(JSON.stringify(plan, (key, value: unknown) => (key === 'faults' || key === 'steps' ? undefined : value)));
+  console.log([...story, `trace ${digest}; ${sums.join(', ')}`].join('\n'));
+  if (file !== undefined && options.shrink !== true && file.digest !== digest) {
+    console.log(
+      `It was ${String(file.digest)} when the file was written: the code or the simulator has changed since.`,
+    );
+  }
+  console.log(breach === undefined ? 'Every rule held.' : `BROKEN: ${breach.promise}, ${breach.detail}`);
+  return breach === undefined;
+}
+
+/** Runs a plan, shrunk on request if it fails, for its story: its faults, then its last messages. */
+export async function retell(
+  simulation: Simulation,
+  drawn: unknown,
+  { shrink = false, lines }: ReplayOptions,
+): Promise<{ readonly plan: unknown; readonly outcome: Outcome; readonly story: readonly string[] }> {
+  const shrinks = shrink && (await simulation.run(drawn)).breach !== undefined;
+  const plan = shrinks ? ((await simulation.shrink?.(drawn)) ?? drawn) : drawn;
+  const outcome = await simulation.run(plan, { record: true });
+  const { sequence = [] } = outcome;
+  const story = [...(simulation.describe?.(plan) ?? []), ...sequence.slice(Math.max(0, sequence.length - lines))];
+  return { plan, outcome, story };
+}

@@ -1,0 +1,102 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import type { Command } from 'commander';
+import { simulationCalled } from '../campaigns.js';
+import { seedOrFile } from '../command-line/choices.js';
+import { positiveNumber, seedNumber, wholeNumber } from '../command-line/numbers.js';
+import { mutantCalled } from '../mutants/choose.js';
+import type { Mutant } from '../mutants/mutant.js';
+import { plant, plantedMutant } from '../mutants/plant.js';
+import type { Campaign, Simulation, Verdict } from './campaign.js';
+import { writeReplayFile } from './replay-file.js';
+import { replay, type ReplayOptions, retell } from './replay.js';
+import { runCampaign } from './run-campaign.js';
+import { verdictTable } from './verdict-table.js';
+
+interface SchedulesOptions extends ReplayOptions {
+  readonly campaign: string;
+  readonly schedules: number;
+  readonly seed: number;
+  readonly workers: number;
+  readonly minutes: number;
+  readonly repeatEvery: number;
+  readonly failures: string;
+  readonly json?: true;
+  readonly replay?: string;
+  readonly without?: Mutant;
+}
+
+const progressEveryMs = 10_000;
+const failuresExplained = 3;
+
+/** The command of every campaign that has a simulation. */
+export async function defineSchedules(command: Command, { name, mutants }: Campaign): Promise<void> {
+  const simulation = await simulationCalled(name);
+  const { variants = {}, workers = 1 } = simulation;
+  command
+    .option('--schedules <n>', 'how many schedules to run, each with its own seed', wholeNumber, 1000)
+    .option('--seed <n>', 'seed of the first schedule; the others follow it', seedNumber, 1)
+    .option('--workers <n>', 'how many threads to use', wholeNumber, workers)
+    .option('--minutes <n>', 'stop after this time', positiveNumber, Infinity)
+    .option('--repeat-every <n>', 'run every n-th schedule twice and compare the traces', wholeNumber, 100)
+    .option('--failures <folder>', 'folder for shrunk failures', 'data/var/simulate')
+    .option('--json', 'print the totals as one line of JSON')
+    .option('--replay <what>', 'run one schedule and print its messages: a seed, or the file of a failure', seedOrFile)
+    .option('--lines <n>', 'how many lines of messages a replay prints, from the end', wholeNumber, 200)
+    .option('--shrink', 'shrink the schedule of a replay first')
+    .option('--without <bug>', 'take the rule of a planted bug out; exit code 0 only when a promise broke', (bug) =>
+      mutantCalled(mutants, bug),
+    );
+  for (const [flag, help] of Object.entries(variants)) command.option(`--${flag}`, help);
+
+  command.action(async (given: SchedulesOptions) => {
+    const { without } = given;
+    if (without !== undefined && plantedMutant() === undefined) return runAgainWith(without);
+    const variant = Object.keys(variants).find((flag) => command.getOptionValue(flag) === true) ?? without?.where;
+    const options = { ...given, campaign: name, variant };
+    const held = await (given.replay === undefined ? runSchedules(simulation, options) : replay(given.replay, options));
+    if (without !== undefined) console.error(`${without.name}: ${held ? 'NOT FOUND' : 'found'}. ${without.sentence}`);
+    process.exitCode = held === (without === undefined) ? 0 : 1;
+  });
+}
+
+/** A bug is planted while the code is loaded, so the same command runs in a new process. */
+async function runAgainWith(mutant: Mutant): Promise<void> {
+  const env = { ...process.env, ...plant(mutant) };
+  const child = spawn(process.execPath, process.argv.slice(1), { stdio: 'inherit', env });
+  for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => child.kill(signal));
+  await once(child, 'exit');
+  process.exitCode = child.exitCode ?? (child.signalCode === 'SIGINT' ? 130 : 143);
+}
+
+async function runSchedules(simulation: Simulation, options: SchedulesOptions): Promise<boolean> {
+  const { campaign, seed: first, schedules: count, variant, workers, json = false } = options;
+  const limits = { repeatEvery: Math.max(1, options.repeatEvery), endAfterMs: options.minutes * 60_000 };
+  let reportedAtMs = 0;
+  const onProgress = ({ totals, failures, elapsedMs }: Verdict): void => {
+    if (!process.stderr.isTTY || elapsedMs - reportedAtMs < progressEveryMs) return;
+    reportedAtMs = elapsedMs;
+    console.error(`${totals.schedules} of ${count} schedules, ${failures.length} failed`);
+  };
+  const verdict = await runCampaign(campaign, { first, count, variant, ...limits }, { workers, onProgress });
+  console.log(
+    simulation.format?.verdict(verdict, { json }) ?? (json ? JSON.stringify(verdict) : verdictTable(verdict)),
+  );
+  await explain(simulation, verdict, options);
+  return verdict.failures.length === 0;
+}
+
+/** Names each failure with the command that replays it; the first ones are shrunk and written down. */
+async function explain(simulation: Simulation, { failures }: Verdict, options: SchedulesOptions): Promise<void> {
+  const { campaign: of, variant, without } = options;
+  const again = `npm run simulate -- ${of}${without === undefined ? '' : ` --without "${without.name}"`}`;
+  const flag = variant === without?.where ? '' : ` --${variant}`;
+  for (const { seed, promise, detail } of failures) {
+    console.error(`seed ${seed}: ${promise}\n  ${detail}\n  ${again}${flag} --replay ${seed}`);
+  }
+  for (const { seed } of failures.filter(({ promise }) => promise !== 'Determinism').slice(0, failuresExplained)) {
+    const { story, ...run } = await retell(simulation, simulation.draw(seed, variant), { shrink: true, lines: 40 });
+    const path = await writeReplayFile(options.failures, simulation, { of, seed, ...run });
+    console.error([`\nseed ${seed}, with what it takes to fail:`, ...story, `${again} --replay ${path}`].join('\n'));
+  }
+}

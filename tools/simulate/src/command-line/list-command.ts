@@ -1,0 +1,36 @@
+import { Command } from 'commander';
+import type { Campaign } from '../campaign/campaign.js';
+import { campaignCalled, campaigns } from '../campaigns.js';
+
+export function listCommand(): Command {
+  return new Command('list')
+    .description('Prints the table of campaigns.')
+    .argument('[campaign]', 'only this one, with its promises and planted bugs')
+    .action((name: string | undefined) => {
+      console.log((name === undefined ? campaigns.flatMap(summaryOf) : detailsOf(campaignCalled(name))).join('\n'));
+    });
+}
+
+function summaryOf({ name, sentence, world, faults, shoppers, promises, mutants, knownBugs = {} }: Campaign): string[] {
+  const known = Object.values(knownBugs).flat().length;
+  return [
+    `${name}: ${sentence}`,
+    `  world     ${world}`,
+    `  faults    ${faults}`,
+    `  shoppers  ${shoppers}`,
+    `  promises  ${Object.keys(promises).join(', ')}`,
+    `  bugs      ${mutants.length} planted${known === 0 ? '' : `, ${known} known from other systems (see known-bugs)`}`,
+    '',
+  ];
+}
+
+function detailsOf(campaign: Campaign): string[] {
+  return [
+    ...summaryOf(campaign),
+    ...Object.entries(campaign.promises).map(([name, promise]) => `${name}: ${promise}`),
+    ...campaign.mutants.map(
+      ({ name, sentence, rule, source, breaks }) =>
+        `\n${name}\n  ${sentence}\n  rule    ${rule}\n  source  ${source}\n  breaks  ${breaks}`,
+    ),
+  ];
+}

@@ -1,0 +1,109 @@
+import { execFile } from 'node:child_process';
+import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import { createRequire } from 'node:module';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { promisify, stripVTControlCharacters } from 'node:util';
+import type { Command } from 'commander';
+import type { Catch } from '../campaign/campaign.js';
+import type { Mutant } from '../mutants/mutant.js';
+import { plant } from '../mutants/plant.js';
+import { inWorkspace } from '../workspace.js';
+import { leaderMutants } from './mutants/leader-mutants.js';
+
+/** For each spec file: a hang must not last for ever, and tells nothing. */
+const specMsMax = 180_000;
+
+interface JestResult {
+  readonly testResults: readonly {
+    readonly name: string;
+    readonly message: string;
+    readonly assertionResults: readonly { status: string; fullName: string; failureMessages: readonly string[] }[];
+  }[];
+}
+
+interface SpecRun {
+  readonly tests: number;
+  /** The first test that failed. */
+  readonly failed: { readonly scenario: string; readonly detail: string } | undefined;
+}
+
+export function defineLeader(command: Command): Command {
+  return command.action(async () => {
+    process.exitCode = (await passesUnchanged(leaderMutants)) ? 0 : 1;
+  });
+}
+
+/** Reads a mutant's `where`: `folder/name, folder/name`, or `folder/name › part of titles`. */
+export function specsOf({ where = '' }: Mutant): { readonly files: readonly string[]; readonly titles: string } {
+  const [paths = '', titles = ''] = where.split(' › ');
+  return { files: paths.split(', ').map((path) => inWorkspace(`libs/leader/src/${path}.spec.ts`)), titles };
+}
+
+export async function huntWithSpecs(mutant: Mutant): Promise<Catch | undefined> {
+  const { files, titles } = specsOf(mutant);
+  const preset = createRequire(import.meta.url)(inWorkspace('jest.preset.js')) as {
+    transform: Record<string, unknown[]>;
+  };
+  const hook = inWorkspace('tools/simulate/jest-hook.mjs');
+  const transform = Object.entries(preset.transform).map(([pattern, [, options]]) => [pattern, [hook, options]]);
+  const flags = [
+    `--transform=${JSON.stringify(Object.fromEntries(transform))}`,
+    `--testNamePattern=${titles.replaceAll(/[.*+?^${}()|[\]\\]/g, '\\$&') || '.'}`,
+  ];
+  const { failed } = await runSpecs(files, flags, plant(mutant));
+  return failed && { ...failed, promise: mutant.breaks };
+}
+
+/** The same specs on the unchanged sources: a test that always fails would catch everything. */
+export async function passesUnchanged(mutants: readonly Mutant[]): Promise<boolean> {
+  const { tests, failed } = await runSpecs([...new Set(mutants.flatMap((mutant) => specsOf(mutant).files))]);
+  if (failed === undefined) console.log(`${tests} tests pass on the unchanged sources.\n`);
+  else console.error(`The unchanged sources fail: ${failed.scenario}\n${failed.detail}`);
+  return failed === undefined;
+}
+
+/** Rejects when the specs say nothing: they could not be loaded, or did not end. */
+async function runSpecs(files: readonly string[], flags: readonly string[] = [], planted = {}): Promise<SpecRun> {
+  const folder = await mkdtemp(join(tmpdir(), 'leader-specs-'));
+  const output = join(folder, 'result.json');
+  const jest = [
+    ...['--experimental-vm-modules', '--no-warnings', inWorkspace('node_modules/jest/bin/jest.js'), ...flags],
+    ...['--runInBand', '--forceExit', '--silent', '--json', `--outputFile=${output}`, '--reporters=default'],
+    ...['--runTestsByPath', ...files],
+  ];
+  // The specs run as under `npm test`, whatever this process itself was started for.
+  const { JEST_WORKER_ID: _worker, NX_TASK_TARGET_TARGET: _target, ...env } = process.env;
+  const timeout = specMsMax * files.length;
+  const said: { readonly killed?: boolean; readonly stderr: string } = await promisify(execFile)(
+    process.execPath,
+    jest,
+    {
+      cwd: inWorkspace('libs/leader'),
+      env: { ...env, ...planted },
+      timeout,
+      killSignal: 'SIGKILL',
+      maxBuffer: 64 * 1024 * 1024,
+    },
+  ).catch((error: typeof said) => error);
+  const written = await readFile(output, 'utf8').catch(() => undefined);
+  await rm(folder, { recursive: true, force: true });
+  if (written !== undefined) return judge(JSON.parse(written) as JestResult);
+  throw new Error(said.killed === true ? `no end after ${timeout} ms` : `no result: ${said.stderr.slice(-2000)}`);
+}
+
+function judge({ testResults }: JestResult): SpecRun {
+  const run = testResults
+    .toSorted((one, other) => one.name.localeCompare(other.name))
+    .flatMap(({ name, message, assertionResults }) => {
+      // A mutant that does not even load is not caught: nothing was tested.
+      if (assertionResults.length === 0) throw new Error(message);
+      const spec = name.slice(name.lastIndexOf('/src/') + 5).replace('.spec.ts', '');
+      return assertionResults.map((result) => ({ ...result, scenario: `${spec} › ${result.fullName}` }));
+    })
+    .filter(({ status }) => status === 'passed' || status === 'failed');
+  if (run.length === 0) throw new Error('no test has such a title');
+  const failed = run.find(({ status }) => status === 'failed');
+  const [detail = ''] = stripVTControlCharacters(failed?.failureMessages[0] ?? '').split('\n    at ');
+  return { tests: run.length, failed: failed && { scenario: failed.scenario, detail } };
+}

@@ -1,0 +1,20 @@
+import { unknown } from '../command-line/choices.js';
+import type { Mutant } from './mutant.js';
+
+const namesOf = ({ name, alias }: Mutant): string[] => (alias === undefined ? [name] : [name, alias]);
+
+/** @throws UsageError */
+export function mutantCalled(mutants: readonly Mutant[], typed: string): Mutant {
+  const mutant = mutants.find((each) => namesOf(each).includes(typed));
+  if (mutant === undefined) throw unknown('planted bug', typed, [...new Set(mutants.map(({ name }) => name))]);
+  return mutant;
+}
+
+/** What a text asks for: a name, else a part of names, else names with commas between them. @throws UsageError */
+export function chooseMutants(mutants: readonly Mutant[], text: string): readonly Mutant[] {
+  const whose = (fits: (name: string) => boolean) => mutants.filter((mutant) => namesOf(mutant).some(fits));
+  const found = [whose((name) => name === text), whose((name) => name.includes(text))].find(({ length }) => length > 0);
+  if (found !== undefined) return found;
+  const listed = text.split(/,(?! )/).map((name) => mutantCalled(mutants, name).name);
+  return whose((name) => listed.includes(name));
+}

@@ -1,0 +1,55 @@
+import { execFile } from 'node:child_process';
+import { promisify } from 'node:util';
+import type { Campaign, Catch, Scenario, Simulation } from '../campaign/campaign.js';
+import { inWorkspace } from '../workspace.js';
+import type { Mutant } from './mutant.js';
+import { plant } from './plant.js';
+
+export interface HuntLimits {
+  /** Random schedules at most, from this seed on. */
+  readonly schedules: number;
+  readonly seed: number;
+  /** Random schedules also hunt what a scenario has caught, to see how many it takes. */
+  readonly random?: boolean;
+  /** Begins with the likely seed, ends at the first catch, and leaves out the last resort. */
+  readonly quick?: boolean;
+}
+
+/** Lets the campaign loose on the code with one bug in it. Undefined: it survived. Rejects when nothing was tested. */
+export async function hunt(campaign: Campaign, mutant: Mutant, limits: HuntLimits): Promise<Catch | undefined> {
+  if (campaign.hunt !== undefined) return campaign.hunt(mutant);
+  const { stdout } = await promisify(execFile)(
+    process.execPath,
+    [inWorkspace('tools/simulate/dist/mutants/hunt-process.js'), JSON.stringify([campaign.name, mutant, limits])],
+    { env: { ...process.env, ...plant(mutant) } },
+  );
+  return (JSON.parse(stdout.slice(stdout.lastIndexOf('\n') + 1)) as Catch | null) ?? undefined;
+}
+
+/** The hunt itself, in a process that has the bug: scenarios, random schedules, then the last resort. */
+export async function search(simulation: Simulation, mutant: Mutant, limits: HuntLimits): Promise<Catch | undefined> {
+  const bySchedules = async (first: number, count: number): Promise<Catch | undefined> => {
+    for (let schedules = 1; schedules <= count; schedules++) {
+      const seed = first + schedules - 1;
+      const { breach } = await simulation.run(simulation.draw(seed, mutant.where), { sought: mutant.breaks });
+      if (breach !== undefined) return { ...breach, schedules, seed };
+    }
+    return undefined;
+  };
+  const { schedules, seed, random = false, quick = false } = limits;
+  const directed = await byScenarios(simulation.scenarios);
+  if (directed !== undefined) return { ...directed, ...(random && !quick && (await bySchedules(seed, schedules))) };
+  return (
+    (quick && mutant.likelySeed !== undefined ? await bySchedules(mutant.likelySeed, 1) : undefined) ??
+    (await bySchedules(seed, schedules)) ??
+    (quick ? undefined : await byScenarios(simulation.lastResort?.(seed)))
+  );
+}
+
+async function byScenarios(scenarios: readonly Scenario[] = []): Promise<Catch | undefined> {
+  for (const scenario of scenarios) {
+    const breach = await scenario.run();
+    if (breach !== undefined) return { ...breach, scenario: scenario.name };
+  }
+  return undefined;
+}

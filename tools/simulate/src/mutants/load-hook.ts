@@ -1,0 +1,15 @@
+import type { LoadHook } from 'node:module';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { inWorkspace } from '../workspace.js';
+import { plantedMutant, withMutant } from './plant.js';
+
+const mutant = plantedMutant();
+const edited = new Set(mutant?.edits.map(([file]) => pathToFileURL(inWorkspace(file)).href));
+
+/** Runs in Node's loader thread, and hands out each module as it reads in the mutant. */
+export const load: LoadHook = async (url, context, nextLoad) => {
+  const loaded = await nextLoad(url, context);
+  if (mutant === undefined || !edited.has(url)) return loaded;
+  const text = typeof loaded.source === 'string' ? loaded.source : new TextDecoder().decode(loaded.source);
+  return { ...loaded, source: withMutant(mutant, { path: fileURLToPath(url), text }) };
+};

@@ -1,0 +1,122 @@
+import { Command } from 'commander';
+import type { Campaign, Catch } from '../campaign/campaign.js';
+import { campaignCalled, campaigns } from '../campaigns.js';
+import { seedNumber, wholeNumber } from '../command-line/numbers.js';
+import { UsageError } from '../command-line/usage-error.js';
+import { chooseMutants } from './choose.js';
+import { hunt, type HuntLimits } from './hunt.js';
+import type { Mutant } from './mutant.js';
+
+interface MutantsOptions extends HuntLimits {
+  readonly workers: number;
+  readonly control: boolean;
+  readonly only?: string | undefined;
+  readonly markdown?: true;
+}
+
+interface Quarry {
+  readonly campaign: Campaign;
+  readonly mutant: Mutant;
+}
+
+/** `mutants`, and its short forms for single campaigns. */
+export function mutantsCommands(): readonly Command[] {
+  return [
+    withOptions('mutants', 300)
+      .alias('zoo')
+      .description('Plants bugs, one at a time, and lists what catches each. Exit code 1 when one survives.')
+      .argument('[campaigns...]', 'names of campaigns, or "all"', ['raft'])
+      .action(huntAll),
+    withOptions('leader-mutants', 300)
+      .alias('leader-zoo')
+      .description('Short for: mutants leader')
+      .action((options: MutantsOptions) => huntAll(['leader'], options)),
+    withOptions('order-mutants', 200)
+      .alias('order-zoo')
+      .description('Short for: mutants orders')
+      .action((options: MutantsOptions) => huntAll(['orders'], options)),
+    withOptions('cache-mutants', 400)
+      .description('Short for: mutants cache, or mutants cache-modules')
+      .argument('[what]', 'a number of schedules, or "modules"')
+      .argument('[text]', 'as --only')
+      .action((what: string | undefined, text: string | undefined, options: MutantsOptions) => {
+        if (what === 'modules') return huntAll(['cache-modules'], { ...options, only: text ?? options.only });
+        const schedules = Number(what ?? options.schedules);
+        if (Number.isSafeInteger(schedules) && schedules > 0) return huntAll(['cache'], { ...options, schedules });
+        throw new UsageError(`"modules" or a number of schedules from 1 is needed, got ${what}. Nothing was run.`);
+      }),
+  ];
+}
+
+function withOptions(name: string, schedules: number): Command {
+  return new Command(name)
+    .option('--schedules <n>', 'most random schedules for each bug', wholeNumber, schedules)
+    .option('--seed <n>', 'seed of the first schedule', seedNumber, 1)
+    .option('--workers <n>', 'how many bugs to hunt at a time', wholeNumber, 2)
+    .option('--only <text>', 'only these bugs: names with commas between them, or a part of a name')
+    .option('--no-random', 'use random schedules only for bugs that no directed scenario caught')
+    .option('--quick', 'as --no-random; also begin with the schedule that caught the bug last, and try no named points')
+    .option('--no-control', 'do not run the specs of `leader` on the unchanged sources first')
+    .option('--markdown', 'print a Markdown table');
+}
+
+async function huntAll(names: readonly string[], options: MutantsOptions): Promise<void> {
+  const quarries = quarriesOf(names, options.only ?? '');
+  process.exitCode = 1;
+  for (const campaign of new Set(options.control ? quarries.map((each) => each.campaign) : [])) {
+    const mutants = quarries.filter((each) => each.campaign === campaign).map(({ mutant }) => mutant);
+    if ((await campaign.control?.(mutants)) === false) return;
+  }
+  if (options.markdown)
+    console.log('| campaign | mutant | the rule | breaks | caught by |\n' + '| --- '.repeat(5) + '|');
+
+  // Lines keep the order of the table and name no durations, so that two lists can be compared with `diff`.
+  const lines: string[] = [];
+  let [printed, caught] = [0, 0];
+  const waiting = quarries.entries();
+  const work = async (): Promise<void> => {
+    for (const [offset, quarry] of waiting) {
+      const fate = await hunt(quarry.campaign, quarry.mutant, options).catch((error: unknown) => String(error));
+      if (typeof fate === 'object') caught += 1;
+      lines[offset] = lineOf(quarry, fate, options);
+      while (printed in lines) console.log(lines[printed++]);
+    }
+  };
+  await Promise.all(Array.from({ length: Math.min(Math.max(1, options.workers), quarries.length) }, work));
+  console.log(`\n${caught} of ${quarries.length} mutants caught.`);
+  if (caught === quarries.length) process.exitCode = 0;
+}
+
+function quarriesOf(names: readonly string[], only: string): readonly Quarry[] {
+  const hunting = campaigns.filter(({ mutants }) => mutants.length > 0);
+  const chosen = new Set(
+    names.flatMap((name) => (name === 'all' ? hunting : campaignCalled(name, hunting, 'campaign with planted bugs'))),
+  );
+  const homes = hunting.filter(({ mutants }) => mutants.some(({ name, alias }) => only === name || only === alias));
+  const all = [...chosen].flatMap((campaign) => campaign.mutants.map((mutant) => ({ campaign, mutant })));
+  const mutants = all.map(({ mutant }) => mutant);
+  if (homes[0] !== undefined && !mutants.some(({ name, alias }) => name.includes(only) || alias?.includes(only))) {
+    const meant = `mutants ${homes[0].name} --only '${only}'`;
+    throw new UsageError(`That bug is planted in another campaign. Did you mean: ${meant}? Nothing was run.`);
+  }
+  const wanted = chooseMutants(mutants, only);
+  return all.filter(({ mutant }) => wanted.includes(mutant));
+}
+
+/** @param fate a text says why the mutant could not be run */
+function lineOf({ campaign, mutant }: Quarry, fate: Catch | string | undefined, { markdown }: MutantsOptions): string {
+  const how =
+    fate === undefined
+      ? `SURVIVES: ${mutant.sentence}`
+      : typeof fate === 'string'
+        ? `NOT RUN: ${fate}`
+        : howCaught(fate);
+  return markdown
+    ? `| ${[campaign.name, `\`${mutant.name}\``, mutant.rule, mutant.breaks, how].join(' | ')} |`
+    : `${campaign.name}  ${mutant.name.padEnd(48)}  ${how}`;
+}
+
+function howCaught({ scenario, schedules, seed, promise }: Catch): string {
+  const random = `${schedules} ${schedules === 1 ? 'schedule' : 'schedules'} (seed ${seed}): ${promise}`;
+  return [scenario ?? [], schedules === undefined ? [] : random].flat().join('; ');
+}

@@ -1,0 +1,54 @@
+import { execFile } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { pathToFileURL } from 'node:url';
+import { promisify } from 'node:util';
+import { describe, expect, it } from '@jest/globals';
+import { runTool } from '../testing/run-tool.js';
+import { inWorkspace } from '../workspace.js';
+import { plant, withMutant } from './plant.js';
+
+const file = 'libs/raft/dist/quorum.js';
+const path = inWorkspace(file);
+
+describe('a planted bug', () => {
+  it('changes the one place in the one file, to the letter', () => {
+    const mutant = { name: 'bug', edits: [[file, 'b', '$&'] as const] };
+
+    expect(withMutant(mutant, { path, text: 'abc' })).toBe('a$&c');
+    expect(withMutant(mutant, { path: `${path}.map`, text: 'abc' })).toBe('abc');
+  });
+
+  it.each([
+    ['is not there', file, 'what nobody wrote', `nothing in ${file}`],
+    ['is there twice', file, 'export function', `2 places in ${file}`],
+    ['is not built', 'libs/raft/dist/none.js', 'export', 'Build first'],
+  ])('is refused when its place %s', (_, where, find, message) => {
+    expect(() => plant({ name: 'bug', edits: [[where, find, '']] })).toThrow(message);
+  });
+
+  it('is in a process, its threads and its children, and not in the file', async () => {
+    const before = readFileSync(path, 'utf8');
+    const planted = plant({ name: 'bug', edits: [[file, '//# source', "console.log('bug'); //"]] });
+    const script = `
+      import(${JSON.stringify(pathToFileURL(path))});
+      new worker_threads.Worker(${JSON.stringify(path)}, { execArgv: [] });
+      child_process.spawn(process.execPath, [${JSON.stringify(path)}], { stdio: 'inherit' });`;
+
+    const { stdout } = await promisify(execFile)(process.execPath, ['-e', script], { env: planted });
+
+    expect(stdout).toBe('bug\n'.repeat(3));
+    expect(readFileSync(path, 'utf8')).toBe(before);
+  });
+
+  it('that nothing catches is said to survive', async () => {
+    const hunted = await runTool(['mutants', '--schedules', '0', '--only', 'session-table-not-in-snapshot']);
+
+    expect(hunted).toMatchObject({ exitCode: 1, output: expect.stringContaining('SURVIVES') });
+  });
+
+  it('is run by --without, which succeeds when a promise breaks', async () => {
+    const run = await runTool(['cache', '--replay', '2', '--without', 'serves entries without a lease']);
+
+    expect(run).toMatchObject({ exitCode: 0, output: expect.stringContaining('BROKEN: Fresh Reads') });
+  });
+});

@@ -1,0 +1,55 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { pathToFileURL } from 'node:url';
+import { inWorkspace } from '../workspace.js';
+import type { Edit, Mutant } from './mutant.js';
+
+export type Planted = Pick<Mutant, 'name' | 'edits'>;
+
+const variable = 'SIMULATE_MUTANT';
+
+/** The code that a mutant changes is no longer what the mutant was made for. */
+export class StaleAnchorError extends Error {
+  override readonly name = 'StaleAnchorError';
+  readonly code = 'MUTANT_ANCHOR_STALE';
+
+  constructor(mutant: string, [file, find]: Edit, places: number) {
+    super(
+      `Mutant ${mutant}: ${places === 0 ? 'nothing' : `${places} places`} in ${file} read\n${find}\n` +
+        'It must be exactly one. Build first; if the code has changed, change the mutant with it.',
+    );
+  }
+}
+
+/**
+ * The environment under which a Node.js process, its threads and its children load the code with the bug in it.
+ * No file is changed, and the code under test holds no switch.
+ *
+ * @throws StaleAnchorError
+ */
+export function plant({ name, edits }: Planted): Record<string, string> {
+  for (const path of new Set(edits.map(([file]) => inWorkspace(file)))) {
+    withMutant({ name, edits }, { path, text: existsSync(path) ? readFileSync(path, 'utf8') : '' });
+  }
+  const hook = pathToFileURL(inWorkspace('tools/simulate/dist/mutants/register-hook.js'));
+  return {
+    [variable]: JSON.stringify({ name, edits }),
+    NODE_OPTIONS: `${process.env['NODE_OPTIONS'] ?? ''} --import=${hook.href}`,
+  };
+}
+
+/** The bug that this process runs with. */
+export function plantedMutant(): Planted | undefined {
+  const planted = process.env[variable];
+  return planted === undefined ? undefined : (JSON.parse(planted) as Planted);
+}
+
+/** How a file reads in the mutant. @throws StaleAnchorError */
+export function withMutant({ name, edits }: Planted, { path, text }: { path: string; text: string }): string {
+  return edits.reduce((edited, edit) => {
+    const [file, find, replace] = edit;
+    if (inWorkspace(file) !== path) return edited;
+    const parts = edited.split(find);
+    if (parts.length !== 2) throw new StaleAnchorError(name, edit, parts.length - 1);
+    return parts.join(replace);
+  }, text);
+}

@@ -1,0 +1,79 @@
+import type { Counts, Simulation } from '../campaign/campaign.js';
+import { addCounts } from '../campaign/run-seeds.js';
+import { allDirectedRuns, runAtPoint } from './directed/run-at-point.js';
+import { hostOption } from './host-option.js';
+import { orderFaultKinds } from './schedule/draw-order-faults.js';
+import { drawOrderPlan } from './schedule/draw-order-plan.js';
+import { electedAgain } from './schedule/elected-again.js';
+import { describeOrderFault } from './schedule/order-fault.js';
+import type { OrderPlan } from './schedule/order-plan.js';
+import { runOrderPlan } from './schedule/run-order-plan.js';
+import { shrinkOrderPlan } from './schedule/shrink-order-plan.js';
+import { replicaNames } from './store/process-names.js';
+import { protocolPoints } from './store/protocol-points.js';
+import { storeEvents } from './store/store-events.js';
+
+export const simulation: Simulation<OrderPlan> = {
+  variants: { module: hostOption().description },
+  draw(seed, variant) {
+    if (variant === 'elected again') return electedAgain(seed);
+    const plan = drawOrderPlan(seed, variant === 'module' ? 'module' : 'bare');
+    // Replicas of the release before take two rounds, and leave what is open to their successors.
+    if (variant === 'intents')
+      return { ...plan, releases: { earlier: replicaNames, upgradedByRestart: seed % 2 === 0 } };
+    if (variant === 'upgrade') return { ...plan, releases: { earlier: ['order-1'], upgradedByRestart: false } };
+    return plan;
+  },
+  async run(plan, options) {
+    const { report, failure, sequence } = await runOrderPlan(plan, options);
+    return {
+      breach: failure && { promise: failure.rule, detail: failure.detail, atMs: failure.atMs },
+      digest: report.traceDigest,
+      counts: {
+        virtualSeconds: report.virtualMs / 1000,
+        events: report.events,
+        ordersPlaced: report.placed,
+        ordersRefused: report.refused,
+        reads: report.reads,
+        unanswered: report.unanswered,
+        faults: Object.fromEntries(report.faults),
+        points: Object.fromEntries(report.points),
+        happened: Object.fromEntries(report.happened),
+      },
+      sequence,
+    };
+  },
+  shrink: async (plan) => (await shrinkOrderPlan(plan, (candidate) => runOrderPlan(candidate))).plan,
+  describe: ({ faults }) => faults.map(describeOrderFault),
+  lastResort: (seed) =>
+    allDirectedRuns({ seed }).map((run) => ({
+      name: `${run.fault} at "${run.point}"`,
+      run: () => runAtPoint(run).then(({ failure }) => failure && { promise: failure.rule, detail: failure.detail }),
+    })),
+  format: {
+    verdict({ totals, failures, cpuSeconds }, { json }) {
+      const schedulesPerCpuSecond = totals.schedules / Math.max(cpuSeconds, 0.001);
+      const all = addCounts(noTotals(), { ...totals, failed: failures.length, cpuSeconds, schedulesPerCpuSecond });
+      const points = all['points'] as Counts;
+      for (const point of protocolPoints) if ('alias' in point) points[point.alias] = points[point.name] ?? 0;
+      const rounded = (_: string, sum: unknown): unknown => (typeof sum === 'number' ? Math.round(sum * 10) / 10 : sum);
+      return JSON.stringify(all, rounded, json ? undefined : 2);
+    },
+    file: ({ host, seed }, { breach, digest }) => ({
+      name: `orders-${host}-${seed}`,
+      fields: { failure: { rule: breach?.promise, detail: breach?.detail, atMs: breach?.atMs }, traceDigest: digest },
+    }),
+  },
+};
+
+/** What never happened is told as well: it was not tested. */
+function noTotals(): Counts {
+  const zeros = (names: readonly string[]): Counts => Object.fromEntries(names.map((name) => [name, 0]));
+  return {
+    ...zeros(['schedules', 'repeated', 'failed', 'cpuSeconds', 'schedulesPerCpuSecond', 'virtualSeconds', 'events']),
+    ...zeros(['ordersPlaced', 'ordersRefused', 'reads', 'unanswered']),
+    faults: zeros(orderFaultKinds),
+    points: zeros(protocolPoints.map(({ name }) => name)),
+    happened: zeros(storeEvents),
+  };
+}

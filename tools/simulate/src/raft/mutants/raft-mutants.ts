@@ -1,0 +1,15 @@
+import { elections } from './elections.js';
+import { leadership } from './leadership.js';
+import { membership } from './membership.js';
+import type { Mutant } from '../../mutants/mutant.js';
+import { replication } from './replication.js';
+import { snapshots } from './snapshots.js';
+
+/** Every bug that is put into the consensus core. */
+export const raftMutants: readonly Mutant[] = [
+  ...elections,
+  ...replication,
+  ...leadership,
+  ...snapshots,
+  ...membership,
+];

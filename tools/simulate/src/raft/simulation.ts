@@ -1,0 +1,64 @@
+import {
+  describeFault,
+  drawPlan,
+  PropertyViolation,
+  runPlan,
+  scenarios,
+  type SchedulePlan,
+  shrinkPlan,
+} from '@quorumkit/raft/testing';
+import type { Breach, Simulation } from '../campaign/campaign.js';
+
+const noCounts = { virtualMs: 0, messages: 0, committed: 0, operations: 0, unknown: 0, reads: 0, longestRecoveryMs: 0 };
+
+export const simulation: Simulation<SchedulePlan> = {
+  workers: 2,
+  draw: (seed) => drawPlan(seed),
+  run(plan, { record = false } = {}) {
+    const { report, failure, sequence } = runPlan(plan, undefined, { record });
+    const {
+      virtualMs,
+      messages,
+      committed,
+      operations,
+      unknown,
+      reads,
+      recoveryMs: longestRecoveryMs,
+      faults,
+      events,
+    } = report;
+    return {
+      breach: failure && { promise: failure.property, detail: failure.detail, atMs: failure.atMs },
+      digest: report.hash,
+      counts: { virtualMs, messages, committed, operations, unknown, reads, longestRecoveryMs, faults, events },
+      sequence,
+    };
+  },
+  shrink: (plan) => shrinkPlan(plan, (candidate) => runPlan(candidate)).plan,
+  describe: ({ faults }) => faults.map(describeFault),
+  scenarios: scenarios.map(({ name, run }) => ({ name, run: () => breachIn(run) })),
+  format: {
+    verdict({ totals: { schedules, repeated, ...counts }, failures, ...times }, { json }) {
+      if (!json) return undefined;
+      return JSON.stringify({
+        totals: { schedules, repeated, ...noCounts, faults: {}, events: {}, ...counts },
+        failures: failures.map(({ seed, promise, detail }) => ({ seed, property: promise, detail })),
+        ...times,
+      });
+    },
+    file: ({ seed }, { breach, digest }) => ({
+      name: `seed-${seed}`,
+      fields: { failure: { property: breach?.promise, detail: breach?.detail, atMs: breach?.atMs }, hash: digest },
+    }),
+  },
+};
+
+function breachIn(scenario: () => void): Breach | undefined {
+  try {
+    scenario();
+    return undefined;
+  } catch (error) {
+    if (!(error instanceof Error)) throw error;
+    return { promise: error instanceof PropertyViolation ? error.property : error.name, detail: error.message };
+  }
+}
