@@ -13,5 +13,6 @@ export default [
     ['catalog/opening'],
     ['order/ledger', 'catalog/stock'], // the states that the two logs lead to
     ['engine', 'observer', 'products', 'streams', 'upgrade'],
+    ['tracing'],
   ]),
 ];

@@ -14,7 +14,7 @@ import {
 import { CatalogEpoch, CatalogOpening, StockStateMachine } from '@toystore/domain/catalog';
 import { storeEngine } from '@toystore/domain/engine';
 import { LogVersion } from '@toystore/domain/upgrade';
-import { callStreams } from '@toystore/domain/streams';
+import { callStreams, traceRequests } from '@toystore/domain/streams';
 import { filter, firstValueFrom, startWith } from 'rxjs';
 import type { CatalogConfig } from './catalog-config.js';
 import { CatalogProcessModule } from './catalog-process.module.js';
@@ -43,6 +43,7 @@ export async function startCatalog(config: CatalogConfig, service: ServiceRun): 
   const module = CatalogProcessModule.forRoot({ config, auth, readiness: service.readiness, faults, engine });
   const app = await createServiceApp(module, { kind: 'internal', logger, auth: authenticator });
   const streams = StreamHost.of(app.getHttpServer() as Server);
+  traceRequests(app.getHttpServer() as Server);
   const routes = { ...app.get(SalesController).streamed, ...app.get(DebitsController).streamed };
   const serve = serveStreamedCalls(routes, { logger });
   const calls = callStreams(config.nodeId, auth.deriveKey, serve);

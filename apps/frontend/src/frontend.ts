@@ -2,7 +2,7 @@ import type { Server } from 'node:http';
 import { CoherentCache, LeaseRenewer } from '@quorumkit/cache';
 import { StreamHost } from '@quorumkit/leader';
 import type { Observer } from '@toystore/domain/observer';
-import { callStreams } from '@toystore/domain/streams';
+import { callStreams, traceRequests } from '@toystore/domain/streams';
 import {
   authenticatorOf,
   createJsonLogger,
@@ -112,6 +112,7 @@ export async function startFrontend(config: FrontendConfig, service: ServiceRun,
   const takeInvalidation = createInvalidationPath(cache, provenCaller, new RequestLog(logger, 'debug'));
   const invalidations = callStreams(config.nodeId, auth.deriveKey, serveInvalidations(takeInvalidation));
   streams.serve(invalidations.path, invalidations.service);
+  for (const app of [publicApp, internalApp]) traceRequests(app.getHttpServer() as Server);
 
   registerReadiness(service.readiness, { cache, leaderWatch: publicApp.get(LeaderWatch) });
   // Behind the lease, which is given back first: steps that are added later run earlier.

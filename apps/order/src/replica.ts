@@ -13,7 +13,7 @@ import { register } from 'prom-client';
 import { storeEngine } from '@toystore/domain/engine';
 import type { Observer } from '@toystore/domain/observer';
 import { LogVersion } from '@toystore/domain/upgrade';
-import { callStreams } from '@toystore/domain/streams';
+import { callStreams, traceRequests } from '@toystore/domain/streams';
 import {
   admissionOptionsDefault,
   catalogCallOptionsDefault,
@@ -61,6 +61,7 @@ export async function startReplica(config: OrderConfig, service: ServiceRun, obs
     observer,
   });
   const app = await createServiceApp(module, { kind: 'internal', logger, auth: authenticator });
+  traceRequests(app.getHttpServer() as Server);
   const routes = app.get(PlaceOrderController).streamed;
   const serve = serveStreamedCalls(faults?.streamed(routes) ?? routes, { logger });
   const streams = StreamHost.of(app.getHttpServer() as Server);

@@ -7,6 +7,8 @@ import {
   type TransportAnswer,
   type TransportCall,
 } from '@toystore/contracts';
+import { traceCall, traceStreamedCalls } from '../tracing/call-spans.js';
+import { isTracing } from '../tracing/tracer.js';
 import { Deadlines } from './deadlines.js';
 
 /** What streams between the store's processes are for; both sides prove that they mean this. */
@@ -19,7 +21,7 @@ export function callStreams(
   deriveKey: (purpose: string) => Uint8Array,
   serve: StreamService['serve'],
 ): { readonly path: string; readonly service: StreamService } {
-  return { path, service: { purpose, host: self, secret: deriveKey(purpose), serve } };
+  return { path, service: { purpose, host: self, secret: deriveKey(purpose), serve: traceStreamedCalls(serve) } };
 }
 
 export interface StreamTransportOptions {
@@ -64,6 +66,10 @@ export class StreamTransport implements HttpTransport {
   }
 
   request(call: TransportCall): Promise<TransportAnswer> {
+    return isTracing ? traceCall(call, this.options.receiver, (traced) => this.route(traced)) : this.route(call);
+  }
+
+  private route(call: TransportCall): Promise<TransportAnswer> {
     const { takes, http } = this.options;
     const isStreamed = takes(call) && call.deadlineMs > 0 && call.signal?.aborted !== true && this.isReady;
     return isStreamed ? this.send(call) : http.request(call);

@@ -8,6 +8,7 @@ import {
   UnexpectedAnswerError,
   unreachable,
 } from '@toystore/contracts';
+import { BatchSpans } from '../../tracing/batch-spans.js';
 import { describeTooOld, type LogVersion } from '../../upgrade/log-version.js';
 import { pause } from './pause.js';
 import type { CatalogCall, LeaderTerm } from './leader-term.js';
@@ -42,6 +43,7 @@ export interface SalesBatcherPorts {
  */
 export class SalesBatcher {
   private readonly pending = new PendingOrders();
+  private readonly spans = new BatchSpans(this.pending);
   private readonly work = new Condition();
   /** The session is open, or will not be soon. */
   private readonly opening = new Condition();
@@ -113,6 +115,7 @@ export class SalesBatcher {
     const taken = this.pending.find(order.key) ?? this.pending.add(order);
     if (taken.fingerprint !== order.fingerprint) return undefined;
     taken.requests += 1;
+    this.spans.remember(taken);
     this.work.notify();
     return taken;
   }
@@ -194,7 +197,9 @@ export class SalesBatcher {
   private sellBatch(session: number): Promise<void> {
     const { options } = this.term.ports;
     const { first, items } = this.pending.batch(Math.min(options.batchMax, salesPerBatchMax));
-    return this.call((call) => this.askForSales({ till: session, first }, items, call));
+    return this.call((call) =>
+      this.spans.around('sell', items, () => this.askForSales({ till: session, first }, items, call)),
+    );
   }
 
   /** Asks for the same numbers until it has an answer. */
@@ -260,7 +265,9 @@ export class SalesBatcher {
     this.isRecording = true;
     while (this.pending.soldCount > 0 && !this.term.isOver) {
       const { first, items } = this.pending.unrecorded(this.term.ports.options.batchMax);
-      await this.term.commit({ kind: 'sales', first, sales: items, version: this.version }, `${items.length} sales`);
+      await this.spans.around('record', items, () =>
+        this.term.commit({ kind: 'sales', first, sales: items, version: this.version }, `${items.length} sales`),
+      );
       this.pending.recordedThrough(this.term.ports.ledger.salesThrough ?? 0);
       this.work.notify();
     }
