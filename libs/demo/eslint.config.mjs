@@ -5,8 +5,8 @@ export default [
   ...workspace,
   layers(import.meta.dirname, [
     ['server', 'tour'], // the player without a store; the guided tour
-    ['lab-page', 'message-trace', 'traffic'], // observers of frontend and order replica; shoppers
+    ['lab-page', 'message-trace', 'lessons', 'traffic'], // the observers of the services; searches; shoppers
     ['live', 'player'], // from here on down, code runs in browsers
-    ['picture', 'recording'],
+    ['control', 'picture', 'recording'],
   ]),
 ];

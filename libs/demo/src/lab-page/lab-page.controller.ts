@@ -5,7 +5,7 @@ import { ProblemError } from '@toystore/service';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { productKeyInPath } from '@toystore/domain/products';
 import type { ClusterWatch } from './cluster-watch.js';
-import { fileRoutes, PageFiles } from './page-files.js';
+import { fileRoutes, PageFiles, playerRoutes } from './page-files.js';
 
 export const CLUSTER_WATCH = Symbol('cluster watch');
 
@@ -22,6 +22,12 @@ export class LabPageController {
   @ApiExcludeEndpoint()
   async page(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
     (await this.files.folder('files')).open(request, reply);
+  }
+
+  @Get(playerRoutes)
+  @ApiExcludeEndpoint()
+  async player(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
+    (await this.files.folder('player')).open(request, reply);
   }
 
   @Get(fileRoutes)

@@ -21,7 +21,10 @@ export function labPage(): Observer {
     routes: {
       module: LabPageModule,
       controllers: [LabPageController],
-      providers: [PageFiles, { provide: CLUSTER_WATCH, useValue: startedWatch }],
+      providers: [
+        { provide: PageFiles, useValue: new PageFiles() },
+        { provide: CLUSTER_WATCH, useValue: startedWatch },
+      ],
     },
   };
 }

@@ -8,8 +8,15 @@ const own = (name: string): readonly string[] => [`src/${name}/`, `dist/browser/
 /** What browsers load, by its name below `/lab`. */
 const folders = {
   files: own('live'),
+  player: own('player'),
+  picture: own('picture'),
+  control: ['dist/browser/control/'],
+  recording: ['../contracts/dist/recording/'],
 };
 type Folder = keyof typeof folders;
+
+/** The routes of the player's page, below `/lab`. */
+export const playerRoutes = ['play', 'rules'];
 
 /** The routes of all files, below `/lab`. */
 export const fileRoutes = Object.keys(folders).map((folder) => `${folder}/:file`);
@@ -17,6 +24,9 @@ export const fileRoutes = Object.keys(folders).map((folder) => `${folder}/:file`
 /** The files of the lab's pages. A folder is read when it is first asked for: most processes never serve one. */
 export class PageFiles {
   private readonly read = new Map<Folder, Promise<Page>>();
+
+  /** @param edit changes the markup of the pages */
+  constructor(private readonly edit?: (markup: string) => string) {}
 
   /** Answers a request for one of the {@link fileRoutes}. */
   async send(request: FastifyRequest, reply: FastifyReply): Promise<void> {
@@ -30,7 +40,7 @@ export class PageFiles {
       page = readPage(
         folders[name].map((folder) => new URL(folder, project)),
         // The lab's control endpoint, for those who have its token.
-        name === 'files' ? { connectTo: 'http://127.0.0.1:*' } : {},
+        { connectTo: 'http://127.0.0.1:*', edit: this.edit },
       );
       this.read.set(name, page);
       page.catch(() => this.read.delete(name));

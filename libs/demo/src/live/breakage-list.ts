@@ -1,5 +1,5 @@
 import type { Breakage } from '@toystore/contracts';
-import { copyOf, part, showText } from './page-elements.js';
+import { copyOf, part, showText } from '../picture/page-elements.js';
 import { whenPressed } from './process-buttons.js';
 
 /** Everything that can be broken with one key, each with what will happen and its command for a terminal. */

@@ -1,5 +1,5 @@
 import type { CachedProductView, CacheView } from '@toystore/contracts';
-import { arrange, flash, part, showText } from './page-elements.js';
+import { arrange, flash, part, showText } from '../picture/page-elements.js';
 import { ago, leaseLine, leaseTerm } from './words.js';
 
 interface CacheElements {

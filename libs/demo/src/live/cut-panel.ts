@@ -1,5 +1,5 @@
 import type { LabView } from '@toystore/contracts';
-import { byId, showText } from './page-elements.js';
+import { byId, showText } from '../picture/page-elements.js';
 import { whenPressed } from './process-buttons.js';
 
 /** What a cut is asked for with, and what it is undone with. */

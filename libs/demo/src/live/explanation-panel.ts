@@ -1,6 +1,6 @@
 import type { ExplanationView } from '@toystore/contracts';
 import { type Asked, askFor, fetchExplanation, fetchToyNames } from './lab-api.js';
-import { showText } from './page-elements.js';
+import { showText } from '../picture/page-elements.js';
 import { ago, servingLine } from './words.js';
 
 interface ExplanationElements {

@@ -1,6 +1,7 @@
 import type { LabProcess } from '@toystore/contracts';
-import { commandsFor } from './lab-control.js';
-import { arrange, copyOf, part, showText, showTexts } from './page-elements.js';
+import { commandsFor } from '../control/lab-control.js';
+import { arrange, part, showText, showTexts } from '../picture/page-elements.js';
+import { memberCard } from '../picture/member-card.js';
 import { offer, type OnCommand, processButtons } from './process-buttons.js';
 
 const standings: Readonly<Record<LabProcess['state'], { readonly badge: string; readonly tone: string }>> = {
@@ -15,7 +16,6 @@ export class FrontendCards {
 
   constructor(
     private readonly list: HTMLElement,
-    private readonly template: HTMLTemplateElement,
     private readonly onCommand: OnCommand,
   ) {}
 
@@ -38,7 +38,7 @@ export class FrontendCards {
   }
 
   private newCard(name: string): HTMLElement {
-    const card = copyOf(this.template);
+    const card = memberCard();
     card.dataset['member'] = name;
     showText(part(card, '.member-name'), name);
     for (const unused of ['.log', '.entries', '.log-facts']) part(card, unused).remove();

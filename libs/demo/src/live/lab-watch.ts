@@ -1,5 +1,5 @@
 import type { LabView, TrafficWish } from '@toystore/contracts';
-import { fetchLabView, type LabAccess } from './lab-control.js';
+import { fetchLabView, type LabAccess } from '../control/lab-control.js';
 
 const pollMs = { busy: 200, idle: 1_000 } as const;
 

@@ -7,7 +7,7 @@ import { ExplanationPanel } from './explanation-panel.js';
 import { FrontendCards } from './frontend-cards.js';
 import { HappeningsList } from './happenings-list.js';
 import { listenForKeys } from './keyboard.js';
-import { findLabAccess, watchForAnotherAccess } from './lab-access.js';
+import { findLabAccess, watchForAnotherAccess } from '../control/lab-access.js';
 import { fetchCluster } from './lab-api.js';
 import {
   ask,
@@ -17,10 +17,10 @@ import {
   type LabAccess,
   orderWords,
   type ProcessCommand,
-} from './lab-control.js';
+} from '../control/lab-control.js';
 import { LabWatch } from './lab-watch.js';
 import { MemberCards } from './member-cards.js';
-import { byId, showText } from './page-elements.js';
+import { byId, showText } from '../picture/page-elements.js';
 import type { OnCommand } from './process-buttons.js';
 import { TracePanel } from './trace-panel.js';
 import { TourPanel } from './tour-panel.js';
@@ -43,9 +43,8 @@ const onCommand =
   });
 document.body.dataset['commands'] = access ? 'here' : 'elsewhere';
 
-const card = byId<HTMLTemplateElement>('member-card');
-const replicas = new MemberCards(byId('replicas'), card, onCommand);
-const catalog = new MemberCards(byId('catalog'), card, onCommand);
+const replicas = new MemberCards(byId('replicas'), onCommand);
+const catalog = new MemberCards(byId('catalog'), onCommand);
 const explanation = new ExplanationPanel(
   {
     toy: byId<HTMLSelectElement>('toy'),
@@ -140,7 +139,7 @@ async function offerToBreak({
     await lab.look();
   };
   const traffic = new TrafficPanel((wish) => void lab.look(wish));
-  const frontends = new FrontendCards(byId('frontends'), card, onCommand);
+  const frontends = new FrontendCards(byId('frontends'), onCommand);
   const cuts = new CutPanel((order) =>
     order.kind === 'cut'
       ? carryOut(`Cut ${order.a} off from ${order.b}`, order)

@@ -1,8 +1,9 @@
 import type { LabProcess, MemberView, MessageTrace } from '@toystore/contracts';
 import { isOpen } from './cluster-story.js';
-import { commandsFor } from './lab-control.js';
-import { showLog } from './log-row.js';
-import { arrange, copyOf, part, showText, showTexts } from './page-elements.js';
+import { commandsFor } from '../control/lab-control.js';
+import { showLog } from '../picture/log-row.js';
+import { arrange, part, showText, showTexts } from '../picture/page-elements.js';
+import { memberCard } from '../picture/member-card.js';
 import { offer, type OnCommand, processButtons } from './process-buttons.js';
 import { logFacts, memberFacts, standingOf } from './words.js';
 
@@ -19,7 +20,6 @@ export class MemberCards {
   /** @param onCommand undefined where nobody here may command the lab: then there are no buttons */
   constructor(
     private readonly list: HTMLElement,
-    private readonly template: HTMLTemplateElement,
     private readonly onCommand: OnCommand | undefined,
   ) {}
 
@@ -55,7 +55,7 @@ export class MemberCards {
   private cardOf(id: string): Card {
     const known = this.cards.get(id);
     if (known) return known;
-    const card: Card = { element: copyOf(this.template), last: undefined };
+    const card: Card = { element: memberCard(), last: undefined };
     card.element.dataset['member'] = id;
     showText(part(card.element, '.member-name'), id);
     if (this.onCommand) part(card.element, '.member-commands').append(...processButtons(id, this.onCommand));

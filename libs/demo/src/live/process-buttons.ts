@@ -1,4 +1,4 @@
-import { type ProcessCommand, processCommands } from './lab-control.js';
+import { type ProcessCommand, processCommands } from '../control/lab-control.js';
 
 /** Carries out what a button stands for; resolves when that is done or was refused. */
 export type OnCommand = (kind: ProcessCommand, id: string) => Promise<void>;

@@ -1,6 +1,6 @@
 import type { TourResult, TourStep } from '@toystore/contracts';
-import { ask, type LabAccess } from './lab-control.js';
-import { byId, part, showText } from './page-elements.js';
+import { ask, type LabAccess } from '../control/lab-control.js';
+import { byId, part, showText } from '../picture/page-elements.js';
 import { whenPressed } from './process-buttons.js';
 
 /** A step waits for elections and restarts. */

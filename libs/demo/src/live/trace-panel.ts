@@ -1,7 +1,7 @@
 import type { MessageTrace } from '@toystore/contracts';
-import { ask, type LabAccess } from './lab-control.js';
-import { byId, part, showText } from './page-elements.js';
-import { drawTrace } from './trace-chart.js';
+import { ask, type LabAccess } from '../control/lab-control.js';
+import { byId, part, showText } from '../picture/page-elements.js';
+import { drawTrace } from '../picture/trace-chart.js';
 import { TraceMemory } from './trace-memory.js';
 
 const pollMs = 400;
@@ -9,6 +9,8 @@ const pollMs = 400;
 const spanMs = 2_000;
 /** So that what was sent has been heard, and both ends have told. */
 const delayMs = 700;
+/** Who has not heard a message by then never will, or hangs. */
+const lostAfterMs = 400;
 const linesMax = 12;
 
 /** The ends of the replicas' logs, and, when it is opened, what they say to each other: live, slowed down, or the last election. */
@@ -84,7 +86,10 @@ export class TracePanel {
     const liveMs = this.memory.nowMs - delayMs;
     const { fromMs, toMs } = this.window(liveMs);
     const said = this.memory.between(fromMs, toMs);
-    drawTrace(this.chart, this.replicas, said, { fromMs, toMs, knownMs: liveMs });
+    const arrows = said
+      .map(({ sentMs, heardMs, ...message }) => ({ ...message, sentAt: sentMs ?? heardMs ?? liveMs, heardAt: heardMs }))
+      .filter(({ sentAt, heardAt }) => heardAt !== undefined || liveMs - sentAt > lostAfterMs);
+    drawTrace(this.chart, arrows, { lanes: this.replicas, laneHeightPx: 62, fromAt: fromMs, toAt: toMs });
     const names = byId('trace-replicas');
     if (names.childElementCount !== this.replicas.length)
       names.replaceChildren(

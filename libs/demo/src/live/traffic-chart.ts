@@ -1,5 +1,5 @@
 import type { TrafficMark, TrafficView } from '@toystore/contracts';
-import { part } from './page-elements.js';
+import { part } from '../picture/page-elements.js';
 import {
   areaPath,
   ceiling,

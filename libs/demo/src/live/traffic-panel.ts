@@ -1,5 +1,5 @@
 import type { TrafficView, TrafficWish } from '@toystore/contracts';
-import { byId, part, showText } from './page-elements.js';
+import { byId, part, showText } from '../picture/page-elements.js';
 import { TrafficChart } from './traffic-chart.js';
 import { checkLine, trafficFigures } from './traffic-words.js';
 

@@ -43,6 +43,8 @@ export type LabCommand =
   | { readonly kind: 'message-trace'; readonly sinceMs?: number }
   /** Take a step of the guided tour; without one: which there are. */
   | { readonly kind: 'tour'; readonly step?: string }
+  /** Take a rule out, in a simulation; without a name: which there are. */
+  | { readonly kind: 'rules'; readonly name?: string }
   /** Let shoppers in, or send them home. */
   | { readonly kind: 'traffic'; readonly wish: TrafficWish | 'stop' }
   /** `file`: absolute. `down`: nothing is ordered any more, and the store is stopped when the file is complete. */
@@ -101,6 +103,8 @@ export function parseLabCommand(value: unknown): LabCommand {
         : { kind: 'message-trace' };
     case 'tour':
       return fields['step'] === undefined ? { kind: 'tour' } : { kind: 'tour', step: text(fields, 'step') };
+    case 'rules':
+      return fields['name'] === undefined ? { kind: 'rules' } : { kind: 'rules', name: text(fields, 'name') };
     case 'traffic':
       return {
         kind: 'traffic',

@@ -1,3 +1,4 @@
+import { Lessons, simulatorRules } from '@toystore/demo/lessons';
 import { tourOf, tourStep } from '@toystore/demo/tour';
 import type { LabCommand } from '../control/lab-command.js';
 import { parseFaultWish } from '../faults/process-faults.js';
@@ -5,6 +6,8 @@ import { breakagesOf } from '../hints/breakages.js';
 import { suggestionsFor } from '../hints/suggestions.js';
 import { labViewOf } from './lab-view.js';
 import type { LocalStore } from './local-store.js';
+
+const lessons = new Lessons(simulatorRules(new URL('../../../simulate/dist/main.js', import.meta.url)));
 
 /** Carries out a command that arrived at the control endpoint; resolves to its JSON answer. */
 export async function runCommand(store: LocalStore, command: LabCommand): Promise<unknown> {
@@ -50,6 +53,8 @@ export async function runCommand(store: LocalStore, command: LabCommand): Promis
       return command.step === undefined
         ? { steps: tourOf(store).map(({ id, title, look, why }) => ({ id, title, look, why })) }
         : tourStep(command.step).run(store);
+    case 'rules':
+      return lessons.ask(command.name);
     case 'traffic':
       // Who is sent home may take a while to leave: that is seen in the view.
       if (command.wish === 'stop') void store.traffic.stop();

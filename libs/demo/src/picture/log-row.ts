@@ -4,7 +4,10 @@ import type { MessageTrace } from '@toystore/contracts';
 const tones = 5;
 
 /** The last entries of a replica's log, each in the colour of its term; those that are not committed are hollow. */
-export function showLog(row: HTMLElement, { entries, commitIndex }: MessageTrace): void {
+export function showLog(
+  row: HTMLElement,
+  { entries, commitIndex }: Pick<MessageTrace, 'entries' | 'commitIndex'>,
+): void {
   const shown = JSON.stringify([entries, Math.min(commitIndex, entries.at(-1)?.index ?? 0)]);
   if (row.dataset['shown'] === shown) return;
   row.dataset['shown'] = shown;
@@ -12,6 +15,8 @@ export function showLog(row: HTMLElement, { entries, commitIndex }: MessageTrace
     ...entries.map(({ index, term }) => {
       const entry = document.createElement('i');
       entry.dataset['tone'] = String(term % tones);
+      entry.dataset['term'] = String(term);
+      entry.dataset['index'] = String(index);
       if (index > commitIndex) entry.dataset['open'] = '';
       entry.title = `Entry ${index} of term ${term}${index > commitIndex ? ', not committed' : ''}`;
       return entry;

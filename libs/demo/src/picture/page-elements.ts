@@ -51,3 +51,15 @@ export function flash(element: HTMLElement): void {
   element.classList.add('changed');
   element.addEventListener('animationend', () => element.classList.remove('changed'), { once: true });
 }
+
+/** A new element. Strings among its children become text, never markup. */
+export function element<Tag extends keyof HTMLElementTagNameMap>(
+  tag: Tag,
+  className: string,
+  ...children: readonly (Node | string)[]
+): HTMLElementTagNameMap[Tag] {
+  const made = document.createElement(tag);
+  if (className !== '') made.className = className;
+  made.append(...children);
+  return made;
+}

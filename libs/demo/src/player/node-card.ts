@@ -1,0 +1,41 @@
+import type { RecordedNode } from '@toystore/contracts/recording';
+import { showLog } from '../picture/log-row.js';
+import { part, showText, showTexts } from '../picture/page-elements.js';
+import type { NodeState } from './run-state.js';
+
+const entriesShownMax = 6;
+const valuesShownMax = 3;
+const valueWords = { cache: 'caches ', stock: 'stock of ', order: '' } as const;
+
+/** Fills a member's card with what a recording says of the node. */
+export function showNode(card: HTMLElement, { name, kind }: RecordedNode, state: NodeState): void {
+  const { process, role, term, vote, entries, commitIndex, cutFrom } = state;
+  card.dataset['member'] = name;
+  card.dataset['standing'] = standingOf(state);
+  showText(part(card, '.member-name'), name);
+  showText(part(card, '.badge'), process === 'running' ? (role ?? kind) : process);
+  showTexts(part(card, '.member-facts'), [
+    ...(term === undefined ? [] : [`term ${term}`]),
+    ...(vote === undefined ? [] : [`voted for ${vote.candidate === name ? 'itself' : vote.candidate}`]),
+    ...(cutFrom.size === 0 ? [] : [`✂ cannot reach ${[...cutFrom].join(', ')}`]),
+  ]);
+  showLog(part(card, '.entries'), { entries: entries.slice(-entriesShownMax), commitIndex });
+  showTexts(part(card, '.log-facts'), [
+    ...(entries.length === 0 ? [] : [`log ${entries.at(-1)?.index}`]),
+    ...(commitIndex === 0 ? [] : [`committed ${commitIndex}`]),
+    ...valueFacts(state),
+  ]);
+}
+
+function standingOf({ process, role }: NodeState): string {
+  if (process !== 'running') return 'dead';
+  if (role === 'leader') return 'leads';
+  return /candidate/i.test(role ?? '') ? 'campaigns' : 'follows';
+}
+
+function valueFacts({ values }: NodeState): readonly string[] {
+  return (['stock', 'cache', 'order'] as const).flatMap((topic) => [
+    ...[...values[topic]].slice(-valuesShownMax).map(([key, value]) => `${valueWords[topic]}${key}: ${value}`),
+    ...(values[topic].size > valuesShownMax ? [`and ${values[topic].size - valuesShownMax} more`] : []),
+  ]);
+}

@@ -1,0 +1,10 @@
+import { byId, element } from '../picture/page-elements.js';
+
+/** Says what the page waits for, or what is wrong; without sentences, nothing. */
+export function tell(tone: 'plain' | 'warn' | 'bad', sentences: readonly string[]): void {
+  byId('notices').dataset['tone'] = tone;
+  byId('notices').replaceChildren(...sentences.map((sentence) => element('p', '', sentence)));
+}
+
+export const serverGone =
+  'The command that served this page has ended. Run it again, and open the address that it prints.';

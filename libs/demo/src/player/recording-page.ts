@@ -1,0 +1,56 @@
+import { byId, showText } from '../picture/page-elements.js';
+import { readRecording, recordingLimits } from '../recording/index.js';
+import { serverGone, tell } from './notices.js';
+import type { Player } from './player.js';
+
+/** A character takes at most three bytes, so the reader still sees that a longer file is too long. */
+const bytesMax = 3 * (recordingLimits.lengthMax + 1);
+
+/** Plays files that are chosen or dropped. They are read in the browser, and sent nowhere. */
+export function offerFiles(player: Player): void {
+  const input = byId<HTMLInputElement>('file');
+  const open = (file: File | undefined): void => {
+    void file
+      ?.slice(0, bytesMax)
+      .text()
+      .then(
+        (text) => play(player, { name: file.name, text }),
+        (error: unknown) =>
+          tell('bad', [`${file.name} cannot be read. Choose a file that --record wrote.`, String(error)]),
+      );
+  };
+  byId('open').addEventListener('click', () => input.click());
+  input.addEventListener('change', () => {
+    open(input.files?.[0]);
+    // The same file may be chosen again after the next run.
+    input.value = '';
+  });
+  addEventListener('dragover', (event) => event.preventDefault());
+  addEventListener('drop', (event) => {
+    event.preventDefault();
+    open(event.dataTransfer?.files[0]);
+  });
+}
+
+/** Plays the recording that the server was started with, if any. */
+export async function playServed(player: Player): Promise<void> {
+  const answer = await fetch('recorded', { cache: 'no-store' }).catch(() => undefined);
+  if (answer === undefined) tell('bad', [serverGone]);
+  else if (answer.status === 200) play(player, { name: 'The recording', text: await answer.text() });
+}
+
+function play(player: Player, { name, text }: { readonly name: string; readonly text: string }): void {
+  const { recording, problems } = readRecording(text);
+  showText(byId('recording-title'), recording?.title || 'Play a recording');
+  showText(byId('command'), recording?.command ?? '');
+  byId('again').hidden = recording?.command === undefined;
+  byId('how').hidden = recording !== undefined;
+  if (recording === undefined) {
+    player.close();
+    tell('bad', [`${name} cannot be played.`, ...problems]);
+    return;
+  }
+  tell('warn', problems.length === 0 ? [] : [`${name} is played as far as it can be.`, ...problems]);
+  player.open([{ heading: recording.world === 'live' ? 'A live run' : 'A simulated run', recording }]);
+  byId('recording-title').focus();
+}

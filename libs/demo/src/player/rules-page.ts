@@ -1,0 +1,111 @@
+import type { Lesson, Rule } from '@toystore/contracts/recording';
+import type { LessonsAnswer } from '../control/lessons-answer.js';
+import { byId, element, showText } from '../picture/page-elements.js';
+import { readRecording } from '../recording/index.js';
+import type { LessonSource } from './lesson-source.js';
+import { tell } from './notices.js';
+import type { Player } from './player.js';
+
+const pollMs = 200;
+
+/** The list of rules, or with `#rule=<name>` one of them taken out. */
+export class RulesPage {
+  private rules: readonly Rule[] = [];
+  private chosen: Rule | undefined;
+  /** Counts changes of the address, so that a search which was left shows nothing. */
+  private visit = 0;
+
+  constructor(
+    private readonly player: Player,
+    private readonly source: LessonSource,
+  ) {}
+
+  async start(): Promise<void> {
+    byId('rules').hidden = false;
+    tell('plain', ['Reading the rules…']);
+    const answer = await this.ask(undefined);
+    if (answer?.kind !== 'rules') return;
+    this.rules = answer.rules;
+    listRules(this.rules);
+    addEventListener('hashchange', () => void this.followAddress());
+    await this.followAddress();
+  }
+
+  private async followAddress(): Promise<void> {
+    const name = new URLSearchParams(location.hash.slice(1)).get('rule');
+    const [before, rule] = [this.chosen, this.rules.find((each) => each.name === name)];
+    this.chosen = rule;
+    this.visit += 1;
+    this.player.close();
+    for (const id of ['rules', 'subjects']) byId(id).hidden = rule !== undefined;
+    byId('lesson').hidden = rule === undefined;
+    showText(byId('found'), '');
+    document.title = `${rule?.sentence ?? 'Rules'} · Toy Store lab`;
+    if (rule === undefined) {
+      tell('warn', name === null ? [] : [`There is no rule “${name}” here. Choose one of these.`]);
+      if (before && name === null) byId('subjects').querySelectorAll('a')[this.rules.indexOf(before)]?.focus();
+      return;
+    }
+    this.introduce(rule);
+    tell('plain', ['Searching for the shortest schedule that breaks without this rule…']);
+    const answer = await this.ask(rule.name);
+    if (answer?.kind === 'lesson') this.play(answer.lesson);
+  }
+
+  private introduce(rule: Rule): void {
+    const number = this.rules.indexOf(rule) + 1;
+    showText(byId('rule-place'), `${rule.subject} · rule ${number} of ${this.rules.length}`);
+    for (const field of ['sentence', 'without', 'promise', 'source', 'file'] as const)
+      showText(byId(`rule-${field}`), rule[field]);
+    showText(byId('rule-why'), '');
+    const [next, link] = [this.rules[number], byId<HTMLAnchorElement>('next-rule')];
+    link.hidden = next === undefined;
+    if (next) link.href = addressOf(next);
+    scrollTo(0, 0);
+    byId('rule-sentence').focus();
+  }
+
+  private play({ why = '', found, withoutRule, withRule }: Lesson): void {
+    showText(byId('rule-why'), why);
+    showText(byId('found'), found);
+    const read = [
+      { heading: 'Without the rule', ...readRecording(withoutRule) },
+      { heading: 'With the rule', ...readRecording(withRule) },
+    ];
+    tell(
+      'warn',
+      read.flatMap(({ heading, problems }) => problems.map((problem) => `${heading}: ${problem}`)),
+    );
+    this.player.open(read.flatMap(({ heading, recording }) => (recording ? [{ heading, recording }] : [])));
+  }
+
+  /** Undefined when the reader has gone elsewhere meanwhile. */
+  private async ask(name: string | undefined): Promise<LessonsAnswer | undefined> {
+    for (const { visit } = this; visit === this.visit; await new Promise((resolve) => setTimeout(resolve, pollMs))) {
+      const answer = await this.source(name);
+      if (answer.kind === 'searching' || visit !== this.visit) continue;
+      if (answer.kind === 'failed') tell('bad', [answer.why]);
+      return answer;
+    }
+    return undefined;
+  }
+}
+
+function listRules(rules: readonly Rule[]): void {
+  const lists = new Map(rules.map(({ subject }) => [subject, element('ol', 'rule-list')]));
+  rules.forEach((rule, offset) => {
+    const link = element(
+      'a',
+      'panel',
+      element('strong', '', `${offset + 1}. ${rule.sentence}`),
+      element('span', 'hint', rule.source),
+    );
+    link.href = addressOf(rule);
+    lists.get(rule.subject)?.append(element('li', '', link));
+  });
+  byId('subjects').replaceChildren(...[...lists].flatMap(([subject, list]) => [element('h2', '', subject), list]));
+}
+
+function addressOf({ name }: Rule): string {
+  return `#${new URLSearchParams({ rule: name })}`;
+}

@@ -1,0 +1,25 @@
+import { element } from '../picture/page-elements.js';
+import { differs, isLandmark, type Step, timeWords, wordsOf } from './timeline.js';
+
+/** Steps on either side of the current one. */
+const reach = 60;
+
+/** Lists the steps around the current one. What both runs have in common is said once. */
+export function showSteps(list: HTMLElement, steps: readonly Step[], at: number): void {
+  const first = Math.max(0, at - reach);
+  const rows = steps.slice(first, at + reach).map((step, offset) => {
+    const cells = (differs(step) ? step.events : step.events.slice(0, 1)).map((event) => {
+      const cell = element('span', '', event ? wordsOf(event) : first + offset === 0 ? 'The run begins.' : '–');
+      cell.dataset['kind'] = event?.kind ?? 'none';
+      return cell;
+    });
+    const row = element('li', isLandmark(step) ? 'landmark' : '', element('time', '', timeWords(step.atMs)), ...cells);
+    row.dataset['step'] = String(first + offset);
+    return row;
+  });
+  list.replaceChildren(...rows);
+  const current = rows[at - first] as HTMLElement;
+  current.setAttribute('aria-current', 'step');
+  // Not scrollIntoView, which would move the page too.
+  list.scrollTop = current.offsetTop + current.offsetHeight / 2 - list.clientHeight * 0.65;
+}

@@ -1,0 +1,110 @@
+import type { RecordedEvent, Recording } from '@toystore/contracts/recording';
+import { describeEvent } from '../recording/index.js';
+
+export type Message = Extract<RecordedEvent, { kind: 'message' }>;
+
+/** A message that was held up arrives in a step of its own: what overtook it is often the point. */
+export type PlayedEvent =
+  RecordedEvent | { readonly kind: 'arrival'; readonly atMs: number; readonly message: Message };
+
+/** What happens at one press of a key: in each run one event, or none. */
+export interface Step {
+  readonly atMs: number;
+  readonly events: readonly (PlayedEvent | undefined)[];
+}
+
+/** A message is late when it takes this many times the median, and at least this long. */
+const late = { times: 8, msMin: 10 };
+/** How far ahead an event's twin in the other run is looked for. */
+const twinDistanceMax = 20;
+
+/** The steps of one run, or of two on one clock. Step 0 is before the first event. */
+export function stepsOf(
+  runs: readonly Recording[],
+  { withHeartbeats }: { readonly withHeartbeats: boolean },
+): readonly Step[] {
+  // One measure for both runs, or they would differ in what is late.
+  const delays = runs
+    .flatMap(({ events }) => events.flatMap((event) => delayOf(event) ?? []))
+    .sort((one, other) => one - other);
+  const lateMs = Math.max(late.msMin, late.times * (delays[(delays.length - 1) >> 1] ?? 0));
+  const [left = [], right] = runs.map(({ events }) =>
+    withArrivals(
+      events.filter((event) => withHeartbeats || !isHeartbeat(event)),
+      lateMs,
+    ),
+  );
+  const steps =
+    right === undefined ? left.map((event) => ({ atMs: event.atMs, events: [event] })) : paired(left, right);
+  return [{ atMs: 0, events: runs.map(() => undefined) }, ...steps];
+}
+
+function delayOf(event: RecordedEvent): number | undefined {
+  return event.kind === 'message' && event.heardMs !== null ? event.heardMs - event.atMs : undefined;
+}
+
+function withArrivals(events: readonly RecordedEvent[], lateMs: number): readonly PlayedEvent[] {
+  const arrivals = events.flatMap((message): PlayedEvent[] =>
+    message.kind === 'message' && message.heardMs !== null && message.heardMs - message.atMs > lateMs
+      ? [{ kind: 'arrival', atMs: message.heardMs, message }]
+      : [],
+  );
+  // Of one moment, an arrival comes before the events that it causes.
+  return [...arrivals, ...events].sort((one, other) => one.atMs - other.atMs);
+}
+
+function paired(left: readonly PlayedEvent[], right: readonly PlayedEvent[]): readonly Step[] {
+  const steps: Step[] = [];
+  const comesLater = (event: PlayedEvent, run: readonly PlayedEvent[], offset: number): boolean =>
+    run.slice(offset, offset + twinDistanceMax).some((other) => isSame(event, other));
+  for (let inLeft = 0, inRight = 0; inLeft < left.length || inRight < right.length;) {
+    const atMs = Math.min(left[inLeft]?.atMs ?? Infinity, right[inRight]?.atMs ?? Infinity);
+    let [one, other] = [left[inLeft], right[inRight]].map((event) => (event?.atMs === atMs ? event : undefined));
+    if (one && other && !isSame(one, other)) {
+      if (comesLater(one, right, inRight)) one = undefined;
+      else if (comesLater(other, left, inLeft)) other = undefined;
+    }
+    steps.push({ atMs, events: [one, other] });
+    if (one) inLeft += 1;
+    if (other) inRight += 1;
+  }
+  return steps;
+}
+
+function isSame(one: PlayedEvent | undefined, other: PlayedEvent | undefined): boolean {
+  return one && other ? one.atMs === other.atMs && wordsOf(one) === wordsOf(other) : one === other;
+}
+
+export function differs({ events }: Step): boolean {
+  return events.length > 1 && !isSame(events[0], events[1]);
+}
+
+export function isHeartbeat(event: RecordedEvent): boolean {
+  return event.kind === 'message' && event.topic === 'heartbeat';
+}
+
+/** A lesson's schedule consists of moves, each announced by a note. */
+export function isMove(event: PlayedEvent | undefined): event is Extract<PlayedEvent, { kind: 'note' }> {
+  return event?.kind === 'note' && /^Move \d+:/.test(event.text);
+}
+
+/** A move, a fault, a new leader or a broken promise. */
+export function isLandmark({ events }: Step): boolean {
+  return events.some((event) =>
+    event?.kind === 'role'
+      ? event.role === 'leader'
+      : ['process', 'cut', 'mend', 'broken'].includes(event?.kind ?? '') || isMove(event),
+  );
+}
+
+export function wordsOf(event: PlayedEvent): string {
+  if (event.kind !== 'arrival') return describeEvent(event);
+  const { from, to, text, atMs } = event.message;
+  return `${to} hears only now what ${from} sent ${timeWords(event.atMs - atMs)} ago: ${text}`;
+}
+
+const milliseconds = new Intl.NumberFormat('en', { maximumFractionDigits: 1 });
+
+export function timeWords(ms: number): string {
+  return `${milliseconds.format(ms)} ms`;
+}

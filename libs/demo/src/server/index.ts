@@ -1,0 +1,1 @@
+export { type PlayerOptions, type ServedPlayer, servePlayer } from './serve-player.js';

@@ -1,0 +1,45 @@
+import fastify from 'fastify';
+import { fileRoutes, PageFiles, playerRoutes } from '../lab-page/page-files.js';
+import { Lessons, type RuleSource } from '../lessons/lessons.js';
+
+export interface PlayerOptions {
+  /** Default: a free one. */
+  readonly port?: number | undefined;
+  /** The text of a recording, which may be damaged. Without one, the page of rules opens. */
+  readonly recording?: string | undefined;
+  /** The name of the rule that is taken out at first. */
+  readonly rule?: string | undefined;
+  readonly rules: RuleSource;
+}
+
+export interface ServedPlayer {
+  /** The page to open. */
+  readonly url: string;
+  close(): Promise<void>;
+}
+
+/** Serves the player and the page of rules on loopback, without a store. */
+export async function servePlayer({ port = 0, recording, rule, rules }: PlayerOptions): Promise<ServedPlayer> {
+  const files = new PageFiles((markup) => markup.replace('data-served="by-store"', 'data-served="alone"'));
+  const page = await files.folder('player');
+  const lessons = new Lessons(rules);
+  const chosen = rule === undefined ? '' : `#${new URLSearchParams({ rule })}`;
+  const firstPath = recording === undefined ? `/lab/rules${chosen}` : '/lab/play';
+
+  const server = fastify({ forceCloseConnections: true });
+  server.addHook('onRequest', (request, reply, next) => {
+    // A foreign page can have its own name resolve to this machine.
+    if (['127.0.0.1', 'localhost'].includes(request.hostname)) next();
+    else void reply.code(403).send('The player answers only under 127.0.0.1 and localhost.');
+  });
+  for (const path of ['/', '/lab']) server.get(path, (_request, reply) => reply.redirect(firstPath));
+  for (const route of playerRoutes) server.get(`/lab/${route}`, (request, reply) => page.open(request, reply));
+  for (const route of fileRoutes) server.get(`/lab/${route}`, (request, reply) => files.send(request, reply));
+  server.get('/lab/recorded', (_request, reply) => reply.code(recording === undefined ? 204 : 200).send(recording));
+  // As JSON, which a browser sends for no foreign page.
+  server.post<{ Body?: { name?: unknown } }>('/lab/lessons', ({ body }) =>
+    lessons.ask(typeof body?.name === 'string' ? body.name : undefined),
+  );
+  const origin = await server.listen({ host: '127.0.0.1', port });
+  return { url: `${origin}${firstPath}`, close: () => server.close() };
+}
