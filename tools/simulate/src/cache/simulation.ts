@@ -1,11 +1,14 @@
 import { pathToFileURL } from 'node:url';
 import type * as testing from '@quorumkit/cache/testing';
+import type { Recorder } from '../recording/recorder.js';
 import type { Breach, Simulation } from '../campaign/campaign.js';
 import { digestOf } from '../campaign/digest.js';
 import { inWorkspace } from '../workspace.js';
 import type { cachePromises } from './promises.js';
 
-type Models = typeof testing & { walkLedger(seed: number, rules: testing.Mutant['owner']): Breach | undefined };
+type Models = typeof testing & {
+  walkLedger(seed: number, rules: testing.Mutant['owner'], witness?: Recorder): Breach | undefined;
+};
 
 // By path: the package does not export the ledger's model, and its entry would load Nest for every mutant.
 const model = (file: string) =>
@@ -30,17 +33,20 @@ const promises: Readonly<Record<string, keyof typeof cachePromises>> = {
 export const simulation: Simulation<{ readonly seed: number; readonly model: string }> = {
   variants: { ledger: 'run the owner’s ledger alone, among modelled caches' },
   draw: (seed, variant = 'store') => ({ seed, model: variant }),
-  run(plan, { sought } = {}) {
-    const { breaches, ...counts } = plan.model === 'ledger' ? inLedger(plan.seed) : inStore(plan.seed);
+  run(plan, { sought, recorder } = {}) {
+    const { breaches, ...counts } =
+      plan.model === 'ledger' ? inLedger(plan.seed, recorder) : inStore(plan.seed, recorder);
     const breach = breaches
       .map((each) => ({ ...each, promise: promises[each.promise] ?? each.promise }))
       .find(({ promise }) => promise === (sought ?? promise));
+    // The model runs on after a breach.
+    if (breach !== undefined) recorder?.broken(breach.promise, breach.detail, breach.atMs);
     return { breach, digest: digestOf([breaches, counts]), counts };
   },
 };
 
-function inStore(seed: number): { readonly breaches: readonly Breach[] } {
-  const { seed: _, violations, ...counts } = simulate(seed, theAlgorithm);
+function inStore(seed: number, recorder?: Recorder): { readonly breaches: readonly Breach[] } {
+  const { seed: _, violations, ...counts } = simulate(seed, theAlgorithm, recorder);
   const breaches = violations.map(({ promise, at, detail }) => ({
     promise,
     detail: `at ${at} ms: ${detail.replaceAll('\n', ' for ')}`,
@@ -49,6 +55,6 @@ function inStore(seed: number): { readonly breaches: readonly Breach[] } {
   return { breaches, ...counts };
 }
 
-function inLedger(seed: number): { readonly breaches: readonly Breach[] } {
-  return { breaches: [walkLedger(seed, theAlgorithm.owner) ?? []].flat() };
+function inLedger(seed: number, recorder?: Recorder): { readonly breaches: readonly Breach[] } {
+  return { breaches: [walkLedger(seed, theAlgorithm.owner, recorder) ?? []].flat() };
 }

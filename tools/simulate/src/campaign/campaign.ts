@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import type { Recorder } from '../recording/recorder.js';
 import type { KnownBug } from '../known-bugs/known-bug.js';
 import type { Mutant } from '../mutants/mutant.js';
 
@@ -56,6 +57,8 @@ export interface Simulation<Plan = unknown> {
 export interface RunOptions {
   /** Fill `sequence`. */
   readonly record?: boolean;
+  /** To be told what happens, for `--record` and `--watch`. A `World` that is given it does that. */
+  readonly recorder?: Recorder | undefined;
   /** The promise that a mutant is to break. A simulation that runs on after a breach reports only this one. */
   readonly sought?: string;
 }

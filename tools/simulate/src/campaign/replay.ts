@@ -1,4 +1,11 @@
 import { Command } from 'commander';
+import { recordSchedule } from '../recording/record-schedule.js';
+import {
+  deliverRecording,
+  type RecordingOptions,
+  wantsRecording,
+  withRecordingOptions,
+} from '../recording/recording-options.js';
 import { simulationCalled } from '../campaigns.js';
 import { seedOrFile } from '../command-line/choices.js';
 import { wholeNumber } from '../command-line/numbers.js';
@@ -6,7 +13,7 @@ import { UsageError } from '../command-line/usage-error.js';
 import type { Outcome, Simulation } from './campaign.js';
 import { readReplayFile } from './replay-file.js';
 
-export interface ReplayOptions {
+export interface ReplayOptions extends RecordingOptions {
   /** How many lines of the sequence are printed, from its end. */
   readonly lines: number;
   readonly shrink?: boolean;
@@ -16,7 +23,7 @@ export interface ReplayOptions {
 }
 
 export function replayCommand(): Command {
-  return new Command('replay')
+  return withRecordingOptions(new Command('replay'))
     .description('Runs schedules again and prints their messages.')
     .argument('<what...>', 'files of failures, or seeds of raft', (what: string, before: readonly string[] = []) => [
       ...before,
@@ -25,6 +32,8 @@ export function replayCommand(): Command {
     .option('--lines <n>', 'how many lines of messages to print, from the end', wholeNumber, 80)
     .option('--shrink', 'shrink the schedule first')
     .action(async (what: readonly string[], options: ReplayOptions) => {
+      if (what.length > 1 && wantsRecording(options))
+        throw new UsageError('A recording is of one schedule: name only one. Nothing was run.');
       for (const source of what) if (!(await replay(source, options))) process.exitCode = 1;
     });
 }
@@ -52,6 +61,10 @@ export async function replay(source: string, options: ReplayOptions): Promise<bo
     );
   }
   console.log(breach === undefined ? 'Every rule held.' : `BROKEN: ${breach.promise}, ${breach.detail}`);
+  if (wantsRecording(options)) {
+    const title = `${file?.of ?? options.campaign ?? 'raft'}, ${file === undefined ? 'seed ' : ''}${source}`;
+    await deliverRecording(await recordSchedule(simulation, plan, { title }), options);
+  }
   return breach === undefined;
 }
 

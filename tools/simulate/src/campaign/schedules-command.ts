@@ -1,6 +1,8 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import type { Command } from 'commander';
+import { recordSchedule } from '../recording/record-schedule.js';
+import { deliverRecording, wantsRecording, withRecordingOptions } from '../recording/recording-options.js';
 import { simulationCalled } from '../campaigns.js';
 import { seedOrFile } from '../command-line/choices.js';
 import { positiveNumber, seedNumber, wholeNumber } from '../command-line/numbers.js';
@@ -48,6 +50,7 @@ export async function defineSchedules(command: Command, { name, mutants }: Campa
       mutantCalled(mutants, bug),
     );
   for (const [flag, help] of Object.entries(variants)) command.option(`--${flag}`, help);
+  withRecordingOptions(command);
 
   command.action(async (given: SchedulesOptions) => {
     const { without } = given;
@@ -83,7 +86,21 @@ async function runSchedules(simulation: Simulation, options: SchedulesOptions): 
     simulation.format?.verdict(verdict, { json }) ?? (json ? JSON.stringify(verdict) : verdictTable(verdict)),
   );
   await explain(simulation, verdict, options);
+  if (wantsRecording(options)) await record(simulation, verdict, options);
   return verdict.failures.length === 0;
+}
+
+/** Records the first schedule that failed, shrunk, or else the first one. */
+async function record(
+  simulation: Simulation,
+  { failures: [failure] }: Verdict,
+  options: SchedulesOptions,
+): Promise<void> {
+  const { campaign, variant, without } = options;
+  const { seed } = failure ?? options;
+  const { plan } = await retell(simulation, simulation.draw(seed, variant), { shrink: true, lines: 0 });
+  const title = `${campaign}, seed ${seed}${without === undefined ? '' : `, with the bug ${without.name}`}`;
+  await deliverRecording(await recordSchedule(simulation, plan, { title }), options);
 }
 
 /** Names each failure with the command that replays it; the first ones are shrunk and written down. */

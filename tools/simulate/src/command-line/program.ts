@@ -4,6 +4,8 @@ import { defineSchedules } from '../campaign/schedules-command.js';
 import { campaigns } from '../campaigns.js';
 import { knownBugsCommand } from '../known-bugs/known-bugs-command.js';
 import { mutantsCommands } from '../mutants/mutants-command.js';
+import { playCommand } from '../recording/play-command.js';
+import { rulesCommand } from '../rules/rules-command.js';
 import { unknown } from './choices.js';
 import { listCommand } from './list-command.js';
 
@@ -27,7 +29,14 @@ export async function programFor(args: readonly string[]): Promise<Command> {
   }
 
   program.commandsGroup('Commands:');
-  const tools = [listCommand(), replayCommand(), ...mutantsCommands(), knownBugsCommand()];
+  const tools = [
+    listCommand(),
+    rulesCommand(),
+    playCommand(),
+    replayCommand(),
+    ...mutantsCommands(),
+    knownBugsCommand(),
+  ];
   for (const tool of tools) program.addCommand(tool.copyInheritedSettings(program));
 
   if (asked !== undefined && !asked.startsWith('-') && !program.commands.some(isAsked)) {

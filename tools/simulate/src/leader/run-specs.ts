@@ -5,6 +5,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify, stripVTControlCharacters } from 'node:util';
 import type { Command } from 'commander';
+import type { Recorder } from '../recording/recorder.js';
+import {
+  deliverRecording,
+  recorderFor,
+  type RecordingOptions,
+  withRecordingOptions,
+} from '../recording/recording-options.js';
 import type { Catch } from '../campaign/campaign.js';
 import type { Mutant } from '../mutants/mutant.js';
 import { plant } from '../mutants/plant.js';
@@ -23,14 +30,17 @@ interface JestResult {
 }
 
 interface SpecRun {
-  readonly tests: number;
+  readonly passed: readonly string[];
   /** The first test that failed. */
   readonly failed: { readonly scenario: string; readonly detail: string } | undefined;
 }
 
 export function defineLeader(command: Command): Command {
-  return command.action(async () => {
-    process.exitCode = (await passesUnchanged(leaderMutants)) ? 0 : 1;
+  return withRecordingOptions(command).action(async (options: RecordingOptions) => {
+    const recorder = recorderFor(options);
+    process.exitCode = (await passesUnchanged(leaderMutants, recorder)) ? 0 : 1;
+    const title = 'leader: each spec has a world of its own, so only their verdicts are recorded';
+    if (recorder !== undefined) await deliverRecording(recorder.finish({ title, world: 'live' }), options);
   });
 }
 
@@ -56,10 +66,12 @@ export async function huntWithSpecs(mutant: Mutant): Promise<Catch | undefined> 
 }
 
 /** The same specs on the unchanged sources: a test that always fails would catch everything. */
-export async function passesUnchanged(mutants: readonly Mutant[]): Promise<boolean> {
-  const { tests, failed } = await runSpecs([...new Set(mutants.flatMap((mutant) => specsOf(mutant).files))]);
-  if (failed === undefined) console.log(`${tests} tests pass on the unchanged sources.\n`);
+export async function passesUnchanged(mutants: readonly Mutant[], recorder?: Recorder): Promise<boolean> {
+  const { passed, failed } = await runSpecs([...new Set(mutants.flatMap((mutant) => specsOf(mutant).files))]);
+  if (failed === undefined) console.log(`${passed.length} tests pass on the unchanged sources.\n`);
   else console.error(`The unchanged sources fail: ${failed.scenario}\n${failed.detail}`);
+  for (const title of passed) recorder?.note(`Holds: ${title}`);
+  if (failed !== undefined) recorder?.broken(failed.scenario, failed.detail);
   return failed === undefined;
 }
 
@@ -105,5 +117,6 @@ function judge({ testResults }: JestResult): SpecRun {
   if (run.length === 0) throw new Error('no test has such a title');
   const failed = run.find(({ status }) => status === 'failed');
   const [detail = ''] = stripVTControlCharacters(failed?.failureMessages[0] ?? '').split('\n    at ');
-  return { tests: run.length, failed: failed && { scenario: failed.scenario, detail } };
+  const passed = run.filter(({ status }) => status === 'passed').map(({ scenario }) => scenario);
+  return { passed, failed: failed && { scenario: failed.scenario, detail } };
 }

@@ -2,6 +2,8 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Interrupts } from '@toystore/contracts';
+import type { Recording } from '@toystore/contracts/recording';
+import { deliverRecording, recorderFor, type RecordingOptions } from '../recording/recording-options.js';
 import type { Catch } from '../campaign/campaign.js';
 import type { Mutant } from '../mutants/mutant.js';
 import { runChaos } from './chaos-run.js';
@@ -10,7 +12,7 @@ import type { Victim } from './faults/fault-plan.js';
 import { coherenceLines, shoppingLines } from './report-lines.js';
 import { runCoherence } from './coherence/coherence-run.js';
 
-export interface ShoppingArguments {
+export interface ShoppingArguments extends RecordingOptions {
   readonly seconds: number;
   readonly shoppers: number;
   readonly frontends: number;
@@ -27,7 +29,7 @@ export interface ShoppingArguments {
   readonly json?: boolean;
 }
 
-export interface CoherenceArguments {
+export interface CoherenceArguments extends RecordingOptions {
   readonly readers: number;
   readonly frontends: number;
   readonly catalogs: number;
@@ -49,8 +51,11 @@ export async function shopping(options: ShoppingArguments): Promise<void> {
   const interrupts = new Interrupts({
     onFirst: () => console.error('No more orders; the verdict follows. Once more leaves without it.'),
   });
+  let recording: Recording | undefined;
+  let hasFailed = false;
   for (let run = 0; run < options.runs && !interrupts.signal.aborted; run++) {
     const seed = options.seed + run;
+    const recorder = hasFailed ? undefined : recorderFor(options);
     const progress = progressLines();
     await inDataDir({ ...options, seed }, async (dataDir) => {
       const report = await runChaos({
@@ -61,6 +66,7 @@ export async function shopping(options: ShoppingArguments): Promise<void> {
         cutShare: cutPercent / 100,
         sufferShare: sufferPercent / 100,
         dataDir,
+        recorder,
         signal: interrupts.signal,
         onProgress: (soFar) => progress(`${soFar.seconds} of ${seconds} s: ${soFar.acknowledged} orders acknowledged`),
       });
@@ -68,17 +74,22 @@ export async function shopping(options: ShoppingArguments): Promise<void> {
       const again =
         `npm run chaos -- --seed ${seed} --seconds ${seconds} --shoppers ${shoppers} --frontends ${frontends} --catalogs ${catalogs} --engine ${engine} --victims ${victims.join(',')} ` +
         `--gap-ms ${gapMs} --pause-percent ${pausePercent} --cut-percent ${cutPercent} --suffer-percent ${sufferPercent}`;
+      if (recorder !== undefined && (run === 0 || !report.ok))
+        recording = recorder.finish({ title: `chaos, seed ${seed}`, world: 'live', command: again });
+      hasFailed ||= !report.ok;
       return { ok: report.ok, again };
     });
   }
+  if (recording !== undefined) await deliverRecording(recording, options);
 }
 
 export async function coherence(options: CoherenceArguments): Promise<void> {
   const { readers, frontends, catalogs, reads, seed, gapMs, without } = options;
   const progress = progressLines();
+  const recorder = recorderFor(options);
   await inDataDir(options, async (dataDir) => {
     const onProgress = (checked: number): void => progress(`${checked} of ${reads} reads checked`);
-    const report = await runCoherence({ ...options, meanGapMs: gapMs, dataDir, onProgress });
+    const report = await runCoherence({ ...options, meanGapMs: gapMs, dataDir, onProgress, recorder });
     print(report, coherenceLines(report), options);
     const again = `npm run chaos -- coherence --seed ${seed} --readers ${readers} --frontends ${frontends} --catalogs ${catalogs} --reads ${reads} --gap-ms ${gapMs}`;
     if (without === undefined) return { ok: report.ok, again };
@@ -88,6 +99,8 @@ export async function coherence(options: CoherenceArguments): Promise<void> {
     say(`  without ${without}: ${found ? 'found' : 'NOT FOUND'}, ${report.stale} of ${report.checked} reads wrong`);
     return { ok: found, again: `${again} --without ${without}` };
   });
+  const title = `coherence, seed ${seed}${without === undefined ? '' : `, without ${without}`}`;
+  if (recorder !== undefined) await deliverRecording(recorder.finish({ title, world: 'live' }), options);
 }
 
 /** Reads from a store with the bug in it until an answer is wrong. */

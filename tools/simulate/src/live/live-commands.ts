@@ -1,5 +1,6 @@
 import { endProcess } from '@toystore/lab';
 import { type Command, InvalidArgumentError, Option } from 'commander';
+import { withRecordingOptions } from '../recording/recording-options.js';
 import { seedNumber, wholeNumber, wholeNumberFrom } from '../command-line/numbers.js';
 import { mutantCalled } from '../mutants/choose.js';
 import { coherenceMutants } from './coherence/coherence-mutants.js';
@@ -17,7 +18,7 @@ const percent = wholeNumberFrom(0, 100);
 /** The `chaos` command line: shoppers by default, `coherence` for the caches. */
 export function defineChaos(command: Command, run = actions): Command {
   defineCoherence(command.command('coherence').description('Checks every answer for old stock.'), run);
-  return command
+  return withRecordingOptions(command)
     .addOption(number('--seconds <n>', 'how long shoppers shop in each run', 75))
     .addOption(number('--shoppers <n>', 'concurrent shoppers', 16))
     .addOption(frontendsOption(1))
@@ -59,7 +60,7 @@ export function defineChaos(command: Command, run = actions): Command {
 }
 
 export function defineCoherence(command: Command, run = actions): Command {
-  return command
+  return withRecordingOptions(command)
     .addOption(new Option('--readers <n>', 'connections that read').default(12).argParser(wholeNumberFrom(1, 1000)))
     .addOption(frontendsOption(3))
     .addOption(catalogsOption())

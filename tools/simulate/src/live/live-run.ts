@@ -1,5 +1,7 @@
 import { setMaxListeners } from 'node:events';
 import type { VerifyReport } from '@toystore/lab';
+import { recordLiveStore } from '../recording/record-live-store.js';
+import type { Recorder } from '../recording/recorder.js';
 import { Prng } from '../world/prng.js';
 import { type ChaosStore, type ChaosStoreOptions, leaseTimes, withChaosStore } from './chaos-store.js';
 import { type EngineName, startEngineServer } from './faults/engine-server.js';
@@ -21,6 +23,7 @@ export interface LiveOptions extends ChaosStoreOptions {
   readonly saleSlackMs?: number;
   /** Ends the shopping early; the verdict follows all the same. */
   readonly signal?: AbortSignal;
+  readonly recorder?: Recorder | undefined;
 }
 
 /** What the shoppers of a run share. */
@@ -61,15 +64,16 @@ export async function runLive(
   campaign: LiveCampaign,
   options: LiveOptions,
 ): Promise<{ readonly verdict: LiveVerdict; readonly journal: ShoppingJournal; readonly seconds: number }> {
-  const { seed, signal, engine = 'raft' } = options;
+  const { seed, signal, recorder, engine = 'raft' } = options;
   const server = await startEngineServer(engine);
   const env = { ...options.env, ...(server && { ENGINE: server.url }) };
   return withChaosStore({ ...options, env }, async ({ store, frontends, bound }) => {
+    const endRecording = recorder && recordLiveStore(store, recorder);
     const startMs = performance.now();
     const secondsSoFar = (): number => (performance.now() - startMs) / 1000;
     const random = Prng.fromState(seed);
     const plan = drawFaults(random.split(), campaign.faults);
-    const journal = new ShoppingJournal();
+    const journal = new ShoppingJournal((wrong) => recorder?.broken('Fresh Reads', wrong));
     const stop = new AbortController();
     setMaxListeners(0, stop.signal);
     const shopping = Promise.all(campaign.shoppers({ frontends, bound, journal, stop: stop.signal }, random));
@@ -83,7 +87,7 @@ export async function runLive(
       const outages = await harass(store, plan, { stop: stop.signal, server }).finally(() => stop.abort());
       await shopping;
       return outages;
-    });
+    }).finally(endRecording);
     const seconds = Math.round(secondsSoFar());
 
     const { verify, wrong } = await checkOrders(store, journal);
@@ -91,6 +95,8 @@ export async function runLive(
     const cacheWaits = judgeCacheWaits(readings, leaseTimes);
     const own = campaign.violations?.() ?? [];
     const violations = [own, wrong, journal.staleReads, cacheWaits.violations, saleDelay.violations].flat();
+    for (const text of wrong) recorder?.broken('Adds Up', `Found when the store was at rest: ${text}`);
+    for (const text of [...cacheWaits.violations, ...saleDelay.violations]) recorder?.broken('Bounded Wait', text);
     const history = faults.map((fault) => describeOutage(fault, startMs));
     const ok = violations.length === 0 && verify.ok;
     return { verdict: { ok, seed, saleDelay, cacheWaits, faults, history, verify, violations }, journal, seconds };

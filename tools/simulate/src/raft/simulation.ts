@@ -8,14 +8,16 @@ import {
   shrinkPlan,
 } from '@quorumkit/raft/testing';
 import type { Breach, Simulation } from '../campaign/campaign.js';
+import { recordCluster, type RecordedCluster } from '../recording/record-cluster.js';
 
 const noCounts = { virtualMs: 0, messages: 0, committed: 0, operations: 0, unknown: 0, reads: 0, longestRecoveryMs: 0 };
 
 export const simulation: Simulation<SchedulePlan> = {
   workers: 2,
   draw: (seed) => drawPlan(seed),
-  run(plan, { record = false } = {}) {
-    const { report, failure, sequence } = runPlan(plan, undefined, { record });
+  run(plan, { record = false, recorder } = {}) {
+    const watch = recorder && ((cluster: RecordedCluster) => recordCluster(cluster, recorder));
+    const { report, failure, sequence } = runPlan(plan, undefined, { record, watch });
     const {
       virtualMs,
       messages,

@@ -1,7 +1,13 @@
+import type { Recorder } from '../recording/recorder.js';
 import { Prng } from './prng.js';
 import { EventQueue, type Scheduled } from './event-queue.js';
 import { realTime } from './virtual-globals.js';
 import { type Cancel, VirtualProcess } from './virtual-process.js';
+
+interface WorldOptions {
+  readonly keepTrace: boolean;
+  readonly recorder?: Recorder | undefined;
+}
 
 interface Event extends Scheduled {
   readonly label: string;
@@ -36,6 +42,7 @@ export class Violation<Rule extends string = string> extends Error {
  */
 export class World<Rule extends string = string> {
   readonly prng: Prng;
+  readonly recorder: Recorder | undefined;
   now = 0;
   /** The process whose code runs now. */
   current: VirtualProcess | undefined;
@@ -48,9 +55,17 @@ export class World<Rule extends string = string> {
   /** Lines of the trace; kept for a replay only. */
   private readonly lines: string[] | undefined;
 
-  constructor(seed: number, { keepTrace }: { readonly keepTrace: boolean } = { keepTrace: false }) {
+  constructor(seed: number, { keepTrace, recorder }: WorldOptions = { keepTrace: false }) {
     this.prng = new Prng(seed);
     this.lines = keepTrace ? [] : undefined;
+    this.recorder = recorder;
+    if (recorder === undefined) return;
+    recorder.now = () => this.now;
+    recorder.watch(() => {
+      for (const { name, isAlive, isPaused } of this.processes) {
+        recorder.process(name, isAlive ? (isPaused ? 'paused' : 'running') : 'dead');
+      }
+    });
   }
 
   addProcess(name: string): VirtualProcess {
@@ -116,6 +131,7 @@ export class World<Rule extends string = string> {
       this.queue.pop();
       const settled = this.execute(next);
       if (settled !== undefined) await settled;
+      this.recorder?.look();
     }
     return isDone();
   }

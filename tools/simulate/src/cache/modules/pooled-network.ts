@@ -6,6 +6,7 @@ import {
   type Scheduler,
   settled,
 } from '@quorumkit/cache/testing';
+import type { Recorder } from '../../recording/recorder.js';
 
 const messagesMax = 200;
 const roundsOfCalmMax = 40;
@@ -24,6 +25,9 @@ export type Hindrance = 'lost' | 'held';
 interface Message extends Traffic {
   readonly from: string;
   readonly to: string;
+  /** What it says, in a recording. */
+  readonly text: string;
+  readonly heard?: (() => void) | undefined;
   readonly arrive: () => void;
 }
 
@@ -33,11 +37,17 @@ export class PooledNetwork {
   private readonly cuts = new Set<string>();
   private readonly hindered = new Map<string, Hindrance>();
 
-  constructor(private readonly scheduler: Scheduler) {}
+  constructor(
+    private readonly scheduler: Scheduler,
+    private readonly recorder?: Recorder,
+  ) {}
 
   send(message: Message): void {
+    const { from, to, what, leg, text } = message;
+    const topic = what === 'heartbeat' ? what : 'cache';
+    const heard = this.recorder?.send(from, to, { topic, isAnswer: leg === 'answer', text });
     if (this.hindranceOf(message) === 'lost') return;
-    this.messages.push(message);
+    this.messages.push({ ...message, heard });
     if (this.messages.length > messagesMax) this.messages.shift();
   }
 
@@ -49,12 +59,19 @@ export class PooledNetwork {
           const what = kindOf(call);
           this.scheduler.after(call.timeoutMs, () => reject(new Error(`${call.method} ${call.path} timed out`)));
           const answered = (answer: HttpAnswer): void =>
-            this.send({ from: to, to: from, what, leg: 'answer', arrive: () => resolve(answer) });
+            this.send({
+              from: to,
+              to: from,
+              what,
+              leg: 'answer',
+              text: answer.status < 300 ? 'Done' : `Refused (${answer.status})`,
+              arrive: () => resolve(answer),
+            });
           const arrive = (): void => {
             const answer = endpointOf()?.(call);
             if (answer !== undefined) answered(answer);
           };
-          this.send({ from, to, what, leg: 'request', arrive });
+          this.send({ from, to, what, leg: 'request', text: textOf(call), arrive });
         }),
       close: async () => undefined,
     };
@@ -77,6 +94,10 @@ export class PooledNetwork {
     this.cuts.add(linkOf(from, to));
   }
 
+  isCut(from: string, to: string): boolean {
+    return this.cuts.has(linkOf(from, to));
+  }
+
   /** From now on, for all messages of that traffic between the owner and one frontend. */
   hinder(frontend: string, { what, leg }: Traffic, how: Hindrance): void {
     this.hindered.set(`${frontend} ${what} ${leg}`, how);
@@ -88,18 +109,21 @@ export class PooledNetwork {
   }
 
   /** Everything arrives that may, oldest first, and what comes of it too. */
-  async calm(): Promise<void> {
-    for (let round = 0; round < roundsOfCalmMax; round += 1) {
+  async calm(rounds = roundsOfCalmMax): Promise<void> {
+    for (let round = 0; round < rounds; round += 1) {
       const arriving = this.candidates();
       if (arriving.length === 0) return;
       for (const message of arriving) if (this.messages.includes(message)) this.hand(message, false);
       await settled();
+      this.recorder?.look();
     }
   }
 
   private hand(message: Message, stays: boolean): void {
     if (!stays) this.messages.splice(this.messages.indexOf(message), 1);
-    if (!this.cuts.has(linkOf(message.from, message.to))) message.arrive();
+    if (this.isCut(message.from, message.to)) return;
+    message.heard?.();
+    message.arrive();
   }
 
   private candidates(of?: Traffic): readonly Message[] {
@@ -116,6 +140,15 @@ function kindOf({ method, path }: HttpCall): Traffic['what'] {
   if (method === 'POST') return 'registration';
   if (method === 'PUT') return 'heartbeat';
   return path.startsWith('/subscribers') ? 'farewell' : 'DELETE';
+}
+
+function textOf(call: HttpCall): string {
+  const words: Partial<Record<Traffic['what'], string>> = {
+    registration: 'Register me',
+    heartbeat: 'Renew my lease',
+    farewell: 'Farewell',
+  };
+  return words[kindOf(call)] ?? `DELETE ${call.path.replace(/\?.*/, '').split('/').at(-1)}`;
 }
 
 function linkOf(from: string, to: string): string {

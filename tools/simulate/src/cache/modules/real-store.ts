@@ -21,14 +21,17 @@ import {
   ManualScheduler,
   settled,
 } from '@quorumkit/cache/testing';
+import type { Recorder } from '../../recording/recorder.js';
 import type { Breach } from '../../campaign/campaign.js';
 import type { modulePromises } from '../promises.js';
 import { PooledNetwork } from './pooled-network.js';
 import { Revisions } from './revisions.js';
+import { names as productNames } from './themes.js';
 
 const limits = { capacity: 2, floorsMax: 2, negativeCapacity: 2, mutationsWaitingMax: 50 } as const;
 const renewGuardMs = 250;
 const longestLeaseMs = 2_000;
+const asOf = (revision: number): string => (revision === 0 ? 'as before any sale' : `as after sale ${revision}`);
 const keyOf = (name: string): `${string}/${string}` => `products/${name}`;
 
 /** The handler of a cached route: all that the interceptor sees of it is what `@Cached` has noted. */
@@ -67,20 +70,32 @@ interface FrontendLife {
  */
 export class RealStore {
   readonly scheduler = new ManualScheduler();
-  readonly network = new PooledNetwork(this.scheduler);
+  readonly network: PooledNetwork;
+  readonly recorder: Recorder | undefined;
   readonly broken: Breach[] = [];
   reads = 0;
   private readonly revisions = new Revisions();
   private readonly leases = new InMemoryLeaseRecord();
   private readonly revisionAt = new Map<string, number>();
+  /** By product and version: what a cache that holds that version shows. */
+  private readonly revisionsRead = new Map<string, number>();
   private readonly frontends = new Map<string, FrontendLife>();
   private owner: OwnerLife | undefined;
   private lives = 0;
   private own: OwnChange | undefined;
 
+  constructor(
+    private readonly options: { readonly recorder?: Recorder | undefined; readonly frontends?: readonly string[] } = {},
+  ) {
+    this.recorder = options.recorder;
+    this.network = new PooledNetwork(this.scheduler, this.recorder);
+  }
+
   async start(): Promise<void> {
+    const { recorder, frontends = ['f1', 'f2'] } = this.options;
+    if (recorder !== undefined) this.showTo(recorder, frontends);
     await this.startOwner(longestLeaseMs);
-    for (const name of ['f1', 'f2']) this.startFrontend(name);
+    for (const name of frontends) this.startFrontend(name);
     await this.quiet();
   }
 
@@ -97,6 +112,7 @@ export class RealStore {
   sell(names: readonly string[], how: { readonly mode: 'strict' | 'background'; readonly present: boolean }): void {
     const { owner } = this;
     if (owner === undefined) return;
+    this.tell('shoppers', 'owner', `Buy ${names.join(', ')}`);
     let revision = 0;
     const commit = () => {
       revision = this.revisions.commit(names, how.present);
@@ -108,6 +124,7 @@ export class RealStore {
     owner.publisher.mutate(keys, commit, { mode: how.mode }).then(
       ({ version, waitedMs }) => {
         if (how.mode === 'strict') this.revisions.acknowledge(names, revision);
+        this.tell('owner', 'shoppers', `Sale ${revision} is acknowledged`);
         this.own = { name: names[0] as string, revision, version };
         if (waitedMs > longestLeaseMs + renewGuardMs + 1) this.violate('Bounded Wait', `a sale waited ${waitedMs} ms`);
       },
@@ -120,6 +137,7 @@ export class RealStore {
   get(frontendName: string, name: string, { asBuyer = false } = {}): void {
     const frontend = this.frontends.get(frontendName);
     if (frontend === undefined) return;
+    this.tell('shoppers', frontendName, `Show me ${name}`);
     const own = asBuyer && this.own?.name === name ? this.own : undefined;
     const owed = Math.max(this.revisions.owed(frontendName, name), own?.revision ?? 0);
     const headers = own === undefined ? {} : { 'min-version': formatMinimumVersion(own.version) };
@@ -134,6 +152,8 @@ export class RealStore {
   async restartOwner(leaseMs: number): Promise<void> {
     this.owner?.publisher.onApplicationShutdown();
     this.owner = undefined;
+    this.recorder?.process('owner', 'dead');
+    this.recorder?.process('owner', 'running');
     await settled();
     await this.startOwner(leaseMs);
   }
@@ -149,6 +169,8 @@ export class RealStore {
       }
       stopped.catch(() => undefined);
     }
+    this.recorder?.process(name, 'dead');
+    this.recorder?.process(name, 'running');
     this.startFrontend(name);
   }
 
@@ -181,6 +203,41 @@ export class RealStore {
 
   private violate(promise: keyof typeof modulePromises, detail: string): void {
     this.broken.push({ promise, detail, atMs: this.scheduler.now() });
+    this.recorder?.broken(promise, detail);
+  }
+
+  /** Shoppers call directly, so their messages take no time. */
+  private tell(from: string, to: string, text: string): void {
+    const topic = from === 'owner' || to === 'owner' ? 'order' : 'cache';
+    this.recorder?.send(from, to, { topic, isAnswer: to === 'shoppers', text })();
+  }
+
+  private showTo(recorder: Recorder, frontends: readonly string[]): void {
+    recorder.now = () => this.scheduler.now();
+    recorder.declare('client', ['shoppers']);
+    recorder.declare('frontend', frontends);
+    recorder.declare('catalog', ['owner']);
+    recorder.watch(() => {
+      recorder.links(['owner', ...frontends], (from, to) => this.network.isCut(from, to));
+      for (const key of productNames) {
+        const { revision } = this.revisions.now(key);
+        if (revision > 0) recorder.value({ node: 'owner', topic: 'stock', key, value: asOf(revision) });
+      }
+      for (const {
+        name: node,
+        subscriber: { cache },
+      } of this.frontends.values()) {
+        const { leaseInForce } = cache.stats();
+        if (recorder.hasChanged(node, 'lease', leaseInForce, false)) {
+          recorder.note(leaseInForce ? `${node} has a lease.` : `The lease of ${node} has ended.`, node);
+        }
+        for (const key of productNames) {
+          const { version } = cache.explain(keyOf(key));
+          const revision = version && this.revisionsRead.get(`${key} ${version.epoch}.${version.sequence}`);
+          recorder.value({ node, topic: 'cache', key, value: revision === undefined ? null : asOf(revision) });
+        }
+      }
+    });
   }
 
   private async startOwner(leaseMs: number): Promise<void> {
@@ -239,11 +296,26 @@ export class RealStore {
         const { owner } = this;
         if (owner === undefined) return;
         const { revision, present } = this.revisions.now(name);
+        this.revisionsRead.set(`${name} ${owner.epoch}.${owner.sequence}`, revision);
         const version = { epoch: owner.epoch, sequence: owner.sequence };
         const answered = (): void => resolve(present ? versioned({ revision }, version) : absent(version));
-        this.network.send({ from: 'owner', to: frontend.name, what: 'read', leg: 'answer', arrive: answered });
+        this.network.send({
+          from: 'owner',
+          to: frontend.name,
+          what: 'read',
+          leg: 'answer',
+          text: `${name} ${asOf(revision)}`,
+          arrive: answered,
+        });
       };
-      this.network.send({ from: frontend.name, to: 'owner', what: 'read', leg: 'request', arrive });
+      this.network.send({
+        from: frontend.name,
+        to: 'owner',
+        what: 'read',
+        leg: 'request',
+        text: `GET ${name}`,
+        arrive,
+      });
     });
   }
 
@@ -251,12 +323,17 @@ export class RealStore {
     if (dead) return;
     this.reads += 1;
     const body = (typeof shown === 'string' ? JSON.parse(shown) : shown) as { readonly revision: number };
+    this.tell(who, 'shoppers', `${name} ${asOf(body.revision)}`);
     if (body.revision < owed)
-      this.violate('Fresh Reads', `${who} shows ${name} of ${body.revision} to who is owed ${owed}`);
+      this.violate(
+        'Fresh Reads',
+        `${who} shows ${name} ${asOf(body.revision)} to a shopper who asked after sale ${owed} was acknowledged.`,
+      );
   }
 
   private failed({ name: who, dead }: FrontendLife, name: string, owed: number, error: unknown): void {
     const status = error instanceof HttpException ? error.getStatus() : 500;
+    if (!dead) this.tell(who, 'shoppers', status === 404 ? `No ${name}` : `${name} cannot be shown now`);
     // The owner did not answer in time: that is no answer.
     if (dead || status >= 500) return;
     this.reads += 1;

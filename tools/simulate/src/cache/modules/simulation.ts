@@ -1,5 +1,5 @@
 import { Logger } from '@nestjs/common';
-import type { Outcome, Simulation } from '../../campaign/campaign.js';
+import type { Outcome, RunOptions, Simulation } from '../../campaign/campaign.js';
 import { digestOf } from '../../campaign/digest.js';
 import { shrinkList } from '../../campaign/shrink-list.js';
 import { Prng } from '../../world/prng.js';
@@ -38,9 +38,9 @@ export const simulation: Simulation<History> = {
   describe: ({ steps }) => steps.map((step, offset) => `${String(offset + 1).padStart(3)}. ${tell(step)}`),
 };
 
-async function run({ theme, steps }: History): Promise<Outcome> {
+async function run({ theme, steps }: History, { recorder }: RunOptions = {}): Promise<Outcome> {
   Logger.overrideLogger(false);
-  const store = new RealStore();
+  const store = new RealStore({ recorder });
   await store.start();
   for (const step of steps) {
     await take(step, store);

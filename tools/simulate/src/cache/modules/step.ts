@@ -76,6 +76,7 @@ export async function take(step: Step, store: RealStore): Promise<void> {
       throw new RangeError(`There is no step ${JSON.stringify(step satisfies never)}.`);
   }
   await settled();
+  store.recorder?.look();
 }
 
 /** One line of a counter-example. */

@@ -4,6 +4,12 @@ import { dirname, resolve } from 'node:path';
 import { Interrupts } from '@toystore/contracts';
 import { endProcess, LabError } from '@toystore/lab';
 import type { Command } from 'commander';
+import {
+  deliverRecording,
+  recorderFor,
+  type RecordingOptions,
+  withRecordingOptions,
+} from '../../recording/recording-options.js';
 import { seedUpTo, wholeNumberFrom } from '../../command-line/numbers.js';
 import { openProgress } from './progress.js';
 import { summary } from './summary.js';
@@ -16,7 +22,7 @@ const thorough = { calmSeconds: 6, disturbedSeconds: 12, meanGapMs: 3_000 } as c
 const quick = { calmSeconds: 1, disturbedSeconds: 3, meanGapMs: 1_500 } as const;
 
 /** What the command line asks for. */
-interface EvaluateArguments {
+interface EvaluateArguments extends RecordingOptions {
   readonly quick?: boolean;
   readonly seed?: number;
   readonly clients: number;
@@ -30,7 +36,7 @@ const seedMax = 0xffff_ffff;
 const clientsMax = 100;
 
 export function defineEvaluate(command: Command): Command {
-  return command
+  return withRecordingOptions(command)
     .option('--quick', 'shop for a second each time: done within 90 s, with rougher figures')
     .option('--clients <count>', 'shoppers at the same time', wholeNumberFrom(1, clientsMax), 5)
     .option(
@@ -61,6 +67,7 @@ async function run({
   const figures = resolve(json ?? `${html.replace(/\.html?$/i, '')}.json`);
   // Before anything is measured: a folder that cannot be written to would lose it all.
   for (const path of [page, figures]) mkdirSync(dirname(path), { recursive: true });
+  const recorder = recorderFor(options);
   const progress = openProgress();
   const interrupts = new Interrupts({
     onFirst: () => {
@@ -76,6 +83,7 @@ async function run({
       seed,
       again: `npm run evaluate --${options.quick === true ? ' --quick' : ''} --clients ${clients} --seed ${seed}`,
       clients,
+      recorder,
       probs: shares,
       toys: toys === undefined ? undefined : resolve(toys),
       stop: interrupts.signal,
@@ -88,6 +96,8 @@ async function run({
       `${summary(evaluation)}\nThe report: ${page}\nIts figures: ${figures}\n${evaluation.evidence === undefined ? '' : `What the stores held: ${evaluation.evidence}\n`}`,
     );
     process.exitCode = evaluation.exitCode;
+    const header = { title: `evaluate, seed ${seed}`, world: 'live', command: evaluation.again } as const;
+    if (recorder !== undefined) await deliverRecording(recorder.finish(header, evaluation.verdict), options);
   } catch (error) {
     progress.stop();
     if (!(error instanceof LabError || error instanceof ShoppingFailedError)) throw error;

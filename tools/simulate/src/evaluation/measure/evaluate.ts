@@ -4,6 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type LocalStore, startStore, type VerifyReport } from '@toystore/lab';
 import { isRunOk, isWrong, type RunReport, verdict } from '@toystore/report';
+import { recordLiveStore } from '../../recording/record-live-store.js';
+import type { Recorder } from '../../recording/recorder.js';
 import { harass } from '../../live/faults/nemesis.js';
 import type { Outage } from '../../live/faults/outage.js';
 import type { CalmPair, Evaluation, Sighting } from '../evaluation.js';
@@ -26,6 +28,8 @@ export interface EvaluationOptions {
   readonly meanGapMs: number;
   /** The toys that are sold; default: those of the store. */
   readonly toys?: string | undefined;
+  /** Records the part in which replicas are killed. */
+  readonly recorder?: Recorder | undefined;
   /** Ends the evaluation early: what was measured until then is judged and told. */
   readonly stop: AbortSignal;
   /** Told what is about to happen, and how much of all has been done, 0 to 1. */
@@ -54,7 +58,8 @@ export async function evaluate(options: EvaluationOptions): Promise<Evaluation> 
       steps.begin('the store without a cache is verified');
       const withoutCache = { name: 'without a cache', verify: await stores.withoutCache.verify() };
       await stores.withoutCache.stop();
-      const disturbed = await disturb(stores.withCache, options, steps);
+      const endRecording = options.recorder && recordLiveStore(stores.withCache, options.recorder);
+      const disturbed = await disturb(stores.withCache, options, steps).finally(endRecording);
       steps.begin('the store is verified');
       const withCache = { name: 'with a cache', verify: await stores.withCache.verify() };
       return { calm, disturbed, stores: [withCache, withoutCache] };
@@ -65,6 +70,11 @@ export async function evaluate(options: EvaluationOptions): Promise<Evaluation> 
   const runs = [...found.calm.flatMap((pair) => [pair.withCache, pair.withoutCache]), ...found.disturbed.runs];
   const broken = found.stores.flatMap(({ verify }) => verify.violations);
   const isBroken = runs.some(isWrong) || broken.length > 0;
+  if (isBroken)
+    options.recorder?.broken(
+      broken.length > 0 ? 'Adds Up' : 'Acknowledged Stays',
+      broken[0]?.detail ?? 'An order differs from its record.',
+    );
   const ok = runs.every(isRunOk) && found.stores.every(({ verify }) => verify.ok);
   if (ok || (stop.aborted && !isBroken)) await rm(folder, { recursive: true, force: true });
   return {

@@ -44,7 +44,7 @@ const stock = 12;
  */
 export async function runCoherence(options: CoherenceOptions): Promise<CoherenceReport> {
   const { readers, reads, secondsMax, meanGapMs, without } = options;
-  const tally = new ReadTally();
+  const tally = new ReadTally((wrong) => options.recorder?.broken('Fresh Reads', wrong));
   const changeClock = new ChangeClock();
   let restocks = 0;
   const campaign: LiveCampaign = {

@@ -26,6 +26,8 @@ export class ReadTally {
   wrongCount = 0;
   checked = 0;
 
+  constructor(private readonly onWrong?: (sentence: string) => void) {}
+
   at(frontend: string): FrontendReads {
     let reads = this.frontends.get(frontend);
     if (reads === undefined) {
@@ -36,6 +38,7 @@ export class ReadTally {
   }
 
   noteWrong(sentence: string): void {
+    this.onWrong?.(sentence);
     this.wrongCount += 1;
     if (this.wrong.length < wrongShownMax) this.wrong.push(sentence);
   }

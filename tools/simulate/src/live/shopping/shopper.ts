@@ -68,7 +68,7 @@ async function readOnce(
     }
     journal.reads++;
     const wrong = bound.judge(name, answer.product, known);
-    if (wrong !== undefined) journal.staleReads.push(`Shopper ${id} at ${frontend}: ${wrong}`);
+    if (wrong !== undefined) journal.noteStaleRead(`Shopper ${id} at ${frontend}: ${wrong}`);
     return true;
   } catch {
     // A frontend that is down or cut off is one of the faults of the run; it is counted, not judged.

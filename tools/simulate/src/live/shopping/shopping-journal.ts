@@ -10,6 +10,13 @@ export class ShoppingJournal {
   failedReads = 0;
   retries = 0;
 
+  constructor(private readonly onStaleRead?: (sentence: string) => void) {}
+
+  noteStaleRead(sentence: string): void {
+    this.staleReads.push(sentence);
+    this.onStaleRead?.(sentence);
+  }
+
   /** The longest time in which no order was acknowledged, ms. */
   longestGapMs(): number {
     const times = this.sales.map(({ acknowledgedAtMs }) => acknowledgedAtMs);

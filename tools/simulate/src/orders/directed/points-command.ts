@@ -1,4 +1,10 @@
 import { type Command, Option } from 'commander';
+import {
+  deliverRecording,
+  recorderFor,
+  type RecordingOptions,
+  withRecordingOptions,
+} from '../../recording/recording-options.js';
 import { unknown } from '../../command-line/choices.js';
 import { countingNumbers, seedNumber, wholeNumber } from '../../command-line/numbers.js';
 import { type HostOption, hostOf, hostOption } from '../host-option.js';
@@ -12,7 +18,7 @@ import {
   usualVisit,
 } from './run-at-point.js';
 
-interface PointsOptions extends HostOption {
+interface PointsOptions extends HostOption, RecordingOptions {
   readonly seed: number;
   readonly seeds: number;
   readonly visits?: readonly number[];
@@ -24,7 +30,7 @@ interface PointsOptions extends HostOption {
 
 /** `simulate order-points`: each fault at each point of an order's way. */
 export function definePoints(command: Command): Command {
-  return command
+  return withRecordingOptions(command)
     .option('--seed <number>', 'seed of the first run', seedNumber, 1)
     .option('--seeds <n>', 'how many seeds to run each fault at each point with', wholeNumber, 1)
     .option(
@@ -75,6 +81,7 @@ async function all(options: PointsOptions): Promise<boolean> {
   const runs = allDirectedRuns(choice).filter(({ point }) => points.includes(point));
   const tallies = new Map<string, Tally>();
   let broken = 0;
+  let firstBroken: DirectedRun | undefined;
   for (const run of runs) {
     const { struck, failure } = await runAtPoint(run);
     const what = `${run.fault} at "${run.point}", visit ${run.visit}`;
@@ -82,13 +89,24 @@ async function all(options: PointsOptions): Promise<boolean> {
     tallies.set(what, { run, runs: tally.runs + 1, struck: tally.struck + Number(struck) });
     if (failure === undefined) continue;
     broken += 1;
+    firstBroken ??= run;
     complain(`${what}, seed ${run.seed}: ${failure.detail}`, run);
   }
   const idle = [...tallies].filter(([, { struck }]) => struck === 0);
   for (const [what, { run, runs: count }] of idle) complain(`${what}: in none of ${count} runs did it strike`, run);
   report([...tallies.values()]);
   console.log(`${runs.length} runs (${choice.host}), ${broken} broke a rule, ${idle.length} faults never struck.`);
+  await record(firstBroken ?? runs[0], options);
   return broken === 0 && idle.length === 0;
+}
+
+async function record(run: DirectedRun | undefined, options: RecordingOptions): Promise<void> {
+  const recorder = recorderFor(options);
+  if (run === undefined || recorder === undefined) return;
+  const { failure } = await runAtPoint(run, { recorder });
+  if (failure !== undefined) recorder.broken(failure.rule, failure.detail);
+  const title = `${run.fault} at "${run.point}", seed ${run.seed}`;
+  await deliverRecording(recorder.finish({ title, world: 'virtual' }), options);
 }
 
 function report(tallies: readonly Tally[]): void {
@@ -122,5 +140,6 @@ async function one(options: PointsOptions, { point, fault }: Pick<DirectedRun, '
     `"${point}" was reached ${reached} times (${run.host}); the fault ${struck ? 'struck' : 'never struck'}.`,
   );
   console.log(failure === undefined ? 'Every rule held.' : `BROKEN: ${failure.rule}, ${failure.detail}`);
+  await record(run, options);
   return failure === undefined && struck;
 }

@@ -1,4 +1,5 @@
 import { Logger } from '@nestjs/common';
+import type { RunOptions } from '../../campaign/campaign.js';
 import { Freshness } from '../checks/freshness.js';
 import { drawWishes } from '../schedule/draw-order-plan.js';
 import { keysOfADay } from '../schedule/order-plan.js';
@@ -82,13 +83,14 @@ export function usualVisit(point: ProtocolPoint): number {
 /** Orders, and at one point of their way, at one of the times that it is reached, one fault; then everything must add up. */
 export async function runAtPoint(
   { point, fault, seed, host, visit }: DirectedRun,
-  { record = false }: { readonly record?: boolean } = {},
+  { record = false, recorder }: RunOptions = {},
 ): Promise<DirectedOutcome> {
   Logger.overrideLogger(false);
   const random = new Prng(seed);
   const store = new Store({
     seed,
     keepTrace: record,
+    recorder,
     host,
     stock: { tux: 9, fox: 0 },
     group: calmGroup,

@@ -1,4 +1,5 @@
 import { CallAbortedError, ConnectionFailedError, DeadlineExceededError } from '@toystore/contracts';
+import { answerWords, callWords } from '../../recording/call-words.js';
 import type { VirtualProcess } from '../../world/virtual-process.js';
 import { type Network, refusalMs } from './network.js';
 
@@ -8,6 +9,8 @@ export interface Call<T> {
   readonly to: VirtualProcess;
   /** `METHOD /path`, for messages and the trace. */
   readonly what: string;
+  /** What it asks for, in a recording. Default: `what`. */
+  readonly says?: string | undefined;
   readonly deadlineMs: number;
   readonly signal?: AbortSignal | undefined;
   /** May it arrive twice? Default true. HTTP does not do that by itself; what may be repeated at any time must live with it. */
@@ -32,6 +35,7 @@ export function carry<T>(network: Network, call: Call<T>): Promise<T> {
     return Promise.reject(new CallAbortedError(target, { definite: true, cause: signal.reason }));
   if (deadlineMs <= 0) return Promise.reject(new DeadlineExceededError(target, { deadlineMs, definite: true }));
   return new Promise<T>((resolve, reject) => {
+    const heard = world.recorder?.send(from.name, to.name, callWords(what, call.says));
     let isOver = false;
     const life = from.life;
     const end = (finish: () => void): void => {
@@ -77,6 +81,7 @@ export function carry<T>(network: Network, call: Call<T>): Promise<T> {
     };
     let stopWatching: () => void = () => undefined;
     const serve = (isHeard: boolean): void => {
+      heard?.();
       const servedIn = to.life;
       void Promise.resolve()
         .then(() => call.serve())
@@ -85,7 +90,11 @@ export function carry<T>(network: Network, call: Call<T>): Promise<T> {
             if (!isHeard || to.life !== servedIn) return;
             stopWatching();
             if (isTold(path)) world.note(() => `${to.name} → ${from.name} ${what}: ${shortJson(answer)}`);
-            backTo(to, () => resolve(answer));
+            const answerHeard = world.recorder?.send(to.name, from.name, answerWords(what, answer));
+            backTo(to, () => {
+              answerHeard?.();
+              resolve(answer);
+            });
           },
           (error: unknown) => {
             if (to.life !== servedIn) return;

@@ -37,7 +37,16 @@ export class Network {
   private readonly refusals = new Map<string, number>();
   private readonly resets = new Set<(link: Link) => void>();
 
-  constructor(readonly world: World) {}
+  constructor(readonly world: World) {
+    const { recorder, processes } = world;
+    const isBarred = (from: string, to: string): boolean => this.isCut(from, to) || this.isRefused(from, to);
+    recorder?.watch(() =>
+      recorder.links(
+        processes.map(({ name }) => name),
+        isBarred,
+      ),
+    );
+  }
 
   cut(from: string, to: string, untilMs = Infinity): void {
     this.cuts.set(`${from}>${to}`, untilMs);

@@ -1,5 +1,6 @@
 import type { PeerReceiver, PeerTransport } from '@quorumkit/leader';
 import type { Message, ReplicaId } from '@quorumkit/raft';
+import { raftWords } from '../../recording/raft-words.js';
 import type { VirtualProcess } from '../../world/virtual-process.js';
 import { type Network, refusalMs } from './network.js';
 
@@ -27,9 +28,13 @@ export class PeerLinks {
         // Heartbeats would hide the rest.
         if (!message.kind.startsWith('heartbeat'))
           this.network.world.note(() => `${from} → ${to} ${describeMessage(message)}`);
-        this.carry(process, to, () => this.receivers.get(to)?.receiver.message(from, message));
-        if (this.network.repeats())
-          this.carry(process, to, () => this.receivers.get(to)?.receiver.message(from, message));
+        const heard = this.network.world.recorder?.send(from, to, raftWords(message));
+        const deliver = (): void => {
+          heard?.();
+          this.receivers.get(to)?.receiver.message(from, message);
+        };
+        this.carry(process, to, deliver);
+        if (this.network.repeats()) this.carry(process, to, deliver);
       },
       close: () => {
         this.receivers.delete(process.name);

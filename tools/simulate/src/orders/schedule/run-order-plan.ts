@@ -1,4 +1,5 @@
 import { Logger } from '@nestjs/common';
+import type { RunOptions } from '../../campaign/campaign.js';
 import { checkAtRest, isAtRest } from '../checks/at-rest.js';
 import { Freshness } from '../checks/freshness.js';
 import { FaultInjector } from '../faults/fault-injector.js';
@@ -16,11 +17,11 @@ const startMsMax = 2_000;
 /** Runs one plan: shoppers under faults, then everything heals, comes to rest and is checked. */
 export async function runOrderPlan(
   plan: OrderPlan,
-  { record = false }: { readonly record?: boolean } = {},
+  { record = false, recorder }: RunOptions = {},
 ): Promise<PlanOutcome> {
   Logger.overrideLogger(false);
   const { seed, host, stock, group, keys, releases, standBys, shoppers: habits, faultsMs } = plan;
-  const store = new Store({ seed, keepTrace: record, host, stock, group, keys, releases, standBys });
+  const store = new Store({ seed, keepTrace: record, recorder, host, stock, group, keys, releases, standBys });
   const { world, truth } = store;
   return withVirtualGlobals(world, async () => {
     const shoppers = new Shoppers(store, new Freshness(world, truth));

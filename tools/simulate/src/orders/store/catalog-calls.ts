@@ -8,6 +8,7 @@ import {
   type SalesBatchResult,
   type SessionResult,
 } from '@toystore/contracts';
+import { describeOrder } from '../../recording/call-words.js';
 import type { VirtualProcess } from '../../world/virtual-process.js';
 import type { Catalog } from './catalog.js';
 import { CatalogWay, type Misdirected } from './catalog-way.js';
@@ -44,7 +45,10 @@ export class CatalogCalls extends CatalogClient {
   override async openSession(term: number, options: CallOptions = {}): Promise<SessionResult> {
     const { store, from } = this;
     const serve = (catalog: Catalog) => catalog.openSession(term);
-    const reply = await this.call({ what: 'POST /tills', term, serve }, options, { before: 'session not opened' });
+    const says = `Open a session for term ${term}`;
+    const reply = await this.call({ what: 'POST /tills', says, term, serve }, options, {
+      before: 'session not opened',
+    });
     if (reply.kind === 'till')
       store.points.reach(reply.till.open.length > 0 ? 'session opened with open sales' : 'session opened', from.name);
     return reply;
@@ -52,7 +56,8 @@ export class CatalogCalls extends CatalogClient {
 
   override sell(batch: SalesBatch, options: CallOptions = {}): Promise<SalesBatchResult> {
     const serve = (catalog: Catalog) => catalog.sell(batch);
-    const call = { what: 'POST /sales', term: batch.term, serve };
+    const says = `Sale ${batch.first}: ${batch.orders.map(describeOrder).join(', ')}`;
+    const call = { what: 'POST /sales', says, term: batch.term, serve };
     return this.call(call, options, { before: 'sale not sent', after: 'sale answer received' });
   }
 
@@ -62,10 +67,10 @@ export class CatalogCalls extends CatalogClient {
     { before, after }: { readonly before: ProtocolPoint; readonly after?: ProtocolPoint },
   ): Promise<T> {
     const { store, from } = this;
-    const { what, serve } = sent;
+    const { what, says, serve } = sent;
     store.points.reach(before, from.name);
     store.sentToCatalog.push(sent);
-    const reply = await this.way.ask<T>({ what, deadlineMs, signal, serve });
+    const reply = await this.way.ask<T>({ what, says, deadlineMs, signal, serve });
     if (after !== undefined) store.points.reach(after, from.name);
     return reply;
   }

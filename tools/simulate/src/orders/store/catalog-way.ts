@@ -16,6 +16,7 @@ export type Misdirected = typeof misdirected;
 export interface CatalogQuestion<T> {
   /** `METHOD /path`. */
   readonly what: string;
+  readonly says?: string | undefined;
   readonly deadlineMs: number;
   readonly signal?: AbortSignal | undefined;
   readonly serve: (catalog: Catalog) => T | Misdirected | Promise<T | Misdirected>;
@@ -61,10 +62,10 @@ export class CatalogWay {
 
   async ask<T>(question: CatalogQuestion<T>): Promise<T> {
     const { store, from, group } = this;
-    const { what, deadlineMs, signal, serve } = question;
+    const { what, says, deadlineMs, signal, serve } = question;
     if (group === undefined) {
       const { catalog } = store;
-      const call = { from, to: catalog.process, what, deadlineMs, signal, serve: () => serve(catalog) };
+      const call = { from, to: catalog.process, what, says, deadlineMs, signal, serve: () => serve(catalog) };
       return (await carry(store.network, call)) as T;
     }
     const [method, path] = what.split(' ') as [TransportCall['method'], string];

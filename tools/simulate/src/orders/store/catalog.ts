@@ -107,6 +107,15 @@ export class Catalog implements Service {
     return this.run?.machine;
   }
 
+  get commitIndex(): number {
+    return this.raft === undefined ? 0 : (this.run?.hosted.log.commitIndex ?? 0);
+  }
+
+  /** The core's own view; undefined while it is not open. */
+  get raft(): NonNullable<Hosted['group']['replica']>['status'] {
+    return this.run?.hosted.group.replica?.status;
+  }
+
   get isOpen(): boolean {
     return this.run?.epoch.isOpen === true;
   }

@@ -120,6 +120,13 @@ export class Disk {
       this.fail(syncError);
       throw this.refusal();
     }
+    const first = batch.entries[0]?.index ?? batch.truncateFrom;
+    if (first !== undefined)
+      this.process.world.recorder?.log(
+        this.process.name,
+        first,
+        batch.entries.map(({ term }) => term),
+      );
     this.listener?.written?.(batch);
   }
 

@@ -4,6 +4,7 @@ import type { LeaderDirectory } from '@quorumkit/leader';
 import type { OrderNumber, OrderOutcome, OrderRequest } from '@toystore/contracts';
 import { productKey } from '@toystore/domain/products';
 import { LookUpOrder, type FoundOrder, type OrderGroup, SubmitOrder } from '@toystore/domain/frontend';
+import { describeOrder } from '../../recording/call-words.js';
 import { carry } from '../network/calls.js';
 import type { VirtualProcess } from '../../world/virtual-process.js';
 import { CatalogWay } from './catalog-way.js';
@@ -84,6 +85,11 @@ export class Frontend implements Service {
 
   lose(): void {
     this.run = undefined;
+  }
+
+  /** The position in the catalog's log at which the cached product was read. */
+  cachedSequence(product: string): number | undefined {
+    return this.run?.cache.explain(productKey(product)).version?.sequence;
   }
 
   /** The owner's DELETE. */
@@ -170,6 +176,7 @@ export class Frontend implements Service {
               from: process,
               to: replica.process,
               what: 'POST /orders',
+              says: `Order ${describeOrder(order)}`,
               mayRepeat: false,
               deadlineMs,
               signal,

@@ -130,6 +130,10 @@ export class OrderReplica implements Service {
     return this.run?.hosted.election.state();
   }
 
+  get commitIndex(): number {
+    return this.raft === undefined ? 0 : (this.run?.hosted.log.commitIndex ?? 0);
+  }
+
   /** The core's own view; undefined while it is not open. */
   get raft(): NonNullable<Hosted['group']['replica']>['status'] {
     return this.run?.hosted.group.replica?.status;

@@ -1,4 +1,5 @@
 import { logVersionMax, logVersionMin, type OrderContent, versionNeededBy } from '@toystore/contracts';
+import type { Recorder } from '../../recording/recorder.js';
 import { type LinkConditions, Network } from '../network/network.js';
 import { PeerLinks } from '../network/peer-links.js';
 import type { KeyPlan, ReleasePlan, StandByPlan } from '../schedule/order-plan.js';
@@ -15,12 +16,14 @@ import type { OrderGroupPlan } from './group-tuning.js';
 import { OrderReplica } from './order-replica.js';
 import { catalogNames, frontendNames, replicaNames, spareName } from './process-names.js';
 import { PointLog } from './protocol-points.js';
+import { recordStore } from './record-store.js';
 import type { Service } from './service.js';
 import type { StoreEvent } from './store-events.js';
 
 export interface StoreOptions {
   readonly seed: number;
   readonly keepTrace: boolean;
+  readonly recorder?: Recorder | undefined;
   /** How the replicated groups are hosted: bare, or by the whole Nest module. */
   readonly host: HostKind;
   readonly stock: Readonly<Record<string, number>>;
@@ -38,6 +41,7 @@ export interface StoreOptions {
 /** A call of a leader. */
 export interface SentToCatalog {
   readonly what: string;
+  readonly says?: string;
   readonly term: number;
   readonly serve: (catalog: Catalog) => Promise<unknown>;
 }
@@ -66,7 +70,7 @@ export class Store {
   readonly frontends: readonly Frontend[];
 
   constructor(readonly options: StoreOptions) {
-    this.world = new World(options.seed, { keepTrace: options.keepTrace });
+    this.world = new World(options.seed, options);
     this.network = new Network(this.world);
     if (options.links !== undefined) this.network.conditions = options.links;
     this.peers = new PeerLinks(this.network);
@@ -77,6 +81,7 @@ export class Store {
     const spares = options.group.sparePriority === undefined ? [] : [spareName];
     this.replicas = [...replicaNames, ...spares].map((name) => new OrderReplica(this, name));
     this.frontends = frontendNames.map((name) => new Frontend(this, name));
+    if (options.recorder !== undefined) recordStore(this, options.recorder);
   }
 
   get services(): readonly Service[] {

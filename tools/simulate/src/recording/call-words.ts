@@ -1,0 +1,42 @@
+import type { OrderRequest } from '@toystore/contracts';
+import type { MessageWords } from './recorder.js';
+
+/** The fields that are worth telling, of all answers between the simulated store's processes. */
+interface Answer {
+  readonly kind?: string;
+  readonly status?: number;
+  readonly orderNumber?: number;
+  readonly results?: readonly { readonly outcome: string }[];
+  readonly till?: { readonly open: readonly OrderRequest[] };
+  readonly stock?: { readonly quantity: number };
+  readonly seen?: { readonly quantity: number };
+}
+
+/** @param what `METHOD /path` */
+export function callWords(what: string, says: string | undefined): MessageWords {
+  return { topic: topicOf(what), isAnswer: false, text: says ?? what.replace(/\?.*/, '') };
+}
+
+export function answerWords(what: string, answer: unknown): MessageWords {
+  return { topic: topicOf(what), isAnswer: true, text: describeAnswer(answer ?? {}) };
+}
+
+export function describeOrder({ key, name, quantity }: OrderRequest): string {
+  return `${quantity} ${name} under ${key}`;
+}
+
+function topicOf(what: string): MessageWords['topic'] {
+  if (/^PUT \/subscribers|\/leader\/status|\/audit/.test(what)) return 'heartbeat';
+  if (/\/products|\/subscribers/.test(what)) return 'cache';
+  return /\/orders|\/sales|\/tills|\/debits/.test(what) ? 'order' : 'other';
+}
+
+function describeAnswer({ kind, status, orderNumber, results, till, seen, stock = seen }: Answer): string {
+  if (status === 204) return 'Done';
+  if (orderNumber !== undefined) return `Placed as order ${orderNumber}`;
+  if (stock !== undefined) return `${stock.quantity} in stock`;
+  if (till !== undefined)
+    return `Sold, and perhaps not recorded: ${till.open.map(describeOrder).join(', ') || 'nothing'}`;
+  const words = results?.map(({ outcome }) => outcome).join(', ') ?? kind ?? String(status ?? 'answered');
+  return words.charAt(0).toUpperCase() + words.slice(1).replaceAll('_', ' ');
+}

@@ -1,0 +1,24 @@
+import { describeEvent, type RecordedEvent } from '@toystore/contracts/recording';
+
+/** A message that takes longer is told with the time of its arrival. */
+const lateMs = 10;
+
+export function isHeartbeat(event: RecordedEvent): boolean {
+  return event.kind === 'message' && event.topic === 'heartbeat';
+}
+
+export function timeOf({ atMs }: Pick<RecordedEvent, 'atMs'>): string {
+  return `${atMs.toFixed(1).padStart(9)} ms`;
+}
+
+export function wordsOf(event: RecordedEvent): string {
+  const heardMs = (event.kind === 'message' ? event.heardMs : null) ?? event.atMs;
+  return (
+    printable(describeEvent(event)) + (heardMs - event.atMs > lateMs ? ` (arrives at ${heardMs.toFixed(1)} ms)` : '')
+  );
+}
+
+/** A file's text must not steer the terminal. */
+export function printable(text: string): string {
+  return text.replaceAll(/\p{Cc}/gu, ' ');
+}

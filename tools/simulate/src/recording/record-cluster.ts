@@ -1,0 +1,62 @@
+import type { Envelope } from '@quorumkit/raft';
+import type { Observation, SimulatedCluster, SimulatedReplica } from '@quorumkit/raft/testing';
+import { raftWords } from './raft-words.js';
+import type { Recorder } from './recorder.js';
+
+export type RecordedCluster = Pick<SimulatedCluster, 'clock' | 'network' | 'replicas' | 'listeners'>;
+
+/** How far back a log is compared with what was recorded of it. */
+const entriesSeen = 256;
+
+/** Records a simulated group whose replicas have been started. */
+export function recordCluster({ clock, network, replicas, listeners }: RecordedCluster, recorder: Recorder): void {
+  const names = replicas.map(({ id }) => id);
+  recorder.now = () => clock.now;
+  recorder.declare('replica', names);
+  recorder.watch(() => {
+    recorder.links(names, (from, to) => network.isCut(from, to));
+    for (const replica of replicas) lookAt(replica, recorder);
+  });
+  recorder.look();
+  clock.afterEvent = () => recorder.look();
+  listeners.push({ observe: (observation) => noteDecisions(observation, recorder) });
+
+  const underWay = new WeakMap<Envelope, () => void>();
+  const { onSend, rewrite } = network;
+  network.onSend = (envelope) => {
+    onSend(envelope);
+    underWay.set(envelope, recorder.send(envelope.from, envelope.to, raftWords(envelope.message)));
+  };
+  network.rewrite = (envelope) => {
+    if (replicas.some(({ id, isUp }) => id === envelope.to && isUp)) underWay.get(envelope)?.();
+    return rewrite(envelope);
+  };
+}
+
+function lookAt(replica: SimulatedReplica, recorder: Recorder): void {
+  const { id, isUp, isRunning } = replica;
+  recorder.process(id, isRunning ? 'running' : isUp ? 'paused' : 'dead');
+  if (!isUp) return;
+  const { status } = replica;
+  const { firstLogIndex, lastLogIndex, lastLogTerm } = status;
+  if (recorder.hasChanged(id, 'life', replica.incarnation, 1))
+    recorder.note(`${id} takes term, vote and log from its disk.`, id);
+  recorder.role(id, status);
+  if (recorder.hasChanged(id, 'last entry', `${lastLogIndex} ${lastLogTerm}`)) {
+    const first = Math.max(1, Math.min(firstLogIndex, lastLogIndex), lastLogIndex - entriesSeen);
+    const termAt = (_unused: unknown, offset: number): number => replica.termAt(first + offset) ?? lastLogTerm;
+    recorder.log(id, first, Array.from({ length: lastLogIndex - first + 1 }, termAt));
+  }
+  recorder.commit(id, status.commitIndex);
+}
+
+function noteDecisions({ replica: { id }, effects }: Observation, recorder: Recorder): void {
+  for (const event of effects.trace) {
+    if (event.kind === 'voteRefused') {
+      recorder.note(`${id} refuses ${event.candidate}: ${event.why.replace('pre-vote: ', '')}.`, id);
+    }
+  }
+  for (const { index } of effects.reads) {
+    recorder.note(index === undefined ? `${id} refuses a read.` : `${id} answers a read as of entry ${index}.`, id);
+  }
+}

@@ -1,0 +1,180 @@
+import {
+  type Happening,
+  nodesOf,
+  type RecordedEvent,
+  type RecordedNode,
+  type Recording,
+  type RecordingHeader,
+  recordingLimits,
+} from '@toystore/contracts/recording';
+
+type Of<Kind extends Happening['kind']> = Omit<Extract<Happening, { kind: Kind }>, 'kind'>;
+
+export type MessageWords = Pick<Of<'message'>, 'topic' | 'isAnswer' | 'text'>;
+
+/** What a replica says of itself. */
+export interface ReplicaSight {
+  readonly role: string;
+  readonly term: number;
+  readonly votedFor?: string | undefined;
+}
+
+const eventsMax = recordingLimits.eventsMax - 10;
+/** As many as the page shows of a log. */
+const entriesKept = 12;
+
+/**
+ * Collects the events of one run. A world tells it of messages, and lets it look at the rest: of states it notes only
+ * the changes. It draws no random number and sets no timer, so a recorded schedule is the schedule that ran unrecorded.
+ */
+export class Recorder {
+  /** The world's clock, ms. */
+  now: () => number = () => 0;
+  private isBroken = false;
+  private events: RecordedEvent[] = [];
+  private readonly nodes = new Map<string, RecordedNode>();
+  private readonly seen = new Map<string, Map<string, unknown>>();
+  private readonly logs = new Map<string, Map<number, number>>();
+  private readonly looks: (() => void)[] = [];
+
+  get isEmpty(): boolean {
+    return this.events.length === 0;
+  }
+
+  /** Lanes are in the order of these calls. A node that is never declared is a replica. */
+  declare(kind: RecordedNode['kind'], names: readonly string[]): void {
+    for (const name of names) if (!this.nodes.has(name)) this.nodes.set(name, { name, kind });
+  }
+
+  /** `look` reports states. It is called before each message, and by the world after each of its steps. */
+  watch(look: () => void): void {
+    this.looks.push(look);
+  }
+
+  look(): void {
+    for (const look of this.looks) look();
+  }
+
+  add<H extends Happening>(happening: H, atMs = this.now()): H & { atMs: number } {
+    const event = { atMs, ...happening };
+    if (this.events.length >= eventsMax) {
+      // What led to a broken promise matters more than what came after it.
+      if (this.isBroken) return event;
+      const leftOutMs = this.forgetDetails(eventsMax / 2);
+      this.add({ kind: 'note', text: 'The run is long: before here, only faults and leaders are kept.' }, leftOutMs);
+    }
+    this.declare('replica', nodesOf(happening));
+    this.events.push(event);
+    return event;
+  }
+
+  note(text: string, node?: string): void {
+    this.add({ kind: 'note', text, ...(node === undefined ? {} : { node }) });
+  }
+
+  /** @returns what to call when the message arrives; a second call is a copy that arrives too. */
+  send(from: string, to: string, words: MessageWords): () => void {
+    this.look();
+    const sentMs = this.now();
+    const message = this.add({ kind: 'message' as const, from, to, ...words, heardMs: null as number | null });
+    return () => {
+      if (message.heardMs === null) message.heardMs = this.now();
+      else this.add({ ...message, text: `${words.text} (a copy)`, heardMs: this.now() }, sentMs);
+    };
+  }
+
+  /** Whether something about a node is not what it was at the last call. */
+  hasChanged(node: string, what: string, value: unknown, atFirst?: unknown): boolean {
+    const seen = this.seen.get(node) ?? new Map<string, unknown>();
+    const before = seen.has(what) ? seen.get(what) : atFirst;
+    this.seen.set(node, seen.set(what, value));
+    return value !== before;
+  }
+
+  process(node: string, state: Of<'process'>['state']): void {
+    if (!this.hasChanged(node, 'process', state, 'running')) return;
+    if (state === 'dead') this.seen.set(node, new Map([['process', state]]));
+    this.add({ kind: 'process', node, state });
+  }
+
+  role(node: string, { role, term, votedFor }: ReplicaSight): void {
+    if (this.hasChanged(node, 'role', `${role} ${term}`)) {
+      this.add({ kind: 'role', node, role: role === 'preCandidate' ? 'pre-candidate' : role, term });
+    }
+    if (this.hasChanged(node, 'vote', `${votedFor} ${term}`) && votedFor !== undefined) {
+      this.add({ kind: 'vote', node, candidate: votedFor, term });
+    }
+  }
+
+  commit(node: string, index: number): void {
+    if (this.hasChanged(node, 'commit', index, 0)) this.add({ kind: 'commit', node, index });
+  }
+
+  /** The log ends with entries of these terms, from `first` on. */
+  log(node: string, first: number, terms: readonly number[]): void {
+    const known = this.logs.get(node) ?? new Map<number, number>();
+    let same = 0;
+    while (same < terms.length && known.get(first + same) === terms[same]) same += 1;
+    const index = first + same;
+    if (same === terms.length && !known.has(index)) return;
+    for (let dropped = index; known.delete(dropped);) dropped += 1;
+    for (const [offset, term] of terms.entries()) known.set(first + offset, term);
+    this.logs.set(node, known);
+    this.add({ kind: 'entries', node, index, terms: terms.slice(same) });
+  }
+
+  value(value: Of<'value'>): void {
+    const { node, topic, key } = value;
+    if (this.hasChanged(node, `${topic} ${key}`, value.value, null)) this.add({ kind: 'value', ...value });
+  }
+
+  links<Name extends string>(names: readonly Name[], isCut: (from: Name, to: Name) => boolean): void {
+    const changeOf = (from: Name, to: Name): 'cut' | 'mend' | undefined => {
+      const kind = isCut(from, to) ? 'cut' : 'mend';
+      return this.hasChanged(`links of ${from}`, to, kind, 'mend') ? kind : undefined;
+    };
+    for (const [offset, from] of names.entries()) {
+      for (const to of names.slice(offset + 1)) {
+        const [there, back] = [changeOf(from, to), changeOf(to, from)];
+        if (there !== undefined) this.add({ kind: there, from, to, oneWay: there !== back });
+        if (back !== undefined && back !== there) this.add({ kind: back, from: to, to: from, oneWay: true });
+      }
+    }
+  }
+
+  /** Only the first broken promise is noted: the others may be its consequences. */
+  broken(promise: string, text: string, atMs = this.now()): void {
+    if (this.isBroken) return;
+    this.look();
+    this.add({ kind: 'broken', promise, text }, atMs);
+    this.isBroken = true;
+  }
+
+  /** Of the first events, keeps faults, leaders and the state that they led to. @returns the time of the last of them */
+  forgetDetails(count = this.events.length): number {
+    const past = this.events.slice(0, count);
+    const latest = new Map(past.map((event) => [stateOf(event), event]));
+    latest.delete(undefined);
+    const kept = new Set([...latest.values(), ...past.filter(isMilestone).slice(-eventsMax / 10)]);
+    this.events = [...past.filter((event) => kept.has(event)), ...this.events.slice(count)];
+    return past.at(-1)?.atMs ?? 0;
+  }
+
+  finish(header: Omit<RecordingHeader, 'nodes'>, ending?: string): Recording {
+    const events = [...this.events].sort((one, other) => one.atMs - other.atMs);
+    const text =
+      ending ?? (this.isBroken ? 'The run ends with a broken promise.' : 'The run ends. Every promise was kept.');
+    return { ...header, nodes: [...this.nodes.values()], events: [...events, { atMs: this.now(), kind: 'end', text }] };
+  }
+}
+
+/** The piece of state that an event sets. */
+function stateOf(event: RecordedEvent): string | undefined {
+  if (event.kind === 'role' || event.kind === 'commit') return `${event.node} ${event.kind}`;
+  if (event.kind === 'entries') return `${event.node} ${event.index % entriesKept}`;
+  return event.kind === 'value' && event.topic !== 'order' ? `${event.node} ${event.topic} ${event.key}` : undefined;
+}
+
+function isMilestone(event: RecordedEvent): boolean {
+  return event.kind === 'role' ? event.role === 'leader' : ['process', 'cut', 'mend', 'broken'].includes(event.kind);
+}

@@ -1,0 +1,100 @@
+import { execFile } from 'node:child_process';
+import { promisify } from 'node:util';
+import type { Lesson, Rule } from '@toystore/contracts/recording';
+import { campaignCalled } from '../campaigns.js';
+import { mutantCalled } from '../mutants/choose.js';
+import type { Mutant } from '../mutants/mutant.js';
+import { plant } from '../mutants/plant.js';
+import { inWorkspace } from '../workspace.js';
+import { type Chapter, lecture, type Subject } from './lecture.js';
+
+/** A planted bug of the table, as something to learn from. */
+export interface Taught {
+  readonly subject: Subject;
+  readonly campaign: string;
+  readonly mutant: Mutant;
+  /** Undefined: the lecture leaves it out, and its campaign's random schedules are searched. */
+  readonly chapter?: Chapter;
+}
+
+/** What `lesson-process.js` prints. */
+export interface Half {
+  readonly schedule: unknown;
+  readonly found: string;
+  readonly recording: string;
+}
+
+/** The search ended without a schedule. */
+export class NoScheduleError extends Error {
+  override readonly name = 'NoScheduleError';
+  readonly code = 'NO_SCHEDULE';
+
+  constructor({ campaign, mutant: { name } }: Taught) {
+    super(
+      `No schedule that was tried breaks a promise without '${name}'. It takes a directed scenario or a longer hunt: ` +
+        `npm run simulate -- mutants ${campaign} --only "${name}"`,
+    );
+  }
+}
+
+const processMsMax = 300_000;
+
+/** The lecture in its order, then the other planted bugs of the same campaigns. */
+function allTaught(): readonly Taught[] {
+  const planted = lecture.flatMap((subject) =>
+    subject.campaigns.flatMap((campaign) =>
+      campaignCalled(campaign).mutants.map((mutant) => ({ subject, campaign, mutant })),
+    ),
+  );
+  const chapters = lecture
+    .flatMap(({ chapters }) => chapters)
+    .flatMap((chapter) =>
+      planted.filter(({ mutant }) => mutant.name === chapter.bug).map((bug) => ({ ...bug, chapter })),
+    );
+  return [...chapters, ...planted].filter(
+    ({ mutant }, offset, all) => all.findIndex((other) => other.mutant.name === mutant.name) === offset,
+  );
+}
+
+export function listRules({ all = false } = {}): Rule[] {
+  return allTaught()
+    .filter(({ chapter }) => all || chapter !== undefined)
+    .map(ruleOf);
+}
+
+/** @param typed a name, or a number of the list @throws UsageError */
+export function taughtCalled(typed: string): Taught {
+  const taught = allTaught();
+  const mutants = taught.map(({ mutant }) => mutant);
+  return taught[Number(typed) - 1] ?? (taught[mutants.indexOf(mutantCalled(mutants, typed))] as Taught);
+}
+
+/** Searches in a process that has the bug, and plays what it found in one that has not. @throws NoScheduleError */
+export async function findLesson(typed: string, signal?: AbortSignal): Promise<Lesson> {
+  const taught = taughtCalled(typed);
+  const { mutant, chapter } = taught;
+  const run = async (edits: Mutant['edits'], ...args: readonly string[]): Promise<Half> => {
+    const script = inWorkspace('tools/simulate/dist/rules/lesson-process.js');
+    const env = { ...process.env, ...plant({ name: mutant.name, edits }) };
+    const options = { env, signal, timeout: processMsMax, maxBuffer: 128 * 1024 * 1024 };
+    const { stdout } = await promisify(execFile)(process.execPath, [script, mutant.name, ...args], options);
+    if (stdout === '') throw new NoScheduleError(taught);
+    return JSON.parse(stdout) as Half;
+  };
+  const { schedule, found, recording: withoutRule } = await run(mutant.edits);
+  // No edits, in place of those that this process may have been started with.
+  const { recording: withRule } = await run([], JSON.stringify(schedule));
+  return { rule: ruleOf(taught), ...(chapter && { why: chapter.why }), found, withoutRule, withRule };
+}
+
+function ruleOf({ subject, mutant: { name, rule, source, sentence, breaks, edits }, chapter }: Taught): Rule {
+  return {
+    name,
+    subject: chapter === undefined ? `${subject.title}: further rules` : subject.title,
+    sentence: rule,
+    source,
+    file: (edits[0]?.[0] ?? '').replace('/dist/', '/src/').replace(/\.js$/, '.ts'),
+    without: sentence,
+    promise: chapter?.harm ?? breaks,
+  };
+}

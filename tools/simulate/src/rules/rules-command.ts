@@ -1,0 +1,56 @@
+import { join, resolve } from 'node:path';
+import { Command } from 'commander';
+import { UsageError } from '../command-line/usage-error.js';
+import { type RecordingOptions, saveRecording } from '../recording/recording-options.js';
+import { watch } from '../recording/watch.js';
+import { lessonLines, ruleLines } from './lesson-text.js';
+import { findLesson, listRules, NoScheduleError, taughtCalled } from './lessons.js';
+
+interface RulesOptions extends RecordingOptions {
+  readonly all: boolean;
+  readonly json?: boolean;
+}
+
+export function rulesCommand(): Command {
+  return new Command('rules')
+    .description('Lists the rules of Raft, orders and cache. Takes one out, and shows what breaks without it.')
+    .argument('[rule]', 'a number or a name of the list')
+    .option('--all', 'list also the rules that the lecture leaves out', false)
+    .option('--watch', 'do it in a browser, until Ctrl-C')
+    .option('--record <folder>', 'write without-rule.jsonl and with-rule.jsonl there')
+    .option('--json', 'print the list, or the rule with both recordings, as JSON')
+    .action((typed: string | undefined, options: RulesOptions) =>
+      typed === undefined ? list(options) : teach(typed, options),
+    );
+}
+
+async function list({ all, ...options }: RulesOptions): Promise<void> {
+  if (options.record !== undefined)
+    throw new UsageError('--record needs a rule, as in: rules 1 --record lesson. Nothing was written.');
+  if (options.watch === true) return watch({ all });
+  const rules = listRules({ all });
+  const hint = 'Take one out: npm run simulate -- rules 1 (add --watch for a browser)';
+  console.log(options.json === true ? JSON.stringify(rules) : [...ruleLines(rules), '', hint].join('\n'));
+}
+
+async function teach(typed: string, options: RulesOptions): Promise<void> {
+  const { mutant, chapter } = taughtCalled(typed);
+  try {
+    if (options.watch !== true || options.record !== undefined) await print(mutant.name, options);
+    if (options.watch === true) await watch({ rule: mutant.name, all: options.all || chapter === undefined });
+  } catch (error) {
+    if (!(error instanceof NoScheduleError)) throw error;
+    console.error(error.message);
+    process.exitCode = 1;
+  }
+}
+
+async function print(name: string, { json, record }: RulesOptions): Promise<void> {
+  if (process.stderr.isTTY) console.error('Searching…');
+  const lesson = await findLesson(name);
+  const width = process.stdout.isTTY ? Math.min(Math.max(process.stdout.columns, 60), 160) : 120;
+  console.log(json === true ? JSON.stringify(lesson) : lessonLines(lesson, width).join('\n'));
+  if (record === undefined) return;
+  await saveRecording(join(resolve(record), 'without-rule.jsonl'), lesson.withoutRule);
+  await saveRecording(join(resolve(record), 'with-rule.jsonl'), lesson.withRule);
+}

@@ -1,0 +1,169 @@
+import { Logger } from '@nestjs/common';
+import type { OrderOutcome } from '@toystore/contracts';
+import { carry } from '../orders/network/calls.js';
+import { calmLinks } from '../orders/network/network.js';
+import { keysOfADay } from '../orders/schedule/order-plan.js';
+import { calmGroup } from '../orders/store/group-tuning.js';
+import type { ProtocolPoint } from '../orders/store/protocol-points.js';
+import { Store } from '../orders/store/store.js';
+import { describeOrder } from '../recording/call-words.js';
+import type { Recorder } from '../recording/recorder.js';
+import { withVirtualGlobals } from '../world/virtual-globals.js';
+import type { VirtualProcess } from '../world/virtual-process.js';
+import type { Played, SmallWorld } from './small-world.js';
+
+const order = { key: 'key-1', name: 'tux', quantity: 1 };
+const stockAtFirst = 9;
+const linkMs = 2;
+/** By then there is a leader, and the caches have leases. */
+const openingMs = 2_000;
+const endMs = 12_000;
+
+/** The moments of an order's way at which a move can be made. */
+const moments = {
+  'order arrived at leader': 'the order reaches the leader',
+  'sale answered': 'the catalog has sold the toy',
+  'sale answer received': 'the leader hears of the sale',
+  'record proposed': 'the leader has put the order into its log',
+  'order answered': 'the order is committed',
+} satisfies Partial<Record<ProtocolPoint, string>>;
+
+/** Each does something to the process that is at the moment, and says what. */
+const actions = {
+  'second click': {
+    tell: () => 'the shopper sends the same order again, through the other frontend',
+    act: (visit) => visit.ask(1),
+  },
+  'lost messages': {
+    tell: (at) => `what ${at} sends next is lost`,
+    act: ({ store: { network, world } }, at) => {
+      for (const to of at === 'catalog' ? ['order-3'] : ['frontend-1', 'order-1', 'order-2']) {
+        network.cut(at, to, world.now + 200);
+      }
+    },
+  },
+  death: {
+    tell: (at) => `${at} is killed`,
+    act: ({ store }, at) => {
+      store.kill(at);
+      // A replica is not missed. The only catalog comes back when the shopper's patience has ended.
+      if (at === 'catalog') store.world.schedule(store.world.now + 1_500, 'restart', () => store.start(at));
+    },
+  },
+} satisfies Record<string, { tell(at: string): string; act(visit: Visit, at: string): void }>;
+
+export interface StoreMove {
+  readonly kind: keyof typeof actions;
+  readonly moment: keyof typeof moments;
+}
+
+/** The whole store, and one shopper who orders one toy. */
+export const smallStore: SmallWorld<StoreMove> = {
+  moves: (Object.keys(actions) as StoreMove['kind'][]).flatMap((kind) =>
+    (Object.keys(moments) as StoreMove['moment'][]).map((moment) => ({ kind, moment })),
+  ),
+  movesMax: 2,
+  play(moves, recorder) {
+    Logger.overrideLogger(false);
+    const visit = new Visit(recorder);
+    return withVirtualGlobals(visit.store.world, () => visit.play(moves));
+  },
+};
+
+class Visit {
+  readonly store: Store;
+  private readonly shopper: VirtualProcess;
+  private readonly answers: OrderOutcome['kind'][] = [];
+  private waiting = 0;
+
+  constructor(private readonly recorder: Recorder | undefined) {
+    this.store = new Store({
+      seed: 1,
+      keepTrace: false,
+      recorder,
+      host: 'bare',
+      stock: { [order.name]: stockAtFirst },
+      group: calmGroup,
+      keys: keysOfADay,
+      links: { ...calmLinks, delayMinMs: linkMs, delayMaxMs: linkMs },
+    });
+    this.shopper = this.store.world.addProcess('shoppers');
+    this.shopper.start();
+  }
+
+  async play(moves: readonly StoreMove[]): Promise<Played> {
+    const { store, recorder } = this;
+    const { world } = store;
+    for (const { process } of store.services) store.start(process.name);
+    await world.runUntil(openingMs);
+    recorder?.forgetDetails();
+    recorder?.note(
+      `The store is open, and ${store.leader?.name} leads. A shopper orders one ${order.name}, of ${stockAtFirst}.`,
+      'shoppers',
+    );
+    let made = 0;
+    store.points.watch = (point, at) => {
+      for (let move = moves[made]; move?.moment === point; move = moves[made]) {
+        made += 1;
+        recorder?.look();
+        recorder?.note(`Move ${made}: when ${moments[move.moment]}, ${actions[move.kind].tell(at)}.`, at);
+        actions[move.kind].act(this, at);
+      }
+    };
+    this.ask(0);
+    // The campaign's checkers speak of the protocol's insides. The run goes on to what the shopper would notice.
+    do {
+      world.violations.length = 0;
+      await world.runUntil(endMs, () => this.harm() !== undefined || this.isOver);
+    } while (world.violations.length > 0);
+    const harm = this.harm();
+    if (harm === undefined) return { kind: made === moves.length ? 'kept' : 'impossible' };
+    recorder?.broken(...harm);
+    return { kind: 'broken' };
+  }
+
+  /** Asks again under the same key while the outcome is unknown. */
+  ask(frontendOffset: number): void {
+    const frontend = this.store.frontends[frontendOffset];
+    if (frontend === undefined) throw new RangeError(`there is no frontend at offset ${frontendOffset}`);
+    this.waiting += 1;
+    void carry(this.store.network, {
+      from: this.shopper,
+      to: frontend.process,
+      what: 'POST /orders',
+      says: `Order ${describeOrder(order)}`,
+      deadlineMs: endMs,
+      serve: () => frontend.placeOrder(order),
+    }).then(({ kind }) => {
+      this.answers.push(kind);
+      const isInDoubt = kind !== 'placed' && this.answers.includes('outcome_unknown');
+      this.shopper.after(isInDoubt ? 2_000 : 100, () => {
+        this.waiting -= 1;
+        if (isInDoubt) this.ask(frontendOffset);
+      });
+    });
+  }
+
+  private get isOver(): boolean {
+    return this.waiting === 0 && this.store.catalog.isOpen && this.store.leader?.hasUnrecordedOrders === false;
+  }
+
+  private harm(): readonly [promise: string, text: string] | undefined {
+    const { catalog, leader } = this.store;
+    const sold = catalog.machine?.ledger.list()[0]?.sold ?? 0;
+    const placed = leader?.machine?.ledger.orderCount ?? 0;
+    if (sold > 1) return ['Sold Once', `The shopper ordered one ${order.name}, and ${sold} have left the shelf.`];
+    if (placed > 1)
+      return ['Placed If Sold', `One ${order.name} was ordered and sold, and the log has ${placed} orders.`];
+    if (!this.isOver) return undefined;
+    if (sold > 0 && !this.answers.includes('placed')) {
+      return [
+        'Nothing Placed',
+        `The shopper was told that nothing was placed, and has left. The ${order.name} is sold all the same.`,
+      ];
+    }
+    return sold === placed
+      ? undefined
+      : ['Placed If Sold', `${sold} ${order.name} is sold, and the log has ${placed} orders.`];
+  }
+}
