@@ -10,7 +10,7 @@ const seedsARange = 50;
 export async function runCampaign(
   name: string,
   all: SeedRange,
-  { workers, onProgress }: { readonly workers: number; readonly onProgress: (soFar: Verdict) => void },
+  { workers, onProgress }: { readonly workers: number; readonly onProgress?: (soFar: Verdict) => void },
 ): Promise<Verdict> {
   const [startedAt, cpuAtStart] = [performance.now(), process.cpuUsage()];
   const totals = { schedules: 0, repeated: 0 };
@@ -31,7 +31,7 @@ export async function runCampaign(
       const done = await run(range);
       addCounts(totals, done.totals);
       failures.push(...done.failures);
-      onProgress(verdict());
+      onProgress?.(verdict());
     }
   };
   const workInThread = async (): Promise<void> => {

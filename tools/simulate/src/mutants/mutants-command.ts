@@ -1,5 +1,6 @@
 import { Command } from 'commander';
 import type { Campaign, Catch } from '../campaign/campaign.js';
+import { runCampaign } from '../campaign/run-campaign.js';
 import { campaignCalled, campaigns } from '../campaigns.js';
 import { seedNumber, wholeNumber } from '../command-line/numbers.js';
 import { UsageError } from '../command-line/usage-error.js';
@@ -42,7 +43,7 @@ export function mutantsCommands(): readonly Command[] {
       .action((what: string | undefined, text: string | undefined, options: MutantsOptions) => {
         if (what === 'modules') return huntAll(['cache-modules'], { ...options, only: text ?? options.only });
         const schedules = Number(what ?? options.schedules);
-        if (Number.isSafeInteger(schedules) && schedules > 0) return huntAll(['cache'], { ...options, schedules });
+        if (Number.isSafeInteger(schedules) && schedules > 0) return huntInCache({ ...options, schedules });
         throw new UsageError(`"modules" or a number of schedules from 1 is needed, got ${what}. Nothing was run.`);
       }),
   ];
@@ -56,7 +57,7 @@ function withOptions(name: string, schedules: number): Command {
     .option('--only <text>', 'only these bugs: names with commas between them, or a part of a name')
     .option('--no-random', 'use random schedules only for bugs that no directed scenario caught')
     .option('--quick', 'as --no-random; also begin with the schedule that caught the bug last, and try no named points')
-    .option('--no-control', 'do not run the specs of `leader` on the unchanged sources first')
+    .option('--no-control', 'do not run the same on the unchanged code (leader, cache-mutants)')
     .option('--markdown', 'print a Markdown table');
 }
 
@@ -87,6 +88,18 @@ async function huntAll(names: readonly string[], options: MutantsOptions): Promi
   if (caught === quarries.length) process.exitCode = 0;
 }
 
+/** The unchanged cache must pass the same schedules, in both of its models. */
+async function huntInCache(options: MutantsOptions): Promise<void> {
+  await huntAll(['cache'], options);
+  for (const variant of options.control ? ['store', 'ledger'] : []) {
+    const range = { first: options.seed, count: options.schedules, repeatEvery: Infinity, variant };
+    const [failure] = (await runCampaign('cache', range, options)).failures;
+    if (failure === undefined) continue;
+    console.log(`The unchanged ${variant} broke ${failure.promise} with seed ${failure.seed}: ${failure.detail}`);
+    process.exitCode = 1;
+  }
+}
+
 function quarriesOf(names: readonly string[], only: string): readonly Quarry[] {
   const hunting = campaigns.filter(({ mutants }) => mutants.length > 0);
   const chosen = new Set(
@@ -113,7 +126,7 @@ function lineOf({ campaign, mutant }: Quarry, fate: Catch | string | undefined, 
         : howCaught(fate);
   return markdown
     ? `| ${[campaign.name, `\`${mutant.name}\``, mutant.rule, mutant.breaks, how].join(' | ')} |`
-    : `${campaign.name}  ${mutant.name.padEnd(48)}  ${how}`;
+    : `${campaign.name.padEnd(13)}  ${mutant.name.padEnd(48)}  ${how}`;
 }
 
 function howCaught({ scenario, schedules, seed, promise }: Catch): string {

@@ -1,4 +1,4 @@
-import { mutants, theAlgorithm, type Mutant } from './mutants.js';
+import { mutants, type Mutant } from './mutants.js';
 import { walkLedger } from '../ledger-model/walk-ledger.js';
 import type { RedundantRule } from './redundant-rules.js';
 import { simulate } from './sim-world.js';
@@ -37,12 +37,6 @@ export function huntAll(seedsMax: number): readonly MutantFate[] {
   return mutants.map((mutant) => hunt(mutant, seedsMax));
 }
 
-/** The unchanged algorithm over the same schedules, in both models; the first breach, if there is one. */
-export function searchAlgorithm(seedsMax: number): MutantFate | undefined {
-  const fates = (['store', 'ledger'] as const).map((model) => hunt({ ...theAlgorithm, model, breaks: /./ }, seedsMax));
-  return fates.find(({ schedules }) => schedules !== undefined);
-}
-
 /** What becomes of a rule that another one stands behind: alone, over so many schedules, and without both. */
 export interface RedundancyFate {
   readonly behind: string;
@@ -55,14 +49,6 @@ export function huntRedundant(
   seedsMax: { readonly alone: number; readonly together: number },
 ): RedundancyFate {
   return { behind, alone: hunt(alone, seedsMax.alone), together: hunt(together, seedsMax.together) };
-}
-
-export function redundancyTable(fates: readonly RedundancyFate[]): string {
-  const shown = ({ schedules }: MutantFate) => (schedules === undefined ? 'none' : String(schedules));
-  const rows = fates.map(
-    ({ alone, behind, together }) => [alone.mutant, shown(alone), shown(together), behind] as const,
-  );
-  return tableOf(['a cache that …', 'alone', 'without both', 'kept by'], rows);
 }
 
 /** A table for people, widest column last. */
