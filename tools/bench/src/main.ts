@@ -8,6 +8,7 @@ import { benchOrders } from './orders.js';
 import { benchOverload } from './overload.js';
 import { benchProductLists } from './product-lists.js';
 import { benchReplicatedLog } from './replicated-log-bench.js';
+import { benchRestart } from './restart.js';
 import { leaveNothingBehind } from './scratch-folder.js';
 import { benchSplit } from './split-stores.js';
 
@@ -33,6 +34,7 @@ const measurements: Record<string, () => Promise<Measurement | readonly Measurem
   lists: () => benchProductLists(rounds()),
   commits: () => benchLogStore(rounds()),
   log: () => benchReplicatedLog(rounds()),
+  restart: () => benchRestart(rounds()),
   failover: () => benchFailover({ kills: Number(given().kills) }),
 };
 
@@ -42,7 +44,11 @@ const program = new Command('bench')
   )
   .argument('[which...]', `some of: ${Object.keys(measurements).join(', ')}; all when left out`)
   .option('--kills <n>', 'how many leaders the failover measurement kills', positiveCount, String(killsDefault))
-  .option('--rounds <n>', 'how often orders, split, lists, commits and log measure everything, in turns', positiveCount)
+  .option(
+    '--rounds <n>',
+    'how often orders, restart, split, lists, commits and log measure everything, in turns',
+    positiveCount,
+  )
   .option('--markdown', 'print tables for a document')
   .option('--json', 'print one line of JSON for each measurement')
   // 1 means that a goal was missed; a wrong command line ends with 2.

@@ -1,0 +1,58 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { LocalStore } from '@toystore/lab';
+import { withStore } from './bench-store.js';
+import { lightOrderLoad } from './light-order-load.js';
+import type { Measurement } from './measurement.js';
+import { type OrderSample, orderUntil } from './order-load.js';
+import { restartReport } from './restart-report.js';
+import { loadingCpuSeconds, measureStarts } from './store-starts.js';
+
+const shoppers = 4;
+const manyOrders = 130_000;
+const patienceMs = 60_000;
+
+/** How long a store takes to open, and to come back when all its order replicas were killed. */
+export async function benchRestart({ rounds = 3 } = {}): Promise<Measurement> {
+  const loading = await loadingCpuSeconds(rounds);
+  const starts = await measureStarts(rounds);
+  return withStore(async (store) => {
+    const outages: number[] = [];
+    const outagesWithManyOrders: number[] = [];
+    const fill = async (): Promise<number> =>
+      (await lightOrderLoad({ url: store.url, connections: 128, seconds: 2 })).length;
+    for (let round = 0; round < rounds; round++) outages.push(await outageSeconds(store));
+    for (let placed = 0; placed < manyOrders;) placed += await fill();
+    for (let round = 0; round < rounds; round++) {
+      // Each kill comes at another distance from the last snapshot.
+      if (round > 0) await fill();
+      outagesWithManyOrders.push(await outageSeconds(store));
+    }
+    const violations = (await store.verify()).violations.map(({ detail }) => detail);
+    return restartReport({ ...starts, loading, outages, outagesWithManyOrders, manyOrders, shoppers, violations });
+  });
+}
+
+/** From `kill -9` of all replicas until an order is acknowledged that was first sent after their death. */
+async function outageSeconds(store: LocalStore): Promise<number> {
+  const replicas = store.services.filter(({ spec }) => spec.kind === 'order');
+  const stop = new AbortController();
+  const samples: OrderSample[] = [];
+  const load = Array.from({ length: shoppers }, () => orderUntil(store.url, stop.signal, samples));
+  try {
+    await sleep(1_500);
+    const killedAtMs = performance.now();
+    await Promise.all(replicas.map(({ name }) => store.kill(name)));
+    const deadAtMs = performance.now();
+    store.startDead();
+    for (; performance.now() < deadAtMs + patienceMs; await sleep(50)) {
+      const next = samples.find(({ startedAtMs }) => startedAtMs > deadAtMs);
+      if (next === undefined) continue;
+      await store.waitUntilReady({ limitMs: patienceMs });
+      return (next.acknowledgedAtMs - killedAtMs) / 1000;
+    }
+    throw new Error(`No order was acknowledged within ${patienceMs / 1000} s of the restart of all replicas.`);
+  } finally {
+    stop.abort();
+    await Promise.all(load);
+  }
+}

@@ -1,0 +1,76 @@
+import { execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { promisify } from 'node:util';
+import { findFreeBasePort } from '@toystore/lab';
+
+const checkout = join(import.meta.dirname, '../../..');
+const idleSeconds = 10;
+
+/** CPU time of each service until it has read its configuration: it is given one that it refuses. */
+export async function loadingCpuSeconds(rounds: number): Promise<Readonly<Record<string, readonly number[]>>> {
+  const seconds = { catalog: [] as number[], order: [] as number[], frontend: [] as number[] };
+  for (let round = 0; round < rounds; round++) {
+    for (const [service, samples] of Object.entries(seconds)) {
+      const command = ['-c', 'PORT=none "$0" "$1"; times', process.execPath, `apps/${service}/dist/main.js`];
+      const { stdout, stderr } = await promisify(execFile)('sh', command, { cwd: checkout });
+      if (!stderr.includes('PORT=none'))
+        throw new Error(`${service} ended before it read its configuration: ${stderr}`);
+      // The last two are user and system time of the shell's children.
+      const times = [...stdout.matchAll(/(\d+)m([\d.]+)s/g)].slice(-2);
+      samples.push(times.reduce((sum, [, minutes, rest]) => sum + Number(minutes) * 60 + Number(rest), 0));
+    }
+  }
+  return seconds;
+}
+
+/** Runs `npm start` on one folder, which is new the first time. The last store is left idle, and its processes weighed. */
+export async function measureStarts(
+  rounds: number,
+): Promise<{ opening: readonly number[]; idleMegabytes: readonly number[]; idleSeconds: number }> {
+  const dataDir = mkdtempSync(join(tmpdir(), 'toystore-bench-'));
+  const port = String(await findFreeBasePort());
+  const opening: number[] = [];
+  let idleMegabytes: readonly number[] = [];
+  for (let round = 1; round <= rounds; round++) {
+    const startedAtMs = performance.now();
+    await whileOpen(['--port', port, '--data-dir', dataDir], async (npm) => {
+      opening.push((performance.now() - startedAtMs) / 1000);
+      if (round < rounds) return;
+      await sleep(idleSeconds * 1000);
+      idleMegabytes = childrenOf(npm).flatMap(childrenOf).map(residentMegabytesOf);
+    });
+  }
+  rmSync(dataDir, { recursive: true });
+  return { opening, idleMegabytes, idleSeconds };
+}
+
+async function whileOpen(flags: readonly string[], use: (npmPid: number) => Promise<void>): Promise<void> {
+  const npm = spawn('npm', ['start', '--', ...flags], { cwd: checkout, stdio: ['ignore', 'pipe', 'inherit'] });
+  const ended = once(npm, 'close');
+  const stop = (): void => void npm.kill();
+  process.once('exit', stop);
+  try {
+    let said = '';
+    await new Promise<void>((resolve, reject) => {
+      npm.stdout.on('data', (text) => (said += String(text)).includes(' is open') && resolve());
+      ended.then(() => reject(new Error(`npm start ended before the store was open:\n${said}`)), reject);
+    });
+    await use(npm.pid as number);
+  } finally {
+    process.off('exit', stop);
+    stop();
+    await ended;
+  }
+}
+
+function childrenOf(pid: number): number[] {
+  return readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').split(' ').filter(Boolean).map(Number);
+}
+
+function residentMegabytesOf(pid: number): number {
+  return Number(/VmRSS:\s*(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024;
+}
