@@ -21,6 +21,9 @@ export interface CatalogProcessOptions {
   readonly faults?: FaultMode | undefined;
 }
 
+/** Of a log in the folder. What was logged since the last snapshot is applied again at a start. */
+const snapshotEveryBytes = 2 * 1024 * 1024;
+
 /** Everything that a catalog's process runs. Alone it is a group of one voter, so that stock has a log, recovery and snapshots. */
 @Module({})
 export class CatalogProcessModule {
@@ -39,7 +42,7 @@ export class CatalogProcessModule {
       restockLevel,
     } = config;
     // A whole toy list is one command.
-    const limits = { commandBytesMax: toyListBytesMax };
+    const limits = { commandBytesMax: toyListBytesMax, ...(engine === undefined && { snapshotEveryBytes }) };
     return {
       module: CatalogProcessModule,
       imports: [

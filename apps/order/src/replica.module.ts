@@ -20,8 +20,11 @@ export interface ReplicaModuleOptions {
   readonly observer?: Observer | undefined;
 }
 
-/** The log since the last snapshot is in memory. Orders and keys are in parts, so that a snapshot is small however many there are. */
-const limits = { snapshotEveryBytes: 16 * 1024 * 1024 };
+/**
+ * The log since the last snapshot is in memory, and is applied again at a start. Orders and keys are in parts, so that a
+ * snapshot is small however many there are. One for a server costs more: it goes over the network.
+ */
+const snapshotEveryBytes = { inFolder: 2 * 1024 * 1024, onServer: 16 * 1024 * 1024 };
 
 /** Everything that one process of the order group runs. All of its routes are internal. */
 @Module({})
@@ -36,7 +39,8 @@ export class ReplicaModule {
     ...given
   }: ReplicaModuleOptions): DynamicModule {
     const { nodeId, members, dataDir } = config;
-    const engine = given.engine ?? raft({ priorityTakeoverStableMs: config.takeoverStableMs });
+    const limits = { snapshotEveryBytes: snapshotEveryBytes[given.engine === undefined ? 'inFolder' : 'onServer'] };
+    const engine = given.engine ?? raft({ priorityTakeoverStableMs: config.takeoverStableMs, campaignsAtStart: true });
     return {
       module: ReplicaModule,
       imports: [

@@ -73,6 +73,12 @@ export interface RaftOptions {
    * own work before leadership passes. Default false.
    */
   readonly driverHandsOver?: boolean | undefined;
+  /**
+   * The first election timeout lacks `electionTimeoutMinMs`, so a group whose replicas all start has a leader that much
+   * sooner. Replicas that hear a leader refuse the pre-vote as always; but a majority that restarts within a leader's lease
+   * may elect another one before that lease has ended. Default false.
+   */
+  readonly campaignsAtStart?: boolean | undefined;
   /** Read requests waiting for a quorum round; more are answered "not confirmed". Default 100000; ≥ 1. */
   readonly maxPendingReads: number;
   /** Bytes of one snapshot chunk. Default 1 MiB; ≥ 1. */
@@ -115,6 +121,7 @@ const defaults = {
   priorityTakeoverStableMs: 10_000,
   storageStallMs: 2000,
   driverHandsOver: false,
+  campaignsAtStart: false,
   maxPendingReads: 100_000,
   snapshotChunkBytes: 1024 * 1024,
   maxSnapshotBytes: 1024 * 1024 * 1024,
@@ -188,7 +195,7 @@ function rangeProblems(options: RaftOptions): string[] {
 }
 
 function flagProblems(options: RaftOptions): string[] {
-  return (['joining', 'driverHandsOver'] as const)
+  return (['joining', 'driverHandsOver', 'campaignsAtStart'] as const)
     .filter((name) => typeof options[name] !== 'boolean')
     .map((name) => `${name} must be true or false, got ${String(options[name])}`);
 }

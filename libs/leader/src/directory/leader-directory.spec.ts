@@ -68,6 +68,32 @@ describe('LeaderDirectory', () => {
     expect(clock.now() - startedAt).toBeLessThan(300);
   });
 
+  it('adopts the leader of members whose answers all come between two rounds', async () => {
+    const { clock, cluster, calls, directory } = await setUp();
+    await cluster.start();
+    await clock.until(() => cluster.member('r3').election.state().inOffice, 'a leader');
+    calls.statusDelayMs = 70;
+    const startedAt = clock.now();
+
+    const leader = await outcome(clock, directory.ensureLeader());
+
+    expect(leader.id).toBe('r3');
+    expect(clock.now() - startedAt).toBeLessThan(200);
+  });
+
+  it('asks quickly again when members come back after a long search', async () => {
+    const { clock, cluster, directory } = await setUp();
+    directory.start();
+    await clock.advance(10_000);
+    await cluster.start();
+    await clock.until(() => cluster.member('r3').election.state().inOffice, 'a leader');
+    const electedAt = clock.now();
+
+    await outcome(clock, directory.ensureLeader());
+
+    expect(clock.now() - electedAt).toBeLessThan(60);
+  });
+
   it('does without a member whose address leads to another group, and says so once', async () => {
     const { clock, cluster, calls, directory, events } = await setUp();
     for (const [id, groupId] of Object.entries({ r1: 'a', r2: 'a', r3: 'b' })) calls.groupIds.set(id, groupId);

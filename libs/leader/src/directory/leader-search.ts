@@ -24,10 +24,17 @@ const settleMs = 60;
 const patienceMs = 60;
 /** A nominee that has refused, or has not become leader, is passed over for so long. */
 const passOverMs = 1000;
+/** The pause grows after so many rounds in which no member has come back. */
+const quickRounds = 40;
 const pollGrowth = 1.3;
 const pollGrowthMax = 10;
 
 type Nomination = Extract<LeaderDecision, { kind: 'nominate' }>;
+
+interface Round {
+  readonly decision: LeaderDecision;
+  readonly isAcceptable: (leader: Leader) => boolean;
+}
 
 /**
  * One search for the leader: asks everybody known, adopts or nominates, again until there is one. Two searches from
@@ -35,6 +42,9 @@ type Nomination = Extract<LeaderDecision, { kind: 'nominate' }>;
  */
 export class LeaderSearch implements Search {
   private readonly passedOver = new Map<string, number>();
+  /** Members whose port refused the last question. */
+  private readonly gone = new Set<string>();
+  private roundsWithoutNews = 0;
   private nominatedAt = -Infinity;
   private leaderlessSince: number | undefined;
   private cancelled = false;
@@ -56,9 +66,15 @@ export class LeaderSearch implements Search {
     this.cancelled = false;
     this.leaderlessSince = undefined;
     const startedAt = this.clock.now();
-    for (let round = 0; !this.cancelled; round++) {
+    // Members that have just started answer slowly. What they agree on counts after its round as well.
+    const lateRounds: Round[] = [];
+    const nextRound = async (): Promise<Round> => {
       const isAcceptable = beginRound();
-      const decision = await this.ask(newestTerm());
+      const decision = await this.ask(newestTerm(), (late) => (lateRounds[0] = { isAcceptable, decision: late }));
+      return { isAcceptable, decision };
+    };
+    for (this.roundsWithoutNews = 0; !this.cancelled; this.roundsWithoutNews++) {
+      const { isAcceptable, decision } = lateRounds.pop() ?? (await nextRound());
       if (this.cancelled) return undefined;
       if (decision.kind === 'adopt') {
         const leader = this.leaderOf(decision);
@@ -72,7 +88,10 @@ export class LeaderSearch implements Search {
       } else {
         this.trace({ kind: 'waiting', why: decision.why });
       }
-      await this.sleep(this.settings.pollIntervalMs * Math.min(pollGrowth ** Math.max(0, round - 40), pollGrowthMax));
+      await this.sleep(
+        this.settings.pollIntervalMs *
+          Math.min(pollGrowth ** Math.max(0, this.roundsWithoutNews - quickRounds), pollGrowthMax),
+      );
     }
     return undefined;
   }
@@ -85,7 +104,7 @@ export class LeaderSearch implements Search {
    * Decides as soon as the replies allow: a leader at once, the rest when all voters have answered or time is up. Whoever
    * a reply makes known is asked in the same round.
    */
-  private ask(newestTerm: number): Promise<LeaderDecision> {
+  private ask(newestTerm: number, onLateLeader: (decision: LeaderDecision) => void): Promise<LeaderDecision> {
     const asked = new Set<string>();
     const replies = new Map<string, MemberReply>();
     return new Promise((resolve) => {
@@ -99,8 +118,14 @@ export class LeaderSearch implements Search {
       const replied = (member: MemberOptions, reply: MemberReply): void => {
         if (reply.kind !== 'status')
           this.trace({ kind: 'memberFailed', member: member.id, what: 'status', why: reply.why });
-        if (isConcluded) return;
+        if (reply.kind === 'gone') this.gone.add(member.id);
+        else if (this.gone.delete(member.id)) this.roundsWithoutNews = 0;
         replies.set(member.id, reply);
+        if (isConcluded) {
+          const late = decide();
+          if (late.kind === 'adopt') onLateLeader(late);
+          return;
+        }
         askEverybody();
         const early = decide();
         if (early.kind === 'adopt' || votersIn(this.questions.known).every(({ id }) => replies.has(id)))

@@ -31,6 +31,24 @@ function startClock(options: RaftOptions, prng: Prng, now: number): ElectionCloc
 
 describe('ElectionClock', () => {
   it.each([
+    ['high', 0, 125],
+    ['low', 250, 375],
+  ])('with campaignsAtStart %s first campaigns between %i and %i ms, unless it hears a leader', (id, min, max) => {
+    const clock = startClock(
+      parseRaftOptions({ id: toReplicaId(id), voters, seed: 1, campaignsAtStart: true }),
+      new Prng(1),
+      0,
+    );
+    const first = clock.campaignAt;
+
+    clock.heardLeader(0, toReplicaId('middle'));
+
+    expect(first).toBeGreaterThanOrEqual(min);
+    expect(first).toBeLessThan(max);
+    expect(clock.campaignAt).toBeGreaterThanOrEqual(500 + min);
+  });
+
+  it.each([
     ['high', 600, 700],
     ['middle', 700, 800],
     ['low', 800, 900],

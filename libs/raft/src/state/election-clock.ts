@@ -40,7 +40,7 @@ export class ElectionClock {
   start(now: number): void {
     // A group of one has nobody to wait for.
     if (this.ranking.length === 1) this.campaignAt = now;
-    else this.restart(now);
+    else this.restart(this.options.campaignsAtStart === true ? now - this.options.electionTimeoutMinMs : now);
   }
 
   /** The voters of the configuration in force; none where this replica is not one of them. */

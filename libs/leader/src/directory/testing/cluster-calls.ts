@@ -13,6 +13,8 @@ export class ClusterCalls implements MemberCalls {
   tellsMembers = true;
   /** The group that a member says it is of; nothing for whoever is absent. */
   readonly groupIds = new Map<string, string>();
+  /** How long every member takes to say its status. */
+  statusDelayMs = 0;
   statuses = 0;
 
   constructor(
@@ -23,6 +25,7 @@ export class ClusterCalls implements MemberCalls {
   async status({ id }: { readonly id: string }, timeoutMs: number): ReturnType<MemberCalls['status']> {
     this.statuses++;
     if (this.hanging.has(id)) return this.afterTimeout(timeoutMs);
+    if (this.statusDelayMs > 0) await this.afterTimeout(this.statusDelayMs);
     const member = this.cluster.member(id);
     if (!member.isRunning) return { kind: 'gone', why: 'connect ECONNREFUSED' };
     const { term, role, leader, inOffice, lastLogIndex, lastLogTerm } = member.election.state();
