@@ -1,12 +1,5 @@
-import { HttpService } from '@nestjs/axios';
 import { type CallAuthenticator, LeaderDirectory } from '@quorumkit/leader';
-import {
-  AxiosTransport,
-  CatalogClient,
-  type HttpTransport,
-  type TransportOptions,
-  UndiciTransport,
-} from '@toystore/contracts';
+import { CatalogClient, type HttpTransport, type TransportOptions, UndiciTransport } from '@toystore/contracts';
 import { CatalogGroupTransport } from '@toystore/domain/catalog';
 import type { JsonLogger, MemberSetting } from '@toystore/service';
 import type { FrontendConfig } from './frontend-config.js';
@@ -14,9 +7,9 @@ import { traceTo } from './nomination/directory-trace.js';
 import { CoarseClock } from './orders/coarse-clock.js';
 import { DirectoryOrderGroup } from './orders/directory-order-group.js';
 import { CatalogReader } from './products/catalog-reader.js';
+import { listTransportTo } from './products/list-transport.js';
 
 const catalogConnections = 32;
-const listConnections = 2;
 const connectionsPerReplica = 64;
 /**
  * After this time without an answer the leader is asked whether it still leads, which it has 250 ms to say. A paused
@@ -73,11 +66,8 @@ export function outgoingCalls(
       ? new CatalogGroupTransport({ directory: catalogGroup, connect: connectTo })
       : connectTo(firstCatalog);
   };
-  // Products are read at every miss; the list by one call at a time, where Nest's own client is fast enough.
   const productTransport = wayToCatalog((peer) => new UndiciTransport({ ...peer, connections: catalogConnections }));
-  const listTransport = wayToCatalog(
-    (peer) => new AxiosTransport(new HttpService(), { ...peer, connections: listConnections }),
-  );
+  const listTransport = wayToCatalog(listTransportTo);
   const products = new CatalogClient(productTransport);
   const lists = new CatalogClient(listTransport);
   const directory = new LeaderDirectory(

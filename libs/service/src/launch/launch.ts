@@ -3,6 +3,7 @@ import { existsSync, openSync, readFileSync, statSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { setFlagsFromString } from 'node:v8';
 import { Script } from 'node:vm';
 
 import { nameSourcesInStacks } from './source-lines.js';
@@ -32,7 +33,11 @@ export const bundleFiles = {
 export async function launch(mainUrl: string, importModules: () => Promise<Program>): Promise<void> {
   const project = fileURLToPath(new URL('..', mainUrl));
   const isBundled = !areModulesWanted() && areInputsUnchanged(project);
-  await (isBundled ? loadBundle(project).program : await importModules()).main();
+  const program = isBundled ? loadBundle(project).program : await importModules();
+  // V8 would optimise undici's HTTP parser after a few answers, which costs more than loading the program; so it waits for
+  // real load. Set after loading: a code cache is refused under other flags.
+  setFlagsFromString('--wasm-tiering-budget=2000000000');
+  await program.main();
 }
 
 /** Debuggers, `node --watch` and preloaded hooks, such as those of tracing, cannot see into a bundle. The lab's guard is no hook. */

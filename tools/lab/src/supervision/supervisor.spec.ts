@@ -225,6 +225,19 @@ describe('Supervisor', () => {
   });
 });
 
+describe('the start of a store', () => {
+  it('begins with the catalog and the replica of the highest priority, and ends with the frontend', () => {
+    const replicas = [fakeService('order-1', staysUp), fakeService('order-2', staysUp)];
+    const supervisor = supervise([
+      fakeService('frontend', staysUp, 'frontend'),
+      ...replicas,
+      fakeService('catalog', staysUp, 'catalog'),
+    ]);
+
+    expect(supervisor.startAll().map(({ name }) => name)).toEqual(['catalog', 'order-2', 'order-1', 'frontend']);
+  });
+});
+
 describe('a store with a process that cannot start', () => {
   const others = (): readonly ServiceSpec[] => [
     fakeService('catalog', staysUp, 'catalog'),

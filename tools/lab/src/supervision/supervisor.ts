@@ -30,7 +30,7 @@ export interface SupervisorOptions {
 /** Callers stop before the processes that they call, so that requests in flight are still answered. */
 const stopOrder: readonly ServiceKind[] = ['frontend', 'order', 'catalog'];
 /** Each look costs the process a little of the time it needs to start. */
-const readyPollMs = 150;
+const readyPollMs = 75;
 const exitWaitMs = 15_000;
 /** How much longer than the first ones the others may take. */
 const laterReadyMs = 10_000;
@@ -67,8 +67,10 @@ export class Supervisor {
     return { name, pid: this.find(name).start() };
   }
 
+  /** Who is called starts before its callers, and in a group the highest priority, which is to lead, first. */
   startAll(): readonly NamedProcess[] {
-    return [...this.processes.keys()].map((name) => this.start(name));
+    const lastFirst = stopOrder.flatMap((kind) => this.services().filter(({ spec }) => spec.kind === kind));
+    return lastFirst.toReversed().map(({ name }) => this.start(name));
   }
 
   /** Sends the signal. Resolves once the process has ended, or, when it survives the signal or is paused, after a limited wait. */

@@ -13,9 +13,36 @@ const withoutSideEffects = /\/node_modules\/(@nestjs\/(common|core|swagger|sched
 /** What Fastify requires once its logger is on, or a request is injected. The store does neither. */
 const unusedByFastify = new Set(['light-my-request', 'pino']);
 
-/** Fastify loads these at once, and uses them for routes with a schema, of which the store has none. */
-const schemaCompilers = new Set(['@fastify/ajv-compiler', '@fastify/fast-json-stringify-compiler']);
-const deferred = '\0deferred:';
+const onFirstUse = (name: string): string => `module.exports = () => (...schemas) => require('${name}')()(...schemas);`;
+
+/** Code that takes the place of a module. A whole package that such code requires stays in `node_modules`. */
+const substitutes: ReadonlyMap<string, string> = new Map([
+  // Fastify loads these at once, and uses them for routes with a schema, of which the store has none.
+  ['@fastify/ajv-compiler', onFirstUse('@fastify/ajv-compiler')],
+  ['@fastify/fast-json-stringify-compiler', onFirstUse('@fastify/fast-json-stringify-compiler')],
+  // Every application loads these wherever they are installed, and they would bring a second NestJS.
+  ['@nestjs/microservices', 'export {};'],
+  ['@nestjs/microservices/microservices-module.js', 'export {};'],
+  ['@nestjs/websockets/socket-module.js', 'export {};'],
+  // Without fetch, WebSocket, caches and mocks. The build fails on an import of what is not listed here.
+  [
+    'undici/index.js',
+    `import api from 'undici/lib/api/index.js';
+    import Dispatcher from 'undici/lib/dispatcher/dispatcher.js';
+    Object.assign(Dispatcher.prototype, api);
+    export { default as Agent } from 'undici/lib/dispatcher/agent.js';
+    export { default as Client } from 'undici/lib/dispatcher/client.js';
+    export { default as Pool } from 'undici/lib/dispatcher/pool.js';
+    export { default as buildConnector } from 'undici/lib/core/connect.js';
+    import { getGlobalDispatcher } from 'undici/lib/global.js';
+    export { getGlobalDispatcher };
+    export function request(url, { dispatcher = getGlobalDispatcher(), ...options } = {}) {
+      const { origin, pathname, search } = new URL(url);
+      return dispatcher.request({ method: 'GET', ...options, origin, path: pathname + search });
+    }`,
+  ],
+]);
+const substituted = '\0substitute:';
 
 /** Keeps the parts of other people's packages that the store does not use out of a bundle. */
 export function leanPackages(): Plugin {
@@ -23,12 +50,12 @@ export function leanPackages(): Plugin {
     name: 'lean-packages',
     resolveId: {
       filter: { id: /^[^./\0]/ },
-      async handler(name, importer, { kind }) {
-        // What NestJS imports on demand are its optional packages. They stay in `node_modules`, if they are there.
-        const isOptional = kind === 'dynamic-import' && importer?.includes('/node_modules/@nestjs/') === true;
-        if (isOptional || unusedByFastify.has(name) || importer?.startsWith(deferred))
-          return { id: name, external: true };
-        if (schemaCompilers.has(name)) return deferred + name;
+      async handler(name, importer = '', { kind }) {
+        if (importer.startsWith(substituted)) return kind === 'require-call' ? false : this.resolve(name);
+        if (substitutes.has(name)) return substituted + name;
+        // What NestJS imports on demand are its optional packages.
+        const isOptional = kind === 'dynamic-import' && importer.includes('/node_modules/@nestjs/');
+        if (isOptional || unusedByFastify.has(name)) return false;
         const found = await this.resolve(name, importer, { kind });
         const build = moduleBuilds.find(([commonJs]) => found?.id.includes(commonJs));
         if (found === null || build === undefined) return found;
@@ -36,8 +63,8 @@ export function leanPackages(): Plugin {
       },
     },
     load: {
-      filter: { id: new RegExp(`^${deferred}`) },
-      handler: (id) => `module.exports = () => (...schemas) => require('${id.slice(deferred.length)}')()(...schemas);`,
+      filter: { id: new RegExp(`^${substituted}`) },
+      handler: (id) => substitutes.get(id.slice(substituted.length)),
     },
     transform: { filter: { id: withoutSideEffects }, handler: () => ({ moduleSideEffects: false }) },
   };

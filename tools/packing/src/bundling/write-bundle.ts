@@ -39,8 +39,9 @@ export async function writeBundle(root: string, folder: string): Promise<void> {
     dynamicImportInCjs: false,
     // Names are in log lines, in stack traces and in the API's description.
     keepNames: true,
-    // V8 keeps a script's text, and in two bytes a character if a single one needs them.
-    minify: { compress: false, mangle: false, codegen: { removeWhitespace: true, asciiOnly: true } },
+    // V8 keeps a script's text, and in two bytes a character if a single one needs them. Lines stay short: Node.js
+    // prints the one in which an uncaught error was thrown.
+    minify: { compress: false, mangle: false, codegen: { removeWhitespace: false, asciiOnly: true } },
     comments: false,
     postBanner: '(function (exports, require, importMetaOf) {',
     postFooter: '})',
