@@ -1,5 +1,6 @@
 const { readFileSync } = require('node:fs');
 const { join } = require('node:path');
+const testPackages = require('./tools/test-packages.js');
 
 const swc = JSON.parse(readFileSync(join(__dirname, '.swcrc'), 'utf8'));
 delete swc.$schema;
@@ -15,7 +16,8 @@ module.exports = {
   moduleFileExtensions: ['ts', 'js', 'mjs', 'json'],
   extensionsToTreatAsEsm: ['.ts'],
   testEnvironmentOptions: { customExportConditions: ['@quorumkit/source', 'node', 'node-addons'] },
-  moduleNameMapper: { '^(\\.{1,2}/.*)\\.js$': '$1' },
+  globalSetup: join(__dirname, 'tools/test-packages.js'),
+  moduleNameMapper: { '^(\\.{1,2}/.*)\\.js$': '$1', ...testPackages.moduleNameMapper },
   transform: { '^.+\\.ts$': ['@swc/jest', swc] },
   // Tests wait for conditions; the limit is for what is broken, not for a machine that stalls for seconds.
   testTimeout: 60_000,
