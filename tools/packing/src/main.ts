@@ -1,5 +1,4 @@
-import { join, relative, resolve } from 'node:path';
-import { bundlePrograms } from './bundling/bundle-programs.js';
+import { join, relative } from 'node:path';
 import { assemble } from './one-package/assemble.js';
 import { buildCommonJs } from './scoped-package/build-commonjs.js';
 import { dressReadme, restoreReadme } from './scoped-package/packed-readme.js';
@@ -8,11 +7,8 @@ const root = join(import.meta.dirname, '../../..');
 /** npm runs a package's scripts in its folder. */
 const folder = relative(root, process.cwd()).replaceAll('\\', '/');
 
-const [, , command, otherRoot = root] = process.argv;
+const [, , command] = process.argv;
 switch (command) {
-  case 'bundle':
-    await bundlePrograms(resolve(otherRoot));
-    break;
   case 'prepack':
     buildCommonJs(root, folder);
     dressReadme(root, folder);
@@ -25,8 +21,6 @@ switch (command) {
     assemble(root);
     break;
   default:
-    process.stderr.write(
-      `packing: bundle, prepack, postpack or assemble, not ${command ?? 'nothing'}. Nothing was changed.\n`,
-    );
+    process.stderr.write(`packing: prepack, postpack or assemble, not ${command ?? 'nothing'}. Nothing was changed.\n`);
     process.exitCode = 2;
 }

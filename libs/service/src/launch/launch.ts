@@ -32,19 +32,19 @@ export const bundleFiles = {
  */
 export async function launch(mainUrl: string, importModules: () => Promise<Program>): Promise<void> {
   const project = fileURLToPath(new URL('..', mainUrl));
-  const isBundled = !areModulesWanted() && areInputsUnchanged(project);
+  const isBundled = !areModulesWanted(process) && areInputsUnchanged(project);
   const program = isBundled ? loadBundle(project).program : await importModules();
   // V8 would optimise undici's HTTP parser after a few answers, which costs more than loading the program; so it waits for
-  // real load. Set after loading: a code cache is refused under other flags.
-  setFlagsFromString('--wasm-tiering-budget=2000000000');
+  // real load. Set after loading: a code cache is refused under other flags. A V8 that was not tried may not know the flag.
+  if (Number.parseInt(process.versions.v8, 10) <= 14) setFlagsFromString('--wasm-tiering-budget=2000000000');
   await program.main();
 }
 
 /** Debuggers, `node --watch` and preloaded hooks, such as those of tracing, cannot see into a bundle. The lab's guard is no hook. */
-function areModulesWanted(): boolean {
-  const flags = [...process.execArgv, ...(process.env['NODE_OPTIONS'] ?? '').split(' ')];
+export function areModulesWanted({ execArgv, env }: Pick<NodeJS.Process, 'execArgv' | 'env'>): boolean {
+  const flags = [...execArgv, ...(env['NODE_OPTIONS'] ?? '').split(' ')];
   const seesModules = /^(--enable-source-maps|--inspect|--import|--require|-r$|--(experimental-)?loader)/;
-  const isWatched = process.env['WATCH_REPORT_DEPENDENCIES'] !== undefined;
+  const isWatched = env['WATCH_REPORT_DEPENDENCIES'] !== undefined;
   return isWatched || flags.some((flag) => seesModules.test(flag) && !flag.endsWith('/orphan-guard.mjs'));
 }
 

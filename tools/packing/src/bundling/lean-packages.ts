@@ -66,6 +66,17 @@ export function leanPackages(): Plugin {
       filter: { id: new RegExp(`^${substituted}`) },
       handler: (id) => substitutes.get(id.slice(substituted.length)),
     },
-    transform: { filter: { id: withoutSideEffects }, handler: () => ({ moduleSideEffects: false }) },
+    transform: {
+      filter: { id: withoutSideEffects },
+      handler: (code) => ({ code: withLazyDateFormat(code), map: null, moduleSideEffects: false }),
+    },
   };
+}
+
+/** NestJS's console logger, which no service uses, makes a date format when it is loaded, and so pages the locales in. */
+function withLazyDateFormat(code: string): string {
+  return code.replace(
+    /^const dateTimeFormatter = (new Intl\.DateTimeFormat\([^)]*\));/m,
+    'const dateTimeFormatter = { format: (time) => $1.format(time) };',
+  );
 }

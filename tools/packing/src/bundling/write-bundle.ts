@@ -15,7 +15,7 @@ export async function writeBundle(root: string, folder: string): Promise<void> {
   const project = join(root, folder);
   const file = join(project, bundleFiles.code);
   const inputs = [
-    join(root, 'package-lock.json'),
+    join(root, 'node_modules/.package-lock.json'),
     ...readdirSync(compiledBundler).map((name) => join(compiledBundler, name)),
   ]
     .filter((path) => /\.js(on)?$/.test(path) && existsSync(path))

@@ -1,0 +1,23 @@
+// Starts a service from its bundle, and prints what a test cannot see from outside.
+import { createRequire } from 'node:module';
+import { areInputsUnchanged, loadBundle } from '@toystore/service/launch';
+
+const [, , project] = process.argv;
+const { program, script } = loadBundle(project);
+let stack;
+process.env = {
+  ...process.env,
+  get LOG_LEVEL() {
+    stack ??= new Error('read').stack;
+    return 'error';
+  },
+};
+await program.main();
+
+const seen = {
+  isCurrent: areInputsUnchanged(project),
+  isCodeCacheRejected: script.cachedDataRejected,
+  modules: Object.keys(createRequire(import.meta.url).cache),
+  stack,
+};
+process.stdout.write(`${JSON.stringify(seen)}\n`, () => process.exit(0));
