@@ -1,5 +1,5 @@
 // Jest loads every module anew for each test file, and these packages have some 1,500. Tests get each of them, whole and
-// unchanged, as a few files, which are made once for a lock file.
+// unchanged, as a few files, which are made once for an installation.
 const { createHash } = require('node:crypto');
 const { existsSync, readFileSync, renameSync, rmSync } = require('node:fs');
 const { join } = require('node:path');
@@ -41,7 +41,7 @@ const leftAlone = /^(@nestjs\/|@opentelemetry\/|reflect-metadata$|pino$)/;
 
 const root = join(__dirname, '..');
 const version = createHash('sha256')
-  .update(readFileSync(join(root, 'package-lock.json')))
+  .update(readFileSync(join(root, 'node_modules/.package-lock.json')))
   .update(readFileSync(__filename));
 const folder = join(root, 'node_modules/.cache/test-packages', version.digest('hex').slice(0, 16));
 
@@ -72,6 +72,7 @@ module.exports = async function bundlePackages() {
           entryFileNames: `[name].${extension}`,
           chunkFileNames: `[name]-[hash].${extension}`,
           strict: true,
+          dynamicImportInCjs: false,
           keepNames: true,
           comments: false,
         },

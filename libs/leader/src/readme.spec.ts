@@ -57,7 +57,12 @@ it('the program of the README leads, alone, with nothing but its members in the 
 });
 
 it('every example of the README and the manual is what a spec runs', async () => {
-  const specs = ['readme.spec.ts', 'manual.spec.ts', 'nest/fencing/readme-fences.spec.ts', 'engines/engines.spec.ts'];
+  const specs = [
+    'readme.spec.ts',
+    'manual.spec.ts',
+    'nest/fencing/readme-fences.spec.ts',
+    'engines/engines.prove.spec.ts',
+  ];
 
   expect(await documentedExamples()).toEqual(await examplesIn(specs));
 });
