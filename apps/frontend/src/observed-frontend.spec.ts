@@ -85,7 +85,7 @@ describe('the lab page', () => {
   it('does not exist where it was turned off', async () => {
     const application = await start({ hasLabPage: false });
 
-    for (const url of ['/lab', '/lab/cluster', '/lab/explain/tux', '/lab/files/main.js'])
+    for (const url of ['/lab', '/lab/cluster', '/lab/explain/tux', '/lab/files/main.js', '/lab/play', '/lab/rules'])
       expect((await application.inject(url)).statusCode).toBe(404);
     expect((await application.inject('/docs/openapi.json')).body).not.toContain('/lab');
   });

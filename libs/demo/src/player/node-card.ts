@@ -8,12 +8,12 @@ const valuesShownMax = 3;
 const valueWords = { cache: 'caches ', stock: 'stock of ', order: '' } as const;
 
 /** Fills a member's card with what a recording says of the node. */
-export function showNode(card: HTMLElement, { name, kind }: RecordedNode, state: NodeState): void {
+export function showNode(card: HTMLElement, { name }: RecordedNode, state: NodeState): void {
   const { process, role, term, vote, entries, commitIndex, cutFrom } = state;
   card.dataset['member'] = name;
   card.dataset['standing'] = standingOf(state);
   showText(part(card, '.member-name'), name);
-  showText(part(card, '.badge'), process === 'running' ? (role ?? kind) : process);
+  showText(part(card, '.badge'), process === 'running' ? (role ?? 'runs') : process);
   showTexts(part(card, '.member-facts'), [
     ...(term === undefined ? [] : [`term ${term}`]),
     ...(vote === undefined ? [] : [`voted for ${vote.candidate === name ? 'itself' : vote.candidate}`]),

@@ -102,7 +102,9 @@ export class Player {
     if (button === null) return;
     event.preventDefault();
     button.click();
-    if (this.root.getBoundingClientRect().top > 1) this.root.scrollIntoView();
+    // Brings the runs into sight, as far as they fit below the controls.
+    const hiddenPx = byId('runs').getBoundingClientRect().bottom - innerHeight;
+    scrollBy(0, Math.max(0, Math.min(hiddenPx, byId('moves').getBoundingClientRect().bottom)));
   }
 
   private goTo(at: number): void {
@@ -137,6 +139,7 @@ export class Player {
     this.slider.setAttribute('aria-valuetext', position);
     showText(byId('position-text'), position);
     for (const view of this.views) view.show(at);
+    this.views.forEach((view, side) => view.markDifferences(this.views[1 - side] ?? view));
     showSteps(byId('steps'), this.steps, at);
     const moves = [...byId('moves').querySelectorAll('button')];
     const current = moves.findLast(({ dataset }) => Number(dataset['step']) <= at);

@@ -55,8 +55,9 @@ export class RulesPage {
   private introduce(rule: Rule): void {
     const number = this.rules.indexOf(rule) + 1;
     showText(byId('rule-place'), `${rule.subject} · rule ${number} of ${this.rules.length}`);
-    for (const field of ['sentence', 'without', 'promise', 'source', 'file'] as const)
+    for (const field of ['sentence', 'without', 'promise', 'file'] as const)
       showText(byId(`rule-${field}`), rule[field]);
+    showText(byId('rule-source'), sourceOf(rule));
     showText(byId('rule-why'), '');
     const [next, link] = [this.rules[number], byId<HTMLAnchorElement>('next-rule')];
     link.hidden = next === undefined;
@@ -98,12 +99,17 @@ function listRules(rules: readonly Rule[]): void {
       'a',
       'panel',
       element('strong', '', `${offset + 1}. ${rule.sentence}`),
-      element('span', 'hint', rule.source),
+      element('span', 'hint', sourceOf(rule)),
     );
     link.href = addressOf(rule);
     lists.get(rule.subject)?.append(element('li', '', link));
   });
   byId('subjects').replaceChildren(...[...lists].flatMap(([subject, list]) => [element('h2', '', subject), list]));
+}
+
+/** An anchor of the documentation reads better as the heading it stands for. */
+function sourceOf({ source }: Rule): string {
+  return source.replace(/\.md#([\w-]+)/, (_all, anchor: string) => `.md, “${anchor.replaceAll('-', ' ')}”`);
 }
 
 function addressOf({ name }: Rule): string {

@@ -24,9 +24,17 @@ export class RunView {
     const lanes = nodes.map(({ name }) => name);
     this.events = steps.map((step) => step.events[side]);
     this.chart = new RunChart(lanes, this.events, steps);
-    const holders = new Set(events.flatMap((event) => (event.kind === 'value' ? [event.node] : [])));
+    const stateful = new Set(
+      steps.flatMap((step) =>
+        step.events.flatMap((event) =>
+          event === undefined || event.kind === 'arrival' || event.kind === 'message' || event.kind === 'note'
+            ? []
+            : nodesOf(event),
+        ),
+      ),
+    );
     this.cards = new Map(
-      nodes.filter(({ kind, name }) => kind !== 'client' || holders.has(name)).map((node) => [node, memberCard()]),
+      nodes.filter(({ kind, name }) => kind === 'replica' || stateful.has(name)).map((node) => [node, memberCard()]),
     );
     part(this.element, '.members').append(...this.cards.values());
     part(this.element, '.lane-names').append(
@@ -58,6 +66,18 @@ export class RunView {
     const told = last?.kind === 'end' ? (past.find(({ kind }) => kind === 'broken') ?? last) : event;
     const now = part(this.element, '.now');
     now.dataset['kind'] = told?.kind ?? 'none';
-    showText(now, told ? wordsOf(told) : at === 0 ? 'Nothing has happened yet.' : 'Nothing happens here.');
+    showText(now, told ? wordsOf(told) : at === 0 ? 'Nothing has happened yet.' : 'Nothing at this step.');
+  }
+
+  /** Marks what a card says that the same node's card in the other run does not. */
+  markDifferences(other: RunView): void {
+    const factsOf = (card: HTMLElement | undefined): readonly Element[] => [
+      ...(card?.querySelectorAll('.facts span') ?? []),
+    ];
+    const twins = new Map([...other.cards].map(([{ name }, card]) => [name, card]));
+    for (const [{ name }, card] of this.cards) {
+      const said = factsOf(twins.get(name)).map(({ textContent }) => textContent);
+      for (const fact of factsOf(card)) fact.classList.toggle('differs', !said.includes(fact.textContent));
+    }
   }
 }
