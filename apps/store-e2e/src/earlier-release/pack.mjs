@@ -12,7 +12,7 @@ const archive = fileURLToPath(new URL(`../../fixtures/release-${process.argv[2]}
 const packages = {
   apps: ['catalog', 'frontend', 'order'],
   'node_modules/@quorumkit': ['cache', 'leader', 'raft'],
-  'node_modules/@toystore': ['contracts', 'domain', 'service'],
+  'node_modules/@toystore': ['contracts', 'demo', 'domain', 'service'],
 };
 const isLoaded = (file) =>
   /^dist\/.*\.js$|^src\/.*\.(?:html|css|svg)$/.test(file) && !/^dist\/(?:cjs|spec|trials)\/|\/testing\//.test(file);
