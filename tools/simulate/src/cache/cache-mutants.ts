@@ -59,7 +59,7 @@ export const cacheMutants = mutantsIn('libs/cache/dist', { source, breaks: 'Fres
   {
     name: 'keeps the entries when it registers anew',
     sentence: 'Entries outlive the invalidations that were lost between two sessions.',
-    rule: 'A new session starts empty.',
+    rule: 'A cache that registers anew starts empty.',
     edits: [never(cache, 'newSessionStartsEmpty')],
   },
   {
@@ -89,7 +89,7 @@ export const cacheMutants = mutantsIn('libs/cache/dist', { source, breaks: 'Fres
   {
     name: 'serves entries without a lease',
     sentence: 'A cache that is cut off serves on.',
-    rule: 'Entries are served only under a lease.',
+    rule: 'A cache answers only while it has a lease.',
     edits: [always(cache, 'mayServe')],
   },
   {

@@ -11,7 +11,7 @@ export const coherenceMutants = mutantsIn('libs', { source: 'docs/cache-coherenc
   {
     name: 'lease',
     sentence: 'A frontend serves without looking at its lease.',
-    rule: 'Entries are served only under a lease.',
+    rule: 'A cache answers only while it has a lease.',
     edits: [['cache/dist/core/coherence-rules.js', 'mayServe: leaseInForce,', 'mayServe: () => true,']],
   },
   {

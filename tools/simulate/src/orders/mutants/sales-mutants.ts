@@ -147,7 +147,7 @@ export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Ke
   {
     name: 'repeated sale sold again',
     sentence: 'Each copy of a sale takes stock.',
-    rule: 'Each number is sold once.',
+    rule: 'A sale that is asked for again is not sold again.',
     breaks: 'Sold Once',
     likelySeed: 14,
     edits: [
@@ -161,7 +161,7 @@ export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Ke
   {
     name: 'sale recorded as often as it is proposed',
     sentence: 'A sale that is proposed twice becomes two orders.',
-    rule: 'Each number is recorded once.',
+    rule: 'A sale that is in the log twice is recorded once.',
     breaks: 'Same Outcome',
     likelySeed: 57,
     edits: [
@@ -186,7 +186,7 @@ export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Ke
     sentence: 'A new field is sent to a catalog of an earlier release.',
     rule: 'An order has a new field only when every catalog knows it.',
     source: 'docs/decisions.md#a-logs-version-rises-when-something-new-is-first-used',
-    breaks: 'No Crash',
+    breaks: 'Same Log',
     likelySeed: 52,
     edits: [[`${order}/admission/field-gate.js`, "if (reply?.kind !== 'raised')", 'if (false)']],
   },
