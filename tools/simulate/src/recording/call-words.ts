@@ -17,8 +17,10 @@ export function callWords(what: string, says: string | undefined): MessageWords 
   return { topic: topicOf(what), isAnswer: false, text: says ?? what.replace(/\?.*/, '') };
 }
 
-export function answerWords(what: string, answer: unknown): MessageWords {
-  return { topic: topicOf(what), isAnswer: true, text: describeAnswer(answer ?? {}) };
+export function answerWords(what: string, answer: unknown, caller: string): MessageWords {
+  const text = describeAnswer(answer ?? {});
+  const isFinalNo = caller === 'shoppers' && what === 'POST /orders' && ['No leader', 'Unavailable'].includes(text);
+  return { topic: topicOf(what), isAnswer: true, text: isFinalNo ? `${text}: nothing was placed` : text };
 }
 
 export function describeOrder({ key, name, quantity }: OrderRequest): string {
@@ -32,7 +34,7 @@ function topicOf(what: string): MessageWords['topic'] {
 }
 
 function describeAnswer({ kind, status, orderNumber, results, till, seen, stock = seen }: Answer): string {
-  if (status === 204) return 'Done';
+  if (status === 201 || status === 204) return 'Done';
   if (orderNumber !== undefined) return `Placed as order ${orderNumber}`;
   if (stock !== undefined) return `${stock.quantity} in stock`;
   if (till !== undefined)

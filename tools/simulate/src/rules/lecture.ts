@@ -99,39 +99,39 @@ const orders: readonly Chapter<StoreMove['kind']>[] = [
   },
   {
     bug: 'retry with a new key',
-    moves: ['death'],
+    moves: ['leader dies'],
     harm: 'Sold Once',
     why: 'A frontend that gets no answer cannot tell a lost request from a lost answer, so it asks again. Only the key lets the leader see that this is the order it has already.',
   },
   {
     bug: 'repeated sale sold again',
-    moves: ['lost messages'],
+    moves: ['broken connection'],
     harm: 'Sold Once',
     why: 'The leader has the same doubt about the catalog, and repeats a sale that was not answered. The catalog must know the sale by its number, and repeat its answer instead of the sale.',
   },
   {
     bug: 'session forgets what it sold',
-    moves: ['death'],
+    moves: ['leader dies'],
     harm: 'Sold Once',
     why: 'A toy is sold first, and its order recorded afterwards. If the leader dies in between, only the catalog knows of the sale. It must tell the next leader, or the repeated order is taken for a new one.',
   },
   {
     bug: 'sale recorded as often as it is proposed',
-    moves: ['lost messages'],
+    moves: ['lost entries'],
     harm: 'Placed If Sold',
     why: 'A proposal that has timed out is still in the leader’s log, and may yet be committed beside its repetition. Every replica must skip a sale whose number it has applied.',
   },
   {
     bug: 'doubt forgotten',
-    moves: ['lost messages', 'death'],
+    moves: ['lost answer'],
     harm: 'Nothing Placed',
     why: 'When an attempt got no answer, the order may have been placed, whatever later attempts meet. The shopper must hear that the outcome is unknown, and ask again under the same key.',
   },
   {
     bug: 'sale in doubt called not placed',
-    moves: ['death'],
+    moves: ['catalog dies'],
     harm: 'Nothing Placed',
-    why: 'A catalog that refuses connections sells nothing now, but it may have sold the toy just before it died. The shopper must hear that the outcome is unknown, and ask again under the same key.',
+    why: 'A catalog that refuses connections sells nothing now, but it may have sold the toy just before it died. The leader must hold on to the order until the catalog is back and says what became of it.',
   },
 ];
 

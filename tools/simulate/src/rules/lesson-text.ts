@@ -28,6 +28,7 @@ export function lessonLines({ rule, why, found, withoutRule, withRule }: Lesson,
     Rule: rule.sentence,
     Source: `${rule.source}; ${rule.file}`,
     Without: rule.without,
+    Breaks: rule.promise,
     Why: why,
     Search: found,
   };

@@ -4,7 +4,7 @@ import type { Lesson, Rule } from '@toystore/contracts/recording';
 import { campaignCalled } from '../campaigns.js';
 import { mutantCalled } from '../mutants/choose.js';
 import type { Mutant } from '../mutants/mutant.js';
-import { plant } from '../mutants/plant.js';
+import { plant, plantedMutant } from '../mutants/plant.js';
 import { inWorkspace } from '../workspace.js';
 import { type Chapter, lecture, type Subject } from './lecture.js';
 
@@ -75,19 +75,21 @@ export async function findLesson(typed: string, signal?: AbortSignal): Promise<L
   const { mutant, chapter } = taught;
   const run = async (edits: Mutant['edits'], ...args: readonly string[]): Promise<Half> => {
     const script = inWorkspace('tools/simulate/dist/rules/lesson-process.js');
-    const env = { ...process.env, ...plant({ name: mutant.name, edits }) };
+    // A bug that this process runs with must be replaced, if only by one without edits.
+    const isPlain = edits.length === 0 && plantedMutant() === undefined;
+    const env = { ...process.env, ...(!isPlain && plant({ name: mutant.name, edits })) };
     const options = { env, signal, timeout: processMsMax, maxBuffer: 128 * 1024 * 1024 };
     const { stdout } = await promisify(execFile)(process.execPath, [script, mutant.name, ...args], options);
     if (stdout === '') throw new NoScheduleError(taught);
     return JSON.parse(stdout) as Half;
   };
   const { schedule, found, recording: withoutRule } = await run(mutant.edits);
-  // No edits, in place of those that this process may have been started with.
   const { recording: withRule } = await run([], JSON.stringify(schedule));
   return { rule: ruleOf(taught), ...(chapter && { why: chapter.why }), found, withoutRule, withRule };
 }
 
-function ruleOf({ subject, mutant: { name, rule, source, sentence, breaks, edits }, chapter }: Taught): Rule {
+function ruleOf({ subject, campaign, mutant: { name, rule, source, sentence, breaks, edits }, chapter }: Taught): Rule {
+  const promise = chapter?.harm ?? breaks;
   return {
     name,
     subject: chapter === undefined ? `${subject.title}: further rules` : subject.title,
@@ -95,6 +97,6 @@ function ruleOf({ subject, mutant: { name, rule, source, sentence, breaks, edits
     source,
     file: (edits[0]?.[0] ?? '').replace('/dist/', '/src/').replace(/\.js$/, '.ts'),
     without: sentence,
-    promise: chapter?.harm ?? breaks,
+    promise: `${promise}: ${campaignCalled(campaign).promises[promise]}`,
   };
 }

@@ -7,6 +7,7 @@ const frontend = 'f1';
 const name = 'tux';
 const look: Step = { kind: 'get', frontend, name, asBuyer: false };
 const sell: Step = { kind: 'sell', names: [name], mode: 'strict', present: true };
+const outlastLease: Step = { kind: 'pass', ms: 2_500 };
 const stockAnswer = { what: 'read', leg: 'answer' } as const;
 
 const actions = {
@@ -19,7 +20,7 @@ const actions = {
   ],
   heal: ['the network works again, and whatever was held up arrives', { kind: 'heal' }],
   cut: [`${frontend} is cut off from the owner`, { kind: 'cut', frontend, direction: 'both' }],
-  wait: ['more time passes than a lease lasts', { kind: 'pass', ms: 2_500 }],
+  wait: ['more time passes than a lease lasts', outlastLease],
   restart: ['the owner restarts', { kind: 'restart owner', leaseMs: 2_000 }],
 } satisfies Record<string, readonly [sentence: string, ...steps: Step[]]>;
 
@@ -53,6 +54,8 @@ export const smallCache: SmallWorld<CacheMove> = {
       }
       if (store.broken.length > 0) return { kind: 'broken' };
     }
+    // For whoever watches: how a sale or a shopper that still waits is answered.
+    if (recorder !== undefined) await take(outlastLease, store);
     return { kind: 'kept' };
   },
 };

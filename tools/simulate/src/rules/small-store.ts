@@ -14,7 +14,10 @@ import type { Played, SmallWorld } from './small-world.js';
 
 const order = { key: 'key-1', name: 'tux', quantity: 1 };
 const stockAtFirst = 9;
+/** The replica of the highest priority. */
+const firstLeader = 'order-3';
 const linkMs = 2;
+const lossMs = 200;
 /** By then there is a leader, and the caches have leases. */
 const openingMs = 2_000;
 const endMs = 12_000;
@@ -28,29 +31,31 @@ const moments = {
   'order answered': 'the order is committed',
 } satisfies Partial<Record<ProtocolPoint, string>>;
 
-/** Each does something to the process that is at the moment, and says what. */
 const actions = {
-  'second click': {
-    tell: () => 'the shopper sends the same order again, through the other frontend',
-    act: (visit) => visit.ask(1),
-  },
-  'lost messages': {
-    tell: (at) => `what ${at} sends next is lost`,
-    act: ({ store: { network, world } }, at) => {
-      for (const to of at === 'catalog' ? ['order-3'] : ['frontend-1', 'order-1', 'order-2']) {
-        network.cut(at, to, world.now + 200);
-      }
+  'second click': ['the shopper sends the same order again, through the other frontend', (visit) => visit.ask(1)],
+  'lost answer': [
+    'what the catalog tells the leader is lost for a moment',
+    ({ store }) => store.network.cut('catalog', firstLeader, store.world.now + lossMs),
+  ],
+  'broken connection': [
+    'the leader’s connection to the catalog breaks',
+    ({ store }) => store.network.refuse(firstLeader, 'catalog', store.world.now + linkMs),
+  ],
+  'lost entries': [
+    'what the leader sends its followers is lost for a moment',
+    ({ store }) => {
+      for (const { name } of store.replicas) store.network.cut(firstLeader, name, store.world.now + lossMs);
     },
-  },
-  death: {
-    tell: (at) => `${at} is killed`,
-    act: ({ store }, at) => {
-      store.kill(at);
-      // A replica is not missed. The only catalog comes back when the shopper's patience has ended.
-      if (at === 'catalog') store.world.schedule(store.world.now + 1_500, 'restart', () => store.start(at));
+  ],
+  'leader dies': ['the leader is killed', ({ store }) => store.kill(firstLeader)],
+  'catalog dies': [
+    'the catalog is killed',
+    ({ store }) => {
+      store.kill('catalog');
+      store.world.schedule(store.world.now + lossMs / 2, 'restart', () => store.start('catalog'));
     },
-  },
-} satisfies Record<string, { tell(at: string): string; act(visit: Visit, at: string): void }>;
+  ],
+} satisfies Record<string, readonly [sentence: string, act: (visit: Visit) => void]>;
 
 export interface StoreMove {
   readonly kind: keyof typeof actions;
@@ -104,10 +109,11 @@ class Visit {
     let made = 0;
     store.points.watch = (point, at) => {
       for (let move = moves[made]; move?.moment === point; move = moves[made]) {
+        const [sentence, act] = actions[move.kind];
         made += 1;
         recorder?.look();
-        recorder?.note(`Move ${made}: when ${moments[move.moment]}, ${actions[move.kind].tell(at)}.`, at);
-        actions[move.kind].act(this, at);
+        recorder?.note(`Move ${made}: when ${moments[move.moment]}, ${sentence}.`, at);
+        act(this);
       }
     };
     this.ask(0);

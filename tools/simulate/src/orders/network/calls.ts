@@ -90,7 +90,7 @@ export function carry<T>(network: Network, call: Call<T>): Promise<T> {
             if (!isHeard || to.life !== servedIn) return;
             stopWatching();
             if (isTold(path)) world.note(() => `${to.name} → ${from.name} ${what}: ${shortJson(answer)}`);
-            const answerHeard = world.recorder?.send(to.name, from.name, answerWords(what, answer));
+            const answerHeard = world.recorder?.send(to.name, from.name, answerWords(what, answer, from.name));
             backTo(to, () => {
               answerHeard?.();
               resolve(answer);

@@ -1,0 +1,65 @@
+import { describeEvent, readRecording, recordingLimits, writeRecording } from '@toystore/contracts/recording';
+import { Recorder } from './recorder.js';
+
+const header = { title: 'A run', world: 'virtual' } as const;
+const told = (recorder: Recorder): string[] => recorder.finish(header).events.slice(0, -1).map(describeEvent);
+
+describe('a recorder', () => {
+  it('notes only what has changed in a log', () => {
+    const recorder = new Recorder();
+
+    for (const terms of [[1, 1], [1, 1], [1, 2, 2], [1]]) recorder.log('a', 1, terms);
+
+    expect(told(recorder)).toEqual([
+      'a has entries 1–2 of term 1',
+      'a has entries 2–3 of term 2',
+      'a loses its entries from 2 on',
+    ]);
+  });
+
+  it('tells a cut of both directions as one', () => {
+    const recorder = new Recorder();
+
+    recorder.links(['a', 'b'], () => true);
+    recorder.links(['a', 'b'], (from) => from === 'a');
+
+    expect(told(recorder)).toEqual(['The link a ↔ b is cut', 'The link b → a is mended']);
+  });
+
+  it('tells lost messages from those that arrive, and from their copies', () => {
+    const recorder = new Recorder();
+    const words = { topic: 'other', isAnswer: false, text: 'Hello' } as const;
+
+    recorder.send('a', 'b', words);
+    const heard = recorder.send('a', 'c', words);
+    heard();
+    heard();
+
+    expect(told(recorder)).toEqual(['a → b: Hello (not heard)', 'a → c: Hello', 'a → c: Hello (a copy)']);
+  });
+
+  it('keeps the faults of a long run and what led to its broken promise, within the limits of a reader', () => {
+    const recorder = new Recorder();
+    const { eventsMax } = recordingLimits;
+
+    recorder.process('a', 'dead');
+    for (let count = 1; count <= 3 * eventsMax; count += 1) {
+      recorder.commit('b', count);
+      if (count === eventsMax) recorder.broken('Once', 'Twice.');
+    }
+
+    const lines = new Set(told(recorder));
+    expect(
+      ['a dies', `b commits up to entry ${eventsMax - 1}`, 'Broken: Once. Twice.'].filter((line) => !lines.has(line)),
+    ).toEqual([]);
+    expect(lines.size).toBeLessThan(eventsMax);
+  });
+
+  it('declares the nodes that events name', () => {
+    const recorder = new Recorder();
+
+    recorder.note('Hello.', 'a');
+
+    expect(readRecording(writeRecording(recorder.finish(header))).problems).toEqual([]);
+  });
+});

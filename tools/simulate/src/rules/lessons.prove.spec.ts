@@ -1,0 +1,35 @@
+import { readRecording } from '@toystore/contracts/recording';
+import { runTool } from '../testing/run-tool.js';
+import { lecture } from './lecture.js';
+import { findLesson } from './lessons.js';
+
+const limitMs = 300_000;
+/** What a student can follow. */
+const eventsMax = 130;
+
+describe('a lesson', () => {
+  it.each(lecture.flatMap(({ chapters }) => chapters))(
+    '$bug breaks $harm in a short schedule, which does no harm with the rule',
+    async ({ bug, harm }) => {
+      const { withoutRule, withRule } = await findLesson(bug);
+
+      const runs = [withoutRule, withRule].map(readRecording);
+      const events = runs.map(({ recording }) => recording?.events ?? []);
+      expect(runs.flatMap(({ problems }) => problems)).toEqual([]);
+      expect(events.map((run) => run.filter(({ kind }) => kind === 'broken'))).toMatchObject([[{ promise: harm }], []]);
+      expect(Math.max(...events.map(({ length }) => length))).toBeLessThanOrEqual(eventsMax);
+    },
+    limitMs,
+  );
+
+  it(
+    'outside the lecture comes from the schedules of its campaign',
+    async () => {
+      const { output, exitCode } = await runTool(['rules', 'vote-asked-before-durable']);
+
+      expect(exitCode).toBe(0);
+      expect(output).toMatch(/shrunk.*WITHOUT THE RULE +│ WITH THE RULE.*Broken: Persisted Before Sent/s);
+    },
+    limitMs,
+  );
+});
