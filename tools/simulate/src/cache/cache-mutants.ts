@@ -302,18 +302,21 @@ export const cacheMutants = mutantsIn('libs/cache/dist', { source, breaks: 'Fres
     name: 'takes answers that an earlier session was given, and without the rule behind it',
     sentence: 'The lease of an earlier session is used.',
     rule: 'An answer counts in its own session and epoch.',
+    breaks: 'Liveness',
     edits: [always(cache, 'isOfThisSession'), always(cache, 'isOfThisEpoch')],
   },
   {
     name: 'takes answers of another life of the owner, and without the rule behind it',
     sentence: 'A session outlives a restart of the owner.',
     rule: 'The cache checks the epoch of an answer, and the owner that of a heartbeat.',
+    breaks: 'Liveness',
     edits: [always(cache, 'isOfThisEpoch'), always(owner, 'isOfThisLife')],
   },
   {
     name: 'has an owner that knows heartbeats meant for another life, and without the rule behind it',
     sentence: 'A restarted owner renews a lease of its earlier life.',
     rule: 'The owner checks the epoch of a heartbeat, and the cache that of an answer.',
+    breaks: 'Liveness',
     edits: [always(owner, 'isOfThisLife'), always(cache, 'isOfThisEpoch')],
   },
 ]);
