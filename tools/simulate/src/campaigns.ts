@@ -11,6 +11,8 @@ import { livePromises, storedPromises } from './live/promises.js';
 import { orderRules } from './orders/checks/order-rule.js';
 import { orderMutants } from './orders/mutants/order-mutants.js';
 import { raftMutants } from './raft/mutants/raft-mutants.js';
+import { maelstromPromises } from './maelstrom/promises.js';
+import { ownRaftPromises } from './own-raft/promises.js';
 import { raftPromises } from './raft/promises.js';
 
 /** Every way in which the code is put under faults. A new campaign is a new entry: see docs/testing.md. */
@@ -111,6 +113,26 @@ export const campaigns: readonly Campaign[] = [
     promises: storedPromises,
     mutants: [],
     command: async (command) => (await import('./evaluation/cli/evaluate-command.js')).defineEvaluate(command),
+  },
+  {
+    name: 'own-raft',
+    sentence: 'Your own Raft in TypeScript; the verdict names the rule that broke.',
+    world: 'virtual',
+    faults: 'those of `raft` that figure 2 of the paper has to survive',
+    shoppers: 'those of `raft`, without reads',
+    promises: ownRaftPromises,
+    mutants: [],
+    command: async (command) => (await import('./own-raft/own-raft-command.js')).define(command),
+  },
+  {
+    name: 'maelstrom',
+    sentence: "Your own program in any language that speaks Maelstrom's protocol (lin-kv).",
+    world: 'live',
+    faults: 'partitions, pauses, lost and late messages; on request repeats and deaths',
+    shoppers: 'three clients a node that read, write and compare-and-set',
+    promises: maelstromPromises,
+    mutants: [],
+    command: async (command) => (await import('./maelstrom/maelstrom-command.js')).define(command),
   },
 ];
 

@@ -1,0 +1,49 @@
+import { describe, expect, it } from '@jest/globals';
+import { checkHistory, type Call } from './history.js';
+import type { Body } from './packet.js';
+
+type Step = readonly [request: Body, answer: Body | undefined];
+
+const error = (code: number): Body => ({ type: 'error', code });
+const write = (value: number, answer: Body = { type: 'write_ok' }): Step => [{ type: 'write', value }, answer];
+const read = (value: unknown): Step => [{ type: 'read' }, { type: 'read_ok', value }];
+const cas = (from: number, answer: Body = { type: 'cas_ok' }): Step => [{ type: 'cas', from, to: 9 }, answer];
+const missing: Step = [{ type: 'read' }, error(20)];
+
+function inTurn(steps: readonly Step[]): Call[] {
+  return steps.map(([request, body], at) => ({
+    client: 'c1',
+    node: 'n1',
+    request: { ...request, key: 4 },
+    sentMs: at * 10,
+    answer: body && { body, atMs: at * 10 + 5 },
+  }));
+}
+
+describe('a history of lin-kv', () => {
+  it.each<[string, Step[]]>([
+    ['a missing key as an error or as null', [missing, read(null), cas(1, error(20)), cas(1, error(22))]],
+    ['a cas that fails and one that succeeds', [write(1), cas(2, error(22)), cas(1), read(9)]],
+    ['an unanswered write that shows late', [[{ type: 'write', value: 1 }, undefined], write(2), read(1)]],
+    ['indefinite errors with and without effect', [write(1, error(13)), write(2, error(1000)), read(1)]],
+  ])('may hold %s', (_what, steps) => {
+    expect(checkHistory(inTurn(steps))).toBeUndefined();
+  });
+
+  it.each<[string, Step[]]>([
+    ['a lost write', [write(1), missing]],
+    ['a refused write that shows', [write(1, error(11)), read(1)]],
+    ['two winners of one cas', [write(1), cas(1), cas(1)]],
+    ['a cas that fails on the right value', [write(1), cas(1, error(22))]],
+    ['a number that comes back as text', [write(1), read('1')]],
+  ])('must not hold %s', (_what, steps) => {
+    expect(checkHistory(inTurn(steps))?.promise).toBe('Linearizability');
+  });
+
+  it('names a stale read, its moment and the writes before it', () => {
+    const breach = checkHistory(inTurn([write(1), write(2), read(1)]));
+
+    expect(breach?.atMs).toBe(25);
+    expect(breach?.detail).toMatch(/key 4[^]*read → 1 at 25 ms[^]*write 1 → ok[^]*write 2 → ok/);
+  });
+});

@@ -1,0 +1,214 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { calmNetwork, describeFault, OutsideFaults, Prng } from '@quorumkit/raft/testing';
+import type { Recording } from '@toystore/contracts/recording';
+import type { Breach } from '../campaign/campaign.js';
+import { UsageError } from '../command-line/usage-error.js';
+import { Clients } from './clients.js';
+import { memoryOfGroups } from './group-memory.js';
+import { checkHistory, describeCall, outcomeOf } from './history.js';
+import { drawLiveFaults, type FaultOptions } from './live-faults.js';
+import { NodeGroup } from './node-group.js';
+import type { NodeProcess, Program } from './node-process.js';
+import type { Fail } from './promises.js';
+
+export interface LiveOptions extends FaultOptions {
+  readonly nodes: number;
+  readonly hangSeconds: number;
+  readonly memoryMb: number;
+}
+
+export interface LiveOutcome {
+  readonly seed: number;
+  readonly breach: Breach | undefined;
+  readonly operations: Record<ReturnType<typeof outcomeOf>, number>;
+  readonly messages: number;
+  /** Those that struck before the promise broke, a line each. */
+  readonly faults: readonly string[];
+  /** The last lines of the node that the breach names. */
+  readonly stderr: readonly string[];
+  readonly recording: Recording;
+}
+
+/** The clock moves no further in one turn: a machine that stalls must not look like a program that hangs. */
+const turnMsMax = 100;
+const memoryEveryMs = 100;
+const keysPerSeed = 1000;
+
+/** One schedule in real time: start, a first write, load under faults, calm, a last read of every key. */
+export class LiveSchedule {
+  private readonly prng: Prng;
+  private readonly group: NodeGroup;
+  private readonly clients: Clients;
+  private readonly struck: { readonly atMs: number; readonly line: string }[] = [];
+  private breach: Breach | undefined;
+  private suspect: string | undefined;
+
+  constructor(
+    program: Program,
+    private readonly seed: number,
+    private readonly options: LiveOptions,
+  ) {
+    const { fail } = this;
+    const nodes = Array.from({ length: options.nodes }, (_unused, offset) => `n${offset + 1}`);
+    this.prng = new Prng(seed);
+    const group = (this.group = new NodeGroup(nodes, program, this.prng.fork(), fail));
+    this.clients = new Clients(nodes, (seed % 1_000_000) * keysPerSeed, {
+      clock: group.clock,
+      prng: this.prng.fork(),
+      send: (packet) => group.send(packet),
+      fail,
+    });
+    for (const { name } of this.clients.all) group.listeners.set(name, (packet) => this.clients.receive(packet));
+  }
+
+  /** @throws UsageError when the program cannot be started at all. */
+  async run(): Promise<LiveOutcome> {
+    // The nodes are in process groups of their own, which Ctrl-C does not reach.
+    const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'];
+    const close = (): void => this.group.close();
+    const leave = (signal: NodeJS.Signals): void => {
+      close();
+      process.kill(process.pid, signal);
+    };
+    process.once('exit', close);
+    for (const signal of signals) process.once(signal, leave);
+    try {
+      await this.begin();
+      if (this.breach === undefined) await this.strike();
+      if (this.breach === undefined) await this.recover();
+    } finally {
+      close();
+      process.off('exit', close);
+      for (const signal of signals) process.off(signal, leave);
+    }
+    return this.judge();
+  }
+
+  private readonly fail: Fail = (promise, detail, node) => {
+    if (this.breach !== undefined) return;
+    this.breach = { promise, detail, atMs: this.group.clock.now };
+    this.suspect = node;
+  };
+
+  private async begin(): Promise<void> {
+    const { group, clients } = this;
+    for (const node of group.replicas) node.start();
+    this.watchMemory();
+    await this.awaitNodes('did not answer init', (node) => node.isReady);
+    const error = group.replicas[0]?.startError;
+    if (error !== undefined) {
+      throw new UsageError(
+        `The program cannot be started (${error.message}). Name an executable file, or its interpreter first. Nothing was run.`,
+      );
+    }
+    if (this.breach !== undefined) return;
+    clients.start();
+    await this.awaitClients('before any fault, no write succeeded', () => clients.phase !== 'first');
+  }
+
+  private async strike(): Promise<void> {
+    const { group, options } = this;
+    const outside = new OutsideFaults(group, calmNetwork);
+    for (const { atMs: afterMs, fault } of drawLiveFaults(
+      this.prng,
+      group.replicas.map(({ id }) => id),
+      options,
+    )) {
+      group.clock.after(afterMs, () => {
+        const atMs = group.clock.now;
+        const aimed = 'victim' in fault ? { ...fault, victim: outside.find(fault.victim).id } : fault;
+        this.struck.push({ atMs, line: describeFault({ atMs, fault: aimed }) });
+        outside.inject(aimed);
+        group.recorder.look();
+      });
+    }
+    await this.pass(options.seconds, () => false);
+    outside.calmNetwork();
+  }
+
+  private async recover(): Promise<void> {
+    const { group, clients } = this;
+    group.recorder.note('The faults end.');
+    const sentBefore = new Map(group.replicas.map((node) => [node, node.messagesSent]));
+    for (const node of group.replicas) {
+      node.resume();
+      node.start();
+    }
+    clients.phase = 'last';
+    await this.awaitNodes('sent nothing after the faults', (node) => node.messagesSent !== sentBefore.get(node));
+    while (clients.unread.size > 0 && this.breach === undefined) {
+      const [key = 0] = clients.unread;
+      await this.awaitClients(`after the faults, no read of key ${key} succeeded`, () => !clients.unread.has(key));
+    }
+  }
+
+  private async awaitNodes(complaint: string, isDone: (node: NodeProcess) => boolean): Promise<void> {
+    const { hangSeconds } = this.options;
+    await this.pass(hangSeconds, () => this.group.replicas.every(isDone));
+    const late = this.group.replicas.find((node) => !isDone(node));
+    if (late !== undefined) this.fail('No Hang', `${late.id} ${complaint} within ${hangSeconds} s`, late.id);
+  }
+
+  private async awaitClients(complaint: string, isDone: () => boolean): Promise<void> {
+    const { hangSeconds } = this.options;
+    await this.pass(hangSeconds, isDone);
+    if (isDone()) return;
+    const mute = this.group.replicas.find((node) => node.messagesSent === 0)?.id;
+    if (mute !== undefined)
+      return this.fail('No Hang', `${mute} sent nothing after init within ${hangSeconds} s`, mute);
+    const last = this.clients.calls.slice(-6).map(describeCall);
+    this.fail('Liveness', [`${complaint} within ${hangSeconds} s`, ...last].join('\n'), this.group.leader?.id);
+  }
+
+  /** Lets real time pass, until the condition holds or a promise has broken. */
+  private async pass(seconds: number, isDone: () => boolean): Promise<void> {
+    const { clock, recorder } = this.group;
+    const endMs = clock.now + seconds * 1000;
+    let last = performance.now();
+    while (this.breach === undefined && clock.now < endMs && !isDone()) {
+      await sleep(1);
+      const now = performance.now();
+      clock.runUntil(clock.now + Math.min(now - last, turnMsMax));
+      recorder.look();
+      last = now;
+    }
+  }
+
+  private watchMemory(): void {
+    const { replicas, clock } = this.group;
+    const { memoryMb } = this.options;
+    const used = memoryOfGroups(replicas.flatMap(({ pid }) => pid ?? []));
+    for (const node of replicas) {
+      const mb = Math.round(used.get(node.pid ?? -1) ?? 0);
+      if (mb <= memoryMb) continue;
+      node.kill();
+      this.fail('Bounded Memory', `${node.id} took ${mb} MB, more than ${memoryMb} MB`, node.id);
+    }
+    clock.after(memoryEveryMs, () => this.watchMemory());
+  }
+
+  private judge(): LiveOutcome {
+    const { seed } = this;
+    const { recorder, replicas } = this.group;
+    const ofHistory = checkHistory(this.clients.calls);
+    // A wrong answer came before whatever ended the run.
+    const breach = ofHistory?.promise === 'Linearizability' ? ofHistory : (this.breach ?? ofHistory);
+    if (breach !== undefined) recorder.broken(breach.promise, breach.detail, breach.atMs);
+    const operations = { answered: 0, refused: 0, unknown: 0 };
+    for (const call of this.clients.calls) operations[outcomeOf(call)] += 1;
+    const stderr = replicas.find(({ id }) => id === this.suspect)?.stderr ?? '';
+    return {
+      seed,
+      breach,
+      operations,
+      messages: replicas.reduce((sum, node) => sum + node.messagesSent, 0),
+      faults: this.struck.filter(({ atMs }) => atMs <= (breach?.atMs ?? Infinity)).map(({ line }) => line),
+      stderr: stderr
+        .split('\n')
+        .filter(Boolean)
+        .slice(-12)
+        .map((line) => line.slice(0, 200)),
+      recording: recorder.finish({ title: `Your program: lin-kv, seed ${seed}`, world: 'live' }),
+    };
+  }
+}

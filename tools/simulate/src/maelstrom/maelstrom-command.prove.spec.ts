@@ -1,0 +1,87 @@
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { afterAll, describe, expect, it, jest } from '@jest/globals';
+import { readRecording } from '@toystore/contracts/recording';
+import { runTool, type Finished } from '../testing/run-tool.js';
+
+jest.setTimeout(300_000);
+const example = fileURLToPath(new URL('./example/raft.py', import.meta.url));
+const folder = mkdtempSync(join(tmpdir(), 'maelstrom-spec-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+function judge(flags: string, ...rest: string[]): Promise<Finished> {
+  return runTool(['maelstrom', ...`--hang-seconds 100 --seconds 1 --schedules 1 ${flags}`.trim().split(' '), ...rest]);
+}
+
+/** A node that answers init, and runs this code for every other message. */
+function nodeThat(code: string): string[] {
+  const script = `readline.createInterface({ input: process.stdin }).on('line', (line) => {
+    const { src, dest, body } = JSON.parse(line);
+    const send = (message) => console.log(JSON.stringify(message));
+    const reply = (answer) => send({ src: dest, dest: src, body: { in_reply_to: body.msg_id, ...answer } });
+    if (body.type === 'init') reply({ type: 'init_ok' });
+    else { ${code} }
+  });`;
+  return ['--', process.execPath, '-e', script];
+}
+
+describe("a program that speaks Maelstrom's protocol", () => {
+  it('is linearizable as the Raft in Python, and its messages and faults are recorded', async () => {
+    const file = join(folder, 'run.jsonl');
+
+    const { exitCode, output } = await judge(
+      '--faults all --seconds 6 --stretch 1 --seed 3',
+      '--record',
+      file,
+      'python3',
+      example,
+    );
+
+    const { recording, problems } = readRecording(readFileSync(file, 'utf8'));
+    const seen = recording?.events.map((event) =>
+      'topic' in event ? event.topic : 'state' in event ? event.state : event.kind,
+    );
+    expect(output).toContain('Every history was linearizable.');
+    expect([exitCode, problems]).toEqual([0, []]);
+    expect([...new Set(seen)]).toEqual(expect.arrayContaining(['vote', 'entries', 'cut', 'paused', 'dead']));
+  });
+
+  it("may forward a request under its client's name, and use the service lin-kv", async () => {
+    const { output } = await judge(
+      '--faults none',
+      ...nodeThat("send({ src, dest: dest === 'n1' ? 'lin-kv' : 'n1', body })"),
+    );
+
+    expect(output).toContain('Every history was linearizable.');
+  });
+
+  // prettier-ignore
+  it.each([
+    ['Linearizability', /error 20[^]*write \d+ → ok/, "reply(body.type === 'write' ? { type: 'write_ok' } : { type: 'error', code: 20 })", ''],
+    ['No Crash', /n1 ended by itself with exit code 3[^]*last words/, "console.error('last', 'words'); process.exit(3)", ''],
+    ['No Hang', /n1 .* within 1 s/, 'for (;;);', '--hang-seconds 1'],
+    ['No Flood', /n1 wrote \d+ messages/, "console.log('\\n'.repeat(200_000))", ''],
+    ['No Flood', /a line of more than/, "process.stdout.write('x'.repeat(5e6))", ''],
+    ['Bounded Memory', /n1 took \d+ MB, more than 150 MB/, 'globalThis.kept ??= Buffer.alloc(2e8, 1)', '--memory-mb 150'],
+    ['Protocol', /no message: got it/, "console.log('got it')", ''],
+    ['Protocol', /neither \w+_ok nor an error/, "reply({ type: 'ok' })", ''],
+    ['Protocol', /sent to "n9"/, "send({ src, dest: 'n9', body })", ''],
+  ])('breaks %s (%s), and the next schedule runs', async (promise, detail, code, flags) => {
+    const { exitCode, output } = await judge(`--nodes 1 --faults none --schedules 2 ${flags}`, ...nodeThat(code));
+
+    expect(output).toContain(`seed 2  FAILED: ${promise}`);
+    expect(output).toMatch(detail);
+    expect(exitCode).toBe(1);
+  });
+
+  it.each([
+    ['', /cannot be started .*ENOENT/],
+    ['--faults kil', /kill/],
+  ])('is not run from a wrong command line %s', async (flags, complaint) => {
+    const { exitCode, text } = await judge(flags, join(folder, 'gone'));
+
+    expect([exitCode, text]).toEqual([2, expect.stringMatching(complaint)]);
+  });
+});

@@ -1,0 +1,75 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, it, jest } from '@jest/globals';
+import { readRecording } from '@toystore/contracts/recording';
+import { manual, mends, starterWith, steps, type Change } from '../testing/exercise.js';
+import { runTool, type Finished } from '../testing/run-tool.js';
+
+jest.setTimeout(300_000);
+const folder = mkdtempSync(join(tmpdir(), 'own raft '));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+function judge(changes: readonly Change[], ...flags: string[]): Promise<Finished> {
+  writeFileSync(join(folder, 'raft.ts'), starterWith(changes));
+  return runTool(['own-raft', join(folder, 'raft.ts'), '--hang-seconds', '100', ...flags]);
+}
+
+describe('the exercise', () => {
+  it('begins with the verdict that the manual prints, and records it', async () => {
+    const file = join(folder, 'run.jsonl');
+
+    const { exitCode, output } = await judge([], '--record', file);
+
+    const { recording, problems } = readRecording(readFileSync(file, 'utf8'));
+    expect(output).toContain(/```text\n([^]*?)```/.exec(manual)?.[1]);
+    expect([exitCode, problems]).toEqual([1, []]);
+    expect(recording?.events.map(({ kind }) => kind)).toEqual(
+      expect.arrayContaining(['message', 'vote', 'role', 'entries', 'commit', 'broken']),
+    );
+  });
+
+  it.each([1, 2])('names the next rule after %i of its mends', async (done) => {
+    const { output } = await judge(mends.slice(0, done), '--stage', 'replication', '--schedules', '20');
+
+    expect(output).toContain(`Your Raft broke "${steps[done]?.promise}"`);
+  });
+
+  it('ends with a Raft that keeps every promise, also when it is spread over files', async () => {
+    writeFileSync(join(folder, 'limits.ts'), 'export enum Limit { Entries = 32 }');
+
+    const { exitCode, output } = await judge(
+      [...mends, ['= 32;', "= Limit.Entries; import { Limit } from './limits.js';"]],
+      '--schedules',
+      '50',
+    );
+
+    expect(output).toContain('Your Raft kept every promise.');
+    expect(exitCode).toBe(0);
+  });
+});
+
+describe('a program that takes its process with it', () => {
+  // prettier-ignore
+  it.each([
+    ['hangs', 'for (;;);', /"No Hang"[^]*hung for 2 s in /, ['--hang-seconds', '2']],
+    ['fills the heap', 'for (const all = []; ; ) all.push(new Array(1e5).fill(1));', /more than 300 MB in r\d\.receive/, ['--memory-mb', '300']],
+    ['fills buffers', 'const all = []; for (;;) if (all.length < 400) all.push(Buffer.alloc(1e6, 1));', /more than 300 MB/, ['--memory-mb', '300']],
+    ['exits', 'process.exit(7);', /exit code 7 in r\d\.receive/, []],
+    ['is killed', "process.kill(process.pid, 'SIGKILL');", /process died \(SIGKILL\)/, []],
+  ])('is told that it %s, and the next schedule runs', async (_harm, code, verdict, flags) => {
+    const place = 'const isFree';
+
+    const { exitCode, output } = await judge([[place, `${code} ${place}`]], '--stage', 'calm', ...flags);
+
+    expect(output).toMatch(/FAILED +2 of/);
+    expect(output).toMatch(verdict);
+    expect(exitCode).toBe(1);
+  });
+});
+
+it('refuses a file that is not there', async () => {
+  const { exitCode, text } = await runTool(['own-raft', join(folder, 'gone.ts')]);
+
+  expect([exitCode, text]).toEqual([2, expect.stringContaining('There is no file')]);
+});

@@ -1,0 +1,49 @@
+import { fork, type ChildProcess } from 'node:child_process';
+import type { OwnRaftPromise } from '../promises.js';
+import type { Job, JobResult } from './run-job.js';
+
+export interface SandboxOptions {
+  readonly file: string;
+  readonly hangSeconds: number;
+  readonly memoryMb: number;
+}
+
+/** Why the process of the sandbox ended. */
+export interface Stopped {
+  readonly promise: OwnRaftPromise;
+  readonly detail: string;
+  /** Which call into the student's code was running, counted from 1 in its schedule; 0 for none. */
+  readonly call: number;
+}
+
+/** Runs jobs in a process of their own, which is replaced when it hangs, swells or dies. A guard against mistakes only. */
+export class Sandbox {
+  private child: ChildProcess | undefined;
+
+  constructor(private readonly options: SandboxOptions) {}
+
+  async run(job: Job): Promise<JobResult | Stopped> {
+    if (this.child?.connected !== true) {
+      this.child = fork(new URL('./watchdog.js', import.meta.url), [JSON.stringify(this.options)], {
+        stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
+        serialization: 'advanced',
+      });
+    }
+    const { child } = this;
+    const result = await new Promise<JobResult | Stopped>((resolve) => {
+      const died = (why: unknown): void =>
+        resolve({ promise: 'No Crash', detail: `the program's process died (${String(why)})`, call: 0 });
+      child.removeAllListeners('close').removeAllListeners('error');
+      child.once('message', (message) => resolve(message as JobResult | Stopped));
+      child.on('error', died).on('close', (code, signal) => died(signal ?? `exit code ${code}`));
+      child.send(job);
+    });
+    if ('call' in result) this.close();
+    return result;
+  }
+
+  close(): void {
+    this.child?.kill('SIGKILL');
+    this.child = undefined;
+  }
+}

@@ -1,0 +1,42 @@
+import { calmNetwork, drawPlan, type FaultKind, type SchedulePlan, type TimedFault } from '@quorumkit/raft/testing';
+
+/** In the order in which a Raft is written. */
+export const stages = {
+  calm: 'one leader stays while nothing goes wrong',
+  elections: 'faults, no commands',
+  replication: 'faults and commands',
+} as const;
+
+export type Stage = keyof typeof stages;
+
+/** Faults that need more than figure 2 of the paper: membership, hand-overs, hints. */
+const beyondFigure2: readonly FaultKind[] = [
+  'loseStore',
+  'flipBit',
+  'changeMembership',
+  'transfer',
+  'stepDown',
+  'wrongGone',
+  'forgetLeader',
+];
+
+/** Long enough for a leader that lowers `nextIndex` by one a round trip, as the paper's does. */
+const recoveryMs = 120_000;
+
+/** The schedule that this project's own core meets under the same seed, less what the stage leaves out. */
+export function drawStage(stage: Stage, seed: number): SchedulePlan {
+  const drawn = drawPlan(seed, { recoveryMs });
+  const timeoutMs = drawn.group.raft.electionTimeoutMaxMs ?? 1000;
+  const faults = drawn.faults.flatMap(({ atMs, fault }): TimedFault[] => {
+    // A clock that jumps past the election timeout makes any Raft a candidate.
+    if (fault.kind === 'nominate')
+      return [{ atMs, fault: { kind: 'jumpClock', victim: fault.victim, byMs: timeoutMs } }];
+    return beyondFigure2.includes(fault.kind) ? [] : [{ atMs, fault }];
+  });
+  const group = { ...drawn.group, spares: 0, snapshotEvery: 0, noticesGoneProcesses: false };
+  const plan = { ...drawn, group, faults };
+  if (stage === 'replication') return plan;
+  const idle = { ...plan, clients: { ...plan.clients, count: 0 } };
+  if (stage === 'elections') return idle;
+  return { ...idle, group: { ...group, network: calmNetwork }, faults: [], faultsMs: 8 * timeoutMs };
+}

@@ -1,0 +1,87 @@
+// All that a Raft needs in order to be tested. The names are those of figure 2 of the Raft paper.
+
+/** Export this as `createNode`. The file is loaded anew at every start of every node. */
+export type CreateNode = (host: Host) => RaftNode;
+
+/** One server. Its methods are synchronous, and its four fields are read after every call. */
+export interface RaftNode {
+  readonly role: 'follower' | 'candidate' | 'leader';
+  readonly currentTerm: number;
+  /** `log[0]` is the entry at index 1. */
+  readonly log: readonly LogEntry[];
+  /** The host applies the entries through this index, and answers their clients. */
+  readonly commitIndex: number;
+  /** Called about every 10 ms. */
+  tick(): void;
+  receive(from: string, message: Message): void;
+  /** Called on a leader only, which appends the command to its log before it returns. */
+  propose(command: string): void;
+}
+
+/** The machine around a node. */
+export interface Host {
+  readonly id: string;
+  /** The other nodes: none to four. */
+  readonly peers: readonly string[];
+  readonly heartbeatMs: number;
+  /** Draw each election timeout between this and twice this. */
+  readonly electionTimeoutMs: number;
+  /** What the disk held at this start; at first term 0, no vote and no entries. */
+  readonly saved: PersistentState;
+  /** Milliseconds. May stand still, drift or jump ahead; never goes back. */
+  now(): number;
+  /** From 0 to below 1, seeded. */
+  random(): number;
+  /** Sends a copy, as JSON. Messages are lost, delayed, reordered and repeated. */
+  send(to: string, message: Message): void;
+  /** Returns when the state is on disk. The node may die before that. */
+  save(state: PersistentState): void;
+}
+
+export interface PersistentState {
+  readonly currentTerm: number;
+  readonly votedFor: string | null;
+  readonly log: readonly LogEntry[];
+}
+
+export interface LogEntry {
+  readonly term: number;
+  /** As given to `propose`; null for a no-op of the leader's own. */
+  readonly command: string | null;
+}
+
+/** Further fields of your own travel along. */
+export type Message = RequestVote | RequestVoteReply | AppendEntries | AppendEntriesReply;
+
+export interface RequestVote {
+  readonly type: 'RequestVote';
+  readonly term: number;
+  readonly lastLogIndex: number;
+  readonly lastLogTerm: number;
+}
+
+export interface RequestVoteReply {
+  readonly type: 'RequestVoteReply';
+  readonly term: number;
+  readonly voteGranted: boolean;
+}
+
+export interface AppendEntries {
+  readonly type: 'AppendEntries';
+  readonly term: number;
+  readonly prevLogIndex: number;
+  readonly prevLogTerm: number;
+  readonly entries: readonly LogEntry[];
+  readonly leaderCommit: number;
+}
+
+export interface AppendEntriesReply {
+  readonly type: 'AppendEntriesReply';
+  readonly term: number;
+  readonly success: boolean;
+  /**
+   * With success: `prevLogIndex + entries.length` of the request, since a reply does not say which request it answers.
+   * Without: yours to use, or to leave at 0.
+   */
+  readonly matchIndex: number;
+}
