@@ -27,7 +27,7 @@ function setUp(costMs = 0) {
   return { clock, applied, applier, failures, slices: () => progress };
 }
 
-function entries(from: number, to: number): Entry[] {
+function entries(from: number, to: number, bytes = 0): Entry[] {
   return Array.from({ length: to - from + 1 }, (_, offset) => ({
     index: (from + offset) as LogIndex,
     term: 1 as Term,
@@ -35,7 +35,7 @@ function entries(from: number, to: number): Entry[] {
     data: encodeCommand({
       stamp: { wallMs: 1, term: 1, leadingMs: 0 },
       key: undefined,
-      commandJson: String(from + offset),
+      commandJson: String(from + offset).padEnd(bytes),
     }),
   }));
 }
@@ -59,6 +59,14 @@ describe('Applier', () => {
 
     expect(applied).toEqual(Array.from({ length: 110 }, (_, offset) => offset + 1));
     expect(slices()).toBeGreaterThan(2);
+  });
+
+  it('ends a slice after the large entry that has used it up, so that a leader that replays its log is heard', () => {
+    const { applier, applied } = setUp(5);
+
+    applier.enqueue(entries(1, 100, 2000));
+
+    expect(applied).toEqual([1, 2]);
   });
 
   it('does not apply what a snapshot stands for that came meanwhile, and goes on behind it', async () => {

@@ -13,6 +13,7 @@ export interface ApplierListener {
 
 // Reading the clock for each of thousands of tiny applies would cost more than some of them.
 const entriesPerClockReading = 32;
+const tinyEntryBytesMax = 1024;
 
 /** Feeds committed entries to the state, in order, in slices that leave turns to everything else. */
 export class Applier {
@@ -83,7 +84,8 @@ export class Applier {
         const entry = this.queue[this.next++] as Entry;
         this.queuedBytes -= entry.data.length;
         this.listener.applied(entry, this.state.apply(entry));
-        if (this.next % entriesPerClockReading === 0 && this.clock.now() - started >= this.sliceMs) break;
+        const readsClock = entry.data.length > tinyEntryBytesMax || this.next % entriesPerClockReading === 0;
+        if (readsClock && this.clock.now() - started >= this.sliceMs) break;
       }
     } catch (error) {
       this.listener.failed(error);
