@@ -259,6 +259,7 @@ export class HttpPeerTransport implements PeerTransport {
       [bootHeader]: bootId,
       ...(group !== undefined && { [groupHeader]: group }),
     };
+    let couldSignAnew = false;
     way.post(
       {
         body,
@@ -267,6 +268,7 @@ export class HttpPeerTransport implements PeerTransport {
       },
       {
         refused: (answer) => {
+          couldSignAnew = true;
           const signature = signatureAfterRefusal(auth, call, answer);
           return signature && { ...headers, ...signature };
         },
@@ -278,7 +280,10 @@ export class HttpPeerTransport implements PeerTransport {
             return;
           }
           this.heard(peer.id, boot);
-          this.answered(peer, envelope, status, answer);
+          // Overtaken while the peer's challenge was being learned, which says nothing about its auth.
+          if (status === 401 && !couldSignAnew)
+            this.drop(envelope, `${peer.id} answered 401, and a later message is on its way`);
+          else this.answered(peer, envelope, status, answer);
         },
         failed: (error) => {
           this.unpark(peer);
