@@ -91,6 +91,11 @@ class MessagePairs {
 
   private pair({ from, to, kind: topic, isAnswer, request, isSent, text, ...note }: TracedMessage): void {
     const atMs = note.atMs - this.startMs;
+    // A trace tells of votes only in the words of their messages.
+    const term = Number(/vote for term (\d+)/.exec(text)?.[1] ?? 0);
+    if (isSent && term > 0 && this.recorder.hasChanged(from, 'term of its vote', term)) {
+      this.recorder.add({ kind: 'vote', node: from, candidate: isAnswer ? to : from, term }, atMs);
+    }
     const key = `${from} ${to} ${request} ${text}`;
     const half = this.halves.get(key);
     if (half === undefined || isSent === (half.heardMs === null)) {

@@ -17,6 +17,7 @@ describe('the lecture', () => {
 
   it('finds a rule by its number, and says what a wrong name may have meant', () => {
     expect(taughtCalled('3').mutant.name).toBe('vote-sent-before-durable');
+    expect(() => taughtCalled('0')).toThrow("'rules' lists 1 to");
     expect(() => taughtCalled('old-term-comit')).toThrow("Did you mean 'old-term-commit'?");
   });
 

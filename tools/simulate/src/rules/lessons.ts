@@ -2,6 +2,7 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import type { Lesson, Rule } from '@toystore/contracts/recording';
 import { campaignCalled } from '../campaigns.js';
+import { UsageError } from '../command-line/usage-error.js';
 import { mutantCalled } from '../mutants/choose.js';
 import type { Mutant } from '../mutants/mutant.js';
 import { plant, plantedMutant } from '../mutants/plant.js';
@@ -66,6 +67,11 @@ export function listRules({ all = false } = {}): Rule[] {
 export function taughtCalled(typed: string): Taught {
   const taught = allTaught();
   const mutants = taught.map(({ mutant }) => mutant);
+  if (/^\d+$/.test(typed) && taught[Number(typed) - 1] === undefined) {
+    throw new UsageError(
+      `There is no rule ${typed}. 'rules' lists 1 to ${listRules().length}, and 'rules --all' 1 to ${taught.length}. Nothing was run.`,
+    );
+  }
   return taught[Number(typed) - 1] ?? (taught[mutants.indexOf(mutantCalled(mutants, typed))] as Taught);
 }
 

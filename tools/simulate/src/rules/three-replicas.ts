@@ -44,7 +44,12 @@ export class ThreeReplicas {
   readonly listeners: Checker[] = [];
   harm: { readonly promise: string; readonly text: string } | undefined;
   private readonly leaders = new Map<number, string>();
-  private readonly committed: { readonly term: number; readonly by: string; readonly inTerm: number }[] = [];
+  private readonly committed: {
+    readonly term: number;
+    readonly by: string;
+    readonly inTerm: number;
+    readonly atMs: number;
+  }[] = [];
   /** By the id of a read: what was committed when it was asked. */
   private readonly owed: number[] = [];
 
@@ -100,7 +105,7 @@ export class ThreeReplicas {
     const { replica, before, after, effects } = observation;
     if (after.role === 'leader' && before.role !== 'leader') this.checkLeader(replica, after.term);
     for (const { index, term } of effects.committed) {
-      const first = (this.committed[index - 1] ??= { term, by: replica.id, inTerm: after.term });
+      const first = (this.committed[index - 1] ??= { term, by: replica.id, inTerm: after.term, atMs: this.clock.now });
       if (first.term === term) continue;
       this.harm ??= {
         promise: 'State Machine Safety',
@@ -129,7 +134,7 @@ export class ThreeReplicas {
       if (entry.inTerm >= term || leader.termAt(offset + 1) === entry.term) continue;
       this.harm ??= {
         promise: 'Leader Completeness',
-        text: `${leader.id} leads term ${term} without entry ${offset + 1} of term ${entry.term}, which ${entry.by} has committed. It puts another entry in its place.`,
+        text: `${leader.id} leads term ${term} without entry ${offset + 1} of term ${entry.term}, which ${entry.by} committed at ${entry.atMs} ms. Whoever follows this leader loses that entry.`,
       };
     }
   }
