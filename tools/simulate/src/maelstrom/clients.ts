@@ -7,7 +7,7 @@ const timeoutMs = 1000;
 const thinkMsMax = 100;
 const backOffMsMax = 800;
 /** Checking a key costs twice as much with each call that is open at one time, so keys take turns. */
-const limitsPerKey = { answers: 100, open: 9 };
+const limitsPerKey = { answers: 100, open: 9, lastReads: 3 };
 
 const clientsPerNode = 3;
 
@@ -48,6 +48,18 @@ export class Clients {
         onlyReads: offset === 0,
       })),
     );
+  }
+
+  /** All clients may make their last reads of one key at once. Leaving reads out never makes a history wrong. */
+  get history(): readonly Call[] {
+    const counts = new Map<number, number>();
+    return this.calls.filter((call) => {
+      const key = this.lastReads.get(call);
+      if (key === undefined || outcomeOf(call) !== 'answered') return true;
+      const count = (counts.get(key) ?? 0) + 1;
+      counts.set(key, count);
+      return count <= limitsPerKey.lastReads;
+    });
   }
 
   start(): void {
@@ -93,7 +105,8 @@ export class Clients {
 
   private draw({ onlyReads }: Client): Body & { readonly key: number } {
     const { prng } = this.around;
-    if (this.phase === 'last') return { type: 'read', key: [...this.unread][0] ?? this.key };
+    if (this.phase === 'last')
+      return { type: 'read', key: [...this.unread][this.calls.length % this.unread.size] ?? this.key };
     const answers = this.callsOfKey.filter((call) => outcomeOf(call) === 'answered');
     const open = this.callsOfKey.filter((call) => outcomeOf(call) === 'unknown');
     if (answers.length >= limitsPerKey.answers || open.length >= limitsPerKey.open) {

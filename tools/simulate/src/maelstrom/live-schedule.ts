@@ -137,8 +137,9 @@ export class LiveSchedule {
     clients.phase = 'last';
     await this.awaitNodes('sent nothing after the faults', (node) => node.messagesSent !== sentBefore.get(node));
     while (clients.unread.size > 0 && this.breach === undefined) {
-      const [key = 0] = clients.unread;
-      await this.awaitClients(`after the faults, no read of key ${key} succeeded`, () => !clients.unread.has(key));
+      const { size } = clients.unread;
+      const [key] = clients.unread;
+      await this.awaitClients(`after the faults, no read of key ${key} succeeded`, () => clients.unread.size < size);
     }
   }
 
@@ -190,10 +191,11 @@ export class LiveSchedule {
   private judge(): LiveOutcome {
     const { seed } = this;
     const { recorder, replicas } = this.group;
-    const ofHistory = checkHistory(this.clients.calls);
+    const ofHistory = checkHistory(this.clients.history);
     // A wrong answer came before whatever ended the run.
     const breach = ofHistory?.promise === 'Linearizability' ? ofHistory : (this.breach ?? ofHistory);
-    if (breach !== undefined) recorder.broken(breach.promise, breach.detail, breach.atMs);
+    // The picture itself shows the operations that the further lines list.
+    if (breach !== undefined) recorder.broken(breach.promise, breach.detail.split(/\n */, 2).join(': '), breach.atMs);
     const operations = { answered: 0, refused: 0, unknown: 0 };
     for (const call of this.clients.calls) operations[outcomeOf(call)] += 1;
     const stderr = replicas.find(({ id }) => id === this.suspect)?.stderr ?? '';

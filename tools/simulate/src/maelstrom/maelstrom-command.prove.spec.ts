@@ -32,7 +32,7 @@ describe("a program that speaks Maelstrom's protocol", () => {
     const file = join(folder, 'run.jsonl');
 
     const { exitCode, output } = await judge(
-      '--faults all --seconds 6 --stretch 1 --seed 3',
+      '--faults all --seconds 6 --stretch 1 --seed 5',
       '--record',
       file,
       'python3',
