@@ -28,6 +28,7 @@ for await (const line of createInterface({ input: compile.stdout })) {
 if (stderr.isTTY && isSaid) stderr.write(`\r${' '.repeat(50)}\r`);
 process.exitCode = compile.exitCode ?? (await new Promise((resolve) => compile.once('exit', resolve))) ?? 1;
 if (process.exitCode === 0) {
+  // eslint-disable-next-line @nx/enforce-module-boundaries -- the build runs what it has just compiled
   const { bundlePrograms } = await import('./packing/dist/bundling/bundle-programs.js');
   await bundlePrograms(join(import.meta.dirname, '..'));
 }
