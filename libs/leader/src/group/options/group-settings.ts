@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { hostname } from 'node:os';
+import { hostname, networkInterfaces } from 'node:os';
 import { InvalidOptionsError } from '../../primitives/errors/leader-errors.js';
 import type { CallAuthenticator } from '../../wire/signing/call-authenticator.js';
 import type { GroupOptions } from './group-options.js';
@@ -92,7 +92,14 @@ function soleMemberOf(
 ): readonly MemberSettings[] {
   if (engine?.kind !== 'sharedLog') return [];
   const id = nodeId ?? given('LEADER_NODE_ID') ?? `${machine}-${randomBytes(3).toString('hex')}`;
-  return [{ id, url: given('LEADER_URL') ?? `http://${machine}:${given('PORT') ?? '3000'}` }];
+  // The names of a Deployment's pods do not resolve.
+  const host = given('KUBERNETES_SERVICE_HOST') === undefined ? machine : (ownAddress() ?? machine);
+  return [{ id, url: given('LEADER_URL') ?? `http://${host}:${given('PORT') ?? '3000'}` }];
+}
+
+function ownAddress(): string | undefined {
+  const addresses = Object.values(networkInterfaces()).flatMap((each) => each ?? []);
+  return addresses.find(({ internal, family }) => !internal && family === 'IPv4')?.address;
 }
 
 function membersOf(members: readonly MemberSettings[] | string, group: string): readonly MemberOptions[] {

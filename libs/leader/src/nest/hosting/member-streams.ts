@@ -11,6 +11,8 @@ const drainMs = 500;
 /** Lets the other members of this process's groups turn a connection into a stream. */
 export class MemberStreams {
   private readonly hosts = new Set<StreamHost>();
+  private readonly servers = new Set<unknown>();
+  private readonly added: { group: HostedGroup; path: string; service: StreamService }[] = [];
 
   constructor(
     private readonly groups: () => readonly HostedGroup[],
@@ -19,12 +21,23 @@ export class MemberStreams {
 
   /** @param server what the application listens with; where that is none of Node's own (HTTP/2), single calls remain */
   openAt(server: unknown): void {
-    const services = this.groups().flatMap((group) => this.serviceOf(group) ?? []);
+    this.servers.add(server);
+    const services = [...this.groups().flatMap((group) => this.serviceOf(group) ?? []), ...this.added];
     // A listener without streams keeps Node's own way with requests for upgrades.
     if (services.length === 0 || !(server instanceof Server || server instanceof TlsServer)) return;
     const host = StreamHost.of(server as Server);
     this.hosts.add(host);
     for (const { path, service } of services) host.serve(path, service);
+  }
+
+  /** Serves streams of another package wherever the group's members reach this process. To be called before it starts. */
+  add(group: HostedGroup, path: string, service: StreamService): void {
+    this.added.push({ group, path, service });
+    for (const server of this.servers) this.openAt(server);
+  }
+
+  hasAdded(group: HostedGroup): boolean {
+    return this.added.some((added) => added.group === group);
   }
 
   async drain(): Promise<void> {

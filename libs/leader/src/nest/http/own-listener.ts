@@ -35,7 +35,9 @@ export class OwnListener implements OnApplicationBootstrap, OnApplicationShutdow
     // Whoever answers at a member's address before this is another process: the groups have to ask first.
     await this.groups.started;
     try {
-      const places = this.groups.all.filter(isCalledByOthers).map((group) => this.placeOf(group));
+      const places = this.groups.all
+        .filter((group) => isCalledByOthers(group, this.groups))
+        .map((group) => this.placeOf(group));
       const distinct = new Map(places.map((place) => [JSON.stringify(place), place]));
       for (const place of distinct.values()) this.servers.push(await this.listen(place));
     } catch (error) {
@@ -104,6 +106,11 @@ export class OwnListener implements OnApplicationBootstrap, OnApplicationShutdow
   }
 }
 
-function isCalledByOthers({ config, isObserver }: HostedGroup): boolean {
-  return !isObserver && config.ports.transport === undefined && (config.members.length > 1 || config.isJoining);
+function isCalledByOthers(group: HostedGroup, { memberStreams }: LeaderGroups): boolean {
+  const { config, isObserver } = group;
+  return (
+    !isObserver &&
+    config.ports.transport === undefined &&
+    (config.members.length > 1 || config.isJoining || memberStreams.hasAdded(group))
+  );
 }

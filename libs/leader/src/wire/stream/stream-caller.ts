@@ -43,6 +43,13 @@ export interface StreamReply {
   failed(error: Error): void;
 }
 
+/** Why no stream came about. */
+export interface StreamRefusal {
+  readonly why: string;
+  /** Of an ordinary answer in place of the upgrade. */
+  readonly status?: number | undefined;
+}
+
 /** After these the other side is asked again whether it upgrades, ms: when it could not be reached, and when it did not. */
 const retryPauseMs = 500;
 const refusedPauseMs = 10_000;
@@ -78,6 +85,11 @@ export class StreamCaller {
     return false;
   }
 
+  /** For a caller that has no other way: to be called first, and once. Resolves with nothing when the stream is open. */
+  open(): Promise<StreamRefusal | undefined> {
+    return new Promise((resolve) => this.openWhenDue(resolve));
+  }
+
   get inFlight(): number {
     return this.replies.size;
   }
@@ -110,7 +122,7 @@ export class StreamCaller {
     this.stream?.destroy();
   }
 
-  private openWhenDue(): void {
+  private openWhenDue(report?: (refusal: StreamRefusal | undefined) => void): void {
     const { now, baseUrl, path, parties, openTimeoutMs = openTimeoutMsDefault } = this.options;
     if (this.opening !== undefined || now() < this.openAgainAt) return;
     const callerNonce = newNonce();
@@ -125,20 +137,23 @@ export class StreamCaller {
       },
     });
     this.opening = request;
-    const failed = (pauseMs: number): void => {
+    const failed = (pauseMs: number, refusal: StreamRefusal): void => {
+      report?.(refusal);
       this.opening = undefined;
       this.openAgainAt = now() + pauseMs;
       request.destroy();
     };
     request.setTimeout(openTimeoutMs, () => request.destroy(new Error('no answer')));
-    request.on('error', () => failed(retryPauseMs));
+    request.on('error', ({ message }) => failed(retryPauseMs, { why: message }));
     // An ordinary answer: this process does not upgrade, or something before it does not let it.
-    request.on('response', () => failed(refusedPauseMs));
+    request.on('response', ({ statusCode: status }) =>
+      failed(refusedPauseMs, { why: `it answered ${status}`, status }),
+    );
     request.on('upgrade', (response, socket, early) => {
       if (!this.opened(callerNonce, response, socket, early)) {
         socket.destroy();
-        failed(refusedPauseMs);
-      }
+        failed(refusedPauseMs, { why: 'it has another secret' });
+      } else report?.(undefined);
     });
     request.end();
   }
