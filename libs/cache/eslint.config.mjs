@@ -6,13 +6,22 @@ export default [
   layers(import.meta.dirname, [
     ['trials'], // model checks and examples; not published
     ['testing'], // fakes and the simulator
-    ['module', 'cache-manager', 'publishing'], // what an application imports: to cache, or as the owner of the data
+    ['module', 'cache-manager', 'publishing', 'leader'], // what an application imports: to cache, or as the owner of the data
     ['fast-path'], // hits from ready bytes, in front of Nest
     ['interceptor', 'invalidation', 'lease', 'metrics'], // all other requests; the owner's DELETEs; heartbeats
+    ['instances'], // leases and changes among equal instances
     ['serving'], // `CoherentCache`: runs loads and holds what they bring
     ['calls'], // signed HTTP calls, timers, checks of options
     ['problem'], // errors as problem details
     ['protocol'], // messages between a cache and the owner
     ['core'], // the pure rules
   ]),
+  {
+    // Architecture invariant: the package works without @quorumkit/leader, which only `@quorumkit/cache/leader` loads.
+    files: ['src/**/*.ts'],
+    ignores: ['src/leader/**', '**/*.spec.ts'],
+    rules: {
+      '@typescript-eslint/no-restricted-imports': ['error', { patterns: ['@quorumkit/leader', '**/leader/*'] }],
+    },
+  },
 ];

@@ -5,6 +5,7 @@ import { UnversionedValueError } from '../serving/cache-errors.js';
 import type { CoherentCache } from '../serving/coherent-cache.service.js';
 import { toResult } from '../serving/load-result.js';
 import { loadedFrom } from '../serving/loaded.js';
+import type { OtherInstances } from '../serving/other-instances.js';
 
 /** Keyv's envelope of a stored value; `expires` is milliseconds of the wall clock. */
 interface KeyvEnvelope {
@@ -19,7 +20,7 @@ interface KeyvEnvelope {
  *   new enough; older ones are left out, which is a race and no mistake. It
  *   throws for what could never be stored: another service's value without a version (nobody could tell whether it is from before the
  *   last invalidation), and a key that is none of this cache.
- * - `delete` and `clear` also keep loads that are under way from storing.
+ * - `delete` and `clear` also keep loads that are under way from storing, and wait for the other instances.
  * - A ttl given to `set` counts up to the cache's `maxTtlMs`.
  */
 export class CoherentKeyvStore {
@@ -29,7 +30,9 @@ export class CoherentKeyvStore {
   constructor(private readonly cache: CoherentCache) {}
 
   async get<Value>(key: string): Promise<Value | undefined> {
-    return this.read(key) as Value | undefined;
+    const envelope = this.read(key);
+    if (envelope === undefined && isEntryKeyText(key)) this.cache.runtime.instances?.awaitedSets.missed(key);
+    return envelope as Value | undefined;
   }
 
   async has(key: string): Promise<boolean> {
@@ -38,11 +41,12 @@ export class CoherentKeyvStore {
 
   /** @throws UnusableCacheKeyError, UnversionedValueError */
   async set(key: string, envelope: KeyvEnvelope, ttlMs?: number): Promise<boolean> {
-    const { state, scheduler, counters, config } = this.cache.runtime;
+    const { state, scheduler, counters, config, instances } = this.cache.runtime;
     if (!isEntryKeyText(key)) throw new UnusableCacheKeyError(key, true);
     try {
       const result = toResult(config, key, loadedFrom(envelope.value), { keep: { ttlMs } });
-      return offer(state, key, result, scheduler.now()) === 'stored';
+      const store = () => offer(state, key, result, scheduler.now()) === 'stored';
+      return instances === undefined ? store() : await this.setAcross(instances, key, store);
     } catch (error) {
       if (error instanceof UnversionedValueError) counters.unversionedSetsRefused += 1;
       throw error;
@@ -50,11 +54,14 @@ export class CoherentKeyvStore {
   }
 
   async delete(key: string): Promise<boolean> {
-    return isCacheKey(key) && this.cache.invalidate(key) === 'dropped';
+    const wasHeld = isCacheKey(key) && this.cache.invalidate(key) === 'dropped';
+    await this.cache.acknowledged();
+    return wasHeld;
   }
 
   async clear(): Promise<void> {
     this.cache.clear();
+    await this.cache.acknowledged();
   }
 
   /** Least recently used first. */
@@ -68,6 +75,18 @@ export class CoherentKeyvStore {
   /** Nothing to listen to: no operation of this store fails. */
   on(): this {
     return this;
+  }
+
+  /** A `set` after a miss is a load, which the others need not hear of. Any other replaces what they hold. */
+  private async setAcross({ awaitedSets }: OtherInstances, key: CacheKey, store: () => boolean): Promise<boolean> {
+    const verdict = awaitedSets.judge(key);
+    if (verdict === 'fresh') return store();
+    if (verdict === 'overtaken') return false;
+    this.cache.invalidate(key);
+    // Stored first, so that a change that comes in while the others are told removes it.
+    const isStored = verdict === 'unasked' && store();
+    await this.cache.acknowledged();
+    return isStored;
   }
 
   private read(key: string): KeyvEnvelope | undefined {

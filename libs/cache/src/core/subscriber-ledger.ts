@@ -106,6 +106,8 @@ export interface Announcement {
   readonly sequence: number;
   /** False: deliver, but release the mutation at once. */
   readonly awaited: boolean;
+  /** A session that has dropped the keys itself, after the commit. */
+  readonly except?: string | undefined;
 }
 
 /**
@@ -118,6 +120,7 @@ export function announce(ledger: SubscriberLedger, change: Announcement, now: nu
   ledger.sequence = Math.max(ledger.sequence, change.sequence);
   for (const session of [...ledger.sessions.values()]) {
     if (session.leaseEndsAt === neverLeased) continue;
+    if (session.name === change.except) continue;
     // Its lease has run out and it now misses a change. Should it come back, it has to start empty.
     if (ledger.rules.forgetsWhoMissed(session.leaseEndsAt, now)) dropSession(ledger, session);
     else for (const key of change.keys) enqueue(ledger, session, key, change, now);
@@ -241,7 +244,7 @@ function nextDelivery(ledger: SubscriberLedger, pending: PendingKey): Delivery |
 }
 
 /** Oldest first, at most `invalidationsPerAnswerMax`; the rest waits for the next answer or its DELETE. */
-function outstandingOf(session: SubscribedSession): readonly PendingInvalidation[] {
+export function outstandingOf(session: SubscribedSession): readonly PendingInvalidation[] {
   const outstanding: PendingInvalidation[] = [];
   for (const { key, sent, queued } of session.pending.values()) {
     if (outstanding.length === invalidationsPerAnswerMax) break;

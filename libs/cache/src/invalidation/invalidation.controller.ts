@@ -11,7 +11,7 @@ import { invalidationHeaders, parseInvalidation } from './invalidation-request.j
 
 export const INVALIDATED_CACHE = Symbol.for('@quorumkit/cache:invalidated-cache');
 
-/** The owner's DELETE. Applying it and answering it are one synchronous turn: 204 means that nothing older is served from now on. */
+/** The owner's DELETE. Applying it and answering it are one synchronous turn, unless other instances have to be told: 204 means that nothing older is served from now on. */
 @Controller('cache')
 @UseGuards(CallAuthGuard)
 @UseFilters(CacheProblemFilter)
@@ -23,14 +23,20 @@ export class InvalidationController {
 
   @Delete(':collection/:name')
   @HttpCode(204)
-  invalidateKey(@Req() request: IncomingRequest, @Res({ passthrough: true }) response: unknown): void {
-    this.apply(request, response);
+  invalidateKey(
+    @Req() request: IncomingRequest,
+    @Res({ passthrough: true }) response: unknown,
+  ): Promise<void> | undefined {
+    return this.apply(request, response);
   }
 
   @Delete(':collection')
   @HttpCode(204)
-  invalidateCollection(@Req() request: IncomingRequest, @Res({ passthrough: true }) response: unknown): void {
-    this.apply(request, response);
+  invalidateCollection(
+    @Req() request: IncomingRequest,
+    @Res({ passthrough: true }) response: unknown,
+  ): Promise<void> | undefined {
+    return this.apply(request, response);
   }
 
   /** Why a request for the key would be answered the way it would be, now; with `epoch` and `sequence`, for who has seen that version. */
@@ -44,7 +50,7 @@ export class InvalidationController {
     throw invalidMessage([{ pointer: '/name', detail: 'must name one entry, not a group or a collection' }]);
   }
 
-  private apply(request: IncomingRequest, response: unknown): void {
+  private apply(request: IncomingRequest, response: unknown): Promise<void> | undefined {
     this.checkCapability(request);
     const parsed = parseInvalidation(request);
     if (!parsed.ok) throw invalidMessage(parsed.problems);
@@ -52,6 +58,7 @@ export class InvalidationController {
     const { httpAdapter } = this.adapterHost;
     httpAdapter.setHeader(response, invalidationHeaders.applied, applied);
     httpAdapter.setHeader(response, invalidationHeaders.session, session);
+    return this.cache.runtime.instances?.acknowledged();
   }
 
   private checkCapability({ headers }: IncomingRequest): void {

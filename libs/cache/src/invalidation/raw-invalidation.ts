@@ -29,6 +29,8 @@ export function createRawInvalidation(
   { verify, answered }: RawInvalidationOptions,
 ): (request: IncomingMessage, response: ServerResponse) => boolean {
   return (request, response) => {
+    // The answer has to wait for the other instances, and may be an error.
+    if (cache.runtime.instances !== undefined) return false;
     const invalidation = readInvalidation(request);
     if (invalidation === undefined) return false;
     // Before `verify`: who was let in once is answered here, because no second check would let the same call in.

@@ -5,6 +5,7 @@ import { leaseInForce, remainingMs, type Lease } from '../core/lease.js';
 import type { CacheCounters } from '../serving/cache-counters.js';
 import type { CacheRuntime } from '../serving/cache-runtime.js';
 import { invalidationOutcomes, invalidationSources } from '../serving/invalidation-tally.js';
+import { instanceStates } from '../serving/other-instances.js';
 import { registerSource, type MetricDefinition } from './metric-group.js';
 
 const requestResults = {
@@ -58,6 +59,20 @@ const invalidationsMetric: MetricDefinition = {
   labelNames: ['cache', 'source', 'outcome'],
 };
 
+const instanceStateMetric: MetricDefinition = {
+  name: 'cache_instance_state',
+  help: '1 for serving, or for the reason why this instance does not cache',
+  kind: 'gauge',
+  labelNames: ['cache', 'state'],
+};
+
+const changesMetric: MetricDefinition = {
+  name: 'cache_changes_total',
+  help: 'Changes of this instance by whether the leader confirmed them',
+  kind: 'counter',
+  labelNames: ['cache', 'outcome'],
+};
+
 /** Returns how to take the metrics of this cache away again. */
 function registerCacheMetrics(runtime: CacheRuntime): () => void {
   const { metrics, name } = runtime.config;
@@ -79,6 +94,7 @@ function registerCacheMetrics(runtime: CacheRuntime): () => void {
       ]),
     ),
     ...gauges(metrics, runtime),
+    ...ofInstances(metrics, runtime),
   ];
   return () => removals.forEach((remove) => remove());
 }
@@ -135,6 +151,20 @@ function gauges(registry: Registry | undefined, { config, state, scheduler }: Ca
     ]),
   );
   return [removeState, ...removals];
+}
+
+function ofInstances(registry: Registry | undefined, { config, instances }: CacheRuntime): (() => void)[] {
+  if (instances === undefined) return [];
+  const cache = config.name;
+  return [
+    registerSource(registry, instanceStateMetric, () => {
+      const current = instances.status().state;
+      return instanceStates.map((state) => ({ labels: { cache, state }, value: state === current ? 1 : 0 }));
+    }),
+    registerSource(registry, changesMetric, () =>
+      Object.entries(instances.counts).map(([outcome, value]) => ({ labels: { cache, outcome }, value })),
+    ),
+  ];
 }
 
 /** `in_force`: the cache serves. `expired`: the owner knows it, but has not been heard of in time. `asked`: it is registering. */

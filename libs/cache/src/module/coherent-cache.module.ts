@@ -1,5 +1,5 @@
 import { Module, type DynamicModule, type FactoryProvider, type ModuleMetadata } from '@nestjs/common';
-import { DiscoveryModule, ModulesContainer } from '@nestjs/core';
+import { DiscoveryModule, ModuleRef, ModulesContainer } from '@nestjs/core';
 
 import { MovingCaller } from '../calls/moving-caller.js';
 import { PoolCaller } from '../calls/pool-caller.js';
@@ -8,7 +8,7 @@ import { CacheInterceptor } from '../interceptor/cache.interceptor.js';
 import { LeaseRenewer } from '../lease/lease-renewer.js';
 import { CacheMetrics } from '../metrics/cache-metrics.js';
 import type { CoherentCacheOptions, OwnDataCacheOptions } from '../serving/cache-options.js';
-import { createRuntime } from '../serving/cache-runtime.js';
+import { createRuntime, type CacheRuntime } from '../serving/cache-runtime.js';
 import { CoherentCache } from '../serving/coherent-cache.service.js';
 import { leaseToItself } from '../serving/own-data.js';
 import { parseCacheOptions } from '../serving/parse-cache-options.js';
@@ -25,6 +25,8 @@ export interface CoherentCacheAsyncOptions extends Pick<ModuleMetadata, 'imports
 }
 
 const OPTIONS = Symbol.for('@quorumkit/cache:options');
+const RUNTIME = Symbol.for('@quorumkit/cache:runtime');
+const INSTANCE = Symbol.for('@quorumkit/cache:instance');
 
 const nothingSaid: OwnDataCacheOptions = Object.freeze({});
 
@@ -58,7 +60,14 @@ export class CoherentCacheModule {
           inject: options.inject ?? [],
           useFactory: options.useFactory as FactoryProvider['useFactory'],
         },
-        { provide: CoherentCache, inject: [OPTIONS, ModulesContainer], useFactory: createCoherentCache },
+        { provide: RUNTIME, inject: [OPTIONS, ModulesContainer], useFactory: createCacheRuntime },
+        { provide: INSTANCE, inject: [RUNTIME, ModuleRef], useFactory: joinInstances },
+        // After `INSTANCE`, so that nobody gets a cache that does not tell the others yet.
+        {
+          provide: CoherentCache,
+          inject: [RUNTIME, INSTANCE],
+          useFactory: (runtime: CacheRuntime) => new CoherentCache(runtime),
+        },
         { provide: LeaseRenewer, inject: [CoherentCache], useFactory: createLeaseRenewer },
         {
           provide: CacheMetrics,
@@ -72,12 +81,16 @@ export class CoherentCacheModule {
   }
 }
 
-function createCoherentCache(given: GivenOptions, application: ModulesContainer): CoherentCache {
+function createCacheRuntime(given: GivenOptions, application: ModulesContainer): CacheRuntime {
   const config = parseCacheOptions(given);
   refuseSecondCache(application, config);
   const runtime = createRuntime(config, leaseholderScheduler);
-  if (config.subscription === undefined) leaseToItself(runtime);
-  return new CoherentCache(runtime);
+  if (config.subscription === undefined && config.instances === undefined) leaseToItself(runtime);
+  return runtime;
+}
+
+function joinInstances(runtime: CacheRuntime, application: ModuleRef): object | null {
+  return runtime.config.instances?.join(runtime, application) ?? null;
 }
 
 /** Nobody grants a lease to who owns the data. */

@@ -1,4 +1,4 @@
-import { cacheKeyLengthMax } from '../core/cache-key.js';
+import { cacheKeyLengthMax, isCacheKey } from '../core/cache-key.js';
 
 /** A key that no cache could be told of. `definite`: found before anything was committed. */
 export class UnusableCacheKeyError extends Error {
@@ -11,7 +11,17 @@ export class UnusableCacheKeyError extends Error {
   ) {
     super(
       `A cache key is collection/name with at most ${cacheKeyLengthMax} characters, got ${String(key).slice(0, 100)}. ` +
+        suggestionFor(key) +
         (definite ? 'Nothing was committed.' : 'The change was committed; caches were not invalidated.'),
     );
   }
+}
+
+/** For a path, a key in the manner of Redis, and a single word. */
+function suggestionFor(key: unknown): string {
+  if (typeof key !== 'string' || key.length > 100 || isCacheKey(key)) return '';
+  const bare = key.replace(/^\/+/, '');
+  const meant = [bare, bare.replace(':', '/')].find(isCacheKey);
+  if (meant !== undefined) return `Write ${meant}. `;
+  return /^[\w-]+$/.test(bare) ? `Write <collection>/${bare} for one entry, or ${bare}/ for a whole collection. ` : '';
 }

@@ -4,6 +4,7 @@ import type { CallAuthentication } from '../calls/call-authenticator.js';
 import type { ServiceAddress } from '../calls/moving-caller.js';
 import type { EvictionPolicyName } from '../core/slots/eviction.js';
 import type { EvictionPolicy } from '../core/slots/slots.js';
+import type { AcrossInstances } from './other-instances.js';
 
 /** How a cache keeps what it is given, whoever owns the data. Durations are milliseconds. */
 export interface KeepingOptions {
@@ -39,6 +40,8 @@ export interface KeepingOptions {
 
 /** A cache in the process that owns the data: the application says itself what has changed (`mutate`, `invalidate`). */
 export interface OwnDataCacheOptions extends KeepingOptions {
+  /** `acrossInstances()` of `@quorumkit/cache/leader`, where several instances of the application change the same data. */
+  readonly instances?: AcrossInstances | undefined;
   readonly subscriberId?: undefined;
   readonly origin?: undefined;
   readonly callbackUrl?: undefined;
@@ -91,6 +94,7 @@ export interface CacheConfig {
   readonly metrics: Registry | false | undefined;
   /** Undefined when the data is this process's own. */
   readonly subscription: SubscriptionConfig | undefined;
+  readonly instances?: AcrossInstances | undefined;
 }
 
 /** How this process hears of what the owner of the data changes. */

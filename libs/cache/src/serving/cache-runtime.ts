@@ -7,6 +7,7 @@ import { zeroCounters, type CacheCounters } from './cache-counters.js';
 import type { CacheConfig } from './cache-options.js';
 import { InvalidationTally } from './invalidation-tally.js';
 import type { Payload } from './kept/payload.js';
+import type { OtherInstances } from './other-instances.js';
 import { PastRequests } from './past-requests.js';
 
 /** What the parts of one frontend's cache have in common. One in a process. */
@@ -26,6 +27,8 @@ export interface CacheRuntime {
   readonly capability: string;
   /** Called when an answer shows that the owner has restarted. */
   onEpochAhead: () => void;
+  /** Where equal instances share the data. */
+  instances?: OtherInstances;
 }
 
 export function createRuntime(config: CacheConfig, scheduler: Scheduler): CacheRuntime {

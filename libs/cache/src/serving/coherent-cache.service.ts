@@ -1,6 +1,6 @@
 import { Injectable } from '@nestjs/common';
 
-import { isCacheKey, type CacheKey } from '../core/cache-key.js';
+import { baseOf, isCacheKey, type CacheKey } from '../core/cache-key.js';
 import { flush, forecast } from '../core/cache-session.js';
 import { heldUnder, type Entry } from '../core/cache-state.js';
 import { forget, invalidate, type InvalidateOutcome } from '../core/coherent-cache.js';
@@ -15,6 +15,7 @@ import { sourceOf } from './invalidation-tally.js';
 import { AnswerForOne } from './kept/answer-for-one.js';
 import type { Payload } from './kept/payload.js';
 import { loadedFrom, type Unwrapped } from './loaded.js';
+import { everything } from './other-instances.js';
 import { ReadThrough, type Load, type LookUp, type Served } from './read-through.js';
 
 /**
@@ -39,7 +40,9 @@ export class CoherentCache {
    * one load. `load` may run up to four times when it is overtaken by invalidations. Everybody gets a copy.
    * @throws what `load` throws (never cached), FillTimeoutError, CacheOverloadedError, UnversionedValueError, UnusableGroupsError
    */
-  async fetch<T>(key: CacheKey, load: Load<T>, how: LookUp = {}): Promise<T | undefined> {
+  async fetch<T>(name: string, load: Load<T>, how: LookUp = {}): Promise<T | undefined> {
+    const key = name as CacheKey;
+    usableKey(baseOf(key));
     try {
       const { entry } = await this.readThrough.lookUp(key, load, how);
       return valueOf<T>(entry);
@@ -55,21 +58,23 @@ export class CoherentCache {
    * `fetch` for a function that returns the bare value: the same comes back on a miss and on a hit. Where another service
    * owns the data, the function returns `versioned(…)` or `absent(…)`, and what comes back is the value in it.
    */
-  async wrap<T>(key: CacheKey, load: (signal: AbortSignal) => T | Promise<T>, how: LookUp = {}): Promise<Unwrapped<T>> {
+  async wrap<T>(key: string, load: (signal: AbortSignal) => T | Promise<T>, how: LookUp = {}): Promise<Unwrapped<T>> {
     return (await this.fetch(key, async (signal) => loadedFrom(await load(signal)), how)) as Unwrapped<T>;
   }
 
   /**
    * Changes the process's own data, and ends what is held under the keys. `change` returns when the change is committed and
    * visible to readers. When this resolves, nobody who asks from then on is given anything from before it. The keys are
-   * invalidated also when `change` fails, because part of it may have happened.
-   * @throws what `change` throws, UnusableCacheKeyError and ForeignDataError before anything was changed
+   * invalidated also when `change` fails, because part of it may have happened. With `acrossInstances` that holds on
+   * all instances, and for a change inside another when the outermost one resolves.
+   * @throws what `change` throws, UnusableCacheKeyError and ForeignDataError before anything was changed; across instances
+   * ChangeRefusedError before the change, and ChangeUnacknowledgedError after it
    */
-  async mutate<T>(keys: CacheKey | readonly CacheKey[], change: () => T | Promise<T>): Promise<T> {
+  async mutate<T>(keys: string | readonly string[], change: () => T | Promise<T>): Promise<T> {
     const { subscription } = this.runtime.config;
     if (subscription !== undefined) throw new ForeignDataError(subscription.origin.receiver);
-    const changed = typeof keys === 'string' ? [keys] : keys;
-    for (const key of changed) if (!isCacheKey(key)) throw new UnusableCacheKeyError(key, true);
+    const changed = (typeof keys === 'string' ? [keys] : [...keys]).map(usableKey);
+    if (this.runtime.instances !== undefined) return this.runtime.instances.mutate(changed, change);
     try {
       return await change();
     } finally {
@@ -93,15 +98,16 @@ export class CoherentCache {
   /**
    * Applies the owner's news that the key (or every key of a `wholeCollection`, every entry of a `cacheGroup`) changed at `version`.
    * Without a version, and always in the process that owns the data: removes what is held and keeps loads under way from
-   * storing, whatever they bring.
+   * storing, whatever they bring. Other instances are told in the background: see `acknowledged`.
    * @throws UnusableCacheKeyError
    */
-  invalidate(key: CacheKey, version?: Version): InvalidateOutcome['applied'] {
+  invalidate(key: string, version?: Version): InvalidateOutcome['applied'] {
     const { state, invalidations, config } = this.runtime;
     if (!isCacheKey(key)) throw new UnusableCacheKeyError(key, true);
     if (version === undefined || config.subscription === undefined) {
       const applied = forget(state, key) ? 'dropped' : 'unchanged';
       invalidations.add('manual', applied);
+      this.runtime.instances?.dropped(key);
       return applied;
     }
     const { applied } = invalidate(state, key, version);
@@ -113,6 +119,15 @@ export class CoherentCache {
   clear(): void {
     flush(this.runtime.state);
     this.runtime.counters.flushesByHand += 1;
+    this.runtime.instances?.dropped(everything);
+  }
+
+  /**
+   * Resolves when every `invalidate` and `clear` so far holds on all instances; without `acrossInstances`, at once.
+   * @throws ChangeUnacknowledgedError
+   */
+  async acknowledged(): Promise<void> {
+    await this.runtime.instances?.acknowledged();
   }
 
   stats(): CacheStats {
@@ -139,6 +154,11 @@ export class CoherentCache {
   explain(key: CacheKey, minimum?: Version): CacheExplanation {
     return explain(this.runtime, key, minimum);
   }
+}
+
+function usableKey(key: string): CacheKey {
+  if (!isCacheKey(key)) throw new UnusableCacheKeyError(key, true);
+  return key;
 }
 
 function valueOf<T>(entry: Entry<Payload>): T | undefined {

@@ -8,7 +8,11 @@ import type { CacheRuntime } from './cache-runtime.js';
 import type { Payload } from './kept/payload.js';
 
 /** For a key under which only variants are held (one for each URL, or language), the explanation is that of one of them. */
-export function explain({ state, scheduler, past }: CacheRuntime, key: CacheKey, minimum?: Version): CacheExplanation {
+export function explain(
+  { state, scheduler, past, instances }: CacheRuntime,
+  key: CacheKey,
+  minimum?: Version,
+): CacheExplanation {
   const now = scheduler.now();
   const about = heldUnder(state, key) === undefined ? (variantHeldUnder(state, key) ?? key) : key;
   const held = heldUnder(state, about);
@@ -23,7 +27,10 @@ export function explain({ state, scheduler, past }: CacheRuntime, key: CacheKey,
     freshForMs: held === undefined ? undefined : Math.max(0, held.freshUntil - now),
     leaseRemainingMs: remainingMs(state.lease, now),
     ...outlook,
-    because: reason(state, { key, held, outlook, minimum }),
+    because:
+      instances !== undefined && outlook.wouldServe === 'pass'
+        ? `${instances.status().because}, so every request is loaded anew.`
+        : reason(state, { key, held, outlook, minimum }),
     pastRequests: past.of(key, now),
   };
 }

@@ -36,6 +36,7 @@ export function parseCacheOptions(options: CoherentCacheOptions | OwnDataCacheOp
   const config: CacheConfig = {
     name,
     subscription,
+    instances: instancesOf(check, options),
     capacity: check.integer('capacity', options.capacity, { min: 0, max: 100_000, fallback: defaults.capacity }),
     eviction:
       typeof options.eviction === 'function'
@@ -74,6 +75,17 @@ export function parseCacheOptions(options: CoherentCacheOptions | OwnDataCacheOp
 
 function isForSubscriber(options: CoherentCacheOptions | OwnDataCacheOptions): options is CoherentCacheOptions {
   return ofSubscribers.some((name) => options[name] !== undefined);
+}
+
+function instancesOf(check: OptionChecks, options: CoherentCacheOptions | OwnDataCacheOptions) {
+  const { instances } = options as OwnDataCacheOptions;
+  if (instances === undefined) return undefined;
+  check.must(
+    typeof instances?.join === 'function' && !Array.isArray(instances),
+    'instances must be what acrossInstances() of @quorumkit/cache/leader returns',
+  );
+  check.must(!isForSubscriber(options), "instances is for the application's own data: leave it out, or origin");
+  return instances;
 }
 
 function subscriptionOf(check: OptionChecks, options: CoherentCacheOptions): SubscriptionConfig {

@@ -1,6 +1,7 @@
 export type { HttpAnswer, HttpCall, HttpCaller } from '../calls/http-caller.js';
 export { PoolCaller, type PoolCallerOptions } from '../calls/pool-caller.js';
 export type { Scheduler } from '../calls/scheduler.js';
+export type { InstanceGroup } from '../instances/instance-group.js';
 export {
   createPublisherInMemory,
   createSubscriberInMemory,
@@ -16,6 +17,7 @@ export {
 export { createGate, type Gate } from './gate.js';
 export { describeLeaseRecord, InMemoryLeaseRecord } from './describe-lease-record.js';
 export { holdLease } from './hold-lease.js';
+export { createInstanceInMemory, type InstanceInMemory } from './instance-in-memory.js';
 export { ManualScheduler, settled } from './manual-scheduler.js';
 export {
   hunt,

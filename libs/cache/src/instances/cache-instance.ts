@@ -1,0 +1,150 @@
+import type { LoggerService } from '@nestjs/common';
+
+import type { Scheduler } from '../calls/scheduler.js';
+import type { CacheKey } from '../core/cache-key.js';
+import { leaseInForce } from '../core/lease.js';
+import { AwaitedSets } from '../serving/awaited-sets.js';
+import type { CacheRuntime } from '../serving/cache-runtime.js';
+import type { ChangeCounts, InstanceStatus, OtherInstances } from '../serving/other-instances.js';
+import { ChangeReports } from './change-reports.js';
+import { Changes } from './changes.js';
+import { LeaderTakesNoPartError, type InstanceGroup } from './instance-group.js';
+import type { InstanceConfig } from './instance-options.js';
+import { LeaderCalls, retryPauseMs, type Outcome } from './leader-calls.js';
+import { LeadershipProof } from './leadership-proof.js';
+import { LeaseAuthority } from './lease-authority.js';
+import { LeaseHolder } from './lease-holder.js';
+import { heartbeatMs, leaseMs, type Answer, type Call } from './messages.js';
+
+/** One of several equal instances: reads (`LeaseHolder`), writes (`Changes`), and at times leads (`LeaseAuthority`). */
+export class CacheInstance implements OtherInstances {
+  readonly awaitedSets: AwaitedSets;
+  private readonly leader: LeaderCalls;
+  private readonly holder: LeaseHolder;
+  private readonly reports: ChangeReports;
+  private readonly changes: Changes;
+  private authority: LeaseAuthority | undefined;
+  private isRunning = false;
+  private hasWarned = false;
+
+  /** @param leaderScheduler A clock that is never fast; that of the runtime is never slow. */
+  constructor(
+    private readonly runtime: CacheRuntime,
+    private readonly group: InstanceGroup,
+    private readonly config: InstanceConfig,
+    private readonly leaderScheduler: Scheduler,
+    private readonly logger?: LoggerService,
+  ) {
+    this.awaitedSets = new AwaitedSets(runtime);
+    this.leader = new LeaderCalls(group, runtime.scheduler, (term, call) => this.answer(term, call));
+    this.holder = new LeaseHolder(runtime, this.leader, config.serve);
+    this.reports = new ChangeReports(runtime, this.leader, config);
+    this.changes = new Changes(runtime, this.reports);
+  }
+
+  get counts(): ChangeCounts {
+    return this.changes.counts;
+  }
+
+  mutate<T>(keys: readonly CacheKey[], change: () => T | Promise<T>): Promise<T> {
+    return this.changes.mutate(keys, change);
+  }
+
+  dropped(key: CacheKey): void {
+    this.awaitedSets.overtake(key);
+    this.changes.dropped(key);
+  }
+
+  acknowledged(): Promise<void> {
+    return this.changes.acknowledged();
+  }
+
+  status(): InstanceStatus {
+    const { outage } = this.leader;
+    if (leaseInForce(this.runtime.state.lease, this.runtime.scheduler.now()))
+      return { state: 'serving', because: 'This instance holds a lease from the leader' };
+    if (!this.isRunning) return { state: 'stopped', because: 'The application has not started, or has ended' };
+    if (this.group.leader() === undefined)
+      return { state: 'no_leader', because: 'This instance knows no leader that could grant it a lease' };
+    if (outage !== undefined)
+      return { state: 'leader_unreachable', because: `This instance has no lease (${outage.cause.message})` };
+    if (this.holder.wantsLease)
+      return { state: 'awaiting_lease', because: 'This instance is waiting for a lease from the leader' };
+    const why = this.config.serve ? 'it is a command, or is shutting down' : 'serve: false';
+    return { state: 'tells_only', because: `This instance only tells of its changes (${why})` };
+  }
+
+  start(): void {
+    this.isRunning = true;
+    void this.beatUntilStopped();
+  }
+
+  /** To be called when `group.leader()` names another leader or term, or none. */
+  leaderChanged(): void {
+    this.authority?.close();
+    this.leader.hangUp('the leader has changed');
+  }
+
+  /** Answers a call that is meant for the leader of `term`. */
+  async answer(term: number, call: Call): Promise<Answer> {
+    const leader = this.group.leader();
+    if (leader?.isSelf !== true || leader.term !== term) return { kind: 'not-leader' };
+    if (this.authority?.term !== term) {
+      const proof = new LeadershipProof(this.group, term, () => this.runtime.scheduler.now());
+      this.authority = new LeaseAuthority(term, proof, this.leaderScheduler, this.config.changeMs);
+    }
+    return this.authority.answer(call);
+  }
+
+  /** Stops caching, and gives the changes under way `waitMs` to be confirmed. Later changes are still told. */
+  async leave(): Promise<void> {
+    const { scheduler } = this.runtime;
+    const deadline = scheduler.now() + this.config.waitMs;
+    const awaited = new Set(this.changes.open.map(({ id }) => id));
+    await Promise.all([this.holder.leave(), this.reports.tellOwed()]);
+    while (this.changes.open.some(({ id }) => awaited.has(id)) && scheduler.now() < deadline)
+      await this.leader.pause(retryPauseMs);
+  }
+
+  stop(): void {
+    this.isRunning = false;
+    this.changes.disableContext();
+    this.authority?.close();
+    this.leader.hangUp('the application has ended');
+  }
+
+  private async beatUntilStopped(): Promise<void> {
+    const { scheduler, counters } = this.runtime;
+    while (this.isRunning) {
+      const sentAt = scheduler.now();
+      const outcome = await this.holder.renew(this.changes.open);
+      if (outcome.kind === 'unanswered') {
+        counters.heartbeatsFailed += 1;
+        // The connection may be dead, or have reached another of the processes that share the leader's port.
+        this.leader.hangUp(outcome.cause.message);
+      } else void this.reports.tellOwed();
+      this.logOutage();
+      if (this.changes.open.length === 0) this.changes.disableContext();
+      const pauseMs = this.isSteady(outcome) ? Math.max(1, sentAt + heartbeatMs - scheduler.now()) : retryPauseMs;
+      if (outcome.kind !== 'granted' && this.isRunning) await this.leader.pause(pauseMs);
+    }
+  }
+
+  /** Asking again soon would bring nothing new. */
+  private isSteady(outcome: Outcome): boolean {
+    if (outcome.kind === 'unanswered') return outcome.cause instanceof LeaderTakesNoPartError;
+    return outcome.kind === (this.holder.wantsLease ? 'known' : 'done');
+  }
+
+  /** An election is over sooner, and is no news. */
+  private logOutage(): void {
+    const { outage } = this.leader;
+    const isLong = outage !== undefined && this.runtime.scheduler.now() - outage.since >= leaseMs;
+    if (isLong && !this.hasWarned) {
+      const changes = this.reports.tolerates(outage.cause) ? 'go on and are told later' : 'are refused';
+      this.logger?.warn(`Nothing is cached, and changes ${changes}: ${outage.cause.message}.`);
+    }
+    if (!isLong && this.hasWarned) this.logger?.log('The leader answers again.');
+    this.hasWarned = isLong;
+  }
+}

@@ -1,0 +1,170 @@
+import type { Cancel, Scheduler } from '../calls/scheduler.js';
+import type { CacheKey } from '../core/cache-key.js';
+import { unreachable } from '../core/invariant.js';
+import { openLedger, type LedgerLimits, type SubscriberLedger } from '../core/ledger-state.js';
+import { parseSession, type Session } from '../core/session.js';
+import {
+  acknowledge,
+  announce,
+  heartbeat,
+  nextLedgerDeadline,
+  outstandingOf,
+  subscribe,
+  takeDeliveries,
+  takeReleased,
+  unsubscribe,
+} from '../core/subscriber-ledger.js';
+import { everything } from '../serving/other-instances.js';
+import { quietMs, type LeadershipProof } from './leadership-proof.js';
+import { bounded, heartbeatMs, leaseMs, type Answer, type Call } from './messages.js';
+import { NotedChanges } from './noted-changes.js';
+
+type CallOf<Kind extends Call['kind']> = Extract<Call, { readonly kind: Kind }>;
+type Reply = (answer: Answer) => void;
+
+const limits: LedgerLimits = { leaseMs, renewGuardMs: heartbeatMs, subscribersMax: 512, pendingKeysMax: 10_000 };
+const done: Answer = { kind: 'done' };
+const notLeader: Answer = { kind: 'not-leader' };
+
+/** The leader's part for one term: grants leases, and confirms a change when each holder has dropped its keys or lost its lease. */
+export class LeaseAuthority {
+  private readonly ledger: SubscriberLedger;
+  private readonly noted: NotedChanges;
+  private readonly grantsFrom: number;
+  /** Changes that were noted by an earlier leader alone have committed by then. */
+  private voidsAt: number;
+  private readonly polls = new Map<string, Reply>();
+  private readonly confirmations = new Map<number, Reply>();
+  private timer: { readonly at: number; readonly cancel: Cancel } | undefined;
+
+  /** @param scheduler A clock that is never fast. */
+  constructor(
+    readonly term: number,
+    private readonly proof: LeadershipProof,
+    private readonly scheduler: Scheduler,
+    changeMs: number,
+  ) {
+    const isFirst = term === 1;
+    const electedAt = isFirst ? -Infinity : scheduler.now();
+    // Leases of earlier leaders are in no ledger.
+    this.ledger = openLedger(limits, { epoch: term, graceEndsAt: electedAt + leaseMs });
+    this.grantsFrom = electedAt + quietMs;
+    this.voidsAt = isFirst ? Infinity : this.grantsFrom + changeMs;
+    this.noted = new NotedChanges(changeMs);
+  }
+
+  async answer(call: Call): Promise<Answer> {
+    switch (call.kind) {
+      case 'register':
+        return this.register(call.session);
+      case 'heartbeat':
+        return this.renew(call);
+      case 'poll':
+        return this.poll(call);
+      case 'leave':
+        unsubscribe(this.ledger, call.session);
+        this.settle();
+        return done;
+      case 'note':
+        this.noted.heard(call.change, this.scheduler.now());
+        return (await this.proof.ageMs()) === undefined ? notLeader : done;
+      case 'tell':
+        return this.confirm(call);
+      default:
+        return unreachable(call);
+    }
+  }
+
+  /** The term is over: whoever waits has to ask the next leader. */
+  close(): void {
+    this.timer?.cancel();
+    for (const waiting of [this.polls, this.confirmations]) {
+      for (const reply of waiting.values()) reply(notLeader);
+      waiting.clear();
+    }
+  }
+
+  private register(name: string): Answer {
+    const facts = { id: name, session: parseSession(name) as Session, callbackUrl: '', capability: undefined };
+    const decision = subscribe(this.ledger, facts, this.scheduler.now());
+    this.settle();
+    return decision.kind === 'granted' ? decision : { kind: 'void' };
+  }
+
+  private async renew({ holder, open }: CallOf<'heartbeat'>): Promise<Answer> {
+    for (const change of open) this.noted.heard(change, this.scheduler.now());
+    const proofAgeMs = await this.proof.ageMs();
+    if (proofAgeMs === undefined) return notLeader;
+    const now = this.scheduler.now();
+    this.announceDue(now);
+    if (holder === undefined || now < this.grantsFrom) return done;
+    const beat = { ...holder, subscriberId: holder.session, epoch: this.term, acknowledged: [] };
+    const decision = heartbeat(this.ledger, beat, now);
+    this.settle();
+    if (decision.kind === 'void') return decision;
+    // A successor waits for one lease from its election, which may have been right after the proof began.
+    const grantedMs = Math.max(0, decision.leaseMs - proofAgeMs);
+    return { kind: 'known', leaseMs: grantedMs, invalidations: decision.invalidations };
+  }
+
+  /** Before each renewal and not by a timer, so that no lease that is granted later goes without it. */
+  private announceDue(now: number): void {
+    const due = bounded(this.noted.takeDue(now));
+    if (due.length > 0) this.announce(due);
+    if (now < this.voidsAt) return;
+    this.voidsAt = Infinity;
+    this.announce([everything]);
+  }
+
+  private poll({ session, acknowledged }: CallOf<'poll'>): Promise<Answer> {
+    for (const { key, sequence } of acknowledged) acknowledge(this.ledger, { session, key, sequence });
+    return new Promise((reply) => {
+      this.polls.get(session)?.({ kind: 'known', leaseMs: 0, invalidations: [] });
+      this.polls.set(session, reply);
+      this.settle();
+    });
+  }
+
+  private async confirm({ keys, ended, session }: CallOf<'tell'>): Promise<Answer> {
+    const proven = this.proof.ageMs();
+    const answer = await new Promise<Answer>((reply) => this.announce(keys, reply, session));
+    if ((await proven) === undefined) return notLeader;
+    for (const id of ended) this.noted.ended(id);
+    return answer;
+  }
+
+  private announce(keys: readonly CacheKey[], reply?: Reply, except?: string): void {
+    const sequence = this.ledger.sequence + 1;
+    if (reply !== undefined) this.confirmations.set(sequence, reply);
+    announce(this.ledger, { mutation: sequence, sequence, keys, awaited: true, except }, this.scheduler.now());
+    this.settle();
+  }
+
+  /** Answers whoever need not wait any longer. */
+  private settle(): void {
+    const { ledger } = this;
+    for (const sequence of takeReleased(ledger, this.scheduler.now())) {
+      this.confirmations.get(sequence)?.(done);
+      this.confirmations.delete(sequence);
+    }
+    // Only marks them as sent: a poll gets all that is not acknowledged, which makes up for answers that were lost.
+    takeDeliveries(ledger);
+    for (const [name, reply] of this.polls) {
+      const session = ledger.sessions.get(name);
+      if (session?.pending.size === 0) continue;
+      this.polls.delete(name);
+      reply(session ? { kind: 'known', leaseMs: 0, invalidations: outstandingOf(session) } : { kind: 'void' });
+    }
+    this.settleAgainAt(nextLedgerDeadline(ledger));
+  }
+
+  private settleAgainAt(at: number): void {
+    if (at >= (this.timer?.at ?? Infinity)) return;
+    this.timer?.cancel();
+    const cancel = this.scheduler.after(Math.max(1, at - this.scheduler.now()), () => {
+      this.timer = undefined;
+      this.settle();
+    });
+    this.timer = { at, cancel };
+  }
+}

@@ -1,0 +1,88 @@
+import {
+  beginSession,
+  endSession,
+  takeGrant,
+  takeLeaseAnswer,
+  type PendingInvalidation,
+} from '../core/cache-session.js';
+import { formatSession } from '../core/session.js';
+import type { CacheRuntime } from '../serving/cache-runtime.js';
+import { sourceOf } from '../serving/invalidation-tally.js';
+import { ownVersion } from '../serving/own-data.js';
+import { dropKey } from './drop-key.js';
+import { retryPauseMs, type LeaderCalls, type Outcome } from './leader-calls.js';
+import { heartbeatMs, leaseMs, type OpenChange, type Registration } from './messages.js';
+
+/** An instance's part as a reader: holds a lease from the leader, and drops what the leader names. */
+export class LeaseHolder {
+  private ordinal = 0;
+  private registration: Registration | undefined;
+
+  constructor(
+    private readonly runtime: CacheRuntime,
+    private readonly leader: LeaderCalls,
+    public wantsLease: boolean,
+  ) {}
+
+  /** One registration or heartbeat. */
+  async renew(open: readonly OpenChange[]): Promise<Outcome> {
+    const { state, scheduler } = this.runtime;
+    const holder = this.registration;
+    // Only with a leader that answers: each attempt empties the cache.
+    if (holder === undefined && this.wantsLease && this.leader.outage === undefined) return this.register();
+    const sentAt = scheduler.now();
+
+    const outcome = await this.leader.ask({ kind: 'heartbeat', holder, open }, leaseMs);
+
+    if (holder === undefined) return outcome;
+    if (outcome.kind === 'void') this.lose(holder);
+    if (outcome.kind !== 'known') return outcome;
+    for (const { key } of outcome.invalidations) dropKey(this.runtime, key, 'heartbeat');
+    const times = { sentAt, receivedAt: scheduler.now(), leaseMs: outcome.leaseMs };
+    takeLeaseAnswer(state, { session: holder.session, ...ownVersion, ...times, invalidations: [] });
+    return outcome;
+  }
+
+  /** Caches nothing from now on, and gives the lease back so that no change waits for its end. */
+  async leave(): Promise<void> {
+    const holder = this.registration;
+    this.wantsLease = false;
+    this.registration = undefined;
+    endSession(this.runtime.state);
+    if (holder !== undefined) await this.leader.ask({ kind: 'leave', session: holder.session }, heartbeatMs);
+  }
+
+  private async register(): Promise<Outcome> {
+    const { state, instance, counters } = this.runtime;
+    this.ordinal += 1;
+    const session = formatSession({ instance, ordinal: this.ordinal });
+    beginSession(state, session);
+
+    const outcome = await this.leader.ask({ kind: 'register', session }, leaseMs);
+
+    if (outcome.kind === 'granted' && takeGrant(state, session, { epoch: ownVersion.epoch, number: outcome.grant })) {
+      counters[counters.flushesAtStart === 0 ? 'flushesAtStart' : 'flushesForSession'] += 1;
+      this.registration = { session, grant: outcome.grant };
+      void this.poll(this.registration);
+    }
+    return outcome;
+  }
+
+  private async poll(holder: Registration): Promise<void> {
+    let acknowledged: readonly PendingInvalidation[] = [];
+    while (this.registration === holder) {
+      const outcome = await this.leader.ask({ kind: 'poll', session: holder.session, acknowledged });
+      if (outcome.kind === 'known') {
+        acknowledged = outcome.invalidations;
+        for (const { key } of acknowledged) dropKey(this.runtime, key, sourceOf(key));
+      } else if (outcome.kind === 'void') this.lose(holder);
+      else await this.leader.pause(retryPauseMs);
+    }
+  }
+
+  private lose(holder: Registration): void {
+    if (this.registration !== holder) return;
+    this.registration = undefined;
+    this.runtime.counters.sessionVoids += 1;
+  }
+}

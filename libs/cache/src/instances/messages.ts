@@ -1,0 +1,79 @@
+import { isCacheKey, type CacheKey } from '../core/cache-key.js';
+import type { PendingInvalidation } from '../core/cache-session.js';
+import { parseSession } from '../core/session.js';
+import { isVersionPart } from '../core/version.js';
+import { everything } from '../serving/other-instances.js';
+
+/** No option: a leader waits for the leases of the one before it, which may run another release. */
+export const leaseMs = 2_000;
+export const heartbeatMs = 500;
+
+/** More keys in one message stand for `everything`. */
+export const keysPerChangeMax = 1_000;
+
+/** A change that has begun, and that no leader has confirmed. */
+export interface OpenChange {
+  readonly id: string;
+  readonly keys: readonly CacheKey[];
+}
+
+export interface Registration {
+  readonly session: string;
+  readonly grant: number;
+}
+
+/** What an instance asks of the leader. The leader calls nobody: it answers a `poll` when it has invalidations. */
+export type Call =
+  | { readonly kind: 'register'; readonly session: string }
+  | { readonly kind: 'heartbeat'; readonly holder: Registration | undefined; readonly open: readonly OpenChange[] }
+  | { readonly kind: 'poll'; readonly session: string; readonly acknowledged: readonly PendingInvalidation[] }
+  | { readonly kind: 'leave'; readonly session: string }
+  | { readonly kind: 'note'; readonly change: OpenChange }
+  | {
+      readonly kind: 'tell';
+      readonly keys: readonly CacheKey[];
+      /** The changes that certainly write nothing any more. */
+      readonly ended: readonly string[];
+      /** Of the caller, which has dropped the keys already. */
+      readonly session: string | undefined;
+    };
+
+export type Answer =
+  | { readonly kind: 'done' }
+  | { readonly kind: 'granted'; readonly grant: number }
+  | { readonly kind: 'known'; readonly leaseMs: number; readonly invalidations: readonly PendingInvalidation[] }
+  /** The session has ended, or could not begin. */
+  | { readonly kind: 'void' }
+  | { readonly kind: 'not-leader' };
+
+/** Each key once; `everything` where they are too many. */
+export function bounded(keys: Iterable<CacheKey>): readonly CacheKey[] {
+  const distinct = new Set(keys);
+  return distinct.size > keysPerChangeMax ? [everything] : [...distinct];
+}
+
+const fieldsOf = (value: unknown) => Object(value) as Readonly<Record<string, unknown>>;
+const isListOf = (value: unknown, isItem: (item: unknown) => boolean) => Array.isArray(value) && value.every(isItem);
+const isKey = (value: unknown) => value === everything || isCacheKey(value);
+const isId = (value: unknown) => parseSession(value) !== undefined;
+const isChange = (value: unknown) => isId(fieldsOf(value)['id']) && isListOf(fieldsOf(value)['keys'], isKey);
+const isInvalidation = (value: unknown) => isKey(fieldsOf(value)['key']) && isVersionPart(fieldsOf(value)['sequence']);
+
+export function isCall(value: unknown): value is Call {
+  const { kind, session, holder, open, acknowledged, change, keys, ended } = fieldsOf(value);
+  switch (kind) {
+    case 'register':
+    case 'leave':
+      return isId(session);
+    case 'heartbeat':
+      return (holder === undefined || isId(fieldsOf(holder)['session'])) && isListOf(open, isChange);
+    case 'poll':
+      return isId(session) && isListOf(acknowledged, isInvalidation);
+    case 'note':
+      return isChange(change);
+    case 'tell':
+      return isListOf(keys, isKey) && isListOf(ended, isId);
+    default:
+      return false;
+  }
+}

@@ -1,0 +1,96 @@
+import { Server } from 'node:http';
+import { Server as TlsServer } from 'node:https';
+
+import { Logger, type OnApplicationShutdown, type OnModuleDestroy, type OnModuleInit } from '@nestjs/common';
+import { HttpAdapterHost, type ModuleRef } from '@nestjs/core';
+import type { ElectionState, HostedGroup } from '@quorumkit/leader';
+import { distinctUntilChanged, type Subscription } from 'rxjs';
+
+import { CacheOptionsError } from '../calls/options-error.js';
+import { systemScheduler } from '../calls/scheduler.js';
+import { invariant } from '../core/invariant.js';
+import { CacheInstance } from '../instances/cache-instance.js';
+import type { InstanceGroup } from '../instances/instance-group.js';
+import type { InstanceConfig } from '../instances/instance-options.js';
+import type { Answer, Call } from '../instances/messages.js';
+import type { CacheRuntime } from '../serving/cache-runtime.js';
+import { findGroup } from './find-group.js';
+import { InstanceStreams } from './instance-streams.js';
+
+/** Runs a `CacheInstance` on a group of `LeaderModule`, from the application's start to its end. */
+export class GroupMember implements InstanceGroup, OnModuleInit, OnModuleDestroy, OnApplicationShutdown {
+  private readonly instance: CacheInstance;
+  private joined: { readonly group: HostedGroup; readonly streams: InstanceStreams; state: ElectionState } | undefined;
+  private following: Subscription | undefined;
+
+  constructor(
+    private readonly runtime: CacheRuntime,
+    private readonly application: ModuleRef,
+    config: InstanceConfig,
+    private readonly groupName: string | undefined,
+  ) {
+    this.instance = new CacheInstance(runtime, this, config, systemScheduler, new Logger('CoherentCache'));
+    runtime.instances = this.instance;
+  }
+
+  onModuleInit(): void {
+    const { instance } = this;
+    const { groups, group } = findGroup(this.application, this.groupName);
+    this.refuseHttp2();
+    const streams = new InstanceStreams(group, this.runtime.config.name);
+    const service = streams.service((term, call) => instance.answer(term, call));
+    groups.memberStreams.add(group, streams.path, service);
+    const joined = (this.joined = { group, streams, state: group.election.state() });
+    this.following = group.election.state$.pipe(distinctUntilChanged(namesSameLeader)).subscribe((state) => {
+      joined.state = state;
+      instance.leaderChanged();
+    });
+    void groups.started.then(() => {
+      // A command often ends without a shutdown, and changes would wait for its lease.
+      if (group.isObserver) void instance.leave();
+      instance.start();
+    });
+  }
+
+  /** The first hook of a shutdown: the group still has its leader. */
+  onModuleDestroy(): Promise<void> {
+    return this.instance.leave();
+  }
+
+  onApplicationShutdown(): void {
+    this.following?.unsubscribe();
+    this.instance.stop();
+    this.joined = undefined;
+  }
+
+  leader(): ReturnType<InstanceGroup['leader']> {
+    const state = this.joined?.state;
+    return state?.leaderUrl === undefined ? undefined : { term: state.term, isSelf: state.role === 'leader' };
+  }
+
+  async proveLeadership(): Promise<number> {
+    invariant(this.joined !== undefined, 'only a member leads');
+    return (await this.joined.group.election.verifyLeader()).term;
+  }
+
+  call(term: number, call: Call): Promise<Answer> {
+    invariant(this.joined !== undefined, 'only a member knows a leader');
+    return this.joined.streams.call(this.joined.state, term, call);
+  }
+
+  hangUp(): void {
+    this.joined?.streams.hangUp();
+  }
+
+  private refuseHttp2(): void {
+    const server: unknown = this.application.get(HttpAdapterHost, { strict: false }).httpAdapter?.getHttpServer();
+    if (server === undefined || server instanceof Server || server instanceof TlsServer) return;
+    throw new CacheOptionsError('acrossInstances', [
+      'instances reach each other by an upgrade of HTTP/1.1, which this listener cannot do: end HTTP/2 in a proxy before it',
+    ]);
+  }
+}
+
+function namesSameLeader(one: ElectionState, other: ElectionState): boolean {
+  return (['term', 'role', 'leader', 'leaderUrl'] as const).every((field) => one[field] === other[field]);
+}

@@ -1,0 +1,25 @@
+import type { Scheduler } from '../calls/scheduler.js';
+import { CacheInstance } from '../instances/cache-instance.js';
+import type { InstanceGroup } from '../instances/instance-group.js';
+import { parseInstanceOptions, type InstanceOptions } from '../instances/instance-options.js';
+import { createRuntime } from '../serving/cache-runtime.js';
+import { CoherentCache } from '../serving/coherent-cache.service.js';
+import { parseCacheOptions } from '../serving/parse-cache-options.js';
+
+export interface InstanceInMemory {
+  readonly cache: CoherentCache;
+  readonly instance: Pick<CacheInstance, 'answer' | 'leaderChanged' | 'leave' | 'stop'>;
+}
+
+/** One of several equal instances, started, on a group and a clock of the caller's: for simulations. */
+export function createInstanceInMemory(
+  group: InstanceGroup,
+  scheduler: Scheduler,
+  options: InstanceOptions = {},
+): InstanceInMemory {
+  const runtime = createRuntime(parseCacheOptions({ metrics: false }), scheduler);
+  const instance = new CacheInstance(runtime, group, parseInstanceOptions(options), scheduler);
+  runtime.instances = instance;
+  instance.start();
+  return { cache: new CoherentCache(runtime), instance };
+}
