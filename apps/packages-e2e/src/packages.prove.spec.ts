@@ -2,7 +2,9 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { hasPostgres } from '@quorumkit/leader/testing';
 import { aloneInItsGroup, expectThreeToCountTogether, expectToCountOnAfterAKill, untilTrue } from './counting.js';
+import { expectThreeToShowEachChange } from './equal-instances.js';
 import {
   copyFixtures,
   installInto,
@@ -49,13 +51,14 @@ describe('a NestJS 12 application of ES modules', () => {
     application = join(folder, 'nest12');
     const nest = ['common', 'core', 'platform-fastify', 'platform-express'].map((name) => `@nestjs/${name}@12`);
     await installInto(application, { type: 'module' }, [
-      ...[...nest, ...common, '@types/express@5'],
+      ...[...nest, ...common, '@types/express@5', 'pg@8', '@types/pg@8'],
       ...[...forgeryProtection, ...libraries],
     ]);
     copyFixtures('both', join(application, 'src'));
     copyFixtures('nest12', join(application, 'src'));
     await writeFile(join(application, 'src/job.ts'), onLoopback(programsIn('libs/leader/README.md')[0]));
     await writeFile(join(application, 'src/counter.ts'), onLoopback(counterProgram()));
+    await writeFile(join(application, 'src/instances.ts'), programsIn('docs/cache-instances.md').join(''));
     for (const [index, program] of programsIn('libs/cache/README.md').entries())
       await writeFile(join(application, `src/cache-${index + 1}.ts`), program);
     await writeFile(
@@ -133,6 +136,13 @@ describe('a NestJS 12 application of ES modules', () => {
       await Promise.all(running.map((program) => program.end('SIGTERM')));
     }
   });
+
+  (hasPostgres ? it : it.skip)(
+    'runs three instances of the program for one database, and kills their leader',
+    async () => {
+      await expectThreeToShowEachChange(application, 'dist/instances.js');
+    },
+  );
 
   it('shows no product from before a sale, on Fastify and on Express', async () => {
     const seen = await run(application, process.execPath, 'dist/sale.js');

@@ -2,6 +2,7 @@ import { Command, InvalidArgumentError } from 'commander';
 import { benchCache } from './cache-bench.js';
 import { benchFailover, killsDefault } from './failover.js';
 import { benchGrowth } from './growth.js';
+import { benchInstances } from './instances.js';
 import { benchLogStore } from './log-store-bench.js';
 import { type Measurement, measurementAsMarkdown, printMeasurement } from './measurement.js';
 import { benchOrders } from './orders.js';
@@ -27,6 +28,7 @@ const rounds = (): { rounds?: number } => {
 
 const measurements: Record<string, () => Promise<Measurement | readonly Measurement[]>> = {
   cache: () => benchCache(),
+  instances: () => benchInstances(rounds()),
   orders: () => benchOrders(rounds()),
   overload: () => benchOverload(),
   growth: () => benchGrowth(),
@@ -46,7 +48,7 @@ const program = new Command('bench')
   .option('--kills <n>', 'how many leaders the failover measurement kills', positiveCount, String(killsDefault))
   .option(
     '--rounds <n>',
-    'how often orders, restart, split, lists, commits and log measure everything, in turns',
+    'how often instances, orders, restart, split, lists, commits and log measure everything, in turns',
     positiveCount,
   )
   .option('--markdown', 'print tables for a document')

@@ -3,6 +3,8 @@ import { moduleMutants } from './cache/modules/module-mutants.js';
 import { cachePromises, modulePromises } from './cache/promises.js';
 import type { Campaign, Simulation } from './campaign/campaign.js';
 import { unknown } from './command-line/choices.js';
+import { instanceMutants } from './instances/mutants.js';
+import { instancePromises } from './instances/promises.js';
 import { knownLeaderBugs, knownOrderBugs, knownRaftBugs } from './known-bugs/subjects.js';
 import { leaderMutants } from './leader/mutants/leader-mutants.js';
 import { leaderPromises } from './leader/promises.js';
@@ -82,6 +84,26 @@ export const campaigns: readonly Campaign[] = [
     promises: modulePromises,
     mutants: moduleMutants,
     simulation: async () => (await import('./cache/modules/simulation.js')).simulation,
+  },
+  {
+    name: 'instances',
+    sentence: 'The caches of equal instances on one database.',
+    world: 'virtual',
+    faults: 'deaths around the commit, new leaders, cuts, pauses, late messages',
+    shoppers: 'read, change, roll back, and nest changes',
+    promises: instancePromises,
+    mutants: instanceMutants,
+    simulation: async () => (await import('./instances/simulation.js')).simulation,
+  },
+  {
+    name: 'instances-live',
+    sentence: 'Every answer of five instances on one PostgreSQL is checked for an old price.',
+    world: 'live',
+    faults: 'deaths, pauses and cuts of leaders and followers',
+    shoppers: 'four writers, and readers at every instance',
+    promises: { Acknowledged: instancePromises.Acknowledged },
+    mutants: [],
+    command: async (command) => (await import('./instances/live/live-command.js')).define(command),
   },
   {
     name: 'chaos',

@@ -98,7 +98,9 @@ describe('the address of an instance on a shared log', () => {
   it('is an IP address in a Kubernetes pod, and the name of the machine elsewhere', () => {
     const settings = { name: 'main', engine: { kind: 'sharedLog' } } as never;
     const urlIn = (environment: Record<string, string>) => completeGroup(settings, environment, 'pod').members[0]?.url;
-    const own = Object.values(networkInterfaces()).flat().find((each) => each?.family === 'IPv4' && !each.internal);
+    const own = Object.values(networkInterfaces())
+      .flat()
+      .find((each) => each?.family === 'IPv4' && !each.internal);
 
     expect(urlIn({})).toBe('http://pod:3000');
     expect(urlIn({ KUBERNETES_SERVICE_HOST: '127.0.0.1' })).toBe(`http://${own?.address ?? 'pod'}:3000`);

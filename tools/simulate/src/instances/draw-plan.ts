@@ -1,0 +1,48 @@
+import { Prng } from '../world/prng.js';
+import { openings } from './openings.js';
+import { manners, toys, type InstancesPlan, type Step } from './plan.js';
+
+/** @param variant `interleaved`, or the name of an opening that is the whole plan */
+export function drawPlan(seed: number, variant?: string): InstancesPlan {
+  const random = new Prng(seed);
+  const isInterleaved = variant === 'interleaved';
+  const named = openings[variant ?? ''];
+  if (named !== undefined) return { seed, isInterleaved, ...named(random) };
+  const opening = random.chance(0.3) ? random.pick(Object.values(openings))(random) : undefined;
+  const instances =
+    opening?.instances ??
+    random.pick<InstancesPlan['instances']>([
+      ['serves', 'serves', 'serves'],
+      ['serves', 'serves', 'serves'],
+      ['serves', 'serves', 'serves', 'serves', 'serves'],
+      ['serves', 'serves', 'tells', 'serves'],
+      ['serves', 'serves', 'proceeds'],
+      ['serves', 'serves'],
+    ]);
+  // Short plans too: what a later fault empties, an earlier bug cannot show.
+  const steps = Array.from({ length: random.pick([5, 10, 20, 50]) }).flatMap((): Step[] => [
+    drawStep(random, instances.length),
+    isInterleaved && random.chance(0.8)
+      ? { kind: 'release', places: Array.from({ length: random.integer(1, 12) }, () => random.integer(0, 63)) }
+      : { kind: 'wait', ms: random.integer(0, random.pick([5, 50, 600, 3_000])) },
+  ]);
+  return { seed, isInterleaved, instances, steps: [...(opening?.steps ?? []), ...steps] };
+}
+
+function drawStep(random: Prng, count: number): Step {
+  const at = random.integer(0, count - 1);
+  const toy = random.pick(toys);
+  const lot = random.next();
+  if (lot < 0.45) {
+    const manner = random.chance(0.3) ? 'plain' : random.pick(manners);
+    const names = random.pick(['key', 'key', 'key', 'group', 'collection'] as const);
+    return { kind: 'change', at, toy, manner, names, lastsMs: random.pick([0, 0, 0, 20, 700, 3_000, 8_000]) };
+  }
+  if (lot < 0.65) return { kind: 'read', toy };
+  if (lot < 0.78) {
+    const heardAfterMs = Array.from({ length: count }, () => random.pick([0, 50, 1_000, 6_000]));
+    return { kind: 'elect', at, heardAfterMs };
+  }
+  if (lot < 0.94) return { kind: random.pick(['cut', 'cut', 'pause'] as const), at, ms: random.integer(50, 9_000) };
+  return { kind: random.pick(['restart', 'leave'] as const), at };
+}

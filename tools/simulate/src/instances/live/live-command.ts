@@ -1,0 +1,23 @@
+import { hasEtcd, hasPostgres } from '@quorumkit/leader/testing';
+import { Option, type Command } from 'commander';
+import { positiveNumber, wholeNumber } from '../../command-line/numbers.js';
+import { runLive, type LiveOptions } from './live-run.js';
+
+export function define(command: Command): Command {
+  const engine = new Option('--engine <name>', "where the group keeps its log; 'none' shows caches without a group");
+  return command
+    .addOption(engine.choices(['postgres', 'folders', 'etcd', 'none']).default('postgres'))
+    .option('--reads <n>', 'ends with the round of faults in which so many are answered', wholeNumber, 10_000_000)
+    .option('--minutes <n>', 'ends after this time, as void', positiveNumber, 60)
+    .option('--seed <n>', 'chooses victims and durations', wholeNumber, 1)
+    .option('--json', 'print the report as one line of JSON')
+    .action(async (options: Omit<LiveOptions, 'size'> & { readonly json?: true }) => {
+      if (!hasPostgres) command.error('error: PostgreSQL is not installed (postgres, initdb). Nothing was run.');
+      if (options.engine === 'etcd' && !hasEtcd) command.error('error: etcd is not installed. Nothing was run.');
+      const report = await runLive({ ...options, size: 5 }, (line) => console.error(line));
+      const { verdict, why, faults, ...counts } = report;
+      const lines = Object.entries({ ...counts, ...faults }).map(([name, count]) => `${name.padEnd(24)}${count}`);
+      console.log(options.json ? JSON.stringify(report) : [...lines, `${verdict}: ${why}`].join('\n'));
+      process.exitCode = verdict === 'held' ? 0 : 1;
+    });
+}

@@ -1,0 +1,55 @@
+import { connect, type Socket } from 'node:net';
+
+/** Undefined: another status than 200, or the connection broke. */
+export type PriceAnswer = { readonly price: number; readonly isHit: boolean } | undefined;
+
+/**
+ * Pipelined requests on one raw connection: an HTTP client would cost more than the hit that it asks for.
+ * Each answer of the price service is one flat JSON object, so its closing brace ends it.
+ */
+export class PriceConnection {
+  private socket: Socket | undefined;
+  private readonly waiting: ((answer: PriceAnswer) => void)[] = [];
+  private unsent = '';
+
+  constructor(private readonly port: number) {}
+
+  ask(method: 'GET' | 'PUT', path: string): Promise<PriceAnswer> {
+    if (this.unsent === '') queueMicrotask(() => this.send());
+    this.unsent += `${method} ${path} HTTP/1.1\r\nHost: toys\r\n\r\n`;
+    return new Promise((resolve) => this.waiting.push(resolve));
+  }
+
+  close(): void {
+    this.socket?.destroy();
+  }
+
+  private send(): void {
+    (this.socket ??= this.open()).write(this.unsent, 'latin1');
+    this.unsent = '';
+  }
+
+  private open(): Socket {
+    const socket = connect({ port: this.port, host: '127.0.0.1', noDelay: true }).setEncoding('latin1');
+    let rest = '';
+    socket.on('data', (text: string) => {
+      const answers = (rest + text).split('}');
+      rest = answers.pop() ?? '';
+      for (const answer of answers) this.waiting.shift()?.(parse(answer));
+    });
+    socket.on('error', () => socket.destroy());
+    socket.on('close', () => {
+      this.socket = undefined;
+      this.unsent = '';
+      for (const answered of this.waiting.splice(0)) answered(undefined);
+    });
+    return socket;
+  }
+}
+
+function parse(answer: string): PriceAnswer {
+  if (!answer.startsWith('HTTP/1.1 200')) return undefined;
+  const price = Number(answer.slice(answer.lastIndexOf(':') + 1));
+  if (!Number.isInteger(price)) throw new Error(`There is no price in this answer: ${answer}`);
+  return { price, isHit: answer.includes('; hit') };
+}

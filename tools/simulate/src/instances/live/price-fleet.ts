@@ -1,0 +1,154 @@
+import { fork, type ChildProcess } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { startEtcd, startPostgres, type TestServer } from '@quorumkit/leader/testing';
+import { findFreeBasePort } from '@toystore/lab';
+import { PriceTable } from './price-table.js';
+import { Relay } from './relay.js';
+
+export interface FleetOptions {
+  /** Where the group keeps its log. `none`: no group, and each cache is on its own. */
+  readonly engine: 'postgres' | 'folders' | 'etcd' | 'none';
+  readonly size: number;
+  /** Puts relays into the ways between instances, and to the group's log. */
+  readonly canBeCut?: boolean;
+  /** Calls `servePrices`. */
+  readonly program?: URL;
+  readonly environment?: Readonly<Record<string, string>>;
+}
+
+export interface PriceInstance {
+  readonly port: number;
+  /** Where the other instances reach it. */
+  readonly peerPort: number;
+  process?: ChildProcess;
+  fromPeers?: Relay;
+  toLog?: Relay;
+}
+
+const startMs = 180_000;
+
+/** Equal instances of the price service, as processes on one PostgreSQL of their own. */
+export class PriceFleet {
+  instances: readonly PriceInstance[] = [];
+  /** The database first, the server of the group's log last. */
+  private readonly servers: TestServer[] = [];
+  private readonly secret = randomUUID();
+
+  private constructor(
+    private readonly options: FleetOptions,
+    private readonly folder: string,
+  ) {}
+
+  /** Runs `use` when all instances cache, and leaves nothing behind. */
+  static async during<T>(options: FleetOptions, use: (fleet: PriceFleet) => Promise<T>): Promise<T> {
+    const fleet = new PriceFleet(options, await mkdtemp(join(tmpdir(), 'instances-')));
+    // A process that is paused does not notice that its parent has ended.
+    const killAll = () => fleet.instances.forEach((instance) => instance.process?.kill('SIGKILL'));
+    process.once('exit', killAll);
+    try {
+      await fleet.open();
+      return await use(fleet);
+    } finally {
+      process.off('exit', killAll);
+      await Promise.all(fleet.instances.map((instance) => fleet.kill(instance)));
+      await Promise.all(fleet.servers.map((server) => server.dispose()));
+      await rm(fleet.folder, { recursive: true, force: true });
+    }
+  }
+
+  get ports(): readonly number[] {
+    return this.instances.map(({ port }) => port);
+  }
+
+  async start(instance: PriceInstance): Promise<void> {
+    const { engine, environment, program = new URL('price-process.js', import.meta.url) } = this.options;
+    const env = {
+      ...process.env,
+      ...environment,
+      ...(engine === 'folders' ? this.asMember(instance) : await this.onServer(instance)),
+      ENGINE: engine,
+      PORT: String(instance.port),
+      DATABASE_URL: this.servers[0]?.url,
+      LEADER_SECRET: this.secret,
+    };
+    const child = (instance.process = fork(program, { env, execArgv: [] }));
+    await new Promise((resolve, reject) => {
+      child.once('message', resolve);
+      child.once('exit', (code) => reject(new Error(`The instance on port ${instance.port} ended with ${code}.`)));
+    });
+    if (instance.peerPort === instance.port) return;
+    instance.fromPeers = new Relay(instance.port);
+    await instance.fromPeers.listen(instance.peerPort);
+  }
+
+  async kill({ process: child, fromPeers, toLog }: PriceInstance): Promise<void> {
+    if (child?.kill('SIGKILL') === true) await once(child, 'exit');
+    fromPeers?.close();
+    toLog?.close();
+  }
+
+  async leader(): Promise<PriceInstance | undefined> {
+    const headers = { 'x-leader-secret': this.secret };
+    for (const instance of this.instances) {
+      const answer = await fetch(`http://127.0.0.1:${instance.port}/leader/status`, { headers });
+      if (((await answer.json()) as { role?: string }).role === 'leader') return instance;
+    }
+    return undefined;
+  }
+
+  async untilAllCache(): Promise<void> {
+    const deadline = performance.now() + startMs;
+    for (const port of this.ports) {
+      while (!(await isHit(port))) {
+        if (performance.now() > deadline) throw new Error(`The instance on port ${port} does not cache.`);
+        await sleep(50);
+      }
+    }
+  }
+
+  private async open(): Promise<void> {
+    const { engine, size, canBeCut } = this.options;
+    const database = await startPostgres();
+    this.servers.push(database);
+    if (engine === 'etcd') this.servers.push(await startEtcd());
+    await PriceTable.create(database.url);
+    const ports: number[] = [];
+    while (ports.length < size * 2) {
+      const port = await findFreeBasePort();
+      if (!ports.includes(port)) ports.push(port);
+    }
+    this.instances = ports
+      .slice(0, size)
+      .map((port, at) => ({ port, peerPort: canBeCut ? (ports[size + at] as number) : port }));
+    await Promise.all(this.instances.map((instance) => this.start(instance)));
+    await this.untilAllCache();
+  }
+
+  private asMember({ port }: PriceInstance) {
+    return {
+      LEADER_MEMBERS: this.instances.map((each) => `m${each.port}=http://127.0.0.1:${each.peerPort}`).join(),
+      LEADER_NODE_ID: `m${port}`,
+      LEADER_DATA_DIR: join(this.folder, String(port)),
+    };
+  }
+
+  private async onServer(instance: PriceInstance) {
+    const log = new URL((this.servers.at(-1) as TestServer).url);
+    if (this.options.canBeCut === true) {
+      instance.toLog = new Relay(Number(log.port));
+      log.port = String(await instance.toLog.listen());
+    }
+    return { LOG_URL: log.href, LEADER_URL: `http://127.0.0.1:${instance.peerPort}` };
+  }
+}
+
+async function isHit(port: number): Promise<boolean> {
+  const answer = await fetch(`http://127.0.0.1:${port}/toys/0`);
+  await answer.arrayBuffer();
+  return answer.headers.get('cache-status')?.includes('; hit') === true;
+}

@@ -1,0 +1,3 @@
+import { servePrices } from './price-service.js';
+
+await servePrices();

@@ -1,0 +1,51 @@
+import { once } from 'node:events';
+import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
+
+/** A way to a port of 127.0.0.1 that can be cut as a cable is: bytes wait, and nobody is told. */
+export class Relay {
+  private readonly pairs = new Set<readonly [Socket, Socket]>();
+  private readonly server = createServer({ noDelay: true }, (socket) => this.accept(socket));
+  private isCut: () => boolean = () => false;
+
+  constructor(private readonly targetPort: number) {}
+
+  async listen(port = 0): Promise<number> {
+    await once(this.server.listen(port, '127.0.0.1'), 'listening');
+    return (this.server.address() as AddressInfo).port;
+  }
+
+  /** @param isCut asked for each connection, those that come later too */
+  cut(isCut: () => boolean = () => true): void {
+    this.isCut = isCut;
+    for (const pair of this.pairs) this.regulate(pair);
+  }
+
+  mend(): void {
+    this.cut(() => false);
+  }
+
+  close(): void {
+    this.server.close();
+    for (const socket of [...this.pairs].flat()) socket.destroy();
+  }
+
+  private accept(near: Socket): void {
+    const far = connect({ port: this.targetPort, host: '127.0.0.1', noDelay: true });
+    const pair = [near, far] as const;
+    this.pairs.add(pair);
+    for (const [from, to] of [pair, [far, near] as const]) {
+      from.on('data', (bytes) => to.write(bytes));
+      from.on('error', () => to.destroy());
+      from.on('close', () => {
+        this.pairs.delete(pair);
+        to.destroySoon();
+      });
+    }
+    this.regulate(pair);
+  }
+
+  private regulate(pair: readonly Socket[]): void {
+    const action = this.isCut() ? 'pause' : 'resume';
+    for (const socket of pair) socket[action]();
+  }
+}

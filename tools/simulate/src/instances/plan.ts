@@ -1,0 +1,48 @@
+export const changeMs = 6_000;
+export const toys = ['tux', 'fox', 'owl'] as const;
+export type Toy = (typeof toys)[number];
+
+export const manners = [
+  'plain',
+  'rolled back',
+  'throws after its commit',
+  'throws before a late commit',
+  'dies after its commit',
+  'dies before a late commit',
+  'nested',
+  'invalidate inside',
+  'left behind by another',
+  'invalidate',
+  'clear',
+] as const;
+
+export interface ChangeStep {
+  readonly kind: 'change';
+  readonly at: number;
+  readonly toy: Toy;
+  readonly manner: (typeof manners)[number];
+  readonly names: 'key' | 'group' | 'collection';
+  readonly lastsMs: number;
+}
+
+/** `at` and `from` are instances. */
+export type Step =
+  | ChangeStep
+  | { readonly kind: 'read'; readonly toy: Toy }
+  | { readonly kind: 'wait'; readonly ms: number }
+  | { readonly kind: 'restart' | 'leave'; readonly at: number }
+  | { readonly kind: 'pause'; readonly at: number; readonly ms: number }
+  | { readonly kind: 'cut'; readonly at: number; readonly ms: number }
+  /** Each instance hears of the new leader after its own delay, the old leader too. */
+  | { readonly kind: 'elect'; readonly at: number; readonly heardAfterMs: readonly number[] }
+  /** Lets held messages, loads and commits go on, each chosen by its place among those that wait. */
+  | { readonly kind: 'release'; readonly places: readonly number[] };
+
+export interface InstancesPlan {
+  readonly seed: number;
+  /** Nothing goes on by itself but in a `wait`: the steps decide the order. */
+  readonly isInterleaved: boolean;
+  /** `unaware`: of the release before the first deployment, which changes the database and tells nobody. */
+  readonly instances: readonly ('serves' | 'tells' | 'proceeds' | 'unaware')[];
+  readonly steps: readonly Step[];
+}

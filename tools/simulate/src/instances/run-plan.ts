@@ -1,0 +1,80 @@
+import type { Outcome, RunOptions } from '../campaign/campaign.js';
+import { World } from '../world/world.js';
+import { Fleet, type Member } from './fleet.js';
+import { toys, type InstancesPlan, type Step } from './plan.js';
+import { Shoppers } from './shoppers.js';
+
+/** Longer than the longest fault, change and wait one after the other, and shorter than an entry lives. */
+const recoveryMs = 30_000;
+
+export async function runPlan(plan: InstancesPlan, { record = false, recorder }: RunOptions = {}): Promise<Outcome> {
+  const world = new World(plan.seed, { keepTrace: record, recorder });
+  const fleet = new Fleet(world, plan.instances);
+  const shoppers = new Shoppers(fleet);
+  const readAll = async () => {
+    for (const toy of toys) shoppers.readEverywhere(toy);
+    await world.runUntil(world.now + 500);
+  };
+  fleet.elect(fleet.members[0] as Member, []);
+  await world.runUntil(1_000);
+  await readAll();
+
+  for (const step of plan.steps) {
+    if (world.violations.length > 0) break;
+    if (plan.isInterleaved) fleet.held ??= [];
+    world.trace(JSON.stringify(step));
+    await take(step, fleet, shoppers);
+    await world.runUntil(world.now);
+  }
+
+  fleet.releaseAll();
+  await world.runUntil(world.now + recoveryMs);
+  shoppers.demandOwed();
+  await readAll();
+  if (world.violations.length === 0) checkRecovery(fleet, shoppers);
+  fleet.stop();
+  const [first] = world.violations;
+  return {
+    breach: first && { promise: first.rule, detail: first.message, atMs: first.atMs },
+    digest: world.traceDigest,
+    counts: { ...shoppers.counts },
+    sequence: world.traceLines,
+  };
+}
+
+async function take(step: Step, fleet: Fleet, shoppers: Shoppers): Promise<unknown> {
+  const { world } = fleet;
+  const member = fleet.members['at' in step ? step.at : 0] as Member;
+  switch (step.kind) {
+    case 'change':
+      return shoppers.change(member, step);
+    case 'read':
+      return shoppers.readEverywhere(step.toy);
+    case 'wait':
+      fleet.releaseAll();
+      return world.runUntil(world.now + step.ms);
+    case 'restart':
+      return fleet.restart(member);
+    case 'leave':
+      return member.process.after(0, () => void member.running?.instance.leave().then(() => fleet.restart(member)));
+    case 'pause':
+      return member.process.pause(step.ms);
+    case 'cut':
+      return (member.cutUntil = world.now + step.ms);
+    case 'elect':
+      return fleet.elect(member, step.heardAfterMs);
+    case 'release':
+      for (const place of step.places) {
+        fleet.held?.splice(place % fleet.held.length, 1)[0]?.();
+        await world.runUntil(world.now);
+      }
+      return undefined;
+  }
+}
+
+function checkRecovery({ world, members }: Fleet, { open }: Shoppers): void {
+  if (open.size > 0) world.violate('Recovery', `${open.size} changes still wait`);
+  for (const { role, running, process } of members)
+    if (role === 'serves' && running?.cache.stats().leaseInForce !== true)
+      world.violate('Recovery', `${process.name} does not cache: ${running?.cache.explain('toys/tux').because}`);
+}

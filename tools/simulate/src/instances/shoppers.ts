@@ -1,0 +1,161 @@
+import { FillTimeoutError, type CoherentCache } from '@quorumkit/cache';
+import type { Fleet, Member } from './fleet.js';
+import { changeMs, type ChangeStep, type Toy } from './plan.js';
+import { Prices } from './prices.js';
+
+const leaseMs = 2_000;
+const lateCommitMs = 3_000;
+
+class PlannedFailure extends Error {}
+
+/** One change, on one life of an instance. */
+interface Attempt {
+  readonly step: ChangeStep;
+  readonly member: Member;
+  readonly cache: CoherentCache;
+  readonly beganAt: number;
+  /** What it has committed. */
+  price?: number;
+}
+
+/** Reads and changes prices as an application does, and holds each answer against what was promised. */
+export class Shoppers {
+  readonly counts = { reads: 0, hits: 0, acknowledged: 0, refused: 0, unacknowledged: 0, abandoned: 0 };
+  readonly open = new Set<Attempt>();
+  private readonly prices: Prices;
+  private readonly ended: Attempt[] = [];
+
+  constructor(private readonly fleet: Fleet) {
+    this.prices = new Prices(fleet.world);
+  }
+
+  readEverywhere(toy: Toy): void {
+    for (const member of this.fleet.members) this.on(member, (cache) => this.read(member, cache, toy));
+  }
+
+  change(member: Member, step: ChangeStep): void {
+    this.on(member, (cache) => this.attempt({ step, member, cache, beganAt: this.fleet.world.now }));
+  }
+
+  /** When the faults are long over, whoever still lives has told of all its changes. */
+  demandOwed(): void {
+    for (const { member, cache, step, price = 0 } of this.ended)
+      if (member.running?.cache === cache)
+        this.prices.promise({ promise: 'Told Later', toy: step.toy, price, fromMs: 0 });
+  }
+
+  private on(member: Member, act: (cache: CoherentCache) => Promise<void>): void {
+    member.process.after(0, () => {
+      if (member.running === undefined) return;
+      act(member.running.cache).catch((error: unknown) => {
+        if (!(error instanceof FillTimeoutError)) this.fleet.world.violate('No Crash', String(error));
+      });
+    });
+  }
+
+  private async read(member: Member, cache: CoherentCache, toy: Toy): Promise<void> {
+    const check = this.prices.asked(toy, member.process.name);
+    const load = async () => {
+      const price = this.prices.committed[toy];
+      await this.fleet.hop(member);
+      return price;
+    };
+    this.counts.reads += 1;
+    if (cache.get(`toys/${toy}`) !== undefined) this.counts.hits += 1;
+    check(await cache.wrap(`toys/${toy}`, load, { groups: [toy] }));
+  }
+
+  private async attempt(attempt: Attempt): Promise<void> {
+    const { world } = this.fleet;
+    const { member, step } = attempt;
+    this.open.add(attempt);
+    member.process.onKilled(() => this.open.delete(attempt));
+    const outcome = await this.write(attempt).then(() => 'acknowledged' as const, outcomeOf);
+    this.open.delete(attempt);
+    this.ended.push(attempt);
+    world.trace(`${member.process.name}: the change of ${step.toy} (${step.manner}) is ${outcome}`);
+    if (outcome !== 'failed') this.counts[outcome] += 1;
+    if (attempt.price === undefined) return;
+    if (outcome === 'refused') world.violate('Refused', `${step.toy} = ${attempt.price} was refused, and is written`);
+    // A change that throws does not say whether it was confirmed; one that was not has waited for seconds.
+    const wasQuick = world.now - attempt.beganAt < step.lastsMs + leaseMs;
+    if (member.role !== 'proceeds' && (outcome === 'acknowledged' || (outcome === 'failed' && wasQuick)))
+      this.prices.promise({ promise: 'Acknowledged', toy: step.toy, price: attempt.price, fromMs: world.now });
+    this.readEverywhere(step.toy);
+  }
+
+  private async write(attempt: Attempt): Promise<unknown> {
+    const { member, cache, step } = attempt;
+    const key = { key: `toys/${step.toy}`, group: `groups/${step.toy}`, collection: 'toys/' }[step.names];
+    const work = async () => {
+      await new Promise<void>((resolve) => member.process.after(step.lastsMs, resolve));
+      this.readEverywhere(step.toy);
+      await this.fleet.hop(member);
+    };
+    const commit = async () => {
+      await work();
+      attempt.price = this.prices.commit(step.toy);
+      await this.fleet.hop(member);
+    };
+    const fail = () => Promise.reject(new PlannedFailure());
+    const die = () => new Promise(() => this.fleet.restart(member));
+    const abandon = (afterMs: number) => work().then(() => this.commitUnseen(attempt, afterMs));
+    if (member.role === 'unaware') return commit();
+    switch (step.manner) {
+      case 'plain':
+        return cache.mutate(key, commit);
+      case 'rolled back':
+        return cache.mutate(key, () => work().then(fail));
+      case 'throws after its commit':
+        return cache.mutate(key, () => commit().then(fail));
+      case 'throws before a late commit':
+        return cache.mutate(key, () => abandon(lateCommitMs).then(fail));
+      case 'dies after its commit':
+        return cache.mutate(key, () => abandon(0).then(die));
+      case 'dies before a late commit':
+        return cache.mutate(key, () => abandon(lateCommitMs).then(die));
+      case 'nested':
+        return cache.mutate('orders/1', () => cache.mutate(key, () => this.fleet.hop(member)).then(commit));
+      case 'invalidate inside':
+        return cache.mutate('orders/1', () => Promise.resolve(cache.invalidate(key)).then(commit));
+      case 'left behind by another':
+        return new Promise((resolve, reject) => {
+          const later = () => cache.mutate(key, commit).then(resolve, reject);
+          cache.mutate('orders/1', () => void this.fleet.hop(member).then(later)).catch(reject);
+        });
+      case 'invalidate':
+      case 'clear':
+        await commit();
+        if (step.manner === 'clear') cache.clear();
+        else cache.invalidate(key);
+        return cache.acknowledged();
+    }
+  }
+
+  /** A commit of which the instance never learns. */
+  private commitUnseen({ cache, member, step, beganAt }: Attempt, afterMs: number): void {
+    const { world } = this.fleet;
+    const { leaseInForce, leaseRemainingMs } = cache.stats();
+    // The last contact with a leader was no earlier than the note of the change, or than the heartbeat behind the lease.
+    const contactAt = Math.max(beganAt, leaseInForce ? world.now + leaseRemainingMs - leaseMs : 0);
+    // An instance that lives names the change in its heartbeats for as long as it tries to tell of it.
+    const silentAfterMs = step.manner.startsWith('dies') ? 0 : 5_000;
+    world.schedule(world.now + afterMs, 'commit', () => {
+      const price = this.prices.commit(step.toy);
+      if (member.role === 'proceeds' || world.now > contactAt + changeMs) return;
+      this.counts.abandoned += 1;
+      const fromMs = Math.max(world.now, member.process.pausedUntil) + silentAfterMs + changeMs + leaseMs;
+      this.prices.promise({ promise: 'Abandoned', toy: step.toy, price, fromMs });
+      world.schedule(fromMs, 'read', () => this.readEverywhere(step.toy));
+    });
+    world.schedule(world.now + afterMs * 0.99, 'read', () => this.readEverywhere(step.toy));
+  }
+}
+
+function outcomeOf(error: unknown): 'failed' | 'refused' | 'unacknowledged' {
+  if (error instanceof PlannedFailure) return 'failed';
+  const { code } = error as { readonly code?: string };
+  if (code === 'cache_change_refused') return 'refused';
+  if (code === 'cache_change_unacknowledged') return 'unacknowledged';
+  throw error;
+}
