@@ -300,13 +300,16 @@ describe('owner and frontends over HTTP', () => {
   it('sends one DELETE for the sales of one product in one tick, with the highest sequence', async () => {
     const frontend = await startFrontend(owner, 'frontend-1');
     await withLease(frontend);
-    const before = frontend.cache.stats().invalidations;
+    const { invalidations } = frontend.cache.runtime;
+    // The answer to a heartbeat may bring the same news, before the DELETE or after it.
+    const deletes = () => invalidations.of('delete', 'raised') + invalidations.of('delete', 'unchanged');
 
     await Promise.all(
       Array.from({ length: 20 }, () => owner.publisher.mutate('products/tux', () => owner.stock.sell('tux'))),
     );
 
-    expect(frontend.cache.stats().invalidations - before).toBe(1);
+    await until(() => deletes() > 0, 'a DELETE');
+    expect(deletes()).toBe(1);
     expect(frontend.cache.explain('products/tux').floor).toEqual({ epoch: 1, sequence: 20 });
   });
 
