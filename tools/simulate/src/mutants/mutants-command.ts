@@ -41,9 +41,10 @@ export function mutantsCommands(): readonly Command[] {
       .argument('[what]', 'a number of schedules, or "modules"')
       .argument('[text]', 'as --only')
       .action((what: string | undefined, text: string | undefined, options: MutantsOptions) => {
-        if (what === 'modules') return huntAll(['cache-modules'], { ...options, only: text ?? options.only });
+        const only = text ?? options.only;
+        if (what === 'modules') return huntAll(['cache-modules'], { ...options, only });
         const schedules = Number(what ?? options.schedules);
-        if (Number.isSafeInteger(schedules) && schedules > 0) return huntInCache({ ...options, schedules });
+        if (Number.isSafeInteger(schedules) && schedules > 0) return huntInCache({ ...options, only, schedules });
         throw new UsageError(`"modules" or a number of schedules from 1 is needed, got ${what}. Nothing was run.`);
       }),
   ];
