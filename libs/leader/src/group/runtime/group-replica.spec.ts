@@ -408,9 +408,9 @@ describe('reads', () => {
       clock,
       follower.log.read(() => follower.stateMachine.digest(), { consistency: { minIndex: index } }),
     );
-    const never = outcome(clock, follower.log.waitFor(index + 100, { deadline: clock.now() + 50 }));
 
     expect(notes).toBe('a');
+    const never = outcome(clock, follower.log.waitFor(index + 100, { deadline: clock.now() + 50 }));
     await expect(never).rejects.toThrow(DeadlineExceededError);
   });
 
