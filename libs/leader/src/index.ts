@@ -31,6 +31,7 @@ export { LeaderCron } from './nest/schedule/leader-cron.decorator.js';
 export type { LeaderCronOptions } from './nest/schedule/leader-cron.decorator.js';
 export { LeaderInterval } from './nest/schedule/leader-interval.decorator.js';
 export type { LeaderIntervalOptions } from './nest/schedule/leader-interval.decorator.js';
+export type { JobOutcome, JobRow, JobRun, JobStatus, MissedReason, RequestedRun } from './group/jobs/job-views.js';
 export { ForwardToLeader } from './nest/http/forward-to-leader.decorator.js';
 export type { ForwardOptions } from './nest/http/forward-to-leader.decorator.js';
 export { LeaderErrorFilter } from './nest/http/leader-error.filter.js';
@@ -81,7 +82,9 @@ export {
   GroupStoppedError,
   ImplausibleFenceError,
   IndeterminateError,
+  InvalidJobRequestError,
   InvalidOptionsError,
+  JobRefusedError,
   LeaderError,
   MemberInUseError,
   MembershipRefusedError,
@@ -90,8 +93,10 @@ export {
   ProposalRejectedError,
   StaleFenceError,
   TransferFailedError,
+  UnknownJobError,
 } from './primitives/errors/leader-errors.js';
 export type {
+  JobRefusal,
   LeaderErrorCode,
   LeaderRef,
   MembershipRefusal,

@@ -13,7 +13,10 @@ export function leaderErrorStatus(error: Pick<LeaderError, 'code'>): number {
     case 'MEMBERSHIP_REFUSED':
     case 'MEMBER_IN_USE':
     case 'GROUP_EXISTS':
+    case 'JOB_REFUSED':
       return 409;
+    case 'UNKNOWN_JOB':
+      return 404;
     case 'APPLY_FAILED':
       return 422;
     case 'INDETERMINATE':
@@ -24,6 +27,7 @@ export function leaderErrorStatus(error: Pick<LeaderError, 'code'>): number {
     case 'STALE_FENCE':
       return 412;
     case 'IMPLAUSIBLE_FENCE':
+    case 'INVALID_JOB_REQUEST':
       return 400;
     case 'INVALID_OPTIONS':
       return 500;

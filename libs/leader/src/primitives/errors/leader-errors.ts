@@ -19,7 +19,10 @@ export type LeaderErrorCode =
   | 'TRANSFER_FAILED'
   | 'MEMBERSHIP_REFUSED'
   | 'MEMBER_IN_USE'
-  | 'GROUP_EXISTS';
+  | 'GROUP_EXISTS'
+  | 'UNKNOWN_JOB'
+  | 'JOB_REFUSED'
+  | 'INVALID_JOB_REQUEST';
 
 const leaderErrorMark = Symbol.for('@quorumkit/leader:error');
 
@@ -310,6 +313,51 @@ export class GroupStoppedError extends LeaderError {
 
   constructor(readonly group: string) {
     super(`Group ${group} is not running on this replica (starting or shutting down). Nothing was written.`);
+  }
+}
+
+/** No recorded job has this name, or the leader does not have it. HTTP 404. */
+export class UnknownJobError extends LeaderError {
+  override readonly name = 'UnknownJobError';
+  readonly code = 'UNKNOWN_JOB';
+  readonly definite = true;
+
+  constructor(readonly job: string) {
+    super(
+      `The leader has no recorded job ${JSON.stringify(job)}. Nothing was changed. A job is called Class.method unless it has a name, and an interval needs record: true.`,
+    );
+  }
+}
+
+export type JobRefusal = 'paused' | 'tooManyWaiting' | 'earlierRelease';
+
+/** A job cannot be run, paused or resumed at present. HTTP 409. */
+export class JobRefusedError extends LeaderError {
+  override readonly name = 'JobRefusedError';
+  readonly code = 'JOB_REFUSED';
+  readonly definite = true;
+
+  constructor(
+    readonly job: string,
+    readonly reason: JobRefusal,
+  ) {
+    const why = {
+      paused: 'is paused: resume it first',
+      tooManyWaiting: 'has too many runs or requests waiting: ask again when some have ended',
+      earlierRelease: 'has a leader whose release does not record jobs: ask again after the upgrade',
+    }[reason];
+    super(`Job ${JSON.stringify(job)} ${why}. Nothing was changed.`);
+  }
+}
+
+/** An argument of a call of `LeaderJobs` cannot be used. HTTP 400. */
+export class InvalidJobRequestError extends LeaderError {
+  override readonly name = 'InvalidJobRequestError';
+  readonly code = 'INVALID_JOB_REQUEST';
+  readonly definite = true;
+
+  constructor(problem: string) {
+    super(`${problem}. Nothing was changed.`);
   }
 }
 

@@ -1,0 +1,74 @@
+/** `interrupted`: the process died or lost leadership, and nobody knows how far the method came. */
+export type JobOutcome = 'done' | 'failed' | 'interrupted' | 'missed';
+
+/** Why a due time passed without a run. */
+export type MissedReason =
+  | 'no leader'
+  /** The leader was busy, or its clock jumped. */
+  | 'too late'
+  | 'still running'
+  | 'paused'
+  /** By `disabled`, or through the `SchedulerRegistry` of the leader. */
+  | 'stopped'
+  /** That leader may have run the job without a record. */
+  | 'another release or schedule led';
+
+/** The third argument of a job's method. */
+export interface JobRun {
+  /** Equal in all attempts. Of a run that was asked for: when the leader took the request. */
+  readonly dueAt: Date;
+  /** 1, 2, … */
+  readonly attempt: number;
+}
+
+/** One due time of a job. `attempt`, times, instance and error are those of its last attempt. */
+export interface JobRow {
+  readonly dueAt: Date;
+  /** `running`, and `waiting` for its turn or its next attempt, are not final. */
+  readonly outcome: JobOutcome | 'running' | 'waiting';
+  /** 0: never started. */
+  readonly attempt: number;
+  readonly startedAt: Date | null;
+  /** Of an interrupted attempt: when a leader noticed. */
+  readonly endedAt: Date | null;
+  readonly retryAt: Date | null;
+  /** The member's id. */
+  readonly instance: string | null;
+  /** At most 500 characters. */
+  readonly error: string | null;
+  readonly reason: MissedReason | null;
+  /** Of a run that was asked for; null: the schedule made it due. */
+  readonly key: string | null;
+  /** More than 10 times that are missed at once share a row: those from `dueAt` through this one. */
+  readonly lastDueAt: Date | null;
+  /** How many due times the row stands for; null: not counted, as more than 1,000 are not. */
+  readonly count: number | null;
+}
+
+/** A recorded job, as the last leader that had it described it. */
+export interface JobStatus {
+  readonly group: string;
+  readonly name: string;
+  /** The cron expression, or `every 5000 ms`. */
+  readonly schedule: string;
+  /** `Europe/Berlin` or `UTC+05:30`; null for an interval. */
+  readonly timeZone: string | null;
+  /** Null when the leader does not have the job, or no time is left. */
+  readonly nextDueAt: Date | null;
+  readonly paused: boolean;
+  /** The run that goes on, or else the first that waits. */
+  readonly current: JobRow | null;
+  /** The row that got its final outcome last. */
+  readonly last: JobRow | null;
+  /** Outlives the history. */
+  readonly lastSuccessAt: Date | null;
+}
+
+/** The answer to "run now". */
+export interface RequestedRun {
+  /** The given key, or a random one; the run's row has it too. */
+  readonly key: string;
+  readonly dueAt: Date;
+  /** The key was known: no further run was added. */
+  readonly replayed: boolean;
+}
