@@ -31,6 +31,7 @@ export { LeaderCron } from './nest/schedule/leader-cron.decorator.js';
 export type { LeaderCronOptions } from './nest/schedule/leader-cron.decorator.js';
 export { LeaderInterval } from './nest/schedule/leader-interval.decorator.js';
 export type { LeaderIntervalOptions } from './nest/schedule/leader-interval.decorator.js';
+export { LeaderJobs } from './nest/schedule/leader-jobs.js';
 export type { JobOutcome, JobRow, JobRun, JobStatus, MissedReason, RequestedRun } from './group/jobs/job-views.js';
 export { ForwardToLeader } from './nest/http/forward-to-leader.decorator.js';
 export type { ForwardOptions } from './nest/http/forward-to-leader.decorator.js';

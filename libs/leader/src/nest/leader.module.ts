@@ -30,13 +30,15 @@ import {
   soleGroupName,
   withGroups,
 } from './leader-module-options.js';
+import { LeaderJobs } from './schedule/leader-jobs.js';
 import { electionToken, membershipToken, replicatedLogToken } from './tokens.js';
 
 /**
  * Runs this process's member of each group, from application start to shutdown.
  *
  * Mounts `GET /leader/status`, `POST /leader/nominations`, `POST /leader/hints`, `POST /leader/transfers`,
- * `GET` and `POST /leader/members`, `GET /leader/log`, `POST /leader/read-index` and `/leader/proposals`, and `POST /raft/:group/messages` in the host application: import it in an *internal* application only.
+ * `GET` and `POST /leader/members`, `GET /leader/log`, `POST /leader/read-index`, `/leader/proposals` and
+ * `/leader/job-requests`, and `POST /raft/:group/messages` in the host application: import it in an *internal* application only.
  */
 @Module({})
 export class LeaderModule implements NestModule {
@@ -102,6 +104,7 @@ export class LeaderModule implements NestModule {
         },
         LeaderGroups,
         LeaderHealthIndicator,
+        LeaderJobs,
         LaterModules,
         CallVerification,
         MemberRoutes,
@@ -112,7 +115,7 @@ export class LeaderModule implements NestModule {
         { provide: groupFenceKeeperToken, useFactory: fenceKeeperOf, inject: [LeaderGroups] },
         ...injectables,
       ],
-      exports: [LeaderGroups, LeaderHealthIndicator, ...injectables.map(({ provide }) => provide)],
+      exports: [LeaderGroups, LeaderHealthIndicator, LeaderJobs, ...injectables.map(({ provide }) => provide)],
     };
   }
 }

@@ -1,5 +1,7 @@
 import { HttpMemberCalls } from '../../wire/calls/member-calls.js';
 import { leaderErrorFrom } from '../../primitives/errors/leader-error-from.js';
+import { JobRefusedError } from '../../primitives/errors/leader-errors.js';
+import type { JobReceipt, JobRequest } from '../jobs/core/job-request.js';
 import type { CallAuthenticator } from '../../wire/signing/call-authenticator.js';
 import type { MemberOptions } from '../../primitives/member.js';
 import type { ProposalRequest } from '../../wire/calls/observer-requests.js';
@@ -62,6 +64,15 @@ export class GroupCalls extends HttpMemberCalls {
     const head = JSON.stringify({ group: this.name, to: leader.id, ...options });
     const body = Buffer.from(`${head.slice(0, -1)},"command":${commandJson}}`);
     return (await this.ask(leader, 'POST', '/leader/proposals', options.timeoutMs, body)) as Outcome<unknown>;
+  }
+
+  async requestJob(leader: MemberOptions, request: JobRequest, timeoutMs: number): Promise<JobReceipt> {
+    const body = Buffer.from(JSON.stringify({ group: this.name, timeoutMs, ...request }));
+    const { status, json } = await this.call(leader, 'POST', '/leader/job-requests', body, timeoutMs);
+    if (status === 200) return json as JobReceipt;
+    const refusal = leaderErrorFrom(json);
+    if (refusal === undefined && status === 404) throw new JobRefusedError(request.job, 'earlierRelease');
+    throw refusal ?? new Error(`${leader.url} answered ${status} to POST /leader/job-requests`);
   }
 
   private async ask(

@@ -58,7 +58,7 @@ export class LeaderCalls {
 }
 
 /** Asks whoever this replica knows to lead, until one answers that does. */
-async function atLeader<T>(replica: GroupReplica, deadline: number, call: LeaderCall<T>): Promise<T> {
+export async function atLeader<T>(replica: GroupReplica, deadline: number, call: LeaderCall<T>): Promise<T> {
   const { clock } = replica.ports;
   const began = clock.now();
   let unanswered: LeaderError | undefined;

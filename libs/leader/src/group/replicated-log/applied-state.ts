@@ -1,4 +1,6 @@
 import type { Entry, Snapshot } from '@quorumkit/raft';
+import { JobLedger, type JobsSnapshot } from '../jobs/core/job-ledger.js';
+import { jobsEntryIn } from '../jobs/jobs-entry.js';
 import { decodeCommand } from './command-envelope.js';
 import { commandsOf, LaterCommandError } from './later-command.js';
 import { type LogTime, advanceLogTime, advanceToWallClock, beforeTheFirstEntry } from './log-time.js';
@@ -29,6 +31,8 @@ interface SnapshotContents {
   readonly parts?: readonly string[];
   /** The most that a command in it needed; see `ProposeOptions.needs`. */
   readonly needs?: number;
+  /** In any version: a release that records no jobs passes it over. */
+  readonly jobs?: JobsSnapshot;
 }
 
 /** The names of the parts that the data of a snapshot needs. */
@@ -37,11 +41,12 @@ export function partsOf(data: Uint8Array): readonly string[] {
 }
 
 /**
- * The replicated state of one group: the user's state machine, log time and the results of keyed commands. Changes
- * only by `apply` and `restore`, both determined by the log.
+ * The replicated state of one group: the user's state machine, log time, the results of keyed commands and the record
+ * of jobs. Changes only by `apply` and `restore`, both determined by the log.
  */
 export class AppliedState {
   readonly results: ResultTable;
+  readonly jobs = new JobLedger();
   private index = 0;
   private time: LogTime = beforeTheFirstEntry;
   private needs = 0;
@@ -72,6 +77,7 @@ export class AppliedState {
   apply(entry: Entry): Applied {
     if (entry.index !== this.index + 1) throw new RangeError(`entry ${entry.index} cannot follow entry ${this.index}`);
     if (entry.kind !== 'command') {
+      this.jobs.apply(entry.term, jobsEntryIn(entry));
       this.index = entry.index;
       return { kind: 'internal' };
     }
@@ -128,6 +134,7 @@ export class AppliedState {
     this.stateMachine.restore(contents.state, reader);
     this.held.hold(snapshot.data, reader.parts);
     this.results.replaceBy(contents.results);
+    this.jobs.restore(contents.jobs);
     this.time = { ms: time, term: leadership?.term ?? 0, leadingMs: leadership?.ms ?? 0 };
     this.index = snapshot.index;
     this.needs = needs;
@@ -141,6 +148,7 @@ export class AppliedState {
     const { ms, term, leadingMs } = this.time;
     const state = this.stateMachine.snapshot(collected);
     const parts = [...(collected?.parts.keys() ?? [])];
+    const jobs = this.jobs.snapshot();
     return {
       version: this.needs > 0 ? 4 : parts.length > 0 ? 3 : 2,
       time: ms,
@@ -149,6 +157,7 @@ export class AppliedState {
       state,
       ...(parts.length > 0 && { parts }),
       ...(this.needs > 0 && { needs: this.needs }),
+      ...(jobs && { jobs }),
     };
   }
 

@@ -11,6 +11,7 @@ import { type GroupConfig, parseGroupOptions } from '../../group/options/parse-g
 import { PeerIdentities } from '../../wire/group-id/peer-identities.js';
 import { GroupIdentity } from '../../wire/group-id/group-identity.js';
 import { IdentityFile } from '../../group/identity/identity-file.js';
+import { GroupJobs } from '../../group/jobs/group-jobs.js';
 import { StorageDamagedError } from '../../log-store/errors.js';
 import { FileLogStore } from '../../log-store/file-log-store.js';
 import type { StoreCondition } from '../../log-store/log-store.js';
@@ -100,6 +101,8 @@ export class HostedGroup {
   readonly election: GroupElection;
   readonly log: GroupLog<unknown, unknown>;
   readonly membership: GroupMembership;
+  /** For this package; applications use `LeaderJobs`. */
+  readonly jobs: GroupJobs;
   readonly bootId = randomUUID();
   readonly clock: Clock;
   /** The application has no HTTP of its own. To be told before `start`. */
@@ -137,6 +140,7 @@ export class HostedGroup {
       () => (this.isObserver ? this.leaderCalls : undefined),
     );
     this.membership = new GroupMembership(() => this.current, name);
+    this.jobs = new GroupJobs(() => this.current, name, this.election);
     this.refusals = new MemberRefusals(
       () => this.clock.now(),
       (refusal) => this.observer?.memberRefuses?.(refusal),
@@ -335,6 +339,7 @@ export class HostedGroup {
 
   private async run(replica: GroupReplica): Promise<void> {
     this.current = replica;
+    replica.changes.on(() => this.jobs.statusChanged());
     replica.changes.on(() => this.election.announce());
     await replica.start().catch((error: unknown) => {
       throw this.explained(error);

@@ -17,7 +17,7 @@ import { pathBeforeRoutes } from '../http/path-of-routes.js';
 import type { LeaderModuleOptions } from '../leader-module-options.js';
 import { LeaderMetrics } from '../monitoring/leader-metrics.js';
 import type { ReplicaObserver } from '../../group/runtime/replica-observer.js';
-import { LeaderJobs } from '../schedule/leader-jobs.js';
+import { ScheduledJobs } from '../schedule/scheduled-jobs.js';
 import { findSchedulerRegistry } from '../schedule/scheduler-registry.js';
 import { destroyAfterLeadership } from './destroy-after-leadership.js';
 import { HostedGroup } from './hosted-group.js';
@@ -180,7 +180,7 @@ export class LeaderGroups
 
   private workOf(group: HostedGroup, { hooks, fitness, jobs }: GroupUserCode): WorkOfProviders {
     const registry = findSchedulerRegistry(this.discovery);
-    return { hooks, fitness, jobs: new LeaderJobs(jobs, group.clock, registry, this.logger) };
+    return { hooks, fitness, jobs: new ScheduledJobs(jobs, group, registry, this.logger) };
   }
 
   private async startGroup(group: HostedGroup, { stateMachine }: GroupUserCode): Promise<void> {

@@ -1,12 +1,12 @@
 import type { Fence } from '../../group/election/election.js';
 import type { FitnessCheck } from '../../group/election/fitness.js';
 import type { LeadershipHooks } from '../../group/election/leadership.js';
-import type { LeaderJobs } from '../schedule/leader-jobs.js';
+import type { ScheduledJobs } from '../schedule/scheduled-jobs.js';
 
 /** What some providers do as leader of one group. */
 export interface WorkOfProviders {
   readonly hooks: LeadershipHooks;
-  readonly jobs: LeaderJobs;
+  readonly jobs: ScheduledJobs;
   readonly fitness: readonly FitnessCheck[];
 }
 
@@ -60,6 +60,7 @@ export class LeaderWork implements LeadershipHooks {
   }
 
   private enter(part: Part, fence: Fence, signal: AbortSignal): Promise<void> {
+    part.jobs.prepare(fence);
     part.entered = part.hooks.elected(fence, signal);
     return part.entered;
   }

@@ -11,8 +11,9 @@ import { stateMachineMetadata } from '../decorators/replicated-state-machine.dec
 import type { StateMachine } from '../../group/replicated-log/state-machine.js';
 import { type LeaderCronMetadata, leaderCronMetadata } from '../schedule/leader-cron.decorator.js';
 import { type LeaderIntervalMetadata, leaderIntervalMetadata } from '../schedule/leader-interval.decorator.js';
-import { cronJobOf } from '../schedule/leader-crons.js';
-import type { JobsOfGroup } from '../schedule/leader-jobs.js';
+import { cronJobOf } from '../schedule/cron-job.js';
+import { jobOptionProblems } from '../schedule/job-options.js';
+import type { JobsOfGroup } from '../schedule/scheduled-method.js';
 import { logUserMetadata } from '../tokens.js';
 import { uselessForwarding } from '../http/forwarding-without-route.js';
 import { uselessLeaderOnly } from './guards-that-never-run.js';
@@ -119,6 +120,8 @@ export class UserCode {
       const problem = cronProblem(value);
       if (problem !== undefined) problems.push(`${where} cannot be scheduled: ${problem}`);
     }
+    for (const { where, value } of [...this.intervals, ...this.crons])
+      problems.push(...jobOptionProblems(value).map((problem) => `${where} ${problem}`));
     if (problems.length > 0) throw new InvalidOptionsError('LeaderModule', problems);
     return new Map(names.map((name) => [name, this.forGroup(name, names.length === 1)]));
   }
@@ -195,11 +198,11 @@ export class UserCode {
   private collectJobs(method: object, where: string, run: Method): void {
     const interval = Reflect.getMetadata(leaderIntervalMetadata, method) as LeaderIntervalMetadata | undefined;
     if (interval !== undefined) {
-      const { group, intervalMs, name: registeredAs } = interval;
+      const { group, intervalMs, options } = interval;
       this.intervals.push({
         where: `@LeaderInterval on ${where}`,
         group,
-        value: { name: where, registeredAs, intervalMs, run },
+        value: { name: where, registeredAs: options.name, intervalMs, options, run },
       });
     }
     const cron = Reflect.getMetadata(leaderCronMetadata, method) as LeaderCronMetadata | undefined;

@@ -62,6 +62,11 @@ export class LeaderController {
     return this.routes.answer('POST /leader/read-index', call, reply);
   }
 
+  @Post('job-requests')
+  requestJob(@Req() call: MemberCall, @Res() reply: MemberReply): Promise<void> {
+    return this.routes.answer('POST /leader/job-requests', call, reply);
+  }
+
   @Post('proposals')
   propose(@Req() call: MemberCall, @Res() reply: MemberReply): Promise<void> {
     return this.routes.answer('POST /leader/proposals', call, reply);

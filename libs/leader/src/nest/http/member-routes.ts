@@ -43,6 +43,7 @@ export class MemberRoutes {
       ['GET /leader/log', ({ query }) => observers.log(query.group, query.after)],
       ['POST /leader/read-index', ({ body }) => observers.readIndex(body)],
       ['POST /leader/proposals', ({ body }) => observers.propose(body)],
+      ['POST /leader/job-requests', ({ body }) => observers.requestJob(body)],
     ]);
   }
 

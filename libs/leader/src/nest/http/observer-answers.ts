@@ -4,10 +4,11 @@ import { GroupStoppedError, LeaderError } from '../../primitives/errors/leader-e
 import type { HostedGroup, ReplicaStatus } from '../hosting/hosted-group.js';
 import { LeaderGroups } from '../hosting/leader-groups.js';
 import { type LogPart, logBehind } from '../../group/observing/log-answer.js';
+import type { JobReceipt } from '../../group/jobs/core/job-request.js';
 import type { Outcome } from '../../group/replicated-log/replicated-log.js';
 import type { GroupReplica } from '../../group/runtime/group-replica.js';
 import { toHttp } from './leader-error-answer.js';
-import { badRequest, parseLeaderQuestion, parseProposal } from './requests.js';
+import { badRequest, parseJobCall, parseLeaderQuestion, parseProposal } from './requests.js';
 
 /** What processes are answered that observe a group and are no members of it: commands beside the application. */
 export class ObserverAnswers {
@@ -46,6 +47,15 @@ export class ObserverAnswers {
         ...(key !== undefined && { key }),
         ...(needs !== undefined && { needs }),
       });
+    });
+  }
+
+  /** The leader only; others answer 421. Members that follow ask this too. */
+  requestJob(body: unknown): Promise<JobReceipt> {
+    const { group: name, timeoutMs, ...request } = parseJobCall(body);
+    return answering(() => {
+      const group = this.find(name);
+      return group.jobs.take(openReplicaOf(group), request, timeoutMs);
     });
   }
 

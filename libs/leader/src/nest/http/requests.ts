@@ -1,4 +1,6 @@
 import { BadRequestException } from '@nestjs/common';
+import type { JobRequest } from '../../group/jobs/core/job-request.js';
+import { isIdempotencyKey } from '../../group/replicated-log/command-envelope.js';
 import type { LeaderQuestion, ProposalRequest } from '../../wire/calls/observer-requests.js';
 
 /** Body of `POST /leader/nominations`: somebody outside the group believes that there is no leader. */
@@ -67,6 +69,30 @@ export function parseProposal(body: unknown): ProposalRequest {
     key: 'any',
     needs: 'optionalTerm',
   });
+}
+
+const traceLengthMax = 1024;
+
+type JobCall = JobRequest & { readonly group: string | undefined; readonly timeoutMs: number };
+
+export function parseJobCall(body: unknown): JobCall {
+  const call = parse<JobCall>(body, {
+    group: 'optionalName',
+    timeoutMs: 'term',
+    kind: 'name',
+    job: 'any',
+    key: 'any',
+    trace: 'any',
+  });
+  if (!['run', 'pause', 'resume'].includes(call.kind)) throw badRequest(['kind: run, pause or resume is needed']);
+  if (typeof call.job !== 'string') throw badRequest(['job: a string is needed']);
+  if (call.kind !== 'run') return call;
+  if (typeof call.key !== 'string' || !isIdempotencyKey(call.key))
+    throw badRequest(['key: 1–255 visible ASCII characters are needed']);
+  // A run does not fail for the sake of its trace.
+  const headers = Object.entries(call.trace ?? {}).filter(([, value]) => typeof value === 'string');
+  const isKept = headers.length > 0 && JSON.stringify(headers).length <= traceLengthMax;
+  return { ...call, trace: isKept ? Object.fromEntries(headers) : undefined };
 }
 
 const changes = ['addLearner', 'promote', 'demote', 'remove'];

@@ -1,19 +1,18 @@
 import { SetMetadata } from '@nestjs/common';
-import type { JobDecorator } from './scheduled-method.js';
+import type { JobDecorator } from './job-method.js';
+import type { JobOptions } from './job-options.js';
 
 export const leaderCronMetadata = Symbol.for('@quorumkit/leader:leader-cron');
 
-/** As in `@Cron` of @nestjs/schedule. */
-export interface LeaderCronOptions {
-  /** In the `SchedulerRegistry` of @nestjs/schedule, where the application has one. Default: `Class.method`. */
-  readonly name?: string;
+/** Besides `JobOptions`, as in `@Cron` of @nestjs/schedule. */
+export interface LeaderCronOptions extends JobOptions {
   /** IANA name, `Europe/Berlin` say. Default: the process's time zone. Not together with `utcOffset`. */
   readonly timeZone?: string;
   /** Minutes. */
   readonly utcOffset?: number;
   /** Only the `SchedulerRegistry` starts it. Default false. */
   readonly disabled?: boolean;
-  /** A time that was missed by more than this, because the process was busy, is left out; ms, default 250. */
+  /** A time that a busy process reaches later than this, and than `catchUpMs`, is left out; ms, default 250. */
   readonly threshold?: number;
 }
 
@@ -28,8 +27,9 @@ export interface LeaderCronMetadata {
  * is serving; never twice at once: a time at which the last run still goes on is left out, and logged. An error is
  * logged, and the next time comes all the same.
  *
- * The method gets the fence of the term and a signal that is aborted when leadership ends. Non-promise: a time at which nobody
- * is serving passes without a run. Propose what must happen once under a key.
+ * Each due time gets exactly one outcome in the group's log, which `LeaderJobs` shows. The method gets the fence of the
+ * term, a signal that is aborted when leadership ends, and its due time and attempt. Non-promise: an attempt of a leader
+ * that was cut off may overlap the next leader's.
  */
 export function LeaderCron(expression: string, options?: LeaderCronOptions): JobDecorator;
 export function LeaderCron(group: string, expression: string, options?: LeaderCronOptions): JobDecorator;

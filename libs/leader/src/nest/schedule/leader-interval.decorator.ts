@@ -1,17 +1,15 @@
 import { SetMetadata } from '@nestjs/common';
-import type { JobDecorator } from './scheduled-method.js';
+import type { JobDecorator } from './job-method.js';
+import type { JobOptions } from './job-options.js';
 
 export const leaderIntervalMetadata = Symbol.for('@quorumkit/leader:leader-interval');
 
-export interface LeaderIntervalOptions {
-  /** In the `SchedulerRegistry` of @nestjs/schedule, where the application has one. Default: `Class.method`. */
-  readonly name?: string;
-}
+export type LeaderIntervalOptions = JobOptions;
 
 export interface LeaderIntervalMetadata {
   readonly group: string | undefined;
   readonly intervalMs: number;
-  readonly name: string | undefined;
+  readonly options: LeaderIntervalOptions;
 }
 
 /**
@@ -20,7 +18,7 @@ export interface LeaderIntervalMetadata {
  * logged, and the interval goes on.
  *
  * The method gets the fence of the term and a signal that is aborted when leadership ends. Non-promise: exactly once per
- * interval across a change of leaders. Propose what must happen once under a key.
+ * interval across a change of leaders. With `record: true` it is due at fixed steps whoever leads, like a `@LeaderCron`.
  */
 export function LeaderInterval(intervalMs: number, options?: LeaderIntervalOptions): JobDecorator;
 export function LeaderInterval(group: string, intervalMs: number, options?: LeaderIntervalOptions): JobDecorator;
@@ -36,6 +34,6 @@ export function LeaderInterval(
   return SetMetadata(leaderIntervalMetadata, {
     group,
     intervalMs,
-    name: options?.name,
+    options: options ?? {},
   } satisfies LeaderIntervalMetadata) as JobDecorator;
 }

@@ -1,59 +1,137 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
+import { inspect } from 'node:util';
+import type { LoggerService } from '@nestjs/common';
 import type { Fence } from '../../group/election/election.js';
+import type { AttemptEnd } from '../../group/jobs/core/job-draft.js';
+import type { StoredRow } from '../../group/jobs/core/job-record.js';
+import type { GroupJobs, ObservedRun } from '../../group/jobs/group-jobs.js';
+import type { Clock } from '../../primitives/clock.js';
 import type { ScheduledMethod } from './scheduled-method.js';
 
+const errorLengthMax = 500;
+
 /** Which job's run the present code belongs to. */
-const presentJob = new AsyncLocalStorage<LeaderJob>();
+const presentRun = new AsyncLocalStorage<object>();
 
-/** A method that runs only on a serving leader, and never twice at once. */
+/** The group whose leader runs the jobs. */
+export interface JobHost {
+  readonly clock: Clock;
+  readonly jobs: GroupJobs;
+}
+
+interface Leadership {
+  readonly fence: Fence;
+  readonly signal: AbortSignal;
+  /** By the wall clock. */
+  readonly since: number;
+}
+
+type End = Omit<AttemptEnd, 'endedAt'>;
+
+/** A method that runs only on a serving leader, and never twice at once. What it throws is logged. */
 export class LeaderJob {
-  private leadership: { readonly fence: Fence; readonly signal: AbortSignal } | undefined;
-  private running: Promise<void> | undefined;
+  private leadership: Leadership | undefined;
+  private running: { ended?: Promise<End> } | undefined;
+  /** Of the recorded attempt that goes on. */
+  private attemptAbort: AbortController | undefined;
+  /** Not that of whichever request woke the scheduler last: its user or transaction must not reach a job. */
+  private readonly inOwnContext = AsyncLocalStorage.snapshot();
 
+  /** @param publicName in the record and for observers */
   constructor(
     private readonly method: ScheduledMethod,
-    private readonly listener: {
-      /** It was due while its last run still went on. */
-      readonly leftOut: (method: string) => void;
-      /** Its run ended because leadership did. */
-      readonly cutShort: (method: string) => void;
-    },
+    readonly publicName: string,
+    private readonly host: JobHost,
+    private readonly logger: LoggerService,
   ) {}
 
   get name(): string {
     return this.method.name;
   }
 
+  get isBusy(): boolean {
+    return this.running !== undefined;
+  }
+
+  get servingSince(): number | undefined {
+    return this.serving?.since;
+  }
+
   /** A run that others have to wait for; one that ends leadership itself is not, or it would wait for itself. */
-  get unfinished(): Promise<void> | undefined {
-    return presentJob.getStore() === this ? undefined : this.running;
+  get unfinished(): Promise<unknown> | undefined {
+    return presentRun.getStore() === this.running ? undefined : this.running?.ended;
   }
 
-  /** Serving has begun; the signal is aborted when it ends. */
+  /** Serving has begun; the signal is aborted when it ends, and `leave` is called. */
   enter(fence: Fence, signal: AbortSignal): void {
-    this.leadership = { fence, signal };
+    this.leadership = { fence, signal, since: this.host.clock.epochMs() };
   }
 
-  /** Rejects with what the method throws. Does nothing unless serving: whoever asks may be the `SchedulerRegistry`. */
+  leave(): void {
+    this.attemptAbort?.abort();
+  }
+
+  /** A run without a record. Does nothing unless serving: whoever asks may be the `SchedulerRegistry`. */
   async run(): Promise<void> {
-    const { leadership } = this;
-    if (leadership === undefined || leadership.signal.aborted) return;
-    if (this.running !== undefined) {
-      this.listener.leftOut(this.name);
-      return;
+    const { serving } = this;
+    if (serving === undefined) return;
+    if (this.isBusy) return this.leftOut();
+    const dueAt = new Date(this.host.clock.epochMs());
+    await this.call(serving, serving.signal, { job: this.publicName, dueAt, attempt: 1, recorded: false });
+  }
+
+  /** An attempt whose start is recorded. Returns what aborts its signal at the timeout. */
+  attempt({ dueAt, attempt, trace }: StoredRow, settled: (end: End) => void): (why: string) => void {
+    const { serving } = this;
+    const abort = new AbortController();
+    if (serving === undefined || this.isBusy)
+      settled({ outcome: 'interrupted', error: 'The method was not called: fireOnTick() had just called it.' });
+    else {
+      this.attemptAbort = abort;
+      const run = { job: this.publicName, dueAt: new Date(dueAt), attempt, recorded: true, trace };
+      const signal = this.method.options.timeoutMs === undefined ? serving.signal : abort.signal;
+      void this.inOwnContext(() => this.call(serving, signal, run)).then(settled);
     }
-    const run = presentJob.run(this, async () => this.method.run(leadership.fence, leadership.signal));
-    this.running = run.then(
-      () => undefined,
-      () => undefined,
-    );
-    try {
-      await run;
-    } catch (error) {
-      if (!leadership.signal.aborted || (error as Error | undefined)?.name !== 'AbortError') throw error;
-      this.listener.cutShort(this.name);
-    } finally {
+    return (why) => {
+      this.logger.error(`${this.name} failed: ${why}`);
+      abort.abort(new DOMException(why, 'TimeoutError'));
+    };
+  }
+
+  leftOut(): void {
+    this.logger.warn(`${this.name} is due and still runs: this time is left out`);
+  }
+
+  private get serving(): Leadership | undefined {
+    return this.leadership?.signal.aborted === false ? this.leadership : undefined;
+  }
+
+  private call(leadership: Leadership, signal: AbortSignal, run: ObservedRun): Promise<End> {
+    const { dueAt, attempt } = run;
+    const method = async (): Promise<unknown> => this.method.run(leadership.fence, signal, { dueAt, attempt });
+    const running: { ended?: Promise<End> } = {};
+    const end = (how: End): End => {
       this.running = undefined;
-    }
+      return how;
+    };
+    this.running = running;
+    running.ended = presentRun
+      .run(running, () => this.host.jobs.observed(run, method))
+      .then(
+        () => end({ outcome: 'done' }),
+        (error: unknown) => end(this.threw(error, leadership, signal)),
+      );
+    return running.ended;
+  }
+
+  private threw(thrown: unknown, leadership: Leadership, signal: AbortSignal): End {
+    const { name, message, stack } = (thrown ?? {}) as Partial<Error>;
+    const text = [message, thrown].find((each) => typeof each === 'string') ?? inspect(thrown);
+    const isDeposed = leadership.signal.aborted;
+    const isAbort = signal.aborted && (name === 'AbortError' || thrown === signal.reason);
+    if (!isAbort) this.logger.error(`${this.name} failed: ${text}`, stack);
+    else if (isDeposed) this.logger.log(`${this.name} has ended its run, because leadership is over`);
+    const error = text.slice(0, errorLengthMax).replace(/[\ud800-\udbff]$/, '');
+    return { outcome: isDeposed ? 'interrupted' : 'failed', error };
   }
 }

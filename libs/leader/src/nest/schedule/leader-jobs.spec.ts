@@ -1,133 +1,321 @@
-import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
-import { SystemClock } from '../../primitives/clock.js';
-import type { LeaderCronOptions } from './leader-cron.decorator.js';
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import type { Type } from '@nestjs/common';
+import { ScheduleModule, SchedulerRegistry } from '@nestjs/schedule';
+import { Test, type TestingModule } from '@nestjs/testing';
+import { CronTime } from 'cron';
+import { SimulatedDisk } from '../../log-store/testing/simulated-disk.js';
+import { FileLogStore } from '../../log-store/file-log-store.js';
+import { InMemoryNetwork } from '../../testing/in-memory-network.js';
+import { ManualClock } from '../../testing/manual-clock.js';
+import { OnElected } from '../decorators/leadership-hooks.decorator.js';
+import { LeaderModule } from '../leader.module.js';
+import type { JobDecorator, JobMethod } from './job-method.js';
+import { LeaderCron, type LeaderCronOptions } from './leader-cron.decorator.js';
+import { LeaderInterval } from './leader-interval.decorator.js';
 import { LeaderJobs } from './leader-jobs.js';
-import type { JobMethod } from './scheduled-method.js';
 
-const fence = { group: 'jobs', term: 3 };
-const log: string[] = [];
-const note =
-  (level: string) =>
-  (text: string): void =>
-    void log.push(`${level}: ${text}`);
+let clock: ManualClock;
+let disk: SimulatedDisk;
+let app: TestingModule | undefined;
+let jobs: LeaderJobs;
+let calls: string[];
 
 beforeEach(() => {
-  jest.useFakeTimers({ now: Date.UTC(2030, 0, 31, 1, 59, 30) });
-  log.length = 0;
+  clock = new ManualClock();
+  disk = new SimulatedDisk();
+  calls = [];
 });
+afterEach(() => stop());
 
-afterEach(() => {
-  jest.useRealTimers();
-});
+const timeOf = (date: Date): string => date.toISOString().slice(11, 19);
+const sleep = (ms: number): Promise<void> => new Promise((resolve) => clock.setTimer(clock.now() + ms, resolve));
+const nothing = (): void => undefined;
 
-function jobsOf(expression: string, run: JobMethod, options: LeaderCronOptions = {}): LeaderJobs {
-  const method = { name: 'Jobs.report', registeredAs: undefined, expression, options, run };
-  const logger = { log: note('log'), warn: note('warn'), error: note('error') };
-  return new LeaderJobs({ intervals: [], crons: [method] }, new SystemClock(), undefined, logger);
+function provider(decorator: JobDecorator, method: JobMethod = nothing): Type {
+  class Reports {
+    @decorator
+    write(...[fence, signal, run]: Parameters<JobMethod>): unknown {
+      calls.push(`${timeOf(run.dueAt)} #${run.attempt}`);
+      return method(fence, signal, run);
+    }
+  }
+  return Reports;
 }
 
-const minutes = (count: number): Promise<void> => jest.advanceTimersByTimeAsync(count * 60_000);
+function everyTenSeconds(options: LeaderCronOptions = {}, method?: JobMethod): Type {
+  return provider(LeaderCron('*/10 * * * * *', { name: 'report', utcOffset: 0, ...options }), method);
+}
+
+/** Lets time pass until the work is over. */
+async function finished<T>(work: Promise<T>): Promise<T> {
+  let isOver = false;
+  void Promise.allSettled([work]).then(() => (isOver = true));
+  await clock.until(() => isOver, 'the call is over');
+  return work;
+}
+
+/** A group of one on the same disk each time. Snapshots come often, so a start reads one. */
+async function start(providers: Type[], names = ['main']): Promise<void> {
+  const groups = names.map((name) => ({
+    ...{ name, nodeId: 'a', members: [{ id: 'a', url: 'http://a.invalid' }], auth: 'none' as const, clock },
+    logStore: new FileLogStore({
+      dataDir: `/${name}`,
+      groupName: name,
+      files: disk,
+      processes: disk.processes,
+      onFailure: nothing,
+    }),
+    transport: new InMemoryNetwork(clock).transport('a'),
+    limits: { snapshotEveryEntries: 2 },
+  }));
+  const logger = { log: nothing, warn: nothing, error: nothing };
+  const imports = [ScheduleModule.forRoot(), LeaderModule.forRoot({ groups, logger, metrics: false })];
+  const module = await Test.createTestingModule({ imports, providers }).compile();
+  jobs = module.get(LeaderJobs);
+  app = await finished(module.init());
+  await finished(jobs.list());
+}
+
+async function stop(): Promise<void> {
+  if (app !== undefined) await finished(app.close());
+  app = undefined;
+}
+
+/** Oldest first. */
+async function history(): Promise<string[]> {
+  const rows = await finished(jobs.history('report'));
+  return rows.map((row) => `${timeOf(row.dueAt)} ${row.reason ?? `${row.outcome} #${row.attempt}`}`).reverse();
+}
+
+describe('a recorded job', () => {
+  it('has one row for a time at which it fails twice and then succeeds', async () => {
+    const flaky: JobMethod = (_, __, { attempt }) => (attempt < 3 ? Promise.reject(new Error('no paper')) : sleep(500));
+    await start([everyTenSeconds({ retries: 3, retryDelayMs: 2000 }, flaky)]);
+
+    await clock.advance(11_000);
+    const [between] = await finished(jobs.list());
+    await clock.advance(5000);
+
+    const at = (ms: number): Date => new Date(Date.UTC(2030, 0, 1) + ms);
+    expect(between?.current).toMatchObject({ outcome: 'waiting', error: 'no paper', retryAt: at(12_000) });
+    expect(calls).toEqual(['00:00:10 #1', '00:00:10 #2', '00:00:10 #3']);
+    expect(await history()).toEqual(['00:00:10 done #3']);
+    expect(await finished(jobs.list())).toMatchObject([
+      {
+        ...{ group: 'main', name: 'report', schedule: '*/10 * * * * *', timeZone: 'UTC', nextDueAt: at(20_000) },
+        ...{ paused: false, current: null, lastSuccessAt: at(14_500) },
+        last: { startedAt: at(14_000), endedAt: at(14_500), instance: 'a', error: null },
+      },
+    ]);
+  });
+
+  it.each([
+    ['a long error', new Error(`x${'🧸'.repeat(400)}`), `x${'🧸'.repeat(249)}`],
+    ['a string', 'no paper', 'no paper'],
+    ['nothing', undefined, 'undefined'],
+  ])('keeps historyMax rows, with a text for %s that was thrown', async (_, thrown, error) => {
+    await start([everyTenSeconds({ historyMax: 1 }, () => Promise.reject(thrown as Error))]);
+
+    await clock.advance(21_000);
+
+    expect(await finished(jobs.history('report'))).toMatchObject([{ outcome: 'failed', error }]);
+  });
+
+  it('fails at its timeout, and starts nothing until the method has settled', async () => {
+    const signals: AbortSignal[] = [];
+    await start([
+      everyTenSeconds({ timeoutMs: 1000, retries: 1 }, (_, signal) => (signals.push(signal), sleep(15_000))),
+    ]);
+
+    await clock.advance(30_100);
+
+    expect(await history()).toEqual(['00:00:10 failed #1', '00:00:20 still running', '00:00:30 running #1']);
+    expect(signals.map(({ reason }) => (reason as Error | undefined)?.name)).toEqual(['TimeoutError', undefined]);
+  });
+
+  it.each([
+    [60_000, 'done #1'],
+    [0, 'no leader'],
+  ])('with catchUpMs %d, ends the newest time without a leader as "%s"', async (catchUpMs, outcome) => {
+    await start([everyTenSeconds({ catchUpMs })]);
+    await stop();
+
+    clock.jump(22_000);
+    await start([everyTenSeconds({ catchUpMs })]);
+    await clock.advance(100);
+
+    expect(await history()).toEqual(['00:00:10 no leader', `00:00:20 ${outcome}`]);
+  });
+
+  it.each([
+    [3_600_000, 359],
+    [365 * 86_400_000, null],
+  ])('has one row for an absence of %d ms', async (absenceMs, count) => {
+    await start([everyTenSeconds()]);
+    await stop();
+
+    clock.jump(absenceMs);
+    await start([everyTenSeconds()]);
+    await clock.advance(100);
+
+    const lastDueAt = new Date(Date.UTC(2030, 0, 1) + absenceMs - 10_000);
+    expect(await finished(jobs.history('report'))).toMatchObject([{ outcome: 'done' }, { lastDueAt, count }]);
+  });
+
+  it.each<[string, JobMethod, string]>([
+    ['ends in time', () => sleep(2000), 'done #1'],
+    ['gives up', (_, signal) => sleep(2000).then(() => signal.throwIfAborted()), 'done #2'],
+    ['hangs', () => new Promise(nothing), 'done #2'],
+  ])('that %s at a shutdown is retried only if it was interrupted', async (_, method, outcome) => {
+    await start([everyTenSeconds({ retries: 1 }, method)]);
+    await clock.advance(10_500);
+
+    await stop();
+    await start([everyTenSeconds({ retries: 1 })]);
+    await clock.advance(1500);
+
+    expect(await history()).toEqual([`00:00:10 ${outcome}`]);
+  });
+
+  it('does not run again under a leader that begins in the repeated hour', async () => {
+    const nightly = provider(LeaderCron('30 2 * * *', { name: 'report', timeZone: 'Europe/Berlin' }));
+    clock.epochOffsetMs = Date.parse('2030-10-27T00:29:58Z');
+    await start([nightly]);
+    await clock.advance(3000);
+    await stop();
+
+    clock.jump(3_596_000);
+    await start([nightly]);
+    await clock.advance(5000);
+
+    expect(await history()).toEqual(['00:30:00 done #1']);
+  });
+
+  it('is an interval only when asked, which then keeps its steps across leaders', async () => {
+    const providers = [provider(LeaderInterval(4000, { name: 'report', record: true })), provider(LeaderInterval(1e6))];
+    await start(providers);
+    await clock.advance(6000);
+
+    await stop();
+    await start(providers);
+    await clock.advance(3000);
+
+    expect(await history()).toEqual(['00:00:04 done #1', '00:00:08 done #1']);
+    expect(await finished(jobs.list())).toMatchObject([{ schedule: 'every 4000 ms' }]);
+  });
+
+  it('obeys the SchedulerRegistry: start, setTime, added callbacks, delete', async () => {
+    await start([everyTenSeconds({ disabled: true })]);
+    const registry = (app as TestingModule).get(SchedulerRegistry);
+    const cron = registry.getCronJob('report');
+    cron.addCallback(() => void calls.push('callback'));
+
+    await clock.advance(11_000);
+    cron.start();
+    cron.setTime(new CronTime('*/7 * * * * *', 'UTC+2'));
+    await clock.advance(4000);
+    registry.deleteCronJob('report');
+    await clock.advance(7000);
+
+    expect(await history()).toEqual(['00:00:10 stopped', '00:00:14 done #1', '00:00:21 stopped']);
+    expect([calls, timeOf(cron.lastDate() as Date)]).toEqual([['callback', '00:00:14 #1'], '00:00:14']);
+  });
+
+  it('is forgotten 30 days after the last leader that had it', async () => {
+    await start([everyTenSeconds()]);
+    await stop();
+    await start([]);
+
+    await expect(finished(jobs.run('report'))).rejects.toMatchObject({ code: 'UNKNOWN_JOB' });
+    expect(await finished(jobs.list())).toMatchObject([{ name: 'report', nextDueAt: null }]);
+    clock.epochOffsetMs += 30 * 86_400_000;
+    await clock.advance(2000);
+
+    expect(await finished(jobs.list())).toEqual([]);
+  });
+
+  it.each([
+    ['has retries, which needs record: true', [everyTenSeconds({ record: false, retries: 1 })]],
+    ['has timeoutMs, which needs record: true', [provider(LeaderInterval(1000, { timeoutMs: 1 }))]],
+    ['has retryDelayMs and no retries', [everyTenSeconds({ retryDelayMs: 1 })]],
+    ['would never retry', [provider(LeaderInterval(1000, { record: true, retries: 1 }))]],
+    ['as catchUpMs, got -1', [everyTenSeconds({ catchUpMs: -1 })]],
+    ['as retries, got NaN', [everyTenSeconds({ retries: Number.NaN })]],
+    ['needs a name of 1–200 characters', [everyTenSeconds({ name: '' })]],
+    ['like another recorded job', [everyTenSeconds(), everyTenSeconds()]],
+  ])('is refused at the start: %s', async (problem, providers) => {
+    await expect(start(providers)).rejects.toThrow(problem);
+  });
+});
 
 describe('LeaderJobs', () => {
-  it('runs a cron method at its times, only while serving, with the fence of the term', async () => {
-    const runs: string[] = [];
-    const jobs = jobsOf('*/10 * * * *', (given) =>
-      runs.push(`${new Date().toISOString().slice(11, 16)} ${given.term}`),
-    );
+  it('runs once for a key, also when asked at the same moment and after a restart', async () => {
+    await start([everyTenSeconds()]);
+    const ask = () => jobs.run('report', { key: 'ticket-4711' });
 
-    await minutes(11);
-    const leadership = new AbortController();
-    jobs.begin(fence, leadership.signal);
-    await minutes(20);
-    leadership.abort();
-    await minutes(60);
+    const [first, second] = await finished(Promise.all([ask(), ask()]));
+    await stop();
+    await start([everyTenSeconds()]);
+    const third = await finished(ask());
 
-    expect(runs).toEqual(['02:20 3', '02:30 3']);
+    expect([first.replayed, second, third]).toEqual([false, { ...first, replayed: true }, second]);
+    expect(calls).toHaveLength(1);
   });
 
-  it('counts the hours of the time zone that is named', async () => {
-    const runs: string[] = [];
-    const jobs = jobsOf('0 11 * * *', () => runs.push(new Date().toISOString()), { timeZone: 'Asia/Tokyo' });
+  it('lets 16 runs wait for each other, and refuses more', async () => {
+    await start([everyTenSeconds({}, () => sleep(100))]);
 
-    jobs.begin(fence, new AbortController().signal);
-    await minutes(24 * 60);
+    const asked = await finished(Promise.allSettled(Array.from({ length: 17 }, () => jobs.run('report'))));
+    const atOnce = calls.length;
+    await clock.advance(2000);
 
-    expect(runs).toEqual(['2030-01-31T02:00:00.000Z']);
+    expect(asked.at(-1)).toMatchObject({ reason: { code: 'JOB_REFUSED', reason: 'tooManyWaiting' } });
+    expect([atOnce, calls.length]).toEqual([1, 16]);
   });
 
-  it('leaves a time out at which the last run still goes on, and says so', async () => {
-    let runs = 0;
-    const jobs = jobsOf('* * * * *', () => {
-      runs += 1;
-      return new Promise((resolve) => setTimeout(resolve, 150_000));
-    });
+  it('keeps a pause across a restart, and catches nothing up', async () => {
+    await start([everyTenSeconds()]);
+    await finished(jobs.pause('report'));
+    await stop();
+    clock.jump(12_000);
+    await start([everyTenSeconds()]);
 
-    jobs.begin(fence, new AbortController().signal);
-    await minutes(4);
+    await expect(finished(jobs.run('report'))).rejects.toMatchObject({ reason: 'paused' });
+    await finished(jobs.resume('report'));
+    await clock.advance(9000);
 
-    expect(runs).toBe(2);
-    expect(log).toEqual(
-      Array.from({ length: 2 }, () => 'warn: Jobs.report is due and still runs: this time is left out'),
-    );
+    expect(await history()).toEqual(['00:00:10 paused', '00:00:20 done #1']);
   });
 
-  it('logs what a run throws, and goes on', async () => {
-    const jobs = jobsOf('* * * * *', () => Promise.reject(new Error('the printer is out')));
+  it('takes a run from an @OnElected method, and keeps the caller’s context from the job', async () => {
+    const user = new AsyncLocalStorage<string>();
+    const seen: unknown[] = [];
+    class Eager {
+      @OnElected()
+      async elected(): Promise<void> {
+        await jobs.run('report');
+      }
+    }
 
-    jobs.begin(fence, new AbortController().signal);
-    await minutes(2);
+    await start([Eager, everyTenSeconds({}, () => seen.push(user.getStore()))]);
+    await user.run('ada', () => finished(jobs.run('report')));
+    await clock.advance(100);
 
-    expect(log).toEqual(Array.from({ length: 2 }, () => 'error: Jobs.report failed: the printer is out'));
+    expect(seen).toEqual([undefined, undefined]);
   });
 
-  it('tells a run that leadership is over, and waits for it', async () => {
-    const events: string[] = [];
-    const leadership = new AbortController();
-    const jobs = jobsOf('* * * * *', async (_, signal) => {
-      await new Promise((resolve) => signal.addEventListener('abort', resolve));
-      events.push('told');
-      await new Promise((resolve) => setTimeout(resolve, 100));
-      events.push('run ended');
-      signal.throwIfAborted();
-    });
-    jobs.begin(fence, leadership.signal);
-    await minutes(1);
+  it('refuses what it cannot use, and asks for the group only where a name is in two', async () => {
+    const inGroup = (group: string): Type => provider(LeaderCron(group, '0 3 * * *'));
+    await start([inGroup('one'), inGroup('two'), inGroup('two')], ['one', 'two']);
 
-    leadership.abort();
-    const ended = jobs.ended(5000).then(() => events.push('waited'));
-    await jest.advanceTimersByTimeAsync(1000);
-    await ended;
+    await finished(Promise.all([jobs.pause('Reports.write', { group: 'one' }), jobs.pause('Reports.write 2')]));
 
-    expect(events).toEqual(['told', 'run ended', 'waited']);
-    expect(log).toEqual(['log: Jobs.report has ended its run, because leadership is over']);
-  });
-
-  it('does not wait for ever for a run that does not listen, and names it', async () => {
-    const leadership = new AbortController();
-    const jobs = jobsOf('* * * * *', () => new Promise(() => undefined));
-    jobs.begin(fence, leadership.signal);
-    await minutes(1);
-
-    leadership.abort();
-    const ended = jobs.ended(5000);
-    await jest.advanceTimersByTimeAsync(5000);
-    await ended;
-
-    expect(log).toEqual([expect.stringMatching(/^warn: Jobs.report still runs 5000 ms after leadership ended/)]);
-  });
-
-  it('does not let a run wait for itself when it ends leadership', async () => {
-    const events: string[] = [];
-    const leadership = new AbortController();
-    const jobs = jobsOf('* * * * *', async () => {
-      leadership.abort();
-      await jobs.ended(5000);
-      events.push('went on');
-    });
-    jobs.begin(fence, leadership.signal);
-
-    await jest.advanceTimersByTimeAsync(31_000);
-
-    expect([events, log]).toEqual([['went on'], []]);
+    expect((await finished(jobs.list())).map(({ paused }) => paused)).toEqual([true, false, true]);
+    await expect(jobs.pause('Reports.write')).rejects.toThrow('Groups one, two each have a job');
+    await expect(jobs.list({ group: 'three' })).rejects.toThrow("no group 'three'");
+    await expect(jobs.run('Reports.write 2', { key: 'a b' })).rejects.toThrow('visible ASCII');
+    await expect(jobs.history('Reports.write 2', { limit: 0 })).rejects.toThrow('whole number');
+    await expect(finished(jobs.history('__proto__'))).rejects.toMatchObject({ code: 'UNKNOWN_JOB' });
   });
 });

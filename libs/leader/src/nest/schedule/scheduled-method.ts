@@ -1,17 +1,6 @@
-import type { Fence } from '../../group/election/election.js';
-
-/**
- * What `@LeaderInterval` and `@LeaderCron` decorate. The signal is aborted when leadership ends during the run; the fence
- * proves to other services in which term the run was begun.
- */
-export type JobMethod = (fence: Fence, signal: AbortSignal) => unknown;
-
-/** Typed, so that a method with other parameters does not compile. */
-export type JobDecorator = <M extends JobMethod>(
-  target: object,
-  property: string | symbol,
-  descriptor: TypedPropertyDescriptor<M>,
-) => void;
+import type { JobMethod } from './job-method.js';
+import type { JobOptions } from './job-options.js';
+import type { LeaderCronOptions } from './leader-cron.decorator.js';
 
 /** A decorated method of one provider. */
 export interface ScheduledMethod {
@@ -19,5 +8,20 @@ export interface ScheduledMethod {
   readonly name: string;
   /** In the `SchedulerRegistry`, where the decorator gave one. */
   readonly registeredAs: string | undefined;
+  readonly options: JobOptions;
   readonly run: JobMethod;
+}
+
+export interface ScheduledInterval extends ScheduledMethod {
+  readonly intervalMs: number;
+}
+
+export interface ScheduledCron extends ScheduledMethod {
+  readonly expression: string;
+  readonly options: LeaderCronOptions;
+}
+
+export interface JobsOfGroup {
+  readonly intervals: readonly ScheduledInterval[];
+  readonly crons: readonly ScheduledCron[];
 }

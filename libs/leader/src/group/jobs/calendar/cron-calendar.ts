@@ -1,0 +1,85 @@
+import { CronTime } from 'cron';
+import { type TimeZone, timeZoneOf } from './time-zone.js';
+
+const secondMs = 1000;
+const minuteMs = 60_000;
+const hourMs = 3_600_000;
+const dayMs = 86_400_000;
+/** Two 29ths of February are at most eight years apart. */
+const horizonMs = 8 * 366 * dayMs;
+
+/** What `CronTime` parses an expression into. Its public `toJSON` will not do: it gives `*` for the hours `0-22`. */
+type Fields = Readonly<
+  Record<'second' | 'minute' | 'hour' | 'dayOfMonth' | 'month' | 'dayOfWeek', Readonly<Record<number, true>>>
+>;
+
+/**
+ * The instants of a cron expression in a time zone. A time that clocks skip is due when they jump. An hour that clocks
+ * repeat counts again only where the expression names the next hour too: hourly jobs run in both, daily ones once.
+ *
+ * The `cron` package parses the expression but does not step through it. On the night when clocks go back its answer
+ * depends on when it is asked, so two leaders would disagree about what was due.
+ */
+export class CronCalendar {
+  private readonly fields: Fields;
+  private readonly zone: TimeZone;
+  /** Where both days of the month and days of the week are named, either will do. */
+  private readonly takesEitherDay: boolean;
+
+  constructor(expression: string, zone: string | number) {
+    this.fields = new CronTime(expression, null, 0) as unknown as Fields;
+    this.zone = timeZoneOf(zone);
+    const { dayOfMonth, dayOfWeek } = this.fields;
+    this.takesEitherDay = Object.keys(dayOfMonth).length < 31 && Object.keys(dayOfWeek).length < 7;
+  }
+
+  /** The first due time after an instant; Infinity: there is none. */
+  next(after: number): number {
+    let from = after;
+    let earliest = nextMultiple(after, secondMs);
+    for (;;) {
+      const offsetMs = this.zone.offsetAt(from);
+      const due = this.firstMatch(earliest + offsetMs) - offsetMs;
+      if (due === Infinity) return due;
+      const change = this.zone.changeWithin(from, due);
+      if (change !== undefined) {
+        if (due < change.at + change.byMs) return change.at;
+        from = earliest = change.at;
+      } else if (this.isRepetition(due, offsetMs)) [from, earliest] = [due, due + secondMs];
+      else return due;
+    }
+  }
+
+  private isRepetition(instant: number, offsetMs: number): boolean {
+    const change = this.zone.changeWithin(instant - dayMs, instant);
+    if (change === undefined || instant >= change.at - change.byMs) return false;
+    return !this.fields.hour[new Date(instant + offsetMs + hourMs).getUTCHours()];
+  }
+
+  /** Takes and gives what the zone's clocks show, counted as if it were UTC. */
+  private firstMatch(from: number): number {
+    const { second, minute, hour } = this.fields;
+    const date = new Date(from);
+    for (let shown = from; shown < from + horizonMs; date.setTime(shown)) {
+      if (!this.hasDay(date)) shown = nextMultiple(shown, dayMs);
+      else if (!hour[date.getUTCHours()]) shown = nextMultiple(shown, hourMs);
+      else if (!minute[date.getUTCMinutes()]) shown = nextMultiple(shown, minuteMs);
+      else {
+        for (let seconds = date.getUTCSeconds(); seconds < 60; seconds++, shown += secondMs)
+          if (second[seconds]) return shown;
+      }
+    }
+    return Infinity;
+  }
+
+  private hasDay(date: Date): boolean {
+    const { month, dayOfMonth, dayOfWeek } = this.fields;
+    const inMonth = date.getUTCDate() in dayOfMonth;
+    const inWeek = date.getUTCDay() in dayOfWeek;
+    return date.getUTCMonth() + 1 in month && (this.takesEitherDay ? inMonth || inWeek : inMonth && inWeek);
+  }
+}
+
+function nextMultiple(after: number, step: number): number {
+  return (Math.floor(after / step) + 1) * step;
+}

@@ -1,0 +1,55 @@
+import { unreachable } from '@quorumkit/raft';
+import { CronCalendar } from './cron-calendar.js';
+
+/** When a job is due. It is in the log, so a leader can settle the times of a schedule that it has replaced. */
+export type Schedule =
+  /** `zone`: an IANA name, or minutes ahead of UTC. */
+  | { readonly kind: 'cron'; readonly expression: string; readonly zone: string | number }
+  | { readonly kind: 'interval'; readonly everyMs: number }
+  /** From `setTime` with a date, in the `SchedulerRegistry`. */
+  | { readonly kind: 'once'; readonly at: number };
+
+/** A fixed set of instants, ms since 1970. */
+export interface Calendar {
+  /** Infinity: there is none. */
+  next(after: number): number;
+}
+
+const calendarsKeptMax = 4096;
+const cronCalendars = new Map<string, Calendar>();
+
+/** @param anchor any instant on the grid of an interval */
+export function calendarOf(schedule: Schedule, anchor: number): Calendar {
+  switch (schedule.kind) {
+    case 'cron': {
+      const key = `${schedule.zone} ${schedule.expression}`;
+      const calendar = cronCalendars.get(key) ?? new CronCalendar(schedule.expression, schedule.zone);
+      if (cronCalendars.size >= calendarsKeptMax) cronCalendars.clear();
+      cronCalendars.set(key, calendar);
+      return calendar;
+    }
+    case 'interval':
+      return { next: (after) => anchor + (Math.floor((after - anchor) / schedule.everyMs) + 1) * schedule.everyMs };
+    case 'once':
+      return { next: (after) => (schedule.at > after ? schedule.at : Infinity) };
+    default:
+      return unreachable(schedule);
+  }
+}
+
+export function isSameSchedule(one: Schedule, other: Schedule): boolean {
+  for (const field in one) if (one[field as keyof Schedule] !== other[field as keyof Schedule]) return false;
+  return true;
+}
+
+/** The last due time in [first, through], by bisection: years may lie between. `first` is a due time. */
+export function lastDueTime(calendar: Calendar, { first, through }: { first: number; through: number }): number {
+  let [last, end] = [first, through];
+  while (calendar.next(last) <= end) {
+    const middle = Math.floor((last + end) / 2);
+    const later = calendar.next(middle);
+    if (later <= end) last = later;
+    else end = middle;
+  }
+  return last;
+}

@@ -1,0 +1,58 @@
+import { IndeterminateError } from '../../primitives/errors/leader-errors.js';
+import { GroupCalls } from '../observing/group-calls.js';
+import { atLeader } from '../observing/leader-calls.js';
+import type { GroupReplica } from '../runtime/group-replica.js';
+import type { JobReceipt, JobRequest } from './core/job-request.js';
+import type { GroupJobs } from './group-jobs.js';
+
+/** The record is wanted most when a group is in trouble, so a read does not insist on a leader. */
+const readPatienceMs = 1000;
+
+/** Has the leader record a request, wherever that is. Resolves when this replica's copy shows it, or at the deadline. */
+export async function requestAtLeader(
+  replica: GroupReplica,
+  jobs: GroupJobs,
+  request: JobRequest,
+): Promise<JobReceipt> {
+  const deadline = replica.ports.clock.now() + replica.config.limits.deadlineMs;
+  const receipt = await atLeader(replica, deadline, {
+    ask: (leader, timeoutMs) =>
+      replica.status?.role === 'leader'
+        ? jobs.take(replica, request, timeoutMs)
+        : onNewConnection(replica, (calls) => calls.requestJob(leader, request, timeoutMs)),
+    isRepeatable: true,
+    unanswered: (leader, cause) =>
+      new IndeterminateError(0, replica.status?.term ?? 0, 'deadlinePassed', leader, { cause }),
+  });
+  await Promise.allSettled([replica.applied(receipt.index, deadline)]);
+  return receipt;
+}
+
+/** Brings this replica's copy up to what was acknowledged before the call. Rejects when no leader answers in time. */
+export async function catchUpWithLeader(replica: GroupReplica, jobs: GroupJobs): Promise<void> {
+  const deadline = replica.ports.clock.now() + readPatienceMs;
+  const index = await atLeader(replica, deadline, {
+    ask: async (leader, timeoutMs) => {
+      if (replica.status?.role !== 'leader')
+        return onNewConnection(replica, (calls) => calls.readIndex(leader, timeoutMs));
+      // Right after the start, the list would lack the jobs that are about to be recorded.
+      if (jobs.hasUnrecorded) throw replica.notLeader();
+      return (await replica.confirmLeadership(deadline)).index;
+    },
+    isRepeatable: true,
+    unanswered: () => replica.notLeader(),
+  });
+  await replica.applied(index, deadline);
+}
+
+/** The workers of a cluster share one port, and a connection that is kept would lead to the same follower for ever. */
+async function onNewConnection<T>(replica: GroupReplica, ask: (calls: GroupCalls) => Promise<T>): Promise<T> {
+  const calls = new GroupCalls(replica.config.name, replica.config.auth);
+  const identity = replica.ports.peerIdentities?.own;
+  if (identity?.isSettled === true) calls.groupId = identity.id;
+  try {
+    return await ask(calls);
+  } finally {
+    await calls.close();
+  }
+}

@@ -1,0 +1,141 @@
+import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { GroupJobs } from '../../group/jobs/group-jobs.js';
+import { SystemClock } from '../../primitives/clock.js';
+import type { LeaderCronOptions } from './leader-cron.decorator.js';
+import { ScheduledJobs } from './scheduled-jobs.js';
+import type { JobMethod } from './job-method.js';
+
+const fence = { group: 'jobs', term: 3 };
+const log: string[] = [];
+const note =
+  (level: string) =>
+  (text: string): void =>
+    void log.push(`${level}: ${text}`);
+
+beforeEach(() => {
+  jest.useFakeTimers({ now: Date.UTC(2030, 0, 31, 1, 59, 30) });
+  log.length = 0;
+});
+
+afterEach(() => {
+  jest.useRealTimers();
+});
+
+function jobsOf(expression: string, run: JobMethod, options: LeaderCronOptions = {}): ScheduledJobs {
+  const method = {
+    name: 'Jobs.report',
+    registeredAs: undefined,
+    expression,
+    options: { ...options, record: false },
+    run,
+  };
+  const logger = { log: note('log'), warn: note('warn'), error: note('error') };
+  const jobs = new GroupJobs(() => undefined, 'jobs', { isLeader: () => true });
+  return new ScheduledJobs({ intervals: [], crons: [method] }, { clock: new SystemClock(), jobs }, undefined, logger);
+}
+
+const minutes = (count: number): Promise<void> => jest.advanceTimersByTimeAsync(count * 60_000);
+
+describe('jobs without a record', () => {
+  it('runs a cron method at its times, only while serving, with the fence of the term', async () => {
+    const runs: string[] = [];
+    const jobs = jobsOf('*/10 * * * *', (given) =>
+      runs.push(`${new Date().toISOString().slice(11, 16)} ${given.term}`),
+    );
+
+    await minutes(11);
+    const leadership = new AbortController();
+    jobs.begin(fence, leadership.signal);
+    await minutes(20);
+    leadership.abort();
+    await minutes(60);
+
+    expect(runs).toEqual(['02:20 3', '02:30 3']);
+  });
+
+  it('counts the hours of the time zone that is named', async () => {
+    const runs: string[] = [];
+    const jobs = jobsOf('0 11 * * *', () => runs.push(new Date().toISOString()), { timeZone: 'Asia/Tokyo' });
+
+    jobs.begin(fence, new AbortController().signal);
+    await minutes(24 * 60);
+
+    expect(runs).toEqual(['2030-01-31T02:00:00.000Z']);
+  });
+
+  it('leaves a time out at which the last run still goes on, and says so', async () => {
+    let runs = 0;
+    const jobs = jobsOf('* * * * *', () => {
+      runs += 1;
+      return new Promise((resolve) => setTimeout(resolve, 150_000));
+    });
+
+    jobs.begin(fence, new AbortController().signal);
+    await minutes(4);
+
+    expect(runs).toBe(2);
+    expect(log).toEqual(
+      Array.from({ length: 2 }, () => 'warn: Jobs.report is due and still runs: this time is left out'),
+    );
+  });
+
+  it('logs what a run throws, and goes on', async () => {
+    const jobs = jobsOf('* * * * *', () => Promise.reject(new Error('the printer is out')));
+
+    jobs.begin(fence, new AbortController().signal);
+    await minutes(2);
+
+    expect(log).toEqual(Array.from({ length: 2 }, () => 'error: Jobs.report failed: the printer is out'));
+  });
+
+  it('tells a run that leadership is over, and waits for it', async () => {
+    const events: string[] = [];
+    const leadership = new AbortController();
+    const jobs = jobsOf('* * * * *', async (_, signal) => {
+      await new Promise((resolve) => signal.addEventListener('abort', resolve));
+      events.push('told');
+      await new Promise((resolve) => setTimeout(resolve, 100));
+      events.push('run ended');
+      signal.throwIfAborted();
+    });
+    jobs.begin(fence, leadership.signal);
+    await minutes(1);
+
+    leadership.abort();
+    const ended = jobs.ended(5000).then(() => events.push('waited'));
+    await jest.advanceTimersByTimeAsync(1000);
+    await ended;
+
+    expect(events).toEqual(['told', 'run ended', 'waited']);
+    expect(log).toEqual(['log: Jobs.report has ended its run, because leadership is over']);
+  });
+
+  it('does not wait for ever for a run that does not listen, and names it', async () => {
+    const leadership = new AbortController();
+    const jobs = jobsOf('* * * * *', () => new Promise(() => undefined));
+    jobs.begin(fence, leadership.signal);
+    await minutes(1);
+
+    leadership.abort();
+    const ended = jobs.ended(5000);
+    await jest.advanceTimersByTimeAsync(5000);
+    await ended;
+
+    expect(log).toEqual([expect.stringMatching(/^warn: Jobs.report still runs 5000 ms after leadership ended/)]);
+  });
+
+  it('does not let a run wait for itself when it ends leadership', async () => {
+    const events: string[] = [];
+    const leadership = new AbortController();
+    const jobs = jobsOf('* * * * *', async () => {
+      leadership.abort();
+      await jobs.ended(5000);
+      events.push('went on');
+    });
+    jobs.begin(fence, leadership.signal);
+
+    await jest.advanceTimersByTimeAsync(31_000);
+
+    expect([events, log]).toEqual([['went on'], []]);
+  });
+});
