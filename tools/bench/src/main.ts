@@ -3,6 +3,8 @@ import { benchCache } from './cache-bench.js';
 import { benchFailover, killsDefault } from './failover.js';
 import { benchGrowth } from './growth.js';
 import { benchInstances } from './instances.js';
+import { benchJobKills } from './jobs/job-kills.js';
+import { benchManyJobs } from './jobs/many-jobs.js';
 import { benchLogStore } from './log-store-bench.js';
 import { type Measurement, measurementAsMarkdown, printMeasurement } from './measurement.js';
 import { benchOrders } from './orders.js';
@@ -35,6 +37,8 @@ const measurements: Record<string, () => Promise<Measurement | readonly Measurem
   split: () => benchSplit(rounds()),
   lists: () => benchProductLists(rounds()),
   commits: () => benchLogStore(rounds()),
+  jobs: () => benchManyJobs(),
+  'job-kills': () => benchJobKills({ kills: Number(given().kills) }),
   log: () => benchReplicatedLog(rounds()),
   restart: () => benchRestart(rounds()),
   failover: () => benchFailover({ kills: Number(given().kills) }),
@@ -45,7 +49,7 @@ const program = new Command('bench')
     'Measures the store beside something simpler. Figures depend on the machine and its load; ratios much less.',
   )
   .argument('[which...]', `some of: ${Object.keys(measurements).join(', ')}; all when left out`)
-  .option('--kills <n>', 'how many leaders the failover measurement kills', positiveCount, String(killsDefault))
+  .option('--kills <n>', 'how many leaders failover and job-kills kill', positiveCount, String(killsDefault))
   .option(
     '--rounds <n>',
     'how often instances, orders, restart, split, lists, commits and log measure everything, in turns',

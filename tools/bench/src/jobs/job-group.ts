@@ -1,0 +1,95 @@
+import { type ChildProcess, fork } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtemp } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { findFreeBasePort, portBlock } from '@toystore/lab';
+import type { Call, MemberAnswers, MemberMessage, MemberSetup } from './job-protocol.js';
+
+const patienceMs = 120_000;
+
+/** A process of `job-member.ts`. It is asked one thing at a time. */
+export class JobMember {
+  private child: ChildProcess | undefined;
+  private waiting: { resolve(answer: unknown): void; reject(error: Error): void } | undefined;
+
+  constructor(
+    private readonly setup: Omit<MemberSetup, 'clockAheadMs'>,
+    private readonly calls: Call[],
+  ) {}
+
+  get isUp(): boolean {
+    return this.child?.connected === true;
+  }
+
+  async start(clockAheadMs = 0): Promise<void> {
+    const child = fork(new URL('job-member.js', import.meta.url), [JSON.stringify({ ...this.setup, clockAheadMs })], {
+      execArgv: ['--expose-gc'],
+      serialization: 'advanced',
+      stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
+    });
+    this.child = child;
+    child.on('message', (message: MemberMessage) =>
+      'call' in message ? this.calls.push(message.call) : this.waiting?.resolve(message.answer),
+    );
+    child.on('exit', (code) => this.waiting?.reject(new Error(`Member ${this.setup.nodeId} ended with code ${code}.`)));
+    await this.answer();
+  }
+
+  ask<N extends keyof MemberAnswers>(name: N, argument = 0): Promise<Awaited<ReturnType<MemberAnswers[N]>>> {
+    this.child?.send([name, argument]);
+    return this.answer() as Promise<Awaited<ReturnType<MemberAnswers[N]>>>;
+  }
+
+  async kill(): Promise<void> {
+    const { child } = this;
+    this.child = undefined;
+    if (child?.kill('SIGKILL') === true) await once(child, 'exit');
+  }
+
+  private answer(): Promise<unknown> {
+    return new Promise((resolve, reject) => (this.waiting = { resolve, reject }));
+  }
+}
+
+/** Three members, and the calls of the job that they have reported. */
+export class JobGroup {
+  private constructor(
+    readonly members: readonly JobMember[],
+    readonly calls: readonly Call[],
+  ) {}
+
+  static async start({ server, jobCount }: Pick<MemberSetup, 'server' | 'jobCount'>): Promise<JobGroup> {
+    const folder = await mkdtemp(join(tmpdir(), 'jobs-'));
+    const { orders: ports } = portBlock(await findFreeBasePort(), {});
+    const members = ports.map((port, offset) => ({ id: `member-${offset + 1}`, url: `http://127.0.0.1:${port}` }));
+    const calls: Call[] = [];
+    const common = { members, server, jobCount, group: `jobs-${jobCount}` };
+    const all = members.map(({ id }) => new JobMember({ ...common, nodeId: id, dataDir: join(folder, id) }, calls));
+    await Promise.all(all.map((member) => member.start()));
+    return new JobGroup(all, calls);
+  }
+
+  /** Once every member that is up follows it. */
+  leader(): Promise<JobMember> {
+    return until('a leader', async () => {
+      const up = this.members.filter(({ isUp }) => isUp);
+      const all = await Promise.all(up.map((member) => member.ask('status')));
+      const agree = all.every(({ isReady, term }) => isReady && term === all[0]?.term);
+      return agree ? up[all.findIndex(({ serving }) => serving)] : undefined;
+    });
+  }
+
+  async kill(): Promise<void> {
+    await Promise.all(this.members.map((member) => member.kill()));
+  }
+}
+
+export async function until<T>(what: string, look: () => Promise<T | undefined> | T | undefined): Promise<T> {
+  for (const deadline = performance.now() + patienceMs; performance.now() < deadline; await sleep(10)) {
+    const found = await look();
+    if (found !== undefined) return found;
+  }
+  throw new Error(`Waited ${patienceMs} ms for ${what}.`);
+}

@@ -1,0 +1,109 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
+import type { JobRow } from '@quorumkit/leader';
+import { quantile } from '../figures.js';
+import type { Measurement } from '../measurement.js';
+import { withEngines } from './job-engines.js';
+import { JobGroup, until } from './job-group.js';
+import type { Call } from './job-protocol.js';
+
+const secondMs = 1000;
+
+interface Findings {
+  /** By due time, as first seen with a final outcome. */
+  readonly rows: Map<number, JobRow>;
+  readonly faults: string[];
+  /** For each kill: from the first due time after it to the start of that run, or of a later one. */
+  readonly lateMs: number[];
+}
+
+/** Kills the leader again and again while a job is due every second, and compares its calls with the record. */
+export function benchJobKills({ kills }: { readonly kills: number }): Promise<Measurement> {
+  return withEngines(async (engines) => {
+    const groups: (readonly [string, JobGroup])[] = [];
+    try {
+      for (const { name, server } of engines) groups.push([name, await JobGroup.start({ server, jobCount: 1 })]);
+      const all = groups.map(async ([name, group]) => ({ name, ...(await killLeaders(group, kills)) }));
+      return report(await Promise.all(all), kills);
+    } finally {
+      await Promise.all(groups.map(([, group]) => group.kill()));
+    }
+  });
+}
+
+async function killLeaders(group: JobGroup, kills: number): Promise<Findings> {
+  const findings: Findings = { rows: new Map(), faults: [], lateMs: [] };
+  const runFrom = (from: number): Promise<Call> => until('a run', () => group.calls.find(({ dueAt }) => dueAt >= from));
+  await runFrom(0);
+  for (let kill = 0; kill < kills; kill++) {
+    await group.leader();
+    await sleep(Math.random() * secondMs);
+    const leader = await group.leader();
+    const nextDueAt = Math.ceil(Date.now() / secondMs) * secondMs;
+    await leader.kill();
+    findings.lateMs.push((await runFrom(nextDueAt)).at - nextDueAt);
+    await leader.start();
+    note(findings, await leader.ask('history'));
+  }
+  const { dueAt: end } = await runFrom(Date.now());
+  for (const member of group.members) note(findings, await member.ask('history'));
+  check(findings, group.calls, end);
+  return findings;
+}
+
+function note({ rows, faults }: Findings, history: readonly JobRow[]): void {
+  const seen = new Set<number>();
+  for (const row of history.filter(({ outcome }) => outcome !== 'running' && outcome !== 'waiting'))
+    for (let due = row.dueAt.getTime(); due <= (row.lastDueAt ?? row.dueAt).getTime(); due += secondMs) {
+      if (seen.has(due) || !isDeepStrictEqual(rows.get(due) ?? row, row)) faults.push(`${due} has two outcomes`);
+      seen.add(due);
+      rows.set(due, row);
+    }
+}
+
+function check({ rows, faults }: Findings, calls: readonly Call[], end: number): void {
+  for (let due = calls[0]?.dueAt ?? end; due < end; due += secondMs) {
+    const row = rows.get(due);
+    const attempts = calls.filter(({ dueAt }) => dueAt === due).map(({ attempt }) => attempt);
+    if (row === undefined) faults.push(`${due} has no outcome`);
+    else if (new Set(attempts).size < attempts.length || attempts.some((attempt) => attempt > row.attempt))
+      faults.push(`${due} was called without a record`);
+    else if (row.outcome === 'done' && !attempts.includes(row.attempt)) faults.push(`${due} is done without a call`);
+  }
+}
+
+function report(engines: readonly (Findings & { readonly name: string })[], kills: number): Measurement {
+  return {
+    title: 'A job that is due every second, while leaders are killed',
+    conditions: `${kills} × kill -9 at a random moment, on each engine side by side; three members; a run takes 100 ms and has one retry.`,
+    columns: [
+      'log on',
+      'due times',
+      'done',
+      'of them retried',
+      'interrupted',
+      'missed',
+      'next run late, ms: p50',
+      'p99',
+      'max',
+    ],
+    rows: engines.map(({ name, rows, lateMs }) => {
+      const count = (outcome: string, attemptMin = 0): number =>
+        [...rows.values()].filter((row) => row.outcome === outcome && row.attempt >= attemptMin).length;
+      const late = [0.5, 0.99, 1].map((q) => quantile(lateMs, q));
+      return [name, rows.size, count('done'), count('done', 2), count('interrupted'), count('missed'), ...late];
+    }),
+    goals: engines.flatMap(({ name, faults, lateMs }) => [
+      {
+        goal: `${name}: each due time has one outcome, each call a record`,
+        measured: [`${faults.length} faults`, ...faults.slice(0, 3)].join('; '),
+        met: faults.length === 0,
+      },
+      {
+        goal: `${name}: the next run starts within 1 s of its time (p99)`,
+        measured: `${quantile(lateMs, 0.99)} ms`,
+        met: quantile(lateMs, 0.99) < secondMs,
+      },
+    ]),
+  };
+}

@@ -1,0 +1,32 @@
+import type { JobRow } from '@quorumkit/leader';
+
+export interface MemberSetup {
+  readonly nodeId: string;
+  readonly members: readonly { readonly id: string; readonly url: string }[];
+  readonly dataDir: string;
+  /** Undefined: the members keep the log. */
+  readonly server: string | undefined;
+  readonly group: string;
+  /** 1: the job is due every second. More: each is due once a minute. */
+  readonly jobCount: number;
+  readonly clockAheadMs: number;
+}
+
+export interface Call {
+  readonly dueAt: number;
+  readonly attempt: number;
+  readonly at: number;
+}
+
+/** What a member can be asked. */
+export interface MemberAnswers {
+  status(): { readonly serving: boolean; readonly isReady: boolean; readonly term: number };
+  history(): Promise<readonly JobRow[]>;
+  setClock(aheadMs: number): void;
+  /** Resolves when no job is due or running; gives the time since this member began to serve, and its longest stall. */
+  settle(): Promise<{ readonly servedMs: number; readonly stallMs: number }>;
+  weigh(): { readonly heapBytes: number; readonly snapshotBytes: number; readonly snapshotMs: number };
+}
+
+export type Question = readonly [name: keyof MemberAnswers, argument: number];
+export type MemberMessage = { readonly call: Call } | { readonly answer: unknown };
