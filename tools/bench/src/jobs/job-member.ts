@@ -76,7 +76,7 @@ const options = {
 };
 
 @Module({
-  imports: [LeaderModule.forRoot({ metrics: false, groups: [options] })],
+  imports: [LeaderModule.forRoot({ metrics: false, listen: {}, groups: [options] })],
   providers: [
     Service,
     ...(jobCount === 1 ? [EverySecond] : Array.from({ length: jobCount }, (_, n) => everyMinute(n))),

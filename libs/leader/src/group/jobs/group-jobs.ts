@@ -37,6 +37,10 @@ export class GroupJobs {
     this.declared.set(name, job);
   }
 
+  get declaresAny(): boolean {
+    return this.declared.size > 0;
+  }
+
   declares(name: string): boolean {
     return this.declared.has(name);
   }

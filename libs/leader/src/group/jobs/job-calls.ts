@@ -1,4 +1,5 @@
-import { IndeterminateError } from '../../primitives/errors/leader-errors.js';
+import { IndeterminateError, JobRefusedError, NoLeaderError } from '../../primitives/errors/leader-errors.js';
+import { classifyFailure } from '../../wire/calls/classify-failure.js';
 import { GroupCalls } from '../observing/group-calls.js';
 import { atLeader } from '../observing/leader-calls.js';
 import type { GroupReplica } from '../runtime/group-replica.js';
@@ -23,6 +24,9 @@ export async function requestAtLeader(
     isRepeatable: true,
     unanswered: (leader, cause) =>
       new IndeterminateError(0, replica.status?.term ?? 0, 'deadlinePassed', leader, { cause }),
+  }).catch((error: unknown) => {
+    if (!(error instanceof NoLeaderError && leadsOutOfReach(replica, error.cause))) throw error;
+    throw new JobRefusedError(request.job, 'leaderUnreachable', { cause: error.cause });
   });
   await Promise.allSettled([replica.applied(receipt.index, deadline)]);
   return receipt;
@@ -34,7 +38,10 @@ export async function catchUpWithLeader(replica: GroupReplica, jobs: GroupJobs):
   const index = await atLeader(replica, deadline, {
     ask: async (leader, timeoutMs) => {
       if (replica.status?.role !== 'leader')
-        return onNewConnection(replica, (calls) => calls.readIndex(leader, timeoutMs));
+        return onNewConnection(replica, (calls) => calls.readIndex(leader, timeoutMs)).catch((error: unknown) => {
+          if (!leadsOutOfReach(replica, error)) throw error;
+          return replica.running.status().commitIndex;
+        });
       // Right after the start, the list would lack the jobs that are about to be recorded.
       if (jobs.hasUnrecorded) throw replica.notLeader();
       return (await replica.confirmLeadership(deadline)).index;
@@ -43,6 +50,13 @@ export async function catchUpWithLeader(replica: GroupReplica, jobs: GroupJobs):
     unanswered: () => replica.notLeader(),
   });
   await replica.applied(index, deadline);
+}
+
+/** A leader whose log is on a server needs no address that works. */
+function leadsOutOfReach(replica: GroupReplica, failure: unknown): boolean {
+  const { sharedLog } = replica.config;
+  if (sharedLog === undefined || replica.status === undefined) return false;
+  return classifyFailure(failure) === 'unreachable' && replica.running.leaderContactAgeMs() < sharedLog.leaseMs;
 }
 
 /** The workers of a cluster share one port, and a connection that is kept would lead to the same follower for ever. */

@@ -36,7 +36,7 @@ export class OwnListener implements OnApplicationBootstrap, OnApplicationShutdow
     await this.groups.started;
     try {
       const places = this.groups.all
-        .filter((group) => isCalledByOthers(group, this.groups))
+        .filter((group) => this.isCalledByOthers(group))
         .map((group) => this.placeOf(group));
       const distinct = new Map(places.map((place) => [JSON.stringify(place), place]));
       for (const place of distinct.values()) this.servers.push(await this.listen(place));
@@ -54,6 +54,15 @@ export class OwnListener implements OnApplicationBootstrap, OnApplicationShutdow
         return new Promise((resolve) => server.close(resolve));
       }),
     );
+  }
+
+  private isCalledByOthers(group: HostedGroup): boolean {
+    const { config, isObserver, jobs } = group;
+    if (isObserver || config.ports.transport !== undefined) return false;
+    // With the log on a server, a worker opens no port for `LeaderJobs` unless it is told to.
+    const takesJobRequests =
+      config.sharedLog !== undefined && jobs.declaresAny && this.groups.options.listen !== undefined;
+    return config.members.length > 1 || config.isJoining || takesJobRequests || this.groups.memberStreams.hasAdded(group);
   }
 
   private placeOf({ config }: HostedGroup): Place {
@@ -104,13 +113,4 @@ export class OwnListener implements OnApplicationBootstrap, OnApplicationShutdow
     const base = bases.find((path) => path !== '' && pathname.startsWith(`${path}/`)) ?? '';
     return pathname.slice(base.length);
   }
-}
-
-function isCalledByOthers(group: HostedGroup, { memberStreams }: LeaderGroups): boolean {
-  const { config, isObserver } = group;
-  return (
-    !isObserver &&
-    config.ports.transport === undefined &&
-    (config.members.length > 1 || config.isJoining || memberStreams.hasAdded(group))
-  );
 }

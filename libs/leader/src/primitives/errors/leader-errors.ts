@@ -329,7 +329,7 @@ export class UnknownJobError extends LeaderError {
   }
 }
 
-export type JobRefusal = 'paused' | 'tooManyWaiting' | 'earlierRelease';
+export type JobRefusal = 'paused' | 'tooManyWaiting' | 'earlierRelease' | 'leaderUnreachable';
 
 /** A job cannot be run, paused or resumed at present. HTTP 409. */
 export class JobRefusedError extends LeaderError {
@@ -340,13 +340,16 @@ export class JobRefusedError extends LeaderError {
   constructor(
     readonly job: string,
     readonly reason: JobRefusal,
+    options?: { readonly cause?: unknown },
   ) {
     const why = {
       paused: 'is paused: resume it first',
       tooManyWaiting: 'has too many runs or requests waiting: ask again when some have ended',
       earlierRelease: 'has a leader whose release does not record jobs: ask again after the upgrade',
+      leaderUnreachable:
+        'has a leader that cannot be reached at its address: check its LEADER_URL, and give an application without HTTP the option listen',
     }[reason];
-    super(`Job ${JSON.stringify(job)} ${why}. Nothing was changed.`);
+    super(`Job ${JSON.stringify(job)} ${why}. Nothing was changed.`, options);
   }
 }
 
