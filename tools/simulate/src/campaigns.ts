@@ -5,6 +5,8 @@ import type { Campaign, Simulation } from './campaign/campaign.js';
 import { unknown } from './command-line/choices.js';
 import { instanceMutants } from './instances/mutants.js';
 import { instancePromises } from './instances/promises.js';
+import { jobMutants } from './jobs/job-mutants.js';
+import { jobPromises } from './jobs/promises.js';
 import { knownLeaderBugs, knownOrderBugs, knownRaftBugs } from './known-bugs/subjects.js';
 import { leaderMutants } from './leader/mutants/leader-mutants.js';
 import { leaderPromises } from './leader/promises.js';
@@ -43,6 +45,16 @@ export const campaigns: readonly Campaign[] = [
     command: async (command) => (await import('./leader/run-specs.js')).defineLeader(command),
     hunt: async (mutant) => (await import('./leader/run-specs.js')).huntWithSpecs(mutant),
     control: async (mutants) => (await import('./leader/run-specs.js')).passesUnchanged(mutants),
+  },
+  {
+    name: 'jobs',
+    sentence: 'The scheduler and the record of jobs with random options, on a modelled log.',
+    world: 'virtual',
+    faults: 'kills, pauses, cuts, clock steps, full disks, hand-overs, other releases',
+    shoppers: 'operators who run, pause and resume',
+    promises: jobPromises,
+    mutants: jobMutants,
+    simulation: async () => (await import('./jobs/simulation.js')).simulation,
   },
   {
     name: 'orders',

@@ -11,7 +11,7 @@ import { EarlierRelease } from './earlier-release.js';
 import { closing, jobName, type Ledger, type Step } from './ledger.js';
 
 // Built, so that a start takes as long as in production.
-const program = fileURLToPath(new URL('../../dist/earlier-release/member-process.js', import.meta.url));
+const ledgerProgram = fileURLToPath(new URL('../../dist/earlier-release/member-process.js', import.meta.url));
 /** Between two steps, so that processes that start get their share of the processor. */
 const thinkMs = 10;
 const clientNames = ['ada', 'ben', 'cem'];
@@ -32,7 +32,7 @@ export class Member {
     this.transport = new UndiciTransport({ baseUrl: url, receiver: name, connections: 16 });
   }
 
-  start(): void {
+  start(program = ledgerProgram): void {
     const env = { ...process.env, ...this.env, NODE_ID: this.name, DATA_DIR: this.dataDir, LEADER_URL: this.url };
     const child = spawn(process.execPath, [program], { stdio: ['ignore', 'pipe', 'pipe'], env });
     const heard = (chunk: Buffer): void => void (this.output = (this.output + chunk.toString()).slice(-8000));

@@ -1,0 +1,77 @@
+import 'reflect-metadata';
+import { once } from 'node:events';
+import { Controller, Module, Param, Post } from '@nestjs/common';
+import { ModuleRef, NestFactory } from '@nestjs/core';
+// As a whole, because the release before lacks some of the names.
+import * as leader from '@quorumkit/leader';
+import { etcd } from '@quorumkit/leader/etcd';
+import { postgres } from '@quorumkit/leader/postgres';
+
+const { MEMBERS = '', NODE_ID = '', LEADER_URL = '', DATA_DIR = '', ENGINE = '' } = process.env;
+const never = '0 0 29 2 *';
+
+@Controller()
+class JobsController {
+  private ticks = 0;
+
+  constructor(
+    @leader.InjectElection() private readonly election: leader.Election,
+    private readonly providers: ModuleRef,
+  ) {}
+
+  private get jobs(): leader.LeaderJobs {
+    return this.providers.get(leader.LeaderJobs, { strict: false });
+  }
+
+  @leader.LeaderCron('* * * * * *', { name: 'tick', historyMax: 1000 })
+  tick(): void {
+    this.ticks++;
+  }
+
+  @leader.LeaderCron(never, { name: 'idle' })
+  idle(): void {}
+
+  /** Never finishes on the first member. */
+  @leader.LeaderCron(never, { name: 'report', retries: 100, retryDelayMs: 0 })
+  async report(_: leader.Fence, signal: AbortSignal): Promise<void> {
+    if (NODE_ID === 'member-1') await once(signal, 'abort');
+    signal.throwIfAborted();
+  }
+
+  @Post('status')
+  status(): object {
+    return { serves: this.election.state().inOffice, ticks: this.ticks };
+  }
+
+  @Post('hand-over/:to')
+  async handOver(@Param('to') to: string): Promise<void> {
+    await this.election.transferLeadership(to);
+  }
+
+  @Post('jobs/:job/:action')
+  act(@Param('job') job: string, @Param('action') action: 'history' | 'run' | 'pause'): Promise<unknown> {
+    return action === 'run' ? this.jobs.run(job, { key: 'ticket-4711' }) : this.jobs[action](job);
+  }
+}
+
+const members = MEMBERS.split(',').map((url, place) => ({ id: `member-${place + 1}`, url, priority: 1 }));
+const options: leader.GroupOptions = {
+  name: 'main',
+  nodeId: NODE_ID,
+  members: members.filter(({ id }) => ENGINE === '' || id === NODE_ID),
+  dataDir: DATA_DIR,
+  auth: leader.sharedSecret('a-secret-for-tests'),
+  engine: ENGINE === '' ? leader.raft() : (ENGINE.startsWith('etcd') ? etcd : postgres)(ENGINE),
+  // Who goes back to the release before begins with a snapshot that has jobs in it.
+  limits: { snapshotEveryEntries: 'LeaderJobs' in leader ? 4 : 0 },
+};
+
+@Module({
+  imports: [leader.LeaderModule.forRoot({ metrics: false, groups: [options] })],
+  controllers: [JobsController],
+})
+class MemberModule {}
+
+const app = await NestFactory.create(MemberModule, { forceCloseConnections: true });
+app.enableShutdownHooks();
+await app.listen(Number(new URL(LEADER_URL).port), '127.0.0.1');

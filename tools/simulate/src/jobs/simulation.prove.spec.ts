@@ -1,0 +1,10 @@
+import { expect, it } from '@jest/globals';
+import { runTool } from '../testing/run-tool.js';
+
+it('keeps every promise about jobs in 2,000 random schedules, which bring about every outcome', async () => {
+  const { exitCode, text } = await runTool(['jobs', '--schedules', '2000', '--seed', '1']);
+
+  expect({ exitCode, text }).toMatchObject({ exitCode: 0 });
+  for (const outcome of ['done', 'interrupted', 'no leader', 'too late', 'still running', 'paused', 'another release'])
+    expect(text).toContain(outcome);
+}, 300_000);
