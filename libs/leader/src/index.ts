@@ -9,7 +9,7 @@ export { LeaderHealthIndicator } from './nest/monitoring/leader-health.js';
 export type { GroupHealth, LeaderHealthResult } from './nest/monitoring/leader-health.js';
 export { LeaderGroups } from './nest/hosting/leader-groups.js';
 export { HostedGroup } from './nest/hosting/hosted-group.js';
-export type { ReplicaStatus } from './nest/hosting/hosted-group.js';
+export type { ReplicaStatus } from './nest/hosting/replica-status.js';
 export type { CallAuthenticator, CallHeaders, CallToSign } from './wire/signing/call-authenticator.js';
 export type { GroupLimits, GroupOptions, PortDecorators } from './group/options/group-options.js';
 export type { MemberOptions } from './primitives/member.js';

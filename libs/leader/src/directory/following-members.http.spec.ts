@@ -8,7 +8,7 @@ import { type INestApplication, Module } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { FastifyAdapter, type NestFastifyApplication } from '@nestjs/platform-fastify';
 import type { MemberOptions } from '../primitives/member.js';
-import type { ReplicaStatus } from '../nest/hosting/hosted-group.js';
+import type { ReplicaStatus } from '../nest/hosting/replica-status.js';
 import { LeaderModule } from '../nest/leader.module.js';
 import { ReplicatedStateMachine } from '../nest/decorators/replicated-state-machine.decorator.js';
 import type { ReplicatedLog } from '../group/replicated-log/replicated-log.js';

@@ -1,5 +1,6 @@
 import { NotFoundException } from '@nestjs/common';
-import type { HostedGroup, ReplicaFitness, ReplicaStatus } from '../hosting/hosted-group.js';
+import type { HostedGroup } from '../hosting/hosted-group.js';
+import type { ReplicaFitness, ReplicaStatus } from '../hosting/replica-status.js';
 import { LeaderGroups } from '../hosting/leader-groups.js';
 import { toHttp } from './leader-error-answer.js';
 import { badRequest, parseLeaderHint, parseNomination, parseTransferRequest } from './requests.js';

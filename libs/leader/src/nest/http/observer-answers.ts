@@ -1,7 +1,8 @@
 import { HttpException, NotFoundException } from '@nestjs/common';
 import { fieldsOf } from '../../primitives/errors/leader-error-from.js';
 import { GroupStoppedError, LeaderError } from '../../primitives/errors/leader-errors.js';
-import type { HostedGroup, ReplicaStatus } from '../hosting/hosted-group.js';
+import type { HostedGroup } from '../hosting/hosted-group.js';
+import type { ReplicaStatus } from '../hosting/replica-status.js';
 import { LeaderGroups } from '../hosting/leader-groups.js';
 import { type LogPart, logBehind } from '../../group/observing/log-answer.js';
 import type { JobReceipt } from '../../group/jobs/core/job-request.js';
