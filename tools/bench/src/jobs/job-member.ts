@@ -96,10 +96,10 @@ const answers: MemberAnswers = {
   history: () => jobs.history('job-0'),
   setClock: (aheadMs) => void (clock.aheadMs = aheadMs),
   async settle() {
-    // A request makes the leader look at its clock at once.
-    await jobs.resume('job-0');
+    const serves = (): boolean => answers.status().serving;
     await group.jobs.flush();
-    while (group.jobs.list().some(({ current }) => current !== null)) await sleep(5);
+    while (serves() && group.jobs.list().some(({ current }) => current !== null)) await sleep(5);
+    if (!serves()) return undefined;
     const { since, stalls } = app.get(Service);
     return { servedMs: performance.now() - since, stallMs: stalls.max / 1e6 };
   },

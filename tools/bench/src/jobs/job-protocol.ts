@@ -23,8 +23,8 @@ export interface MemberAnswers {
   status(): { readonly serving: boolean; readonly isReady: boolean; readonly term: number };
   history(): Promise<readonly JobRow[]>;
   setClock(aheadMs: number): void;
-  /** Resolves when no job is due or running; gives the time since this member began to serve, and its longest stall. */
-  settle(): Promise<{ readonly servedMs: number; readonly stallMs: number }>;
+  /** When no job is due or running: how long this member has served, and its longest stall. Undefined: deposed. */
+  settle(): Promise<{ readonly servedMs: number; readonly stallMs: number } | undefined>;
   weigh(): { readonly heapBytes: number; readonly snapshotBytes: number; readonly snapshotMs: number };
 }
 

@@ -1,7 +1,7 @@
 import { round } from '../figures.js';
 import type { Measurement } from '../measurement.js';
 import { withEngines } from './job-engines.js';
-import { JobGroup } from './job-group.js';
+import { JobGroup, until } from './job-group.js';
 
 const minuteMs = 60_000;
 const runs = 50;
@@ -37,7 +37,7 @@ export function benchManyJobs(): Promise<Measurement> {
 }
 
 async function measure(group: JobGroup): Promise<number[]> {
-  const settle = async () => (await group.leader()).ask('settle');
+  const settle = () => until('the jobs to run', async () => (await group.leader()).ask('settle'));
   await settle();
   const weighed = await group.leader();
   const empty = await weighed.ask('weigh');
