@@ -23,7 +23,7 @@ export const jobMutants = mutantsIn('libs/leader/dist/group/jobs', shared, [
     sentence: 'A leader calls the method after it has stopped serving.',
     rule: 'No run begins during a hand-over.',
     breaks: 'Recorded Start',
-    edits: [['job-scheduler.js', 'job.servingSince === undefined', 'false']],
+    edits: [['job-scheduler.js', 'job.servedMs === undefined', 'false']],
   },
   {
     name: 'two-entries-at-once',

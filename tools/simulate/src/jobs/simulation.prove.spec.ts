@@ -8,3 +8,7 @@ it('keeps every promise about jobs in 2,000 random schedules, which bring about 
   for (const outcome of ['done', 'interrupted', 'no leader', 'too late', 'still running', 'paused', 'another release'])
     expect(text).toContain(outcome);
 }, 300_000);
+
+it('runs a job without catch-up after the clock of its leader was set back by hours', async () => {
+  expect(await runTool(['jobs', '--schedules', '1', '--seed', '44333'])).toMatchObject({ exitCode: 0 });
+});

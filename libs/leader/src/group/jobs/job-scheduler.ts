@@ -171,7 +171,7 @@ export class JobScheduler {
       if (timeout !== undefined) this.timeouts.delete(timeout);
       this.wake();
     };
-    if (job.servingSince === undefined) return ended({ outcome: 'interrupted' });
+    if (job.servedMs === undefined) return ended({ outcome: 'interrupted' });
     const { timeoutMs } = job.policy;
     if (timeoutMs !== undefined) {
       timeout = clock.setTimer(clock.now() + timeoutMs, () => {

@@ -22,7 +22,7 @@ export interface JobHost {
 interface Leadership {
   readonly fence: Fence;
   readonly signal: AbortSignal;
-  /** By the wall clock. */
+  /** Monotonic: a wall clock that is set back would put it into the future. */
   readonly since: number;
 }
 
@@ -53,8 +53,8 @@ export class LeaderJob {
     return this.running !== undefined;
   }
 
-  get servingSince(): number | undefined {
-    return this.serving?.since;
+  get servedMs(): number | undefined {
+    return this.serving && this.host.clock.now() - this.serving.since;
   }
 
   /** A run that others have to wait for; one that ends leadership itself is not, or it would wait for itself. */
@@ -64,7 +64,7 @@ export class LeaderJob {
 
   /** Serving has begun; the signal is aborted when it ends, and `leave` is called. */
   enter(fence: Fence, signal: AbortSignal): void {
-    this.leadership = { fence, signal, since: this.host.clock.epochMs() };
+    this.leadership = { fence, signal, since: this.host.clock.now() };
   }
 
   leave(): void {

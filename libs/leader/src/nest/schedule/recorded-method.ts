@@ -26,8 +26,8 @@ export class RecordedMethod implements RunnableJob {
     return !this.timing.isActive;
   }
 
-  get servingSince(): number | undefined {
-    return this.job.servingSince;
+  get servedMs(): number | undefined {
+    return this.job.servedMs;
   }
 
   get isBusy(): boolean {

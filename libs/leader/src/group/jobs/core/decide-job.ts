@@ -22,8 +22,8 @@ export interface JobPolicy {
 export interface DeclaredJob {
   readonly schedule: Schedule;
   readonly policy: JobPolicy;
-  /** By the wall clock; undefined while the method must not be called. */
-  readonly servingSince: number | undefined;
+  /** For how long it has been served, by the monotonic clock; undefined while the method must not be called. */
+  readonly servedMs: number | undefined;
   readonly isStopped: boolean;
   /** A call of the method has not settled, whatever its row says. */
   readonly isBusy: boolean;
@@ -68,8 +68,8 @@ export function decideJob(
   if (declared !== undefined) takeOver(draft, leader, declared);
   else if (draft.state.absentSince === undefined) draft.set({ absentSince: now });
   const answers = requests.map((request) => decideRequest(draft, request, ledger));
-  if (declared?.servingSince !== undefined) {
-    settleDueTimes(draft, leader, declared, declared.servingSince);
+  if (declared?.servedMs !== undefined) {
+    settleDueTimes(draft, leader, declared, Math.round(now - declared.servedMs));
     if (draft.running === undefined && !declared.isBusy) startWaiting(draft, leader);
   }
 

@@ -61,7 +61,7 @@ export class SimulatedTerm {
     });
     this.scheduler.wake();
     member.setTimer(time.now + random.pick([0, 0, 700]), () => {
-      if (!this.isLeaving) this.servingSince = member.epochMs();
+      if (!this.isLeaving) this.servingSince = time.now;
       this.scheduler?.wake();
     });
   }
@@ -127,13 +127,13 @@ export class SimulatedTerm {
   private runnable({ name, policy, runMsMax, failureShare }: PlannedJob, schedule: Schedule): RunnableJob {
     const { member } = this;
     const { random, time, checks, say } = this.world;
-    const servingSince = (): number | undefined => this.servingSince;
+    const servedMs = () => (this.servingSince === undefined ? undefined : time.now - this.servingSince);
     return {
       schedule,
       policy,
       isStopped: false,
-      get servingSince() {
-        return servingSince();
+      get servedMs() {
+        return servedMs();
       },
       get isBusy() {
         return member.busy.has(name);
