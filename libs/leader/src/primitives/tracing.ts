@@ -12,6 +12,9 @@ import {
   suppressionKey,
 } from './open-telemetry.js';
 
+/** Characters of a trace's headers in the log. */
+const keptLengthMax = 1024;
+
 export interface SpanOptions<T> {
   readonly kind?: keyof typeof spanKinds;
   readonly attributes: Attributes;
@@ -48,12 +51,18 @@ export function inSpan<T>(name: string, options: SpanOptions<T>, work: () => Pro
 }
 
 /** The active span, as the application's propagator writes it; undefined outside of a span. */
-export function traceHeaders(): Record<string, string> | undefined {
+function traceHeaders(): Record<string, string> | undefined {
   const context = activeContext();
   if (context.getValue(spanKey) === undefined) return undefined;
   const headers: Record<string, string> = {};
   registered()?.propagation?.inject(context, headers, carrierAccess);
   return headers;
+}
+
+/** The same for the log: bounded, and without baggage, which may hold personal data. */
+export function traceToKeep(): Record<string, string> | undefined {
+  const kept = Object.entries(traceHeaders() ?? {}).filter(([name]) => name !== 'baggage');
+  return kept.length > 0 && JSON.stringify(kept).length <= keptLengthMax ? Object.fromEntries(kept) : undefined;
 }
 
 /**

@@ -15,6 +15,7 @@ import type { CallAuthenticator } from '../../wire/signing/call-authenticator.js
 import { completeGroup } from '../../group/options/group-settings.js';
 import { pathBeforeRoutes } from '../http/path-of-routes.js';
 import type { LeaderModuleOptions } from '../leader-module-options.js';
+import { jobSpans } from '../monitoring/job-spans.js';
 import { LeaderMetrics } from '../monitoring/leader-metrics.js';
 import type { ReplicaObserver } from '../../group/runtime/replica-observer.js';
 import { ScheduledJobs } from '../schedule/scheduled-jobs.js';
@@ -187,6 +188,7 @@ export class LeaderGroups
     const { name } = group.config;
     const work = this.work.get(name) as LeaderWork;
     this.metrics?.watch(group);
+    group.jobs.observe(jobSpans(name));
     await group.start({
       stateMachine,
       hooks: work,

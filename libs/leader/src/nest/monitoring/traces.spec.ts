@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
-import { Body, Controller, type DynamicModule, type INestApplicationContext, Post } from '@nestjs/common';
+import { Body, Controller, type DynamicModule, type INestApplicationContext, Injectable, Post } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { ExpressAdapter } from '@nestjs/platform-express';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
@@ -20,6 +20,9 @@ import type { CommittedEntry } from '../../group/replicated-log/state-machine.js
 import { ReplicatedStateMachine } from '../decorators/replicated-state-machine.decorator.js';
 import { ForwardToLeader } from '../http/forward-to-leader.decorator.js';
 import { LeaderModule } from '../leader.module.js';
+import { LeaderCron } from '../schedule/leader-cron.decorator.js';
+import { LeaderInterval } from '../schedule/leader-interval.decorator.js';
+import { LeaderJobs } from '../schedule/leader-jobs.js';
 import { electionToken, InjectReplicatedLog, replicatedLogToken } from '../tokens.js';
 
 const exporter = new InMemorySpanExporter();
@@ -47,6 +50,21 @@ class EchoController {
   @Post()
   say(@Body() { text }: { text: string }): Promise<unknown> {
     return this.log.propose(text);
+  }
+}
+
+@Injectable()
+class Reports {
+  constructor(@InjectReplicatedLog() private readonly log: ReplicatedLog<string, string>) {}
+
+  @LeaderCron('0 3 29 2 *', { name: 'report' })
+  write(): Promise<unknown> {
+    return this.log.propose('written');
+  }
+
+  @LeaderInterval(20, { name: 'tick' })
+  tick(): void {
+    throw new Error('no paper');
   }
 }
 
@@ -90,13 +108,13 @@ describe.each([
           LeaderModule.forRoot({ members, dataDir: folder, metrics: false, auth: 'none', observer: own.observer }),
         ],
         controllers: [EchoController],
-        providers: [Echo],
+        providers: [Echo, Reports],
       };
       const app = await NestFactory.create(root, adapter(), { logger: false, forceCloseConnections: true });
       await app.listen(own.port, '127.0.0.1');
       return app;
     };
-    leader = await start({ port, observer: false });
+    leader = await inOwnSpan('start', () => start({ port, observer: false }));
     while (!leader.get<Election>(electionToken()).state().serving) await sleep(2);
     const observer = await start({ port: 0, observer: true });
     [other, otherUrl] = [observer, await observer.getUrl()];
@@ -126,6 +144,19 @@ describe.each([
     await inOwnSpan('script', () => other.get<ReplicatedLog<string, string>>(replicatedLogToken()).propose('hello'));
 
     expect(ancestry(await ended('propose main'))).toEqual(['script', 'propose main', 'propose main']);
+  });
+
+  it('runs a job in the trace of the instance that asked for it', async () => {
+    await inOwnSpan('ticket', () => other.get(LeaderJobs).run('report'));
+
+    expect((await ended('job report')).attributes).toMatchObject({ 'leader.job.attempt': 1 });
+    expect(ancestry(await ended('propose main'))).toEqual(['ticket', 'job report', 'propose main']);
+  });
+
+  it('begins a trace for a run that its schedule made due, and marks its failure', async () => {
+    const { parentSpanContext, status } = await ended('job tick');
+
+    expect([parentSpanContext, status]).toEqual([undefined, { code: 2, message: 'no paper' }]);
   });
 
   it('marks a command that fails, whose caller still gets the error', async () => {

@@ -7,6 +7,7 @@ import type { JobRow, JobStatus, RequestedRun } from '../../group/jobs/job-views
 import { isIdempotencyKey } from '../../group/replicated-log/command-envelope.js';
 import type { GroupReplica } from '../../group/runtime/group-replica.js';
 import { GroupStoppedError, InvalidJobRequestError, UnknownJobError } from '../../primitives/errors/leader-errors.js';
+import { traceToKeep } from '../../primitives/tracing.js';
 import type { HostedGroup } from '../hosting/hosted-group.js';
 import { LeaderGroups } from '../hosting/leader-groups.js';
 
@@ -56,7 +57,7 @@ export class LeaderJobs {
   ): Promise<RequestedRun> {
     if (typeof key !== 'string' || !isIdempotencyKey(key))
       throw new InvalidJobRequestError('A key must have 1–255 visible ASCII characters');
-    const { dueAt, replayed } = await this.request({ kind: 'run', job: name, key }, group);
+    const { dueAt, replayed } = await this.request({ kind: 'run', job: name, key, trace: traceToKeep() }, group);
     return { key, dueAt: new Date(dueAt), replayed };
   }
 

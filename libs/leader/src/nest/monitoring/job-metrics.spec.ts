@@ -1,0 +1,113 @@
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { afterEach, beforeEach, expect, it } from '@jest/globals';
+import { type INestApplicationContext, Injectable, type Type } from '@nestjs/common';
+import { NestFactory } from '@nestjs/core';
+import { Registry } from 'prom-client';
+import { freePort } from '../../engines/testing/server-process.js';
+import type { JobRun } from '../../group/jobs/job-views.js';
+import { LeaderModule } from '../leader.module.js';
+import { LeaderCron } from '../schedule/leader-cron.decorator.js';
+import { LeaderJobs } from '../schedule/leader-jobs.js';
+
+@Injectable()
+class Reports {
+  failures = 0;
+
+  @LeaderCron('0 3 29 2 *', { name: 'report', retries: 1, retryDelayMs: 1 })
+  write(_fence: unknown, _signal: unknown, { attempt }: JobRun): void {
+    if (attempt <= this.failures) throw new Error('no paper');
+  }
+}
+
+let dataDir: string;
+let app: INestApplicationContext;
+let metrics: Registry;
+
+async function start(providers: Type[]): Promise<void> {
+  metrics = new Registry();
+  const members = [{ id: 'a', url: `http://127.0.0.1:${await freePort()}` }];
+  const imports = [LeaderModule.forRoot({ members, dataDir, metrics, auth: 'none' })];
+  app = await NestFactory.createApplicationContext(
+    { module: class AppModule {}, imports, providers },
+    { logger: false },
+  );
+  while ((await app.get(LeaderJobs).list()).length === 0) await sleep(2);
+}
+
+async function run({ failures }: { readonly failures: number }): Promise<void> {
+  app.get(Reports).failures = failures;
+  const { key } = await app.get(LeaderJobs).run('report');
+  while ((await app.get(LeaderJobs).list())[0]?.last?.key !== key) await sleep(2);
+}
+
+/** By outcome, or else by name without the prefix. */
+async function scraped(): Promise<Record<string, number>> {
+  const lines = (await metrics.metrics()).matchAll(
+    /^leader_job_(\w+)\{group="main",node="a",name="report"(?:,outcome="(\w+)")?\} (.+)$/gm,
+  );
+  return Object.fromEntries([...lines].map(([, name = '', outcome = name, value]) => [outcome, Number(value)]));
+}
+
+beforeEach(async () => {
+  dataDir = await mkdtemp(join(tmpdir(), 'job-metrics-'));
+  await start([Reports]);
+});
+afterEach(async () => {
+  await app.close();
+  await rm(dataDir, { recursive: true });
+});
+
+it('begins each series of a job at 0', async () => {
+  expect(await scraped()).toEqual({
+    done: 0,
+    failed: 0,
+    interrupted: 0,
+    missed: 0,
+    failing: 0,
+    paused: 0,
+    last_success_timestamp_seconds: 0,
+  });
+});
+
+it('counts outcome and lateness once for a due time, and the duration of each attempt', async () => {
+  await run({ failures: 2 });
+  await run({ failures: 1 });
+
+  expect(await scraped()).toMatchObject({
+    done: 1,
+    failed: 1,
+    failing: 0,
+    lateness_seconds_count: 2,
+    duration_seconds_count: 4,
+  });
+});
+
+it('knows success, failure and pause after a restart, and counts nothing again', async () => {
+  await run({ failures: 0 });
+  await run({ failures: 2 });
+  await app.get(LeaderJobs).pause('report');
+  const succeededAt = (await app.get(LeaderJobs).list())[0]?.lastSuccessAt as Date;
+
+  await app.close();
+  await start([Reports]);
+
+  expect(await scraped()).toMatchObject({
+    done: 0,
+    failed: 0,
+    failing: 1,
+    paused: 1,
+    last_success_timestamp_seconds: succeededAt.getTime() / 1000,
+  });
+});
+
+it('drops a failing job that was removed from the code', async () => {
+  await run({ failures: 2 });
+
+  await app.close();
+  await start([]);
+
+  expect(await scraped()).toEqual({});
+});

@@ -1,0 +1,102 @@
+import { Counter, Gauge, Histogram, type Registry } from 'prom-client';
+import type { JobOutcome, JobStatus } from '../../group/jobs/job-views.js';
+import type { HostedGroup } from '../hosting/hosted-group.js';
+import { wentWrong } from './went-wrong.js';
+
+// Not `job`: Prometheus names what it scrapes with that label.
+const labelNames = ['group', 'node', 'name'];
+const buckets = [0.01, 0.1, 1, 10, 60, 600, 3600];
+const outcomes: readonly JobOutcome[] = ['done', 'failed', 'interrupted', 'missed'];
+/** What a row of missed times that were too many to count adds to the counter. */
+const uncountedTimes = 1000;
+const runsName = 'leader_job_runs_total';
+
+type Labels = Record<'group' | 'node' | 'name', string>;
+
+/** Prometheus metrics of recorded jobs. The gauges are read from the log, so they survive restarts and changes of leaders. */
+export class JobMetrics {
+  private readonly groups = new Set<HostedGroup>();
+  private readonly runs: Counter;
+  private readonly lateness: Histogram;
+  private readonly duration: Histogram;
+
+  /** Applications that share a registry share the metrics too; labels tell them apart. */
+  static of(registry: Registry): JobMetrics {
+    return (
+      (registry.getSingleMetric(runsName) as { owner?: JobMetrics } | undefined)?.owner ?? new JobMetrics(registry)
+    );
+  }
+
+  private constructor(private readonly registry: Registry) {
+    const registers = [registry];
+    this.runs = new Counter({
+      name: runsName,
+      help: 'Due times whose final outcome this node recorded as leader',
+      labelNames: [...labelNames, 'outcome'],
+      registers,
+      // `increase()` misses the first failure of a series that did not begin at 0.
+      collect: () =>
+        this.forEachJob((labels) => outcomes.forEach((outcome) => this.runs.inc({ ...labels, outcome }, 0))),
+    });
+    Object.assign(this.runs, { owner: this });
+    const histogram = (name: string, help: string): Histogram =>
+      new Histogram({ name, help, labelNames, buckets, registers });
+    this.lateness = histogram('leader_job_lateness_seconds', 'From the due time to the start of the first attempt');
+    this.duration = histogram(
+      'leader_job_duration_seconds',
+      'From the call of the method until it settled, of each attempt',
+    );
+    this.gauge(
+      'leader_job_last_success_timestamp_seconds',
+      'Unix time of the last success on any node; 0: never',
+      ({ lastSuccessAt }) => (lastSuccessAt?.getTime() ?? 0) / 1000,
+    );
+    this.gauge(
+      'leader_job_failing',
+      '1 while the last outcome is failed, interrupted, or missed without a pause or stop',
+      ({ last }) => Number(wentWrong(last)),
+    );
+    this.gauge('leader_job_paused', '1 while the job is paused, else 0', ({ paused }) => Number(paused));
+  }
+
+  watch(group: HostedGroup): void {
+    this.groups.add(group);
+    group.jobs.observe({
+      around: ({ job, dueAt, attempt, recorded }, call) => {
+        if (!recorded) return call();
+        const labels = labelsOf(group, job);
+        if (attempt === 1) this.lateness.observe(labels, Math.max(0, group.clock.epochMs() - dueAt.getTime()) / 1000);
+        const startedAt = group.clock.now();
+        const settled = (): void => this.duration.observe(labels, (group.clock.now() - startedAt) / 1000);
+        const outcome = call();
+        outcome.then(settled, settled);
+        return outcome;
+      },
+      recorded: (job, { outcome, count }) =>
+        this.runs.inc({ ...labelsOf(group, job), outcome }, count ?? uncountedTimes),
+    });
+  }
+
+  private gauge(name: string, help: string, read: (job: JobStatus) => number): void {
+    const gauge: Gauge = new Gauge({
+      name,
+      help,
+      labelNames,
+      registers: [this.registry],
+      collect: () => {
+        gauge.reset();
+        this.forEachJob((labels, job) => gauge.set(labels, read(job)));
+      },
+    });
+  }
+
+  /** Without jobs that were removed from the code: the record keeps them for weeks, and an alert on one could not end. */
+  private forEachJob(visit: (labels: Labels, job: JobStatus) => void): void {
+    for (const group of this.groups)
+      for (const job of group.jobs.list()) if (group.jobs.declares(job.name)) visit(labelsOf(group, job.name), job);
+  }
+}
+
+function labelsOf({ config }: HostedGroup, name: string): Labels {
+  return { group: config.name, node: config.nodeId, name };
+}

@@ -1,0 +1,19 @@
+import type { JobObserver } from '../../group/jobs/group-jobs.js';
+import { inSpan, isTracing } from '../../primitives/tracing.js';
+
+/** Each attempt is a span: in the trace of whoever asked for the run, else in one of its own. */
+export function jobSpans(group: string): JobObserver {
+  return {
+    around: ({ job, dueAt, attempt, trace = {} }, call) => {
+      if (!isTracing()) return call();
+      const attributes = {
+        'leader.group': group,
+        'leader.job.name': job,
+        'leader.job.due_at': dueAt.toISOString(),
+        'leader.job.attempt': attempt,
+      };
+      // Never the active span: a timer inherits that from whichever request happened to set it.
+      return inSpan(`job ${job}`, { attributes, parent: trace }, call);
+    },
+  };
+}
