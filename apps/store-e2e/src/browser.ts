@@ -14,7 +14,7 @@ if (!hasBrowser) {
 }
 
 /** Headless, and quiet: it looks nothing up and updates nothing. */
-export function launchBrowser(): Promise<Browser> {
+export function launchBrowser(flags: readonly string[] = []): Promise<Browser> {
   return chromium.launch({
     executablePath: executablePath as string,
     args: [
@@ -25,6 +25,7 @@ export function launchBrowser(): Promise<Browser> {
       '--disable-background-networking',
       '--disable-component-update',
       '--disable-sync',
+      ...flags,
     ],
   });
 }

@@ -33,6 +33,8 @@ export { LeaderInterval } from './nest/schedule/leader-interval.decorator.js';
 export type { LeaderIntervalOptions } from './nest/schedule/leader-interval.decorator.js';
 export { LeaderJobs } from './nest/schedule/leader-jobs.js';
 export type { JobOutcome, JobRow, JobRun, JobStatus, MissedReason, RequestedRun } from './group/jobs/job-views.js';
+export { LeaderJobsModule } from './nest/jobs-page/leader-jobs.module.js';
+export type { LeaderJobsModuleOptions } from './nest/jobs-page/leader-jobs.module.js';
 export { ForwardToLeader } from './nest/http/forward-to-leader.decorator.js';
 export type { ForwardOptions } from './nest/http/forward-to-leader.decorator.js';
 export { LeaderErrorFilter } from './nest/http/leader-error.filter.js';

@@ -1,0 +1,137 @@
+import type { JobRow, JobStatus } from '../../group/jobs/job-views.js';
+import { wentWrong } from '../monitoring/went-wrong.js';
+import { type Markup, markup } from './markup.js';
+
+const jobsPerPage = 100;
+const none = markup`<span class="quiet">–</span>`;
+
+const filters = [
+  { id: 'all', label: 'All', takes: () => true },
+  { id: 'wrong', label: 'Went wrong', takes: ({ last }: JobStatus) => wentWrong(last) },
+  { id: 'active', label: 'Active', takes: ({ current }: JobStatus) => current !== null },
+  { id: 'paused', label: 'Paused', takes: ({ paused }: JobStatus) => paused },
+] as const;
+
+type Selection = Readonly<Partial<Record<'show' | 'search' | 'page', string>>>;
+
+export function listView(jobs: readonly JobStatus[], { show, search = '', page }: Selection): Markup {
+  if (jobs.length === 0)
+    return markup`<p class="empty">No job is recorded yet. A <code>@LeaderCron</code> appears once a leader has begun to serve; a <code>@LeaderInterval</code> needs <code>record: true</code>.</p>`;
+  const filter = filters.find(({ id }) => id === show) ?? filters[0];
+  const found = jobs.filter(({ name }) => name.toLowerCase().includes(search.toLowerCase()));
+  const shown = found.filter(filter.takes);
+  const pages = Array.from({ length: Math.ceil(shown.length / jobsPerPage) }, (_, offset) => String(offset + 1));
+  const pageOffset = Math.max(0, pages.indexOf(page ?? '1'));
+  const filterLinks = filters.map(
+    ({ id, label, takes }) =>
+      markup`<a href="${queryOf({ show: id, search })}" aria-current="${String(id === filter.id)}">${label} <b>${found.filter(takes).length}</b></a>`,
+  );
+  const pageLinks = pages.map(
+    (number, offset) =>
+      markup`<a href="${queryOf({ show: filter.id, search, page: number })}" aria-current="${String(offset === pageOffset)}">${number}</a>`,
+  );
+  const onPage = shown.slice(pageOffset * jobsPerPage, (pageOffset + 1) * jobsPerPage);
+  const namesGroups = new Set(jobs.map(({ group }) => group)).size > 1;
+  return markup`
+    <div class="bar">
+      <nav aria-label="Filter">${filterLinks}</nav>
+      <form role="search"><input type="search" name="search" value="${search}" aria-label="Find a job" placeholder="Find a job"></form>
+    </div>
+    ${onPage.length === 0 ? markup`<p class="empty">No job matches.</p>` : jobsTable(onPage, { namesGroups })}
+    ${pages.length > 1 && markup`<nav aria-label="Pages">${pageLinks}</nav>`}`;
+}
+
+export function historyView(jobs: readonly JobStatus[], rows: readonly JobRow[]): Markup {
+  const history = table('History', rows, {
+    Due: dueOf,
+    Outcome: outcomeOf,
+    Started: ({ startedAt }) => timeOf(startedAt),
+    Took: durationOf,
+    Instance: ({ instance }) => (instance === null ? none : markup`${instance}`),
+  });
+  return markup`${jobsTable(jobs, { namesGroups: true })}<h2>History</h2>${rows.length === 0 ? markup`<p class="empty">The job has not been due yet.</p>` : history}`;
+}
+
+function jobsTable(jobs: readonly JobStatus[], { namesGroups }: { readonly namesGroups: boolean }): Markup {
+  return table('Jobs', jobs, {
+    Job: ({ name, group, schedule, timeZone }) =>
+      markup`<a id="${queryOf({ name, group })}" href="${queryOf({ name, group })}"><b><bdi>${name}</bdi></b></a><small><code>${schedule}</code> ${timeZone}${namesGroups && ` · ${group}`}</small>`,
+    'Last outcome': ({ last, lastSuccessAt }) => {
+      if (last === null) return none;
+      const success = lastSuccessAt === null ? 'never succeeded' : markup`last success ${distanceOf(lastSuccessAt)}`;
+      return markup`${outcomeOf(last)}<small>due ${distanceOf(last.lastDueAt ?? last.dueAt)}${last.outcome !== 'done' && markup` · ${success}`}</small>`;
+    },
+    Now: ({ current }) => (current === null ? none : outcomeOf(current)),
+    Next: ({ paused, nextDueAt }) =>
+      paused
+        ? markup`<span class="badge waiting">paused</span>`
+        : markup`${timeOf(nextDueAt)}${nextDueAt && markup`<small>${distanceOf(nextDueAt)}</small>`}`,
+    Actions: buttonsOf,
+  });
+}
+
+function buttonsOf({ name, group, paused }: JobStatus): Markup {
+  const query = queryOf({ name, group });
+  const toggle = paused ? 'Resume' : 'Pause';
+  return markup`
+    <button id="run${query}" name="run" value="${query}" aria-label="Run now: ${name}" ${paused && 'disabled'}>Run now</button>
+    <button id="toggle${query}" name="${toggle.toLowerCase()}" value="${query}" aria-label="${toggle}: ${name}">${toggle}</button>`;
+}
+
+function table<T>(label: string, rows: readonly T[], cells: Readonly<Record<string, (row: T) => Markup>>): Markup {
+  const columns = Object.entries(cells);
+  const head = columns.map(([title]) => markup`<th scope="col">${title}</th>`);
+  const body = rows.map(
+    (row) =>
+      markup`<tr>${columns.map(([title, cell]) => markup`<td data-title="${title}"><div>${cell(row)}</div></td>`)}</tr>`,
+  );
+  return markup`<table aria-label="${label}"><thead><tr>${head}</tr></thead><tbody>${body}</tbody></table>`;
+}
+
+function outcomeOf(row: JobRow): Markup {
+  const { outcome, reason, attempt, error, retryAt, startedAt, instance } = row;
+  return markup`<span class="badge ${wentWrong(row) ? 'wrong' : outcome}">${outcome}</span> ${[
+    reason,
+    outcome !== 'waiting' && attempt > 1 && `attempt ${attempt}`,
+    outcome === 'running' && startedAt && markup`<small>on ${instance}, started ${distanceOf(startedAt)}</small>`,
+    retryAt && markup`<small>attempt ${attempt + 1} ${distanceOf(retryAt)}</small>`,
+    error !== null && markup`<samp>${error}</samp>`,
+  ]}`;
+}
+
+function dueOf({ dueAt, lastDueAt, count, key }: JobRow): Markup {
+  return markup`${[
+    timeOf(dueAt),
+    lastDueAt && markup`<small>${count ?? 'all'} times through ${timeOf(lastDueAt)}</small>`,
+    key !== null && markup`<small>asked for: <code>${key}</code></small>`,
+  ]}`;
+}
+
+function durationOf({ startedAt, endedAt, outcome }: JobRow): Markup {
+  // The end of an interrupted attempt is when the next leader noticed.
+  if (startedAt === null || endedAt === null || (outcome !== 'done' && outcome !== 'failed')) return none;
+  return markup`${spanOf(Math.max(0, endedAt.getTime() - startedAt.getTime()))}`;
+}
+
+/** The page's script turns it into the reader's time zone. */
+function timeOf(time: Date | null): Markup {
+  return time === null ? none : markup`<time datetime="${time.toISOString()}">${time.toISOString()}</time>`;
+}
+
+function distanceOf(time: Date): string {
+  const aheadMs = time.getTime() - Date.now();
+  const span = spanOf(Math.ceil(Math.abs(aheadMs) / 1000) * 1000);
+  return aheadMs > 0 ? `in ${span}` : `${span} ago`;
+}
+
+function spanOf(ms: number): string {
+  if (ms < 1000) return `${Math.round(ms)} ms`;
+  if (ms < 120_000) return `${Math.round(ms / 100) / 10} s`;
+  const minutes = Math.round(ms / 60_000);
+  if (minutes < 120) return `${minutes} min`;
+  return minutes < 48 * 60 ? `${Math.round(minutes / 60)} h` : `${Math.round(minutes / 24 / 60)} days`;
+}
+
+function queryOf(values: Record<string, string>): string {
+  return `?${new URLSearchParams(values).toString()}`;
+}

@@ -1,0 +1,135 @@
+import type { IncomingHttpHeaders } from 'node:http';
+import { Get, Injectable, type OnModuleInit, Post, Req, Res } from '@nestjs/common';
+import { ModuleRef, ModulesContainer } from '@nestjs/core';
+import { InvalidOptionsError } from '../../primitives/errors/leader-errors.js';
+import { continueTrace } from '../../primitives/tracing.js';
+import { LeaderGroups } from '../hosting/leader-groups.js';
+import { toHttp } from '../http/leader-error-answer.js';
+import type { MemberReply } from '../http/member-call.js';
+import { badRequest } from '../http/requests.js';
+import { LeaderJobs } from '../schedule/leader-jobs.js';
+import { historyView, listView } from './job-tables.js';
+import { contentSecurityPolicy, pageOf } from './page.js';
+import { refuseOtherOrigin } from './same-origin.js';
+
+interface Request {
+  readonly url: string;
+  readonly headers: IncomingHttpHeaders;
+}
+
+type Query = Readonly<Partial<Record<'name' | 'group' | 'key' | 'limit' | 'show' | 'search' | 'page', string>>>;
+
+/**
+ * Answers on the response itself, so that the application's interceptors change nothing. A job's name is in the query:
+ * browsers, proxies and routers each take some names out of a path (`..`, a slash, more than 100 characters).
+ */
+@Injectable()
+export class JobsController implements OnModuleInit {
+  constructor(
+    private readonly providers: ModuleRef,
+    private readonly modules: ModulesContainer,
+  ) {}
+
+  onModuleInit(): void {
+    if (![...this.modules.values()].some((module) => module.hasProvider(LeaderJobs)))
+      throw new InvalidOptionsError('LeaderJobsModule', [
+        'the application has no LeaderModule: import LeaderModule.forRoot() too',
+      ]);
+  }
+
+  @Get()
+  async page(@Req() request: Request, @Res() reply: MemberReply): Promise<void> {
+    const page = await answerTo(request, async (query) => {
+      const { name, group } = query;
+      const [jobs, history] = await Promise.all([
+        this.jobs.list({ group }),
+        name === undefined ? undefined : this.jobs.history(name, { group }),
+      ]);
+      const groups = this.providers.get(LeaderGroups, { strict: false }).all;
+      return pageOf({
+        job: name,
+        groups: groups.map(({ config, election }) => ({ name: config.name, leader: election.state().leader })),
+        view:
+          history === undefined
+            ? listView(jobs, query)
+            : historyView(
+                jobs.filter((job) => job.name === name),
+                history,
+              ),
+      });
+    });
+    reply.header('content-security-policy', contentSecurityPolicy);
+    send(reply, 'text/html', page);
+  }
+
+  @Get('list')
+  list(@Req() request: Request, @Res() reply: MemberReply): Promise<void> {
+    return sendJson(request, reply, ({ group }) => this.jobs.list({ group }));
+  }
+
+  @Get('history')
+  history(@Req() request: Request, @Res() reply: MemberReply): Promise<void> {
+    return sendJson(request, reply, ({ name, group, limit }) =>
+      this.jobs.history(required(name), { group, limit: limit === undefined ? undefined : Number(limit) }),
+    );
+  }
+
+  @Post('run')
+  run(@Req() request: Request, @Res() reply: MemberReply): Promise<void> {
+    refuseOtherOrigin(request.headers);
+    return sendJson(request, reply, ({ name, group, key }) => this.jobs.run(required(name), { group, key }));
+  }
+
+  @Post('pause')
+  pause(@Req() request: Request, @Res() reply: MemberReply): Promise<void> {
+    refuseOtherOrigin(request.headers);
+    return sendJson(request, reply, async ({ name, group }) => {
+      await this.jobs.pause(required(name), { group });
+      return { paused: true };
+    });
+  }
+
+  @Post('resume')
+  resume(@Req() request: Request, @Res() reply: MemberReply): Promise<void> {
+    refuseOtherOrigin(request.headers);
+    return sendJson(request, reply, async ({ name, group }) => {
+      await this.jobs.resume(required(name), { group });
+      return { paused: false };
+    });
+  }
+
+  /** Looked up, not injected: `LeaderModule` is global only when asked. */
+  private get jobs(): LeaderJobs {
+    return this.providers.get(LeaderJobs, { strict: false });
+  }
+}
+
+function required(name: string | undefined): string {
+  if (name === undefined) throw badRequest(['name: the name of a job is needed in the query, as in ?name=nightly']);
+  return name;
+}
+
+async function answerTo<T>({ url, headers }: Request, answer: (query: Query) => Promise<T>): Promise<T> {
+  // The application's own parser of queries may make lists and objects, or be turned off.
+  const query = Object.fromEntries(new URLSearchParams(url.replace(/^[^?]*/, '')));
+  try {
+    return await continueTrace(headers, () => answer(query));
+  } catch (error) {
+    throw toHttp(error);
+  }
+}
+
+async function sendJson(
+  request: Request,
+  reply: MemberReply,
+  answer: (query: Query) => Promise<unknown>,
+): Promise<void> {
+  send(reply, 'application/json', JSON.stringify(await answerTo(request, answer)));
+}
+
+function send(reply: MemberReply, type: string, body: string): void {
+  reply.header('content-type', `${type}; charset=utf-8`);
+  reply.header('cache-control', 'no-store');
+  reply.header('x-content-type-options', 'nosniff');
+  reply.status(200).send(body);
+}

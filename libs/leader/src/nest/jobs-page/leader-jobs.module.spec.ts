@@ -1,0 +1,193 @@
+import type { IncomingMessage } from 'node:http';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import {
+  type ExecutionContext,
+  type INestApplication,
+  Inject,
+  Injectable,
+  Module,
+  VersioningType,
+} from '@nestjs/common';
+import { NestFactory } from '@nestjs/core';
+import { ExpressAdapter } from '@nestjs/platform-express';
+import { FastifyAdapter } from '@nestjs/platform-fastify';
+import { map } from 'rxjs';
+import { LeaderTestingModule } from '../../testing/leader-testing.module.js';
+import { LeaderCron } from '../schedule/leader-cron.decorator.js';
+import { LeaderJobs } from '../schedule/leader-jobs.js';
+import { listView } from './job-tables.js';
+import { LeaderJobsModule } from './leader-jobs.module.js';
+
+const oddName = `../"><i>?&#%${'ü'.repeat(150)}`;
+
+@Injectable()
+class Reports {
+  @LeaderCron('main', '0 3 29 2 *', { name: 'report' })
+  write(): void {}
+
+  @LeaderCron('mail', '0 3 29 2 *', { name: 'report' })
+  send(): void {}
+
+  @LeaderCron('main', '0 3 29 2 *', { name: oddName })
+  fail(): void {
+    throw new Error('<i>no paper</i>');
+  }
+}
+
+@Module({ providers: [{ provide: 'password', useValue: 'admin' }], exports: ['password'] })
+class PasswordModule {}
+
+@Injectable()
+class AdminGuard {
+  constructor(@Inject('password') private readonly password: string) {}
+
+  canActivate(context: ExecutionContext): boolean {
+    return context.switchToHttp().getRequest<IncomingMessage>().headers.authorization === this.password;
+  }
+}
+
+it.each([
+  [{}, 'or say public: true'],
+  [{ guards: [] }, 'or say public: true'],
+  [{ public: 'false' }, 'or say public: true'],
+  [{ guards: AdminGuard }, 'a list is needed'],
+  [{ guards: [undefined] }, 'Invalid guard'],
+  [{ guards: [AdminGuard], public: true }, 'contradict'],
+  [{ path: 'jobs/*', public: true }, 'path:'],
+])('refuses the options %p', (options, problem) => {
+  expect(() => LeaderJobsModule.forRoot(options as never)).toThrow(problem);
+});
+
+it('refuses to start without LeaderModule', async () => {
+  const started = NestFactory.createApplicationContext(LeaderJobsModule.forRoot({ public: true }), { logger: false });
+
+  await expect(started).rejects.toThrow('has no LeaderModule');
+});
+
+it.each([
+  [{}, 100],
+  [{ page: '3' }, 50],
+  [{ page: '99', show: 'nonsense' }, 100],
+  [{ show: 'paused' }, 7],
+  [{ search: 'JOB-24' }, 11],
+])('lists of 250 jobs, for %j, %i', (selection, count) => {
+  const job = {
+    group: 'main',
+    schedule: '* * * * *',
+    timeZone: null,
+    nextDueAt: null,
+    current: null,
+    last: null,
+    lastSuccessAt: null,
+  };
+  const jobs = Array.from({ length: 250 }, (_, offset) => ({ ...job, name: `job-${offset}`, paused: offset < 7 }));
+
+  expect(listView(jobs, selection).text.match(/>Run now</g)).toHaveLength(count);
+});
+
+describe.each([
+  ['Express', () => new ExpressAdapter()],
+  ['Fastify', () => new FastifyAdapter()],
+])('on %s, with a prefix, versions, an interceptor and CORS for all', (_, adapter) => {
+  const report = 'name=report&group=mail';
+  let app: INestApplication;
+  let origin: string;
+
+  const ask = (route: string, headers: Record<string, string> = {}): Promise<Response> => {
+    const [method, path = ''] = route.split(' ');
+    return fetch(`${origin}/api/admin/jobs${path}`, { method, headers: { authorization: 'admin', ...headers } });
+  };
+  const json = async (route: string): Promise<unknown> => (await ask(route)).json();
+
+  beforeAll(async () => {
+    const imports = [
+      LeaderTestingModule.forGroups({ groups: ['main', 'mail'], isGlobal: false }),
+      LeaderJobsModule.forRoot({ path: 'admin/jobs', guards: [AdminGuard], imports: [PasswordModule] }),
+    ];
+    app = await NestFactory.create({ module: class AppModule {}, imports, providers: [Reports] }, adapter(), {
+      logger: false,
+      abortOnError: false,
+      forceCloseConnections: true,
+    });
+    app.setGlobalPrefix('api').enableVersioning({ type: VersioningType.URI, defaultVersion: '1' });
+    app.useGlobalInterceptors({ intercept: (_, next) => next.handle().pipe(map((data: unknown) => ({ data }))) });
+    app.enableCors({ origin: true, credentials: true });
+    await app.listen(0, '127.0.0.1');
+    origin = await app.getUrl();
+    while ((await app.get(LeaderJobs).list()).length < 3) await sleep(2);
+  });
+  afterAll(() => app.close());
+
+  it.each(['GET', 'GET /list', 'GET /history', 'POST /run', 'POST /pause', 'POST /resume'])(
+    'guards %s',
+    async (route) => {
+      expect((await ask(route, { authorization: 'guest' })).status).toBe(403);
+    },
+  );
+
+  it('runs once for a key', async () => {
+    const answers = [await json(`POST /run?${report}&key=k`), await json(`POST /run?${report}&key=k`)];
+
+    expect(answers).toMatchObject([{ replayed: false }, { replayed: true }]);
+    expect(await json(`GET /history?${report}&limit=5`)).toMatchObject([{ key: 'k' }]);
+  });
+
+  it('refuses a run between pause and resume', async () => {
+    await ask(`POST /pause?${report}`);
+    const whilePaused = [await json('GET /list?group=mail'), await json(`POST /run?${report}`)];
+    await ask(`POST /resume?${report}`);
+
+    expect(whilePaused).toMatchObject([[{ paused: true }], { status: 409, code: 'JOB_REFUSED' }]);
+    expect(await json('GET /list?group=mail')).toMatchObject([{ paused: false }]);
+  });
+
+  it.each([
+    ['POST /run', 400],
+    ['POST /run?name=report', 400],
+    [`POST /run?${report}&key=`, 400],
+    [`GET /history?${report}&limit=many`, 400],
+    ['GET /list?group=none', 400],
+    ['GET /history?name=__proto__', 404],
+    ['GET ?name=none', 404],
+    [`GET /run?${report}`, 404],
+  ])('answers %s with %i', async (route, status) => {
+    expect((await ask(route)).status).toBe(status);
+  });
+
+  it.each<Record<string, string>>([
+    { 'sec-fetch-site': 'cross-site' },
+    { 'sec-fetch-site': 'same-site', cookie: 'leader-jobs-token=a', 'leader-jobs-token': 'a' },
+    { origin: 'null' },
+    { origin: 'http://other.test', 'x-forwarded-host': 'other.test' },
+    { origin: 'http://other.test', cookie: 'leader-jobs-token=a', 'leader-jobs-token': 'b' },
+  ])('lets a page press nothing with %j', async (headers) => {
+    const answers = await Promise.all(
+      ['run', 'pause', 'resume'].map((action) => ask(`POST /${action}?${report}`, headers)),
+    );
+
+    expect(answers.map(({ status }) => status)).toEqual([403, 403, 403]);
+  });
+
+  it('lets its own page press, also behind a proxy', async () => {
+    const pages: Record<string, string>[] = [
+      { origin },
+      { origin: 'https://shop.test', 'sec-fetch-site': 'same-origin' },
+      { origin: 'http://shop.test', cookie: 'x=1; leader-jobs-token=a', 'leader-jobs-token': 'a' },
+    ];
+
+    for (const headers of pages) expect((await ask(`POST /resume?${report}`, headers)).status).toBe(200);
+  });
+
+  it('keeps names, keys, errors and searches text', async () => {
+    const name = encodeURIComponent(oddName);
+    await ask(`POST /run?name=${name}&key=%3Ci%3E`);
+    while ((await app.get(LeaderJobs).history(oddName))[0]?.outcome !== 'failed') await sleep(2);
+
+    for (const query of [`name=${name}`, `search=${name}`]) {
+      const page = await (await ask(`GET ?${query}`)).text();
+      expect(page).toContain('&#60;i&#62;no paper');
+      expect(page).not.toContain('<i>');
+    }
+  });
+});

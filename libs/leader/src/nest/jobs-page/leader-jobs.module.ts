@@ -1,0 +1,57 @@
+import {
+  type CanActivate,
+  Controller,
+  type DynamicModule,
+  Module,
+  type Type,
+  UseGuards,
+  VERSION_NEUTRAL,
+} from '@nestjs/common';
+import { InvalidOptionsError } from '../../primitives/errors/leader-errors.js';
+import { JobsController } from './jobs.controller.js';
+
+export interface LeaderJobsModuleOptions {
+  /** Of the page, below the application's global prefix. Default `jobs`. */
+  readonly path?: string;
+  /** Who may see and control the jobs, as in `@UseGuards`. At least one, unless `public`. */
+  readonly guards?: readonly (CanActivate | Type<CanActivate>)[];
+  /** Whoever passes the application's global guards may see and control the jobs. Default false. */
+  readonly public?: boolean;
+  /** Modules that export what the guards inject. */
+  readonly imports?: DynamicModule['imports'];
+}
+
+/**
+ * A page of the recorded jobs of all groups, and the same as JSON, on every instance. Needs `LeaderModule` anywhere in the
+ * application.
+ */
+@Module({})
+export class LeaderJobsModule {
+  /** @throws InvalidOptionsError without `guards` or `public: true` */
+  static forRoot(options: LeaderJobsModuleOptions = {}): DynamicModule {
+    const problems = problemsOf(options);
+    if (problems.length > 0) throw new InvalidOptionsError('LeaderJobsModule', problems);
+    const { path = 'jobs', guards = [], imports = [] } = options;
+
+    // Path and guards are metadata of a class, so each page needs a class of its own.
+    @Controller({ path, version: VERSION_NEUTRAL })
+    @UseGuards(...guards)
+    class LeaderJobsController extends JobsController {}
+
+    return { module: LeaderJobsModule, imports, controllers: [LeaderJobsController] };
+  }
+}
+
+function problemsOf({ path = '', guards = [], public: isPublic }: LeaderJobsModuleOptions): string[] {
+  const problems: string[] = [];
+  if (typeof path !== 'string' || !/^[\w./~-]*$/.test(path))
+    problems.push(`path: letters, digits and - _ . ~ / are allowed, got ${JSON.stringify(path)}`);
+  if (!Array.isArray(guards)) problems.push('guards: a list is needed, such as [AdminGuard]');
+  else if (guards.length === 0 && isPublic !== true)
+    problems.push(
+      'whoever reaches the page can run and pause every job: name who may with guards: [AdminGuard], or say public: true',
+    );
+  else if (guards.length > 0 && isPublic === true)
+    problems.push('guards and public: true contradict each other: keep one');
+  return problems;
+}

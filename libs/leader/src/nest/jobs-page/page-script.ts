@@ -1,0 +1,99 @@
+import { tokenName } from './same-origin.js';
+
+/** Runs in the browser: sends what the buttons ask for, and keeps the page equal to what the server would render now. */
+export const pageScript = `
+const byId = (id) => document.getElementById(id);
+const here = location.origin + location.pathname;
+const times = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium', timeStyle: 'medium' });
+const random = () => crypto.getRandomValues(new BigUint64Array(1))[0].toString(36);
+const results = { run: 'A run is recorded for ', pause: 'Paused ', resume: 'Resumed ' };
+// A key stays until its run is confirmed: pressing again after a lost answer adds no second run.
+const keys = new Map();
+const pressed = new Set();
+const token = random();
+let shownAt = new Date();
+let refreshes = 0;
+
+async function ask(url, options) {
+  const response = await fetch(url, { ...options, redirect: 'manual', signal: AbortSignal.timeout(15000) })
+    .catch(() => Promise.reject(new Error('The application did not answer.')));
+  if (response.ok) return response;
+  if (response.type === 'opaqueredirect') throw new Error('Reload the page to sign in again.');
+  const problem = await response.json().catch(() => ({}));
+  throw new Error(problem.detail ?? 'The application answered ' + response.status + ' ' + (problem.message ?? ''));
+}
+
+function localize(root) {
+  for (const time of root.querySelectorAll('time')) time.textContent = times.format(new Date(time.dateTime));
+}
+
+// Changes only what differs, so focus, selected text and what is being typed stay.
+function patch(old, fresh) {
+  if (old.isEqualNode(fresh)) return;
+  if (!old.tagName || old.tagName !== fresh.tagName || old.id !== fresh.id) return old.replaceWith(fresh);
+  for (const name of old.getAttributeNames()) if (!fresh.hasAttribute(name)) old.removeAttribute(name);
+  for (const { name, value } of fresh.attributes) old.setAttribute(name, value);
+  const [before, after] = [[...old.childNodes], [...fresh.childNodes]];
+  after.forEach((child, offset) => (before[offset] ? patch(before[offset], child) : old.append(child)));
+  for (const child of before.slice(after.length)) child.remove();
+}
+
+// A screen reader repeats what is set again.
+function say(id, text) {
+  if (byId(id).textContent !== text) byId(id).textContent = text;
+}
+
+async function refresh() {
+  const own = ++refreshes;
+  try {
+    const fresh = new DOMParser().parseFromString(await (await ask(here + location.search)).text(), 'text/html');
+    if (own !== refreshes) return;
+    if (!fresh.getElementById('stale')) throw new Error('Reload the page to sign in again.');
+    const focused = document.activeElement;
+    localize(fresh);
+    patch(document.querySelector('main'), fresh.querySelector('main'));
+    if (!focused.isConnected) byId(focused.id)?.focus({ preventScroll: true });
+    shownAt = new Date();
+    say('stale', '');
+  } catch (error) {
+    if (own === refreshes) say('stale', 'This is the state of ' + times.format(shownAt) + '. ' + error.message);
+  }
+}
+
+async function press({ id, name: action, value }) {
+  const query = new URLSearchParams(value);
+  if (action === 'run') query.set('key', keys.set(id, keys.get(id) ?? 'page-' + random()).get(id));
+  if (!isSecureContext) document.cookie = '${tokenName}=' + token + '; SameSite=Strict; Max-Age=60';
+  pressed.add(id);
+  byId('said').className = '';
+  say('said', 'Asking the leader …');
+  try {
+    const url = here + (here.endsWith('/') ? '' : '/') + action + '?' + query;
+    const { replayed } = await (await ask(url, { method: 'POST', headers: { '${tokenName}': token } })).json();
+    keys.delete(id);
+    say('said', (replayed ? 'The earlier press had recorded a run for ' : results[action]) + query.get('name') + '.');
+  } catch (error) {
+    byId('said').className = 'problem';
+    say('said', 'Not confirmed. ' + error.message + (action === 'run' ? ' Pressing again adds no second run.' : ''));
+  }
+  pressed.delete(id);
+  await refresh();
+}
+
+async function keepFresh() {
+  if (byId('live').checked && !document.hidden) await refresh();
+  setTimeout(keepFresh, 2000);
+}
+
+document.addEventListener('click', ({ target, detail: clicks }) => {
+  if (!target.matches('button')) say('said', '');
+  else if (clicks <= 1 && !pressed.has(target.id)) press(target);
+});
+document.addEventListener('keydown', (event) => {
+  if (event.key === 'Escape') say('said', '');
+  if (event.repeat && event.key === 'Enter') event.preventDefault();
+});
+say('zone', times.resolvedOptions().timeZone);
+localize(document);
+setTimeout(keepFresh, 2000);
+`;

@@ -1,0 +1,59 @@
+import { createHash } from 'node:crypto';
+import { Markup, markup } from './markup.js';
+import { pageScript } from './page-script.js';
+import { pageStyle } from './page-style.js';
+
+interface Page {
+  /** Whose history is shown; undefined on the list. */
+  readonly job: string | undefined;
+  readonly groups: readonly { readonly name: string; readonly leader: string | undefined }[];
+  readonly view: Markup;
+}
+
+/** Nothing runs but the page's own script, and no other origin can put its buttons under a visitor's pointer. */
+export const contentSecurityPolicy = [
+  "default-src 'none'",
+  `script-src ${hashOf(pageScript)}`,
+  `style-src ${hashOf(pageStyle)}`,
+  'img-src data:',
+  "connect-src 'self'",
+  "form-action 'self'",
+  "base-uri 'none'",
+  "frame-ancestors 'self'",
+].join('; ');
+
+/** One document without files beside it, whose links are queries: it works under any path, and in a bundled application. */
+export function pageOf({ job, groups, view }: Page): string {
+  const leaders = groups.map(({ name, leader }) =>
+    leader === undefined
+      ? markup`<p class="problem">This instance knows no leader of group ${name}. Without one no job starts, and what is shown may be out of date.</p>`
+      : markup`<p class="quiet">Group ${name} is led by <b>${leader}</b>.</p>`,
+  );
+  return markup`<!doctype html>
+<html lang="en">
+<head>
+  <meta charset="utf-8">
+  <meta name="viewport" content="width=device-width, initial-scale=1">
+  <title>${job !== undefined && `${job} · `}Jobs</title>
+  <link rel="icon" href="data:,">
+  <style>${new Markup(pageStyle)}</style>
+</head>
+<body>
+  <main>
+    <h1>${job === undefined ? 'Jobs' : markup`<a href="?">Jobs</a> / <bdi>${job}</bdi>`}</h1>
+    ${leaders}
+    ${view}
+  </main>
+  <footer class="quiet">
+    <label><input type="checkbox" id="live" checked> Refresh every 2 s.</label>
+    Times are in <span id="zone">UTC</span>. <noscript>Buttons and refreshing need JavaScript.</noscript>
+  </footer>
+  <aside><p id="stale" class="problem" role="alert"></p><p id="said" role="status"></p></aside>
+  <script type="module">${new Markup(pageScript)}</script>
+</body>
+</html>`.text;
+}
+
+function hashOf(source: string): string {
+  return `'sha256-${createHash('sha256').update(source).digest('base64')}'`;
+}
