@@ -14,12 +14,13 @@ import {
   replaceOnce,
 } from './fresh-application.js';
 import { checkout, programsIn } from './readme-programs.js';
+import { expectJobsToOutliveAKill } from './recorded-jobs.js';
 import { freePort, run, RunningProgram } from './run.js';
 
 const compiler = join(checkout, 'node_modules/typescript7/bin/tsc');
 const common = [
   ...['reflect-metadata@0.2', 'rxjs@7', 'cache-manager@7', 'keyv@5', '@types/node@20'],
-  '@nestjs/throttler@6',
+  ...['@nestjs/throttler@6', '@opentelemetry/sdk-trace-node@2'],
 ];
 const forgeryProtection = [
   ...['csrf-csrf@4', 'cookie-parser@1', '@types/cookie-parser@1'],
@@ -59,6 +60,7 @@ describe('a NestJS 12 application of ES modules', () => {
     await writeFile(join(application, 'src/job.ts'), onLoopback(programsIn('libs/leader/README.md')[0]));
     await writeFile(join(application, 'src/counter.ts'), onLoopback(counterProgram()));
     await writeFile(join(application, 'src/instances.ts'), programsIn('docs/cache-instances.md').join(''));
+    await writeFile(join(application, 'src/nightly.ts'), programsIn('docs/jobs.md')[0] ?? '');
     for (const [index, program] of programsIn('libs/cache/README.md').entries())
       await writeFile(join(application, `src/cache-${index + 1}.ts`), program);
     await writeFile(
@@ -93,6 +95,21 @@ describe('a NestJS 12 application of ES modules', () => {
     const loaded = ['--require', './.pnp.cjs', '--experimental-loader', './.pnp.loader.mjs'];
 
     await expectToCountOnAfterAKill(plugAndPlay, [process.execPath, ...loaded, 'dist/counter.js']);
+  });
+
+  it('retries a job that fails twice, and one whose leader is killed, in the trace of whoever asked', async () => {
+    await expectJobsToOutliveAKill(application);
+  });
+
+  it("runs the first example of the jobs' manual, whose job is run on request", async () => {
+    const { url, settings } = await aloneInItsGroup();
+    const running = new RunningProgram(application, process.execPath, ['dist/nightly.js'], settings);
+    try {
+      await untilTrue(async () => (await fetch(`${url}/jobs/run?name=nightly`, { method: 'POST' })).ok);
+      await running.printed('the report is written');
+    } finally {
+      await running.end('SIGTERM');
+    }
   });
 
   it('has members that count together with Bun', async () => {
@@ -191,6 +208,7 @@ describe('a NestJS 11 application as `nest new` makes it', () => {
     copyFixtures('both', join(application, 'src'));
     copyFixtures('nest11', join(application, 'src'));
     await writeFile(join(application, 'src/counter.ts'), asCommonJs(onLoopback(counterProgram())));
+    await run(application, 'npx', 'nest', 'build');
   });
 
   it('passes tests with the packages in its Jest', async () => {
@@ -198,9 +216,11 @@ describe('a NestJS 11 application as `nest new` makes it', () => {
   });
 
   it("is built, and runs the leader manual's counter", async () => {
-    await run(application, 'npx', 'nest', 'build');
-
     await expectToCountOnAfterAKill(application, [process.execPath, 'dist/counter.js']);
+  });
+
+  it('retries a job that fails twice, and one whose leader is killed, in the trace of whoever asked', async () => {
+    await expectJobsToOutliveAKill(application);
   });
 
   it('finds the types with the older settings of `nest new`, which know no `exports`', async () => {

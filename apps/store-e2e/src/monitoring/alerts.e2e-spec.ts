@@ -27,6 +27,13 @@ if (!hasPrometheus) console.warn('NO PROMETHEUS: the alerts are not tested here.
 
     await expect(run('promtool', ['test', 'rules', tests])).resolves.toMatchObject({ stderr: '' });
   });
+
+  it('alert on jobs with the rules that docs/jobs.md shows', async () => {
+    const tests = fileURLToPath(new URL('./job-alerts.test.yml', import.meta.url));
+
+    await expect(run('promtool', ['test', 'rules', tests])).resolves.toMatchObject({ stderr: '' });
+    expect(await read('../jobs.md')).toContain(await read('job-alerts.yml'));
+  });
 });
 
 describe('docs/alerts.md', () => {
