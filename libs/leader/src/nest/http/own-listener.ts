@@ -62,7 +62,9 @@ export class OwnListener implements OnApplicationBootstrap, OnApplicationShutdow
     // With the log on a server, a worker opens no port for `LeaderJobs` unless it is told to.
     const takesJobRequests =
       config.sharedLog !== undefined && jobs.declaresAny && this.groups.options.listen !== undefined;
-    return config.members.length > 1 || config.isJoining || takesJobRequests || this.groups.memberStreams.hasAdded(group);
+    return (
+      config.members.length > 1 || config.isJoining || takesJobRequests || this.groups.memberStreams.hasAdded(group)
+    );
   }
 
   private placeOf({ config }: HostedGroup): Place {
