@@ -17,6 +17,8 @@ for name in sh node env cp mkdir chmod rm find cat flock; do
   cp "$program" "$root/usr/bin/$name"
   for library in $(ldd "$program" | grep -o '/[^ ]*'); do cp -L --parents "$library" "$root"; done
 done
+# Part of glibc, and so of every Debian: the bundler links to it, and none of the programs above does.
+cp -L --parents "$(dirname "$(ldd /bin/sh | grep -o '/[^ ]*/libc\.so[^ ]*')")/librt.so.1" "$root"
 mkdir "$root/usr/lib/node_modules"
 cp -a "$(npm root --global)/npm" "$root/usr/lib/node_modules"
 ln -s ../lib/node_modules/npm/bin/npm-cli.js "$root/usr/bin/npm"
