@@ -37,7 +37,7 @@ const packages = {
   ],
 };
 /** What has state that others share, or is seldom loaded. */
-const leftAlone = /^(@nestjs\/|@opentelemetry\/|reflect-metadata$|pino$)/;
+const leftAlone = /^(@nestjs\/|@opentelemetry\/|reflect-metadata$|pino$|uid$)/;
 
 const root = join(__dirname, '..');
 const version = createHash('sha256')
