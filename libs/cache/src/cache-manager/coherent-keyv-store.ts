@@ -78,13 +78,17 @@ export class CoherentKeyvStore {
   }
 
   /** A `set` after a miss is a load, which the others need not hear of. Any other replaces what they hold. */
-  private async setAcross({ awaitedSets }: OtherInstances, key: CacheKey, store: () => boolean): Promise<boolean> {
+  private async setAcross(
+    { awaitedSets, holdOffs }: OtherInstances,
+    key: CacheKey,
+    store: () => boolean,
+  ): Promise<boolean> {
     const verdict = awaitedSets.judge(key);
     if (verdict === 'fresh') return store();
     if (verdict === 'overtaken') return false;
     this.cache.invalidate(key);
     // Stored first, so that a change that comes in while the others are told removes it.
-    const isStored = verdict === 'unasked' && store();
+    const isStored = verdict === 'unasked' && !holdOffs.covers(key) && store();
     await this.cache.acknowledged();
     return isStored;
   }

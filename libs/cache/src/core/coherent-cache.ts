@@ -123,7 +123,7 @@ export function joinSuffices<V>(cache: CoherentCacheState<V>, loaded: Version, m
 }
 
 /** Joins only a load that has not started yet: it reads after everything that was acknowledged before this request. */
-function passThrough<V>(
+export function passThrough<V>(
   cache: CoherentCacheState<V>,
   key: CacheKey,
   now: number,

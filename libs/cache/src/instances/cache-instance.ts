@@ -8,6 +8,7 @@ import type { CacheRuntime } from '../serving/cache-runtime.js';
 import type { ChangeCounts, InstanceStatus, OtherInstances } from '../serving/other-instances.js';
 import { ChangeReports } from './change-reports.js';
 import { Changes } from './changes.js';
+import { HoldOffs } from './hold-offs.js';
 import { LeaderTakesNoPartError, type InstanceGroup } from './instance-group.js';
 import type { InstanceConfig } from './instance-options.js';
 import { LeaderCalls, retryPauseMs, type Outcome } from './leader-calls.js';
@@ -15,13 +16,18 @@ import { LeadershipProof } from './leadership-proof.js';
 import { LeaseAuthority } from './lease-authority.js';
 import { LeaseHolder } from './lease-holder.js';
 import { heartbeatMs, leaseMs, type Answer, type Call } from './messages.js';
+import { Overlaps } from './overlaps.js';
+import { StandingNotes } from './standing-notes.js';
 
 /** One of several equal instances: reads (`LeaseHolder`), writes (`Changes`), and at times leads (`LeaseAuthority`). */
 export class CacheInstance implements OtherInstances {
   readonly awaitedSets: AwaitedSets;
+  readonly holdOffs: HoldOffs;
   private readonly leader: LeaderCalls;
   private readonly holder: LeaseHolder;
   private readonly reports: ChangeReports;
+  private readonly standing: StandingNotes;
+  private readonly overlaps: Overlaps;
   private readonly changes: Changes;
   private authority: LeaseAuthority | undefined;
   private isRunning = false;
@@ -35,11 +41,16 @@ export class CacheInstance implements OtherInstances {
     private readonly leaderScheduler: Scheduler,
     private readonly logger?: LoggerService,
   ) {
+    let lastId = 0;
+    const nextId = (): string => `${runtime.instance}.${(lastId += 1)}`;
     this.awaitedSets = new AwaitedSets(runtime);
+    this.holdOffs = new HoldOffs(leaderScheduler);
     this.leader = new LeaderCalls(group, runtime.scheduler, (term, call) => this.answer(term, call));
-    this.holder = new LeaseHolder(runtime, this.leader, config.serve);
+    this.holder = new LeaseHolder(runtime, this.holdOffs, this.leader, config.serve);
     this.reports = new ChangeReports(runtime, this.leader, config);
-    this.changes = new Changes(runtime, this.reports);
+    this.standing = new StandingNotes(runtime.scheduler, nextId, config.overlap);
+    this.overlaps = new Overlaps(runtime.scheduler, this.reports, this.standing);
+    this.changes = new Changes(runtime, this.reports, this.overlaps, this.standing, nextId);
   }
 
   get counts(): ChangeCounts {
@@ -101,9 +112,13 @@ export class CacheInstance implements OtherInstances {
     const { scheduler } = this.runtime;
     const deadline = scheduler.now() + this.config.waitMs;
     const awaited = new Set(this.changes.open.map(({ id }) => id));
+    this.standing.isEnabled = false;
     await Promise.all([this.holder.leave(), this.reports.tellOwed()]);
     while (this.changes.open.some(({ id }) => awaited.has(id)) && scheduler.now() < deadline)
       await this.leader.pause(retryPauseMs);
+    // Otherwise the leader would take the silence for a death, and invalidate all that it has noted.
+    const news = this.overlaps.news(this.changes.open);
+    if (news.ended?.length) await this.leader.ask({ kind: 'heartbeat', holder: undefined, ...news }, heartbeatMs);
   }
 
   stop(): void {
@@ -117,7 +132,9 @@ export class CacheInstance implements OtherInstances {
     const { scheduler, counters } = this.runtime;
     while (this.isRunning) {
       const sentAt = scheduler.now();
-      const outcome = await this.holder.renew(this.changes.open);
+      const news = this.overlaps.news(this.changes.open);
+      const outcome = await this.holder.renew(news);
+      if (outcome.kind === 'known' || outcome.kind === 'done') this.overlaps.heard(news, sentAt);
       if (outcome.kind === 'unanswered') {
         counters.heartbeatsFailed += 1;
         // The connection may be dead, or have reached another of the processes that share the leader's port.

@@ -25,6 +25,17 @@ export class ChangeReports {
     return [...(this.sending?.keys ?? []), ...this.owed];
   }
 
+  get reachesLeader(): boolean {
+    return this.leader.outage === undefined;
+  }
+
+  /** One attempt. True: every other holder of a lease has dropped the keys and holds them off. */
+  async holdOff(change: OpenChange, ms: number): Promise<boolean> {
+    const session = sessionOf(this.runtime.state.lease);
+    const outcome = await this.leader.ask({ kind: 'hold-off', change, ms, session }, this.config.waitMs);
+    return outcome.kind === 'done';
+  }
+
   note(change: OpenChange): Promise<Failure> {
     return this.insist({ kind: 'note', change });
   }

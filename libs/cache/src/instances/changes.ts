@@ -7,6 +7,8 @@ import { ChangeRefusedError, ChangeUnacknowledgedError } from './change-errors.j
 import type { ChangeReports, Failure } from './change-reports.js';
 import { dropKey } from './drop-key.js';
 import { bounded, type OpenChange } from './messages.js';
+import type { Overlap, Overlaps } from './overlaps.js';
+import type { StandingNotes } from './standing-notes.js';
 
 /** Of all open changes of an instance: each heartbeat carries them. */
 const openKeysMax = 10_000;
@@ -18,6 +20,7 @@ interface Change {
   readonly innerIds: string[];
   readonly outer: Change | undefined;
   isRunning: boolean;
+  overlap?: Overlap | undefined;
 }
 
 /** An instance's part as a writer: has the leader note a change, runs it, and tells the leader of that moment. */
@@ -26,11 +29,13 @@ export class Changes {
   private readonly unconfirmed = new Set<Change>();
   private readonly context = new AsyncLocalStorage<Change>();
   private openKeys = 0;
-  private lastId = 0;
 
   constructor(
     private readonly runtime: CacheRuntime,
     private readonly reports: ChangeReports,
+    private readonly overlaps: Overlaps,
+    private readonly standing: StandingNotes,
+    private readonly nextId: () => string,
   ) {}
 
   get open(): readonly OpenChange[] {
@@ -40,8 +45,11 @@ export class Changes {
   async mutate<T>(keys: readonly CacheKey[], write: () => T | Promise<T>): Promise<T> {
     const change = this.begin(bounded(keys));
     try {
-      const failure = await this.reports.note({ id: change.id, keys: change.keys });
-      if (failure !== undefined && !this.reports.tolerates(failure)) throw this.refusal(keys, failure);
+      if (change.outer === undefined) change.overlap = this.overlaps.begin(change);
+      if (change.overlap === undefined) {
+        const failure = await this.reports.note({ id: change.id, keys: change.keys });
+        if (failure !== undefined && !this.reports.tolerates(failure)) throw this.refusal(keys, failure);
+      }
       return await this.run(change, write);
     } finally {
       this.unconfirmed.delete(change);
@@ -70,8 +78,7 @@ export class Changes {
   private begin(keys: readonly CacheKey[]): Change {
     if (this.openKeys + keys.length > openKeysMax)
       throw this.refusal(keys, new Error(`${this.openKeys} of at most ${openKeysMax} keys are being changed already`));
-    this.lastId += 1;
-    const id = `${this.runtime.instance}.${this.lastId}`;
+    const id = this.nextId();
     const change = { id, keys, innerIds: [], outer: running(this.context.getStore()), isRunning: true };
     this.unconfirmed.add(change);
     this.openKeys += keys.length;
@@ -79,6 +86,9 @@ export class Changes {
   }
 
   private async run<T>(change: Change, write: () => T | Promise<T>): Promise<T> {
+    const { scheduler } = this.runtime;
+    const { keys } = change;
+    const beganAt = scheduler.now();
     let result: T;
     try {
       result = await this.context.run(change, async () => await write());
@@ -87,6 +97,7 @@ export class Changes {
       await this.end(change, []);
       throw error;
     }
+    if (change.outer === undefined) this.standing.wrote(keys, scheduler.now() - beganAt);
     this.demand(await this.end(change, [change.id, ...change.innerIds]), change.keys, result);
     return result;
   }
@@ -101,7 +112,8 @@ export class Changes {
       if (outer.innerIds.length < openKeysMax) outer.innerIds.push(...ended);
       return undefined;
     }
-    const failure = await this.reports.tell(change.keys, ended);
+    const { overlap, keys } = change;
+    const failure = await (overlap ? this.overlaps.end(overlap, keys, ended) : this.reports.tell(keys, ended));
     this.counts[failure === undefined ? 'acknowledged' : 'unacknowledged'] += 1;
     return failure;
   }

@@ -10,9 +10,11 @@ export interface InstanceOptions {
   readonly serve?: boolean;
   /** What becomes of a change when no leader answers. With `proceed` other instances may show the old value until it expires. Default `refuse`. */
   readonly withoutLeader?: 'refuse' | 'proceed';
+  /** Quick changes invalidate while they write, if the leader answered the last heartbeat. False: every change waits for the leader before it writes. Default true. */
+  readonly overlap?: boolean;
   /** How long a change waits for the leader before it runs, and again afterwards. 3 000 to 600 000, default 5 000. */
   readonly waitMs?: number;
-  /** How long after its instance's last contact with the leader a change may still commit. Equal on all instances. 2 000 to 600 000, default 10 000. */
+  /** How long after its instance's last answered heartbeat a change may still commit. Equal on all instances. 2 000 to 600 000, default 10 000. */
   readonly changeMs?: number;
 }
 
@@ -21,10 +23,12 @@ export type InstanceConfig = Required<Omit<InstanceOptions, 'group'>>;
 /** @throws CacheOptionsError naming every problem. */
 export function parseInstanceOptions(options: InstanceOptions): InstanceConfig {
   const check = new OptionChecks();
-  const { serve = true } = options;
-  check.must(typeof serve === 'boolean', `serve must be true or false, got ${JSON.stringify(serve)}`);
+  const { serve = true, overlap = true } = options;
+  for (const [name, value] of Object.entries({ serve, overlap }))
+    check.must(typeof value === 'boolean', `${name} must be true or false, got ${JSON.stringify(value)}`);
   const config: InstanceConfig = {
     serve,
+    overlap,
     withoutLeader: check.oneOf('withoutLeader', options.withoutLeader, ['refuse', 'proceed'], 'refuse'),
     waitMs: check.integer('waitMs', options.waitMs, { min: 3_000, max: 600_000, fallback: 5_000 }),
     changeMs: check.integer('changeMs', options.changeMs, { min: leaseMs, max: 600_000, fallback: 10_000 }),

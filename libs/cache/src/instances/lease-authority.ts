@@ -1,7 +1,7 @@
 import type { Cancel, Scheduler } from '../calls/scheduler.js';
 import type { CacheKey } from '../core/cache-key.js';
 import { unreachable } from '../core/invariant.js';
-import { openLedger, type LedgerLimits, type SubscriberLedger } from '../core/ledger-state.js';
+import { openLedger, type LedgerLimits, type SubscribedSession, type SubscriberLedger } from '../core/ledger-state.js';
 import { parseSession, type Session } from '../core/session.js';
 import {
   acknowledge,
@@ -15,6 +15,7 @@ import {
   unsubscribe,
 } from '../core/subscriber-ledger.js';
 import { everything } from '../serving/other-instances.js';
+import { HoldOffs } from './hold-offs.js';
 import { quietMs, type LeadershipProof } from './leadership-proof.js';
 import { bounded, heartbeatMs, leaseMs, type Answer, type Call } from './messages.js';
 import { NotedChanges } from './noted-changes.js';
@@ -30,6 +31,7 @@ const notLeader: Answer = { kind: 'not-leader' };
 export class LeaseAuthority {
   private readonly ledger: SubscriberLedger;
   private readonly noted: NotedChanges;
+  private readonly holdOffs: HoldOffs;
   private readonly grantsFrom: number;
   /** Changes that were noted by an earlier leader alone have committed by then. */
   private voidsAt: number;
@@ -51,12 +53,14 @@ export class LeaseAuthority {
     this.grantsFrom = electedAt + quietMs;
     this.voidsAt = isFirst ? Infinity : this.grantsFrom + changeMs;
     this.noted = new NotedChanges(changeMs);
+    this.holdOffs = new HoldOffs(scheduler);
   }
 
   async answer(call: Call): Promise<Answer> {
     switch (call.kind) {
       case 'register':
-        return this.register(call.session);
+        // A holder that took a hold-off for a plain invalidation would cache what it loads before the commit.
+        return call.keepsHoldOffs === true ? this.register(call.session) : { kind: 'void' };
       case 'heartbeat':
         return this.renew(call);
       case 'poll':
@@ -68,6 +72,8 @@ export class LeaseAuthority {
       case 'note':
         this.noted.heard(call.change, this.scheduler.now());
         return (await this.proof.ageMs()) === undefined ? notLeader : done;
+      case 'hold-off':
+        return this.holdOff(call);
       case 'tell':
         return this.confirm(call);
       default:
@@ -78,6 +84,7 @@ export class LeaseAuthority {
   /** The term is over: whoever waits has to ask the next leader. */
   close(): void {
     this.timer?.cancel();
+    this.timer = undefined;
     for (const waiting of [this.polls, this.confirmations]) {
       for (const reply of waiting.values()) reply(notLeader);
       waiting.clear();
@@ -91,8 +98,9 @@ export class LeaseAuthority {
     return decision.kind === 'granted' ? decision : { kind: 'void' };
   }
 
-  private async renew({ holder, open }: CallOf<'heartbeat'>): Promise<Answer> {
+  private async renew({ holder, open, ended = [] }: CallOf<'heartbeat'>): Promise<Answer> {
     for (const change of open) this.noted.heard(change, this.scheduler.now());
+    for (const id of ended) this.noted.ended(id);
     const proofAgeMs = await this.proof.ageMs();
     if (proofAgeMs === undefined) return notLeader;
     const now = this.scheduler.now();
@@ -104,7 +112,12 @@ export class LeaseAuthority {
     if (decision.kind === 'void') return decision;
     // A successor waits for one lease from its election, which may have been right after the proof began.
     const grantedMs = Math.max(0, decision.leaseMs - proofAgeMs);
-    return { kind: 'known', leaseMs: grantedMs, invalidations: decision.invalidations };
+    return {
+      kind: 'known',
+      leaseMs: grantedMs,
+      invalidations: decision.invalidations,
+      holdOffs: this.holdOffs.remaining(),
+    };
   }
 
   /** Before each renewal and not by a timer, so that no lease that is granted later goes without it. */
@@ -123,6 +136,13 @@ export class LeaseAuthority {
       this.polls.set(session, reply);
       this.settle();
     });
+  }
+
+  private holdOff({ change, ms, session }: CallOf<'hold-off'>): Promise<Answer> {
+    const now = this.scheduler.now();
+    this.noted.heard(change, now);
+    for (const key of change.keys) this.holdOffs.add({ key, ms });
+    return this.confirm({ kind: 'tell', keys: change.keys, ended: [], session });
   }
 
   private async confirm({ keys, ended, session }: CallOf<'tell'>): Promise<Answer> {
@@ -153,9 +173,15 @@ export class LeaseAuthority {
       const session = ledger.sessions.get(name);
       if (session?.pending.size === 0) continue;
       this.polls.delete(name);
-      reply(session ? { kind: 'known', leaseMs: 0, invalidations: outstandingOf(session) } : { kind: 'void' });
+      reply(session ? this.newsFor(session) : { kind: 'void' });
     }
     this.settleAgainAt(nextLedgerDeadline(ledger));
+  }
+
+  private newsFor(session: SubscribedSession): Answer {
+    const invalidations = outstandingOf(session);
+    const holdOffs = this.holdOffs.remaining(invalidations.map(({ key }) => key));
+    return { kind: 'known', leaseMs: 0, invalidations, holdOffs };
   }
 
   private settleAgainAt(at: number): void {

@@ -10,8 +10,9 @@ import type { CacheRuntime } from '../serving/cache-runtime.js';
 import { sourceOf } from '../serving/invalidation-tally.js';
 import { ownVersion } from '../serving/own-data.js';
 import { dropKey } from './drop-key.js';
+import type { HoldOffs } from './hold-offs.js';
 import { retryPauseMs, type LeaderCalls, type Outcome } from './leader-calls.js';
-import { heartbeatMs, leaseMs, type OpenChange, type Registration } from './messages.js';
+import { heartbeatMs, leaseMs, type ChangeNews, type HoldOff, type Registration } from './messages.js';
 
 /** An instance's part as a reader: holds a lease from the leader, and drops what the leader names. */
 export class LeaseHolder {
@@ -20,24 +21,27 @@ export class LeaseHolder {
 
   constructor(
     private readonly runtime: CacheRuntime,
+    private readonly holdOffs: HoldOffs,
     private readonly leader: LeaderCalls,
     public wantsLease: boolean,
   ) {}
 
   /** One registration or heartbeat. */
-  async renew(open: readonly OpenChange[]): Promise<Outcome> {
+  async renew(news: ChangeNews): Promise<Outcome> {
     const { state, scheduler } = this.runtime;
     const holder = this.registration;
     // Only with a leader that answers: each attempt empties the cache.
     if (holder === undefined && this.wantsLease && this.leader.outage === undefined) return this.register();
     const sentAt = scheduler.now();
 
-    const outcome = await this.leader.ask({ kind: 'heartbeat', holder, open }, leaseMs);
+    const outcome = await this.leader.ask({ kind: 'heartbeat', holder, ...news }, leaseMs);
 
     if (holder === undefined) return outcome;
     if (outcome.kind === 'void') this.lose(holder);
     if (outcome.kind !== 'known') return outcome;
     for (const { key } of outcome.invalidations) dropKey(this.runtime, key, 'heartbeat');
+    // A session hears of no change before its first lease, and the commit of one may be still to come.
+    if (state.lease.kind !== 'held') this.holdOff(outcome.holdOffs);
     const times = { sentAt, receivedAt: scheduler.now(), leaseMs: outcome.leaseMs };
     takeLeaseAnswer(state, { session: holder.session, ...ownVersion, ...times, invalidations: [] });
     return outcome;
@@ -58,7 +62,7 @@ export class LeaseHolder {
     const session = formatSession({ instance, ordinal: this.ordinal });
     beginSession(state, session);
 
-    const outcome = await this.leader.ask({ kind: 'register', session }, leaseMs);
+    const outcome = await this.leader.ask({ kind: 'register', session, keepsHoldOffs: true }, leaseMs);
 
     if (outcome.kind === 'granted' && takeGrant(state, session, { epoch: ownVersion.epoch, number: outcome.grant })) {
       counters[counters.flushesAtStart === 0 ? 'flushesAtStart' : 'flushesForSession'] += 1;
@@ -75,9 +79,14 @@ export class LeaseHolder {
       if (outcome.kind === 'known') {
         acknowledged = outcome.invalidations;
         for (const { key } of acknowledged) dropKey(this.runtime, key, sourceOf(key));
+        this.holdOff(outcome.holdOffs);
       } else if (outcome.kind === 'void') this.lose(holder);
       else await this.leader.pause(retryPauseMs);
     }
+  }
+
+  private holdOff(holdOffs: readonly HoldOff[] = []): void {
+    for (const holdOff of holdOffs) this.holdOffs.add(holdOff);
   }
 
   private lose(holder: Registration): void {

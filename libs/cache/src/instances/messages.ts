@@ -8,6 +8,9 @@ import { everything } from '../serving/other-instances.js';
 export const leaseMs = 2_000;
 export const heartbeatMs = 500;
 
+/** No option: with the age of a proof of leadership, it has to end before a successor grants leases. */
+export const holdOffMsMax = 25;
+
 /** More keys in one message stand for `everything`. */
 export const keysPerChangeMax = 1_000;
 
@@ -17,6 +20,18 @@ export interface OpenChange {
   readonly keys: readonly CacheKey[];
 }
 
+export interface ChangeNews {
+  readonly open: readonly OpenChange[];
+  /** Ids of changes that write nothing any more, and need no invalidation. */
+  readonly ended?: readonly string[];
+}
+
+/** Nothing is to be cached under the key for `ms` from the arrival of the message. */
+export interface HoldOff {
+  readonly key: CacheKey;
+  readonly ms: number;
+}
+
 export interface Registration {
   readonly session: string;
   readonly grant: number;
@@ -24,11 +39,18 @@ export interface Registration {
 
 /** What an instance asks of the leader. The leader calls nobody: it answers a `poll` when it has invalidations. */
 export type Call =
-  | { readonly kind: 'register'; readonly session: string }
-  | { readonly kind: 'heartbeat'; readonly holder: Registration | undefined; readonly open: readonly OpenChange[] }
+  | { readonly kind: 'register'; readonly session: string; readonly keepsHoldOffs?: true }
+  | ({ readonly kind: 'heartbeat'; readonly holder: Registration | undefined } & ChangeNews)
   | { readonly kind: 'poll'; readonly session: string; readonly acknowledged: readonly PendingInvalidation[] }
   | { readonly kind: 'leave'; readonly session: string }
   | { readonly kind: 'note'; readonly change: OpenChange }
+  /** `note` and `tell` in one, ahead of the commit. */
+  | {
+      readonly kind: 'hold-off';
+      readonly change: OpenChange;
+      readonly ms: number;
+      readonly session: string | undefined;
+    }
   | {
       readonly kind: 'tell';
       readonly keys: readonly CacheKey[];
@@ -41,7 +63,12 @@ export type Call =
 export type Answer =
   | { readonly kind: 'done' }
   | { readonly kind: 'granted'; readonly grant: number }
-  | { readonly kind: 'known'; readonly leaseMs: number; readonly invalidations: readonly PendingInvalidation[] }
+  | {
+      readonly kind: 'known';
+      readonly leaseMs: number;
+      readonly invalidations: readonly PendingInvalidation[];
+      readonly holdOffs?: readonly HoldOff[];
+    }
   /** The session has ended, or could not begin. */
   | { readonly kind: 'void' }
   | { readonly kind: 'not-leader' };
@@ -60,17 +87,23 @@ const isChange = (value: unknown) => isId(fieldsOf(value)['id']) && isListOf(fie
 const isInvalidation = (value: unknown) => isKey(fieldsOf(value)['key']) && isVersionPart(fieldsOf(value)['sequence']);
 
 export function isCall(value: unknown): value is Call {
-  const { kind, session, holder, open, acknowledged, change, keys, ended } = fieldsOf(value);
+  const { kind, session, holder, open, acknowledged, change, keys, ended, ms } = fieldsOf(value);
   switch (kind) {
     case 'register':
     case 'leave':
       return isId(session);
     case 'heartbeat':
-      return (holder === undefined || isId(fieldsOf(holder)['session'])) && isListOf(open, isChange);
+      return (
+        (holder === undefined || isId(fieldsOf(holder)['session'])) &&
+        isListOf(open, isChange) &&
+        isListOf(ended ?? [], isId)
+      );
     case 'poll':
       return isId(session) && isListOf(acknowledged, isInvalidation);
     case 'note':
       return isChange(change);
+    case 'hold-off':
+      return isChange(change) && typeof ms === 'number' && ms >= 0 && ms <= holdOffMsMax;
     case 'tell':
       return isListOf(keys, isKey) && isListOf(ended, isId);
     default:

@@ -92,6 +92,7 @@ export class CacheInterceptor implements NestInterceptor {
       keep: keepTermsOf(options),
       groups: typeof groups === 'function' ? groups(request.params, request.query ?? {}) : groups,
       mayHide: isServerFault,
+      ignoresSignal: true,
       miss: this.cache.runtime.misses.get(nodeRequestOf(request)),
     };
   }

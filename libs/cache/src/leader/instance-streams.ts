@@ -52,7 +52,7 @@ export class InstanceStreams {
 
   async call({ leader: to, leaderUrl = '' }: ElectionState, term: number, call: Call): Promise<Answer> {
     const { caller, opened } = (this.connection ??= this.connect(leaderUrl));
-    await opened;
+    if (!caller.isReady) await opened;
     const body = await new Promise<Buffer>((resolve, reject) => {
       const fail = (why: string) => reject(new Error(`a call to the leader at ${leaderUrl} failed: ${why}`));
       if (!caller.isReady) return fail('the stream is closed or full');
@@ -77,6 +77,7 @@ export class InstanceStreams {
       secret: this.secret,
       parties: { purpose: this.purpose, host, caller: 'instance' },
       now: () => performance.now(),
+      sendsAtOnce: true,
       onClosed: () => {
         if (this.connection?.caller === caller) this.hangUp();
       },

@@ -20,10 +20,11 @@ export class AwaitedSets {
   constructor(private readonly runtime: CacheRuntime) {}
 
   missed(key: CacheKey): void {
-    const { state, scheduler, config } = this.runtime;
+    const { state, scheduler, config, instances } = this.runtime;
     const since = scheduler.now();
     const awaited = this.takeRecent(key);
-    const session = leaseInForce(state.lease, since) ? sessionOf(state.lease) : undefined;
+    const mayKeep = leaseInForce(state.lease, since) && instances?.holdOffs.covers(key) !== true;
+    const session = mayKeep ? sessionOf(state.lease) : undefined;
     if (awaited.length < config.fillsInFlightMax) awaited.push({ since, session });
     this.byKey.set(key, awaited);
     if (this.byKey.size > keysMax) this.byKey.delete(this.byKey.keys().next().value as CacheKey);

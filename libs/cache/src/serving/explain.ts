@@ -7,6 +7,11 @@ import type { CacheExplanation } from './cache-report.js';
 import type { CacheRuntime } from './cache-runtime.js';
 import type { Payload } from './kept/payload.js';
 
+const heldOff = {
+  wouldServe: 'pass',
+  because: 'Another instance is changing it, so every request is loaded anew for a few milliseconds.',
+} as const;
+
 /** For a key under which only variants are held (one for each URL, or language), the explanation is that of one of them. */
 export function explain(
   { state, scheduler, past, instances }: CacheRuntime,
@@ -17,6 +22,7 @@ export function explain(
   const about = heldUnder(state, key) === undefined ? (variantHeldUnder(state, key) ?? key) : key;
   const held = heldUnder(state, about);
   const outlook = forecast(state, about, now, minimum);
+  const isHeldOff = instances?.holdOffs.covers(key) === true;
   return {
     key,
     held: held?.kind ?? 'nothing',
@@ -31,6 +37,7 @@ export function explain(
       instances !== undefined && outlook.wouldServe === 'pass'
         ? `${instances.status().because}, so every request is loaded anew.`
         : reason(state, { key, held, outlook, minimum }),
+    ...(isHeldOff && heldOff),
     pastRequests: past.of(key, now),
   };
 }

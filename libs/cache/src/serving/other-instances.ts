@@ -28,6 +28,8 @@ export type ChangeCounts = Record<'acknowledged' | 'refused' | 'unacknowledged',
 export interface OtherInstances {
   readonly counts: Readonly<ChangeCounts>;
   readonly awaitedSets: AwaitedSets;
+  /** Whether another instance is changing a key just now, so that what is loaded may be neither kept nor joined. */
+  readonly holdOffs: { covers(key: CacheKey): boolean };
   mutate<T>(keys: readonly CacheKey[], change: () => T | Promise<T>): Promise<T>;
   /** Begins to tell them of a key that this cache has just dropped. */
   dropped(key: CacheKey): void;

@@ -14,6 +14,7 @@ const fates = {
   'below-minimum': { outcome: 'miss', because: 'What was held was older than what the request had seen.' },
   joined: { outcome: 'miss', because: 'Another request was loading it already, and this one waited for that load.' },
   overtaken: { outcome: 'miss', because: 'It was invalidated while it was loaded, and so not kept.' },
+  changing: { outcome: 'miss', because: 'Another instance was changing it, so what was loaded was not kept.' },
   'no-lease': { outcome: 'bypass', because: 'No lease was in force.' },
   method: { outcome: 'bypass', because: 'Only GET and HEAD are answered from the cache.' },
   authorization: {
@@ -127,7 +128,7 @@ export function fateOf(as: ServedAs): Fate {
     case 'stale-on-error':
       return 'stale-on-error';
     case 'forward':
-      if (as.detail !== undefined) return as.detail === 'lease' ? 'no-lease' : 'overtaken';
+      if (as.detail !== undefined) return as.detail === 'lease' ? 'no-lease' : as.detail;
       return as.collapsed ? 'joined' : fateOfMiss[as.because];
     default:
       return unreachable(as);

@@ -6,6 +6,7 @@ import {
   failFill,
   fill,
   joinSuffices,
+  passThrough,
   serve,
   serveOnError,
   settleLane,
@@ -46,6 +47,8 @@ export interface LookUp {
   readonly mayHide?: ((error: unknown) => boolean) | undefined;
   /** What the fast path found for this request. Set by the interceptor; not for applications. */
   readonly miss?: Miss | undefined;
+  /** The load never looks at its signal, which is costly to make. Set by the interceptor; not for applications. */
+  readonly ignoresSignal?: boolean | undefined;
 }
 
 /** What everybody who waits for one load gets. */
@@ -65,6 +68,8 @@ interface Asked {
 
 /** Stored, or not to be stored whatever its age. */
 const harmless: ReadonlySet<StoreVerdict> = new Set(['stored', 'private', 'no-room']);
+
+const neverAborted = new AbortController().signal;
 
 /** Carries out what the core decides: runs loads, lets others wait for them, repeats the ones that were overtaken. */
 export class ReadThrough {
@@ -98,9 +103,10 @@ export class ReadThrough {
 
   private answer(asked: Asked): Served | Promise<Served> {
     const { key, how } = asked;
-    const { state, scheduler, counters, config } = this.runtime;
+    const { state, scheduler, counters, config, instances } = this.runtime;
     const now = scheduler.now();
-    const decision = serve(state, key, now, how.minimum, how.miss);
+    const isHeldOff = instances?.holdOffs.covers(key) === true;
+    const decision = isHeldOff ? passThrough(state, key, now, 'miss') : serve(state, key, now, how.minimum, how.miss);
     if ('because' in decision && decision.because === 'request') counters.belowMinimum += 1;
     switch (decision.kind) {
       case 'hit':
@@ -120,12 +126,12 @@ export class ReadThrough {
         if (decision.lateJoinPrevented) counters.lateJoinsPrevented += 1;
         return this.forwarded(
           this.start(decision.ticket, asked),
-          { because: decision.because, collapsed: false, lease: false },
+          { because: decision.because, collapsed: false },
           asked,
         );
       case 'pass': {
         const { ticket, role, because } = decision;
-        counters.passes += 1;
+        counters[isHeldOff ? 'misses' : 'passes'] += 1;
         if (role === 'joins') counters.collapsed += 1;
         const outcome =
           role === 'runs'
@@ -133,13 +139,17 @@ export class ReadThrough {
             : role === 'queued'
               ? this.queue(ticket, asked)
               : this.outcomeOf(ticket);
-        return this.forwarded(outcome, { because, collapsed: role === 'joins', lease: true }, asked);
+        return this.forwarded(
+          outcome,
+          { because, collapsed: role === 'joins', detail: isHeldOff ? 'changing' : 'lease' },
+          asked,
+        );
       }
       case 'refuse':
         counters.refused += 1;
         return this.forwarded(
           Promise.reject(new CacheOverloadedError(key, config.fillsInFlightMax, state.fillsAbandoned)),
-          { because: 'stale', collapsed: false, lease: false },
+          { because: 'stale', collapsed: false },
           asked,
         );
       default:
@@ -149,7 +159,7 @@ export class ReadThrough {
 
   /** A load that had started before this request may be too old for it; whatever is found the second time is not. */
   private async joined(ticket: FillTicket, because: MissReason, asked: Asked): Promise<Served> {
-    const served = await this.forwarded(this.outcomeOf(ticket), { because, collapsed: true, lease: false }, asked);
+    const served = await this.forwarded(this.outcomeOf(ticket), { because, collapsed: true }, asked);
     if (asked.round === 2 || joinSuffices(this.runtime.state, served.entry.version, asked.how.minimum)) return served;
     return await this.answer({ ...asked, round: 2 });
   }
@@ -163,12 +173,12 @@ export class ReadThrough {
 
   private async forwarded(
     pending: Promise<LoadOutcome>,
-    way: { because: MissReason; collapsed: boolean; lease: boolean },
+    way: { because: MissReason; collapsed: boolean; detail?: 'lease' | 'changing' },
     { key, how }: Asked,
   ): Promise<Served> {
     try {
       const { entry, verdict, overtaken } = await pending;
-      const detail = way.lease ? 'lease' : overtaken ? 'overtaken' : undefined;
+      const detail = way.detail ?? (overtaken ? 'overtaken' : undefined);
       return { entry, as: { kind: 'forward', because: way.because, verdict, collapsed: way.collapsed, detail } };
     } catch (error) {
       const { state, scheduler, counters } = this.runtime;
@@ -244,7 +254,7 @@ export class ReadThrough {
     });
     let loading: Promise<unknown> | undefined;
     try {
-      const loaded = load(abort.signal);
+      const loaded = load(how.ignoresSignal === true ? neverAborted : abort.signal);
       loading = loaded;
       return toResult(config, ticket.key, await Promise.race([loaded, timeout]), how);
     } catch (error) {

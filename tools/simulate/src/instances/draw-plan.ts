@@ -1,5 +1,5 @@
 import { Prng } from '../world/prng.js';
-import { openings } from './openings.js';
+import { earlierChanges, openings } from './openings.js';
 import { manners, toys, type InstancesPlan, type Step } from './plan.js';
 
 /** @param variant `interleaved`, or the name of an opening that is the whole plan */
@@ -19,6 +19,7 @@ export function drawPlan(seed: number, variant?: string): InstancesPlan {
       ['serves', 'serves', 'proceeds'],
       ['serves', 'serves'],
     ]);
+  const earlier = random.chance(0.6) ? earlierChanges([...instances.keys()], random.pick([0, 10])) : [];
   // Short plans too: what a later fault empties, an earlier bug cannot show.
   const steps = Array.from({ length: random.pick([5, 10, 20, 50]) }).flatMap((): Step[] => [
     drawStep(random, instances.length),
@@ -26,7 +27,7 @@ export function drawPlan(seed: number, variant?: string): InstancesPlan {
       ? { kind: 'release', places: Array.from({ length: random.integer(1, 12) }, () => random.integer(0, 63)) }
       : { kind: 'wait', ms: random.integer(0, random.pick([5, 50, 600, 3_000])) },
   ]);
-  return { seed, isInterleaved, instances, steps: [...(opening?.steps ?? []), ...steps] };
+  return { seed, isInterleaved, instances, steps: [...(opening?.steps ?? earlier), ...steps] };
 }
 
 function drawStep(random: Prng, count: number): Step {
@@ -36,7 +37,7 @@ function drawStep(random: Prng, count: number): Step {
   if (lot < 0.45) {
     const manner = random.chance(0.3) ? 'plain' : random.pick(manners);
     const names = random.pick(['key', 'key', 'key', 'group', 'collection'] as const);
-    return { kind: 'change', at, toy, manner, names, lastsMs: random.pick([0, 0, 0, 20, 700, 3_000, 8_000]) };
+    return { kind: 'change', at, toy, manner, names, lastsMs: random.pick([0, 0, 0, 10, 20, 700, 3_000, 8_000]) };
   }
   if (lot < 0.65) return { kind: 'read', toy };
   if (lot < 0.78) {

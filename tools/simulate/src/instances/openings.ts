@@ -1,5 +1,5 @@
 import type { Prng } from '../world/prng.js';
-import { changeMs, type ChangeStep, type InstancesPlan, type Step } from './plan.js';
+import { changeMs, manners, type ChangeStep, type InstancesPlan, type Step } from './plan.js';
 
 type Opening = (random: Prng) => Pick<InstancesPlan, 'instances' | 'steps'>;
 
@@ -7,11 +7,18 @@ const instances = ['serves', 'serves', 'serves'] as const;
 const read: Step = { kind: 'read', toy: 'tux' };
 const wait = (ms: number): Step => ({ kind: 'wait', ms });
 const elect = (...heardAfterMs: number[]): Step => ({ kind: 'elect', at: 1, heardAfterMs });
-const cut = (at: number): Step => ({ kind: 'cut', at, ms: 9_000 });
+const cut = (at: number, ms = 9_000): Step => ({ kind: 'cut', at, ms });
 
-function change(at: number, manner: ChangeStep['manner'] = 'plain', lastsMs = 0): Step {
+function change(at: number, manner: ChangeStep['manner'] = 'plain', lastsMs = 0): ChangeStep {
   return { kind: 'change', at, toy: 'tux', manner, names: 'key', lastsMs };
 }
+
+/** Leaves the writers with standing notes, so that their next changes overlap. */
+export function earlierChanges(writers: readonly number[], lastsMs = 10): readonly Step[] {
+  return [...writers.map((at) => change(at, 'plain', lastsMs)), wait(lastsMs + 1_000)];
+}
+
+const repeated = (count: number, steps: () => readonly Step[]): Step[] => Array.from({ length: count }).flatMap(steps);
 
 /** Beginnings that chance alone seldom finds, with random timing. Instance 0 leads at first. */
 export const openings: Readonly<Record<string, Opening>> = {
@@ -53,6 +60,61 @@ export const openings: Readonly<Record<string, Opening>> = {
   'cut writer': (random) => ({
     instances: ['serves', random.pick(['serves', 'proceeds'] as const), 'serves'],
     steps: [cut(1), change(1, random.pick(['plain', 'invalidate', 'dies after its commit'] as const))],
+  }),
+  /** Commits before, near and after the end of its hold-off. */
+  'quick writer': (random) => ({
+    instances,
+    steps: [
+      ...earlierChanges([1]),
+      ...repeated(6, () => [
+        {
+          ...change(1, random.chance(0.6) ? 'plain' : random.pick(manners), random.pick([0, 10, 10, 20, 40])),
+          names: random.pick(['key', 'key', 'collection', 'group'] as const),
+        },
+        wait(random.pick([5, 100, 700])),
+      ]),
+    ],
+  }),
+  /** A short hold-off begins during a long one. */
+  'two quick writers': (random) => ({
+    instances,
+    steps: [
+      ...earlierChanges([0], 0),
+      ...earlierChanges([1]),
+      change(1, 'plain', 18),
+      wait(random.integer(1, 5)),
+      change(0),
+    ],
+  }),
+  /** Gets its first lease during a hold-off. */
+  'new reader': (random) => ({
+    instances,
+    steps: [...earlierChanges([1]), change(1, 'plain', 18), wait(random.integer(0, 5)), { kind: 'restart', at: 2 }],
+  }),
+  /** Nothing but a standing note tells the leader of its change, and that note may be new, or old. */
+  'cut quick writer': (random) => ({
+    instances,
+    steps: [
+      ...[change(1), wait(random.pick([50, 1_000, 1_000])), cut(1, random.pick([1_000, 9_000]))],
+      wait(random.pick([0, 0, 1_900])),
+      random.pick([
+        change(1),
+        change(1, 'dies after its commit'),
+        change(1, 'throws before a late commit'),
+        change(1, 'dies before a late commit', 2_200),
+      ]),
+    ],
+  }),
+  /** Its change is long enough for a successor to grant leases. */
+  'deposed slow writer': () => ({
+    instances,
+    steps: [
+      ...earlierChanges([0], 900),
+      change(0, 'plain', 900),
+      wait(20),
+      elect(6_000, 0, 0),
+      { kind: 'restart', at: 2 },
+    ],
   }),
   'first deployment': () => ({ instances: ['tells', 'tells', 'unaware'], steps: [change(2)] }),
 };

@@ -10,6 +10,7 @@ export const manners = [
   'dies after its commit',
   'dies before a late commit',
   'nested',
+  'nested in a neighbour',
   'invalidate inside',
   'left behind by another',
   'invalidate',

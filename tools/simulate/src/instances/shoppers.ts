@@ -4,6 +4,8 @@ import { changeMs, type ChangeStep, type Toy } from './plan.js';
 import { Prices } from './prices.js';
 
 const leaseMs = 2_000;
+/** A change may begin this long after a heartbeat without asking the leader. */
+const trustedMs = 600;
 const lateCommitMs = 3_000;
 
 class PlannedFailure extends Error {}
@@ -116,6 +118,8 @@ export class Shoppers {
         return cache.mutate(key, () => abandon(lateCommitMs).then(die));
       case 'nested':
         return cache.mutate('orders/1', () => cache.mutate(key, () => this.fleet.hop(member)).then(commit));
+      case 'nested in a neighbour':
+        return cache.mutate('toys/bee', () => cache.mutate(key, commit));
       case 'invalidate inside':
         return cache.mutate('orders/1', () => Promise.resolve(cache.invalidate(key)).then(commit));
       case 'left behind by another':
@@ -136,8 +140,8 @@ export class Shoppers {
   private commitUnseen({ cache, member, step, beganAt }: Attempt, afterMs: number): void {
     const { world } = this.fleet;
     const { leaseInForce, leaseRemainingMs } = cache.stats();
-    // The last contact with a leader was no earlier than the note of the change, or than the heartbeat behind the lease.
-    const contactAt = Math.max(beganAt, leaseInForce ? world.now + leaseRemainingMs - leaseMs : 0);
+    // The last contact with a leader was no earlier than the note under which the change began, or the heartbeat behind the lease.
+    const contactAt = Math.max(beganAt - trustedMs, leaseInForce ? world.now + leaseRemainingMs - leaseMs : 0);
     // An instance that lives names the change in its heartbeats for as long as it tries to tell of it.
     const silentAfterMs = step.manner.startsWith('dies') ? 0 : 5_000;
     world.schedule(world.now + afterMs, 'commit', () => {

@@ -31,14 +31,15 @@ class ToysController {
 
 /** Runs an ordinary application as `PriceFleet` has set it up, with further controllers of the caller's. */
 export async function servePrices(controllers: ModuleMetadata['controllers'] = []): Promise<void> {
-  const { ENGINE, LOG_URL = '', DATABASE_URL = '', PORT = '' } = process.env;
+  const { ENGINE, OVERLAP, LOG_URL = '', DATABASE_URL = '', PORT = '' } = process.env;
   const group = LOG_URL === '' ? {} : { engine: ENGINE === 'etcd' ? etcd(LOG_URL) : postgres(LOG_URL) };
+  const instances = acrossInstances({ overlap: OVERLAP !== 'false' });
 
   @Module({
     imports:
       ENGINE === 'none'
         ? [CoherentCacheModule.forRoot()]
-        : [LeaderModule.forRoot(group), CoherentCacheModule.forRoot({ instances: acrossInstances() })],
+        : [LeaderModule.forRoot(group), CoherentCacheModule.forRoot({ instances })],
     controllers: [ToysController, ...controllers],
     providers: [{ provide: PriceTable, useValue: new PriceTable(DATABASE_URL) }],
   })
