@@ -6,15 +6,28 @@ import { median, round, spread } from './figures.js';
 import type { Measurement } from './measurement.js';
 import { startRedis, type RedisServer } from './redis-server.js';
 
-const phaseMs = 1_000;
+const phaseMs = 2_000;
+/** Before that, a change measures the compiler. */
+const warmUpChanges = 10_000;
+const warmUpMsMax = 120_000;
+/** Not timed: what the load before has left (the async context of `mutate`, its estimate of a write) has to wear off. */
+const leadInMs = 1_000;
+const busyLoad = { depth: 20, writers: 2, writerPauseMs: 20 };
 const program = new URL('instances-server.js', import.meta.url);
 const engines = [
-  { engine: 'folders', where: "in members' folders", changeRatioMax: 1.5 },
-  { engine: 'postgres', where: 'on PostgreSQL', changeRatioMax: 2 },
+  { engine: 'folders', where: "in members' folders", overlap: true, changeRatioMax: 1.5 },
+  { engine: 'postgres', where: 'on PostgreSQL', overlap: true, changeRatioMax: 2 },
+  { engine: 'folders', where: "in members' folders, with overlap: false", overlap: false, changeRatioMax: undefined },
 ] as const;
 
 /** What one way of caching did in one round. */
 type Sample = Record<'reads' | 'readsPerSecond' | 'stale' | 'failed' | 'busyChangeMs' | 'quietChangeMs', number>;
+
+interface Phase {
+  readonly counts: PriceTraffic['counts'];
+  readonly readsPerSecond: number;
+  readonly changeMs: number;
+}
 
 interface Bench {
   readonly five: PriceFleet;
@@ -24,7 +37,7 @@ interface Bench {
   readonly rounds: number;
 }
 
-export async function benchInstances({ rounds = 4 } = {}): Promise<readonly Measurement[]> {
+export async function benchInstances({ rounds = 5 } = {}): Promise<readonly Measurement[]> {
   if (!hasPostgres) {
     const conditions = 'Not measured: PostgreSQL is not installed (postgres, initdb).';
     return [{ title: 'Five instances', conditions, columns: [], rows: [], goals: [] }];
@@ -35,7 +48,8 @@ export async function benchInstances({ rounds = 4 } = {}): Promise<readonly Meas
   try {
     await PriceFleet.during({ ...shared, engine: 'none', size: 1 }, async (alone) => {
       for (const each of engines) {
-        const options = { ...shared, engine: each.engine, size: 5 };
+        const environment = { ...shared.environment, OVERLAP: String(each.overlap) };
+        const options = { program, environment, engine: each.engine, size: 5 };
         measurements.push(await PriceFleet.during(options, (five) => measure({ five, alone, redis, rounds }, each)));
       }
     });
@@ -47,13 +61,14 @@ export async function benchInstances({ rounds = 4 } = {}): Promise<readonly Meas
 
 async function measure(
   { five, alone, redis, rounds }: Bench,
-  { where, changeRatioMax }: (typeof engines)[number],
+  { where, overlap, changeRatioMax }: (typeof engines)[number],
 ): Promise<Measurement> {
   const contestant = (name: string, path: string) => ({ name, path, samples: [] as Sample[] });
   const [ours, none] = [contestant('this cache', '/toys'), contestant('no cache', '/uncached')];
-  const all = [ours, none, ...(redis ? [contestant(`cache-manager, ${redis.program}`, '/redis')] : [])];
+  const all = [ours, none, ...(redis && overlap ? [contestant(`cache-manager, ${redis.program}`, '/redis')] : [])];
   const hitRatios: number[] = [];
-  // Round 0 warms up.
+  for (const { path } of all) await warmUp(five.ports, path);
+  // Round 0 warms up the rest.
   for (let count = 0; count <= rounds; count += 1) {
     for (const { path, samples } of all) {
       const taken = await sample(five.ports, path);
@@ -62,26 +77,31 @@ async function measure(
     const hitRatio = (await hitMicros(five)) / (await hitMicros(alone));
     if (count > 0) hitRatios.push(hitRatio);
   }
+  const ratios = (samples: readonly Sample[], figure: keyof Sample) =>
+    samples.map((each, at) => each[figure] / (none.samples[at] as Sample)[figure]);
   const changeGoal = (when: string, figure: keyof Sample) => {
-    const ratios = ours.samples.map((each, at) => each[figure] / (none.samples[at] as Sample)[figure]);
+    if (changeRatioMax === undefined) return [];
+    const measured = ratios(ours.samples, figure);
     const goal = `a change ${when} takes at most ${changeRatioMax} times an uncached one`;
-    return { goal, measured: spread(ratios), met: median(ratios) <= changeRatioMax };
+    return [{ goal, measured: spread(measured), met: median(measured) <= changeRatioMax }];
   };
+  const changeCell = (samples: readonly Sample[], figure: keyof Sample) =>
+    `${round(median(samples.map((each) => each[figure])), 2)} (${round(median(ratios(samples, figure)), 2)})`;
   const stale = sum(ours.samples, 'stale');
   return {
     title: `Five instances on one database, the group's log ${where}`,
     conditions:
-      `20 prices; medians of ${rounds} rounds in turns. Busy: 20 pipelined reads under way at each instance, and two writers ` +
+      `20 prices; medians of ${rounds} rounds in turns, after ${warmUpChanges} changes of each. Busy: 20 pipelined reads under way at each instance, and two writers ` +
       'that pause 20 ms. Quiet: one writer, and each change read once everywhere. ' +
       (redis
         ? 'cache-manager: wrap for 1 s, del after each change.'
         : 'Neither valkey-server nor redis-server is installed.'),
-    columns: ['', 'reads/s', 'change p50 ms, busy', 'quiet', 'stale answers', 'failed'],
+    columns: ['', 'reads/s', 'change p50 ms (uncached = 1), busy', 'quiet', 'stale answers', 'failed'],
     rows: all.map(({ name, samples }) => [
       name,
       round(median(samples.map((each) => each.readsPerSecond)), 0),
-      round(median(samples.map((each) => each.busyChangeMs)), 2),
-      round(median(samples.map((each) => each.quietChangeMs)), 2),
+      changeCell(samples, 'busyChangeMs'),
+      changeCell(samples, 'quietChangeMs'),
       `${sum(samples, 'stale')} of ${sum(samples, 'reads')}`,
       sum(samples, 'failed'),
     ]),
@@ -92,25 +112,40 @@ async function measure(
         measured: spread(hitRatios),
         met: median(hitRatios) <= 1.1,
       },
-      changeGoal('on busy instances', 'busyChangeMs'),
-      changeGoal('on quiet instances', 'quietChangeMs'),
+      ...changeGoal('on busy instances', 'busyChangeMs'),
+      ...changeGoal('on quiet instances', 'quietChangeMs'),
     ],
   };
 }
 
+async function warmUp(ports: readonly number[], path: string): Promise<void> {
+  for (let count = 0; count < 2; count += 1) await phase(new PriceTraffic({ ports, path, ...busyLoad }));
+  const deadline = performance.now() + warmUpMsMax;
+  const traffic = new PriceTraffic({ ports, path, depth: 0, writers: 3, writerPauseMs: 0 });
+  while (traffic.counts.changes < warmUpChanges && performance.now() < deadline) await sleep(100);
+  await traffic.stop();
+}
+
 async function sample(ports: readonly number[], path: string): Promise<Sample> {
-  const beganAt = performance.now();
-  const busy = await phase(new PriceTraffic({ ports, path, depth: 20, writers: 2, writerPauseMs: 20 }));
-  const seconds = (performance.now() - beganAt) / 1_000;
-  const quiet = await phase(new PriceTraffic({ ports, path, depth: 0, writers: 1, writerPauseMs: 5 }));
+  const busy = await steadily(new PriceTraffic({ ports, path, ...busyLoad }));
+  const quiet = await steadily(new PriceTraffic({ ports, path, depth: 0, writers: 1, writerPauseMs: 5 }));
   return {
     reads: busy.counts.reads + quiet.counts.reads,
-    readsPerSecond: busy.counts.reads / seconds,
+    readsPerSecond: busy.readsPerSecond,
     stale: busy.counts.stale + quiet.counts.stale,
     failed: busy.counts.failedReads + busy.counts.failedChanges + quiet.counts.failedChanges,
-    busyChangeMs: median(busy.changeMs),
-    quietChangeMs: median(quiet.changeMs),
+    busyChangeMs: busy.changeMs,
+    quietChangeMs: quiet.changeMs,
   };
+}
+
+/** The counts, of stale answers too, include the lead-in. */
+async function steadily(traffic: PriceTraffic): Promise<Phase> {
+  await sleep(leadInMs);
+  const before = { ...traffic.counts, at: performance.now() };
+  const { counts, changeMs } = await phase(traffic);
+  const readsPerSecond = ((counts.reads - before.reads) * 1_000) / (performance.now() - before.at);
+  return { counts, readsPerSecond, changeMs: median(changeMs.slice(before.changes)) };
 }
 
 /** Of the first instance, with all else that its process does meanwhile. */
