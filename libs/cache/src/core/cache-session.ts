@@ -16,6 +16,7 @@ export function flush<V>(cache: CoherentCacheState<V>): void {
   cache.values.clear();
   cache.absences.clear();
   cache.privates.clear();
+  cache.heldVariants.clear();
   const loads = [...cache.flights.values(), ...[...cache.overtakenRunning.values()].flatMap((tickets) => [...tickets])];
   if (cache.rules.flushVoidsLoads()) for (const ticket of loads) ticket.fate = 'void';
   cache.flights.clear();

@@ -2,6 +2,7 @@ import type { CacheKey } from './cache-key.js';
 import { coherenceRules, type CoherenceRules } from './coherence-rules.js';
 import type { FillTicket } from './fill-ticket.js';
 import { emptyFloors, type Floors } from './floors.js';
+import type { HeldVariants } from './held-variants.js';
 import { noLease, type Lease } from './lease.js';
 import { evictionPolicies } from './slots/eviction.js';
 import type { EvictionPolicy, Slots } from './slots/slots.js';
@@ -53,6 +54,8 @@ export interface CoherentCacheState<V> {
   /** Apart, so that requests for unknown names cannot push products out. */
   readonly absences: Slots<CacheKey, Entry<V>>;
   readonly privates: Slots<CacheKey, Entry<V>>;
+  /** In all three kinds of slots. */
+  readonly heldVariants: HeldVariants;
   /** Loads that may be joined, at most one a key. Apart from the slots, so that cold keys cannot push entries out. */
   readonly flights: Map<CacheKey, FillTicket>;
   readonly lanes: Map<CacheKey, PrivateLane>;
@@ -83,6 +86,7 @@ export function createCache<V>(
     values: policy(limits.capacity),
     absences: evictionPolicies.lru(limits.negativeCapacity),
     privates: evictionPolicies.lru(limits.privateCapacity),
+    heldVariants: new Map(),
     flights: new Map(),
     lanes: new Map(),
     overtakenRunning: new Map(),

@@ -4,6 +4,7 @@ import type { FillFacts, StoreVerdict } from './coherence-rules.js';
 import { coverageOf } from './coverage.js';
 import { attemptsMax, type FillTicket } from './fill-ticket.js';
 import { raiseFloor } from './floors.js';
+import { addVariant, removeVariant } from './held-variants.js';
 import { invariant } from './invariant.js';
 import { leaseInForce, sessionOf } from './lease.js';
 import { isHit, lookUp, type Miss } from './look-up.js';
@@ -163,7 +164,7 @@ export function invalidate<V>(cache: CoherentCacheState<V>, key: CacheKey, versi
     const held = heldUnder(cache, covered);
     if (held === undefined || cache.rules.outlives(held.version, version)) continue;
     if (cache.rules.invalidatedMayLinger()) slotsOf(cache, held).set(covered, { ...held, freshUntil: -Infinity });
-    else slotsOf(cache, held).delete(covered);
+    else remove(cache, covered);
     dropped += 1;
   }
   if (raised) for (const loading of coverage.loading) if (overtakeFlight(cache, loading)) flightsOvertaken += 1;
@@ -174,9 +175,7 @@ export function invalidate<V>(cache: CoherentCacheState<V>, key: CacheKey, versi
 export function forget<V>(cache: CoherentCacheState<V>, key: CacheKey): boolean {
   const coverage = coverageOf(cache, key);
   let held = false;
-  for (const covered of coverage.held) {
-    for (const slots of [cache.values, cache.absences, cache.privates]) held = slots.delete(covered) || held;
-  }
+  for (const covered of coverage.held) held = remove(cache, covered) || held;
   for (const loading of coverage.loading) {
     const flight = cache.flights.get(loading);
     if (flight !== undefined) flight.fate = 'void';
@@ -322,7 +321,15 @@ function store<V>(cache: CoherentCacheState<V>, key: CacheKey, entry: Entry<V>):
   for (const others of [cache.values, cache.absences, cache.privates]) if (others !== slots) others.delete(key);
   if (isVariant(key)) cache.hasVariants = true;
   cache.storedCount += 1;
-  return slots.set(key, entry)?.key;
+  addVariant(cache.heldVariants, key);
+  const evicted = slots.set(key, entry)?.key;
+  if (evicted !== undefined) removeVariant(cache.heldVariants, evicted);
+  return evicted;
+}
+
+function remove<V>(cache: CoherentCacheState<V>, key: CacheKey): boolean {
+  removeVariant(cache.heldVariants, key);
+  return cache.values.delete(key) || cache.absences.delete(key) || cache.privates.delete(key);
 }
 
 function toEntry<V>(cache: CoherentCacheState<V>, ticket: FillTicket, result: LoadResult<V>, now: number): Entry<V> {

@@ -9,7 +9,7 @@ export interface Coverage {
   readonly loading: readonly CacheKey[];
 }
 
-/** One key costs nothing to look up; groups, collections and variants cost a walk through the slots. */
+/** A key and its variants are looked up; groups and collections cost a walk through the slots. */
 export function coverageOf<V>(cache: CoherentCacheState<V>, key: CacheKey): Coverage {
   if (isGroup(key)) {
     return {
@@ -24,7 +24,7 @@ export function coverageOf<V>(cache: CoherentCacheState<V>, key: CacheKey): Cove
   }
   if (!cache.hasVariants || !cache.rules.reachesVariants()) return { held: [key], loading: [key] };
   const isAbout = (candidate: CacheKey) => candidate === key || baseOf(candidate) === key;
-  return { held: heldKeys(cache, isAbout), loading: loadingKeys(cache, isAbout) };
+  return { held: [key, ...(cache.heldVariants.get(key) ?? [])], loading: loadingKeys(cache, isAbout) };
 }
 
 function heldKeys<V>(cache: CoherentCacheState<V>, belongs: (key: CacheKey, entry: Entry<V>) => boolean): CacheKey[] {

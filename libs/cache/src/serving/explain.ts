@@ -1,4 +1,4 @@
-import { baseOf, collectionOf, isVariant, wholeCollection, type CacheKey } from '../core/cache-key.js';
+import { baseOf, collectionOf, wholeCollection, type CacheKey } from '../core/cache-key.js';
 import { forecast, type Forecast } from '../core/cache-session.js';
 import { heldUnder, type CoherentCacheState, type Entry } from '../core/cache-state.js';
 import { remainingMs } from '../core/lease.js';
@@ -43,10 +43,9 @@ export function explain(
 }
 
 /** None of a private route: nobody is told that others have looked at something. */
-function variantHeldUnder({ values, absences, hasVariants }: CoherentCacheState<Payload>, key: CacheKey) {
-  if (!hasVariants || isVariant(key)) return undefined;
+function variantHeldUnder({ values, absences, heldVariants }: CoherentCacheState<Payload>, key: CacheKey) {
   for (const slots of [values, absences])
-    for (const [candidate] of slots.entries()) if (baseOf(candidate) === key) return candidate;
+    for (const variant of heldVariants.get(key) ?? []) if (slots.peek(variant) !== undefined) return variant;
   return undefined;
 }
 

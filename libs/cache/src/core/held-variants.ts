@@ -1,0 +1,16 @@
+import { baseOf, isVariant, type CacheKey } from './cache-key.js';
+
+/** The variants that are held under each key, so that its invalidation need not look at every entry. */
+export type HeldVariants = Map<CacheKey, Set<CacheKey>>;
+
+export function addVariant(held: HeldVariants, key: CacheKey): void {
+  if (!isVariant(key)) return;
+  const base = baseOf(key);
+  held.set(base, (held.get(base) ?? new Set<CacheKey>()).add(key));
+}
+
+export function removeVariant(held: HeldVariants, key: CacheKey): void {
+  const base = baseOf(key);
+  const variants = held.get(base);
+  if (variants?.delete(key) === true && variants.size === 0) held.delete(base);
+}

@@ -1,0 +1,43 @@
+import { describe, expect, it, jest } from '@jest/globals';
+
+import { variantOf } from '../core/cache-key.js';
+import { systemScheduler } from '../calls/scheduler.js';
+import { createRuntime } from './cache-runtime.js';
+import { CoherentCache } from './coherent-cache.service.js';
+import { leaseToItself } from './own-data.js';
+import { parseCacheOptions } from './parse-cache-options.js';
+
+/** Holds `toys/8` and `toys/9` in two languages; the others were pushed out. */
+async function fullCache() {
+  const runtime = createRuntime(parseCacheOptions({ metrics: false, capacity: 4 }), systemScheduler);
+  leaseToItself(runtime);
+  const cache = new CoherentCache(runtime);
+  for (let toy = 0; toy < 10; toy += 1)
+    for (const language of ['de', 'en']) await cache.wrap(variantOf(`toys/${toy}`, language), () => toy);
+  return { cache, state: runtime.state };
+}
+
+describe('the variants of a key', () => {
+  it('are invalidated without a walk through the entries', async () => {
+    const { cache, state } = await fullCache();
+    const walk = jest.spyOn(state.values, 'entries');
+
+    cache.invalidate('toys/8');
+
+    expect(walk).not.toHaveBeenCalled();
+    expect(cache.stats().keys).toEqual([variantOf('toys/9', 'de'), variantOf('toys/9', 'en')]);
+  });
+
+  it.each([
+    ['pushed out', () => undefined, ['toys/8', 'toys/9']],
+    ['invalidated', (cache: CoherentCache) => cache.invalidate('toys/8'), ['toys/9']],
+    ['invalidated with their collection', (cache: CoherentCache) => cache.invalidate('toys/'), []],
+    ['cleared', (cache: CoherentCache) => cache.clear(), []],
+  ])('leave nothing behind when they are %s', async (_, act, left) => {
+    const { cache, state } = await fullCache();
+
+    act(cache);
+
+    expect([...state.heldVariants.keys()]).toEqual(left);
+  });
+});
