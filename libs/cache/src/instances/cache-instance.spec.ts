@@ -2,6 +2,7 @@ import { afterEach, describe, expect, it } from '@jest/globals';
 import { createCache } from 'cache-manager';
 
 import { coherentCacheManagerOptions } from '../cache-manager/cache-manager-options.js';
+import { variantOf } from '../core/cache-key.js';
 import type { CoherentCache } from '../serving/coherent-cache.service.js';
 import { createInstanceInMemory, type InstanceInMemory } from '../testing/instance-in-memory.js';
 import { ManualScheduler } from '../testing/manual-scheduler.js';
@@ -14,11 +15,14 @@ afterEach(() => started.splice(0).forEach(({ instance }) => instance.stop()));
 /** The reader leads, and holds `toys/tux`. */
 async function twoInstances(options: InstanceOptions = {}) {
   const time = new ManualScheduler();
-  const link: { failure?: Error | undefined } = {};
+  const link: { failure?: Error | undefined; calls: string[] } = { calls: [] };
   const group = (isSelf: boolean): InstanceGroup => ({
     leader: () => ({ term: 1, isSelf }),
     proveLeadership: async () => 1,
-    call: (term, call) => (link.failure ? Promise.reject(link.failure) : leader.instance.answer(term, call)),
+    call: (term, call) => {
+      link.calls.push(call.kind);
+      return link.failure ? Promise.reject(link.failure) : leader.instance.answer(term, call);
+    },
     hangUp: () => undefined,
   });
   const leader = createInstanceInMemory(group(true), time);
@@ -27,7 +31,7 @@ async function twoInstances(options: InstanceOptions = {}) {
   await time.advance(100);
   await leader.cache.wrap('toys/tux', () => 10);
   expect(leader.cache.get('toys/tux')).toBe(10);
-  return { time, link, reader: leader.cache, writer: follower.cache, follower };
+  return { time, link, reader: leader.cache, writer: follower.cache, leader, follower };
 }
 
 const managerOf = (cache: CoherentCache) => createCache(coherentCacheManagerOptions(cache));
@@ -130,6 +134,111 @@ describe('a change', () => {
   });
 });
 
+describe('a change in a collection whose changes have taken 10 ms', () => {
+  async function afterOneChange(options?: InstanceOptions) {
+    const two = await twoInstances(options);
+    const { time, writer, link } = two;
+    const begin = (ms: number, keys = ['toys/tux']) =>
+      writer.mutate(keys, () => new Promise<void>((resolve) => time.after(ms, resolve)));
+    await Promise.all([begin(10, ['toys/fox']), time.advance(1_000)]);
+    link.calls.length = 0;
+    return { ...two, begin };
+  }
+
+  it.each([
+    ['is as quick', 10, ['toys/tux'], {}, ['hold-off']],
+    ['leaves no room for unequal clocks', 19.5, ['toys/tux'], {}, ['hold-off', 'tell']],
+    ['also names a group', 10, ['toys/tux', 'groups/birds'], {}, ['note', 'tell']],
+    ['also names another collection', 10, ['toys/tux', 'shelves/1'], {}, ['note', 'tell']],
+    ['may not overlap', 10, ['toys/tux'], { overlap: false }, ['note', 'tell']],
+  ])('makes the calls that it needs when it %s', async (_, ms, keys, options, calls) => {
+    const { time, link, reader, begin } = await afterOneChange(options);
+
+    await Promise.all([begin(ms, keys), time.advance(30)]);
+
+    expect(link.calls).toEqual(calls);
+    expect(reader.get('toys/tux')).toBeUndefined();
+  });
+
+  it.each(['toys/tux', variantOf('toys/tux', '/toys/tux')] as const)(
+    'holds %j off for 20 ms, and explain says so',
+    async (key) => {
+      const { time, reader, begin } = await afterOneChange();
+      await Promise.all([begin(10), time.advance(19)]);
+
+      await reader.wrap(key, () => 11);
+      const explained = reader.explain(key);
+      await time.advance(1);
+      await reader.wrap(key, () => 12);
+
+      expect(explained).toMatchObject({ wouldServe: 'pass', because: expect.stringContaining('is changing it') });
+      expect(explained.pastRequests).toContainEqual(expect.objectContaining({ reason: 'changing' }));
+      expect(reader.get(key)).toBe(12);
+    },
+  );
+
+  it('keeps CACHE_MANAGER from storing later what it missed before the commit', async () => {
+    const { time, reader, begin } = await afterOneChange();
+    void begin(10);
+    await time.advance(1);
+
+    await managerOf(reader).wrap('toys/tux', () => time.advance(30).then(() => 10));
+
+    expect(reader.get('toys/tux')).toBeUndefined();
+  });
+
+  it('keeps CACHE_MANAGER from storing what is set before the commit', async () => {
+    const { time, reader, begin } = await afterOneChange();
+    void begin(10);
+    await time.advance(1);
+
+    await managerOf(reader).set('toys/tux', 10);
+    await time.advance(30);
+
+    expect(reader.get('toys/tux')).toBeUndefined();
+  });
+
+  it.each([
+    [0, true, 'cache_change_unacknowledged'],
+    [600, true, 'cache_change_refused'],
+    [0, false, 'cache_change_refused'],
+  ])('fails %i ms after a cut (overlap: %s) with %s', async (ms, overlap, code) => {
+    const { time, link, begin } = await afterOneChange({ overlap });
+    link.failure = new Error('the cable is cut');
+    await time.advance(ms);
+
+    const change = caught(begin(10));
+    await time.advance(5_100);
+
+    expect(await change).toMatchObject({ code });
+  });
+
+  it.each([
+    ['goes on', 0, false, false, 12],
+    ['shuts down', 0, true, true, 12],
+    ['dies', 0, false, true, undefined],
+    ['dies a minute later', 61_000, false, true, 12],
+  ])('costs the others their entries only if its instance dies soon (it %s)', async (_, ms, leaves, ends, held) => {
+    const { time, link, reader, follower, begin } = await afterOneChange();
+    await Promise.all([begin(10), time.advance(30 + ms)]);
+    for (const key of ['toys/tux', 'toys/owl']) await reader.wrap(key, () => 12);
+
+    if (leaves) await follower.instance.leave();
+    if (ends) link.failure = new Error('gone');
+    await time.advance(13_000);
+
+    expect([reader.get('toys/tux'), reader.get('toys/owl')]).toEqual([held, held]);
+  });
+
+  it('meets no holder of a lease that knows nothing of hold-offs', async () => {
+    const { leader } = await afterOneChange();
+
+    const answer = await leader.instance.answer(1, { kind: 'register', session: `${'a'.repeat(32)}.1` });
+
+    expect(answer).toEqual({ kind: 'void' });
+  });
+});
+
 describe('CACHE_MANAGER across instances', () => {
   it.each(['del', 'clear', 'set'] as const)('%s has reached the others when it resolves', async (method) => {
     const { writer, reader } = await twoInstances();
@@ -157,7 +266,7 @@ describe('CACHE_MANAGER across instances', () => {
 });
 
 it('names every option that is wrong', () => {
-  const options = { serve: 'false', waitMs: 1, changeMs: 1, withoutLeader: 'hope' } as never;
+  const options = { serve: 'false', overlap: 0, waitMs: 1, changeMs: 1, withoutLeader: 'hope' } as never;
 
-  expect(() => parseInstanceOptions(options)).toThrow(/serve[^]*withoutLeader[^]*waitMs[^]*changeMs/);
+  expect(() => parseInstanceOptions(options)).toThrow(/serve[^]*overlap[^]*withoutLeader[^]*waitMs[^]*changeMs/);
 });
