@@ -8,7 +8,7 @@ import { startRedis, type RedisServer } from './redis-server.js';
 
 const phaseMs = 2_000;
 /** Before that, a change measures the compiler. */
-const warmUpChanges = 10_000;
+const warmUpChanges = 8_000;
 const warmUpMsMax = 120_000;
 /** Not timed: what the load before has left (the async context of `mutate`, its estimate of a write) has to wear off. */
 const leadInMs = 1_000;
@@ -37,7 +37,7 @@ interface Bench {
   readonly rounds: number;
 }
 
-export async function benchInstances({ rounds = 5 } = {}): Promise<readonly Measurement[]> {
+export async function benchInstances({ rounds = 7 } = {}): Promise<readonly Measurement[]> {
   if (!hasPostgres) {
     const conditions = 'Not measured: PostgreSQL is not installed (postgres, initdb).';
     return [{ title: 'Five instances', conditions, columns: [], rows: [], goals: [] }];

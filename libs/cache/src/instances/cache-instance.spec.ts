@@ -134,23 +134,23 @@ describe('a change', () => {
   });
 });
 
-describe('a change in a collection whose changes have taken 10 ms', () => {
-  async function afterOneChange(options?: InstanceOptions) {
+describe('a change in a collection whose changes have taken 2 ms', () => {
+  async function afterOneChange(options?: InstanceOptions, tookMs = 2) {
     const two = await twoInstances(options);
     const { time, writer, link } = two;
     const begin = (ms: number, keys = ['toys/tux']) =>
       writer.mutate(keys, () => new Promise<void>((resolve) => time.after(ms, resolve)));
-    await Promise.all([begin(10, ['toys/fox']), time.advance(1_000)]);
+    await Promise.all([begin(tookMs, ['toys/fox']), time.advance(1_000)]);
     link.calls.length = 0;
     return { ...two, begin };
   }
 
   it.each([
-    ['is as quick', 10, ['toys/tux'], {}, ['hold-off']],
-    ['leaves no room for unequal clocks', 19.5, ['toys/tux'], {}, ['hold-off', 'tell']],
-    ['also names a group', 10, ['toys/tux', 'groups/birds'], {}, ['note', 'tell']],
-    ['also names another collection', 10, ['toys/tux', 'shelves/1'], {}, ['note', 'tell']],
-    ['may not overlap', 10, ['toys/tux'], { overlap: false }, ['note', 'tell']],
+    ['is as quick', 2, ['toys/tux'], {}, ['hold-off']],
+    ['leaves no room for unequal clocks', 3.9, ['toys/tux'], {}, ['hold-off', 'tell']],
+    ['also names a group', 2, ['toys/tux', 'groups/birds'], {}, ['note', 'tell']],
+    ['also names another collection', 2, ['toys/tux', 'shelves/1'], {}, ['note', 'tell']],
+    ['may not overlap', 2, ['toys/tux'], { overlap: false }, ['note', 'tell']],
   ])('makes the calls that it needs when it %s', async (_, ms, keys, options, calls) => {
     const { time, link, reader, begin } = await afterOneChange(options);
 
@@ -161,10 +161,10 @@ describe('a change in a collection whose changes have taken 10 ms', () => {
   });
 
   it.each(['toys/tux', variantOf('toys/tux', '/toys/tux')] as const)(
-    'holds %j off for 20 ms, and explain says so',
+    'holds %j off for 4 ms, and explain says so',
     async (key) => {
       const { time, reader, begin } = await afterOneChange();
-      await Promise.all([begin(10), time.advance(19)]);
+      await Promise.all([begin(2), time.advance(3)]);
 
       await reader.wrap(key, () => 11);
       const explained = reader.explain(key);
@@ -177,9 +177,23 @@ describe('a change in a collection whose changes have taken 10 ms', () => {
     },
   );
 
+  it.each([
+    [3, true],
+    [25, false],
+  ])('after one of %i ms holds nothing off (writes at once: %s)', async (tookMs, atOnce) => {
+    const { link, writer } = await afterOneChange({}, tookMs);
+    let hasWritten = false;
+
+    const change = writer.mutate('toys/tux', () => (hasWritten = true));
+
+    expect(hasWritten).toBe(atOnce);
+    await change;
+    expect(link.calls).toEqual(['note', 'tell']);
+  });
+
   it('keeps CACHE_MANAGER from storing later what it missed before the commit', async () => {
     const { time, reader, begin } = await afterOneChange();
-    void begin(10);
+    void begin(2);
     await time.advance(1);
 
     await managerOf(reader).wrap('toys/tux', () => time.advance(30).then(() => 10));
@@ -189,7 +203,7 @@ describe('a change in a collection whose changes have taken 10 ms', () => {
 
   it('keeps CACHE_MANAGER from storing what is set before the commit', async () => {
     const { time, reader, begin } = await afterOneChange();
-    void begin(10);
+    void begin(2);
     await time.advance(1);
 
     await managerOf(reader).set('toys/tux', 10);
@@ -207,7 +221,7 @@ describe('a change in a collection whose changes have taken 10 ms', () => {
     link.failure = new Error('the cable is cut');
     await time.advance(ms);
 
-    const change = caught(begin(10));
+    const change = caught(begin(2));
     await time.advance(5_100);
 
     expect(await change).toMatchObject({ code });
@@ -220,7 +234,7 @@ describe('a change in a collection whose changes have taken 10 ms', () => {
     ['dies a minute later', 61_000, false, true, 12],
   ])('costs the others their entries only if its instance dies soon (it %s)', async (_, ms, leaves, ends, held) => {
     const { time, link, reader, follower, begin } = await afterOneChange();
-    await Promise.all([begin(10), time.advance(30 + ms)]);
+    await Promise.all([begin(2), time.advance(30 + ms)]);
     for (const key of ['toys/tux', 'toys/owl']) await reader.wrap(key, () => 12);
 
     if (leaves) await follower.instance.leave();

@@ -29,11 +29,11 @@ export class ChangeReports {
     return this.leader.outage === undefined;
   }
 
-  /** One attempt. True: every other holder of a lease has dropped the keys and holds them off. */
-  async holdOff(change: OpenChange, ms: number): Promise<boolean> {
+  /** One attempt. True: the change is noted, and with `ms` every other holder of a lease holds its keys off. */
+  async sendAhead(change: OpenChange, ms: number | undefined): Promise<boolean> {
     const session = sessionOf(this.runtime.state.lease);
-    const outcome = await this.leader.ask({ kind: 'hold-off', change, ms, session }, this.config.waitMs);
-    return outcome.kind === 'done';
+    const call: Call = ms === undefined ? { kind: 'note', change } : { kind: 'hold-off', change, ms, session };
+    return (await this.leader.ask(call, this.config.waitMs)).kind === 'done';
   }
 
   note(change: OpenChange): Promise<Failure> {

@@ -10,7 +10,7 @@ export interface InstanceOptions {
   readonly serve?: boolean;
   /** What becomes of a change when no leader answers. With `proceed` other instances may show the old value until it expires. Default `refuse`. */
   readonly withoutLeader?: 'refuse' | 'proceed';
-  /** Quick changes invalidate while they write, if the leader answered the last heartbeat. False: every change waits for the leader before it writes. Default true. */
+  /** Quick changes write while they call the leader, if it answered the last heartbeat. False: every change waits for the leader before it writes. Default true. */
   readonly overlap?: boolean;
   /** How long a change waits for the leader before it runs, and again afterwards. 3 000 to 600 000, default 5 000. */
   readonly waitMs?: number;

@@ -3,7 +3,7 @@ import type { InstanceGroup } from './instance-group.js';
 /** A new leader grants no lease for this long. No option, like the lease itself. */
 export const quietMs = 500;
 
-/** Shorter: by `holdOffMsMax`, and by as much again for clocks that do not run at quite the same rate. */
+/** Shorter: by `holdOffMsMax`, and for clocks that do not run at quite the same rate. */
 const proofLastsMs = quietMs - 50;
 
 /**

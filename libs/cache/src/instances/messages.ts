@@ -8,8 +8,11 @@ import { everything } from '../serving/other-instances.js';
 export const leaseMs = 2_000;
 export const heartbeatMs = 500;
 
-/** No option: with the age of a proof of leadership, it has to end before a successor grants leases. */
-export const holdOffMsMax = 25;
+/**
+ * Longer ones cost readers more than they save the writer. With the age of a proof of leadership, a hold-off also has to
+ * end before a successor grants leases.
+ */
+export const holdOffMsMax = 5;
 
 /** More keys in one message stand for `everything`. */
 export const keysPerChangeMax = 1_000;

@@ -1,23 +1,23 @@
 import type { Scheduler } from '../calls/scheduler.js';
 import type { CacheKey } from '../core/cache-key.js';
 import type { ChangeReports, Failure } from './change-reports.js';
-import type { ChangeNews, OpenChange } from './messages.js';
+import { holdOffMsMax, type ChangeNews, type OpenChange } from './messages.js';
 import type { StandingNotes } from './standing-notes.js';
 
 /** Of a hold-off, for clocks that do not run at quite the same rate. */
 const usableShare = 0.95;
 
-/** An invalidation that travels while its change is written. */
+/** A call to the leader that travels while its change is written. */
 export interface Overlap {
   readonly keys: readonly CacheKey[];
-  /** No instance ends its hold-off sooner. */
+  /** No instance ends its hold-off sooner. `-Infinity`: there is none. */
   readonly endsAt: number;
   readonly isConfirmed: Promise<boolean>;
 }
 
 /**
- * Lets a quick change invalidate while it writes. The other instances drop its keys and cache nothing under them for a
- * moment; if the commit falls within that moment, there is nothing to tell afterwards.
+ * Lets a change write while its note travels. A very quick one sends its invalidation along: the other instances drop
+ * the keys and hold them off, and if the commit falls within that time, there is nothing to tell afterwards.
  */
 export class Overlaps {
   /** Ids of notes that the leader may forget, until a heartbeat has brought them there. */
@@ -32,10 +32,11 @@ export class Overlaps {
 
   /** Undefined: nothing was sent, and the change has to wait for its note. */
   begin({ id, keys }: OpenChange): Overlap | undefined {
-    const holdOffMs = this.standing.holdOffMsFor(keys);
-    if (holdOffMs === undefined || !this.reports.reachesLeader) return undefined;
-    const endsAt = this.clock.now() + holdOffMs * usableShare;
-    return { keys, endsAt, isConfirmed: this.holdOff({ id, keys }, holdOffMs) };
+    const expectedMs = this.standing.expectedMs(keys);
+    if (expectedMs === undefined || !this.reports.reachesLeader) return undefined;
+    const holdOffMs = 2 * expectedMs <= holdOffMsMax ? 2 * expectedMs : undefined;
+    const endsAt = holdOffMs === undefined ? -Infinity : this.clock.now() + holdOffMs * usableShare;
+    return { keys, endsAt, isConfirmed: this.sendAhead({ id, keys }, holdOffMs) };
   }
 
   /** Takes the place of `tell` right after the write, with the keys that the change has by then. */
@@ -61,8 +62,8 @@ export class Overlaps {
     for (const id of ended) this.ended.delete(id);
   }
 
-  private async holdOff(change: OpenChange, ms: number): Promise<boolean> {
-    if (await this.reports.holdOff(change, ms)) return true;
+  private async sendAhead(change: OpenChange, ms: number | undefined): Promise<boolean> {
+    if (await this.reports.sendAhead(change, ms)) return true;
     // The leader may have no other note than the standing one, and a write that threw may still commit.
     this.standing.abandon();
     this.ended.clear();

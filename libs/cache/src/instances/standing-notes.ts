@@ -1,9 +1,11 @@
 import type { Scheduler } from '../calls/scheduler.js';
 import { collectionOf, isGroup, wholeCollection, type CacheKey } from '../core/cache-key.js';
-import { heartbeatMs, holdOffMsMax, type OpenChange } from './messages.js';
+import { heartbeatMs, type OpenChange } from './messages.js';
 
 /** From one heartbeat to the answer to the next. */
 const trustedMs = heartbeatMs + 100;
+/** Beside a slower write, the wait for a note does not matter. */
+const quickMsMax = 25;
 const idleMsMax = 60_000;
 const collectionsMax = 64;
 
@@ -33,8 +35,8 @@ export class StandingNotes {
     return [...this.byCollection].map(([collection, { id }]) => ({ id, keys: [collection] }));
   }
 
-  /** A time within which a change of the keys is likely to commit. Undefined: it has to wait for its own note. */
-  holdOffMsFor(keys: readonly CacheKey[]): number | undefined {
+  /** How long a change of the keys is likely to write. Undefined: it has to wait for its own note. */
+  expectedMs(keys: readonly CacheKey[]): number | undefined {
     if (!this.isEnabled || keys.length === 0) return undefined;
     const now = this.clock.now();
     let writeMs = 0;
@@ -43,16 +45,16 @@ export class StandingNotes {
       if (note === undefined || now >= note.trustedUntil) return undefined;
       writeMs = Math.max(writeMs, note.writeMs);
     }
-    return writeMs < holdOffMsMax ? Math.min(2 * writeMs, holdOffMsMax) : undefined;
+    return writeMs;
   }
 
   wrote(keys: readonly CacheKey[], tookMs: number): void {
     // Any load may turn out to belong to a group, so a hold-off for one would keep the whole cache from filling.
     if (!this.isEnabled || keys.some(isGroup)) return;
     const usedAt = this.clock.now();
-    const isQuick = tookMs < holdOffMsMax;
+    const isQuick = tookMs < quickMsMax;
     // One stall must not decide about the next hundred changes.
-    const writeMs = Math.min(tookMs, 2 * holdOffMsMax);
+    const writeMs = Math.min(tookMs, quickMsMax);
     for (const collection of new Set(keys.map((key) => wholeCollection(collectionOf(key))))) {
       const note = this.byCollection.get(collection);
       if (note !== undefined) {

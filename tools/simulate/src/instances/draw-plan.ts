@@ -19,13 +19,13 @@ export function drawPlan(seed: number, variant?: string): InstancesPlan {
       ['serves', 'serves', 'proceeds'],
       ['serves', 'serves'],
     ]);
-  const earlier = random.chance(0.6) ? earlierChanges([...instances.keys()], random.pick([0, 10])) : [];
+  const earlier = random.chance(0.6) ? earlierChanges([...instances.keys()], random.pick([0, 1.5, 10])) : [];
   // Short plans too: what a later fault empties, an earlier bug cannot show.
   const steps = Array.from({ length: random.pick([5, 10, 20, 50]) }).flatMap((): Step[] => [
     drawStep(random, instances.length),
     isInterleaved && random.chance(0.8)
       ? { kind: 'release', places: Array.from({ length: random.integer(1, 12) }, () => random.integer(0, 63)) }
-      : { kind: 'wait', ms: random.integer(0, random.pick([5, 50, 600, 3_000])) },
+      : { kind: 'wait', ms: random.integer(0, random.pick([1, 5, 50, 600, 3_000])) },
   ]);
   return { seed, isInterleaved, instances, steps: [...(opening?.steps ?? earlier), ...steps] };
 }
@@ -37,7 +37,7 @@ function drawStep(random: Prng, count: number): Step {
   if (lot < 0.45) {
     const manner = random.chance(0.3) ? 'plain' : random.pick(manners);
     const names = random.pick(['key', 'key', 'key', 'group', 'collection'] as const);
-    return { kind: 'change', at, toy, manner, names, lastsMs: random.pick([0, 0, 0, 10, 20, 700, 3_000, 8_000]) };
+    return { kind: 'change', at, toy, manner, names, lastsMs: random.pick([0, 0, 0, 1.5, 20, 700, 3_000, 8_000]) };
   }
   if (lot < 0.65) return { kind: 'read', toy };
   if (lot < 0.78) {

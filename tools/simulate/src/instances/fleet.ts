@@ -76,7 +76,7 @@ export class Fleet {
     const { prng } = this.world;
     return new Promise((arrive) => {
       const go = () => {
-        const delayMs = this.held === undefined ? prng.between(0.1, prng.chance(0.05) ? 300 : 3) : 0;
+        const delayMs = this.held === undefined ? prng.between(0.02, prng.chance(0.05) ? 300 : 0.5) : 0;
         if (process.life === life) process.after(delayMs, arrive);
       };
       if (this.held === undefined) go();

@@ -34,6 +34,7 @@ export const instanceMutants = mutantsIn(
     },
     {
       name: 'proof-lasts',
+      likelySeed: 5,
       where: 'deposed writer',
       sentence: 'One proof of leadership lasts twice as long as a successor keeps quiet',
       rule: 'A proof ends before a successor grants leases',
@@ -69,7 +70,6 @@ export const instanceMutants = mutantsIn(
     },
     {
       name: 'keeps-entries',
-      likelySeed: 5,
       sentence: 'An instance keeps its entries when it registers anew',
       rule: 'A session begins empty',
       edits: [['lease-holder.js', 'beginSession(state, session);', "state.lease = { kind: 'asked', session };"]],
@@ -147,14 +147,13 @@ export const instanceMutants = mutantsIn(
     },
     {
       name: 'failure-untold',
-      likelySeed: 11,
+      likelySeed: 20,
       sentence: 'A change that throws tells nobody',
       rule: 'A change that throws is told like one that returns',
       edits: [['changes.js', 'await this.end(change, []);', 'change.isRunning = false;']],
     },
     {
       name: 'inner-tells',
-      likelySeed: 5,
       where: 'interleaved',
       sentence: 'An inner change invalidates before the outer one commits',
       rule: 'The outermost change invalidates',
@@ -162,6 +161,7 @@ export const instanceMutants = mutantsIn(
     },
     {
       name: 'inner-joins-the-past',
+      likelySeed: 6,
       sentence: 'A change hands its keys to an outer one that has returned',
       rule: 'A change that outlives the outer one tells by itself',
       edits: [['changes.js', 'change === undefined || change.isRunning ?', 'true ?']],
@@ -175,7 +175,6 @@ export const instanceMutants = mutantsIn(
     },
     {
       name: 'invalidates-here',
-      likelySeed: 4,
       sentence: 'invalidate and clear act in one process',
       rule: 'invalidate and clear tell all instances',
       edits: [['changes.js', 'this.reports.owe([key]);', '']],
@@ -197,6 +196,7 @@ export const instanceMutants = mutantsIn(
     },
     {
       name: 'holds-off-keys-alone',
+      likelySeed: 5,
       where: 'quick writer',
       sentence: 'The hold-off of a collection does not reach its keys',
       rule: 'A hold-off reaches what its invalidation reaches',
@@ -204,6 +204,7 @@ export const instanceMutants = mutantsIn(
     },
     {
       name: 'holds-off-groups',
+      likelySeed: 7,
       where: 'quick writer',
       sentence: 'A change of a group overlaps',
       rule: 'A change of a group is told after its commit',
@@ -228,17 +229,30 @@ export const instanceMutants = mutantsIn(
       where: 'deposed slow writer',
       sentence: 'A hold-off may last as long as a lease',
       rule: 'A hold-off ends before a successor grants leases',
-      edits: [['messages.js', 'holdOffMsMax = 25', 'holdOffMsMax = 2000']],
+      edits: [
+        ['messages.js', 'holdOffMsMax = 5', 'holdOffMsMax = 2000'],
+        ['standing-notes.js', 'quickMsMax = 25', 'quickMsMax = 1000'],
+      ],
     },
     {
       name: 'late-commit-untold',
+      likelySeed: 3,
       where: 'quick writer',
       sentence: 'A change that outlasts its hold-off is not told',
       rule: 'A commit after the hold-off is told',
       edits: [['overlaps.js', 'this.clock.now() <= overlap.endsAt && ', '']],
     },
     {
+      name: 'note-counts-as-hold-off',
+      likelySeed: 3,
+      where: 'quick writer',
+      sentence: 'A change relies on a note that has invalidated nothing',
+      rule: 'A change without a hold-off is told',
+      edits: [['overlaps.js', '? -Infinity', '? Infinity']],
+    },
+    {
       name: 'inner-keys-untold',
+      likelySeed: 9,
       where: 'quick writer',
       sentence: 'A hold-off counts for keys that inner changes have added',
       rule: 'Keys that were not held off are told',
@@ -246,6 +260,7 @@ export const instanceMutants = mutantsIn(
     },
     {
       name: 'hold-off-unconfirmed',
+      likelySeed: 5,
       where: 'cut quick writer',
       sentence: 'A change relies on a hold-off that no leader has confirmed',
       rule: 'Only a confirmed hold-off counts',
@@ -253,6 +268,7 @@ export const instanceMutants = mutantsIn(
     },
     {
       name: 'hold-off-unnoted',
+      likelySeed: 4,
       where: 'quick writer',
       sentence: 'The leader does not note a change that overlaps',
       rule: 'A hold-off is a note as well',
@@ -261,6 +277,7 @@ export const instanceMutants = mutantsIn(
     },
     {
       name: 'trusts-unheard-note',
+      likelySeed: 42,
       where: 'cut quick writer',
       sentence: 'A change begins under a standing note that no leader has heard of',
       rule: 'A standing note counts from an answered heartbeat',
@@ -269,6 +286,7 @@ export const instanceMutants = mutantsIn(
     },
     {
       name: 'trusts-old-note',
+      likelySeed: 56,
       where: 'cut quick writer',
       sentence: 'A change begins under a standing note although heartbeats go unanswered',
       rule: 'A standing note counts until the next heartbeat is overdue',
@@ -277,6 +295,7 @@ export const instanceMutants = mutantsIn(
     },
     {
       name: 'keeps-standing-note',
+      likelySeed: 18,
       where: 'cut quick writer',
       sentence: 'A standing note is renewed after a hold-off was lost',
       rule: 'After a lost hold-off the standing notes fall due',

@@ -14,7 +14,7 @@ function change(at: number, manner: ChangeStep['manner'] = 'plain', lastsMs = 0)
 }
 
 /** Leaves the writers with standing notes, so that their next changes overlap. */
-export function earlierChanges(writers: readonly number[], lastsMs = 10): readonly Step[] {
+export function earlierChanges(writers: readonly number[], lastsMs = 1.5): readonly Step[] {
   return [...writers.map((at) => change(at, 'plain', lastsMs)), wait(lastsMs + 1_000)];
 }
 
@@ -68,10 +68,10 @@ export const openings: Readonly<Record<string, Opening>> = {
       ...earlierChanges([1]),
       ...repeated(6, () => [
         {
-          ...change(1, random.chance(0.6) ? 'plain' : random.pick(manners), random.pick([0, 10, 10, 20, 40])),
+          ...change(1, random.chance(0.6) ? 'plain' : random.pick(manners), random.pick([0, 1.5, 1.5, 3, 8])),
           names: random.pick(['key', 'key', 'collection', 'group'] as const),
         },
-        wait(random.pick([5, 100, 700])),
+        wait(random.pick([1, 100, 700])),
       ]),
     ],
   }),
@@ -81,21 +81,25 @@ export const openings: Readonly<Record<string, Opening>> = {
     steps: [
       ...earlierChanges([0], 0),
       ...earlierChanges([1]),
-      change(1, 'plain', 18),
-      wait(random.integer(1, 5)),
+      change(1, 'plain', 3),
+      wait(random.between(0.2, 1)),
       change(0),
     ],
   }),
   /** Gets its first lease during a hold-off. */
   'new reader': (random) => ({
     instances,
-    steps: [...earlierChanges([1]), change(1, 'plain', 18), wait(random.integer(0, 5)), { kind: 'restart', at: 2 }],
+    steps: [...earlierChanges([1]), change(1, 'plain', 3), wait(random.between(0, 1)), { kind: 'restart', at: 2 }],
   }),
   /** Nothing but a standing note tells the leader of its change, and that note may be new, or old. */
   'cut quick writer': (random) => ({
     instances,
     steps: [
-      ...[change(1), wait(random.pick([50, 1_000, 1_000])), cut(1, random.pick([1_000, 9_000]))],
+      ...[
+        change(1, 'plain', random.pick([0, 0, 10])),
+        wait(random.pick([50, 1_000, 1_000])),
+        cut(1, random.pick([1_000, 9_000])),
+      ],
       wait(random.pick([0, 0, 1_900])),
       random.pick([
         change(1),
