@@ -1,4 +1,5 @@
 export { ManualClock } from './manual-clock.js';
+export { freePort } from './free-port.js';
 export { InMemoryCluster } from './in-memory-cluster.js';
 export type { ClusterMember, InMemoryClusterOptions, MemberStorage } from './in-memory-cluster.js';
 export { InMemoryNetwork } from './in-memory-network.js';

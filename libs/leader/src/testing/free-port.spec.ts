@@ -1,0 +1,35 @@
+import { once } from 'node:events';
+import { type AddressInfo, createServer } from 'node:net';
+import { describe, expect, it, jest } from '@jest/globals';
+import { firstFreePort, freePort } from './free-port.js';
+
+describe('a free port', () => {
+  it('is none that the system hands out, and can be listened on', async () => {
+    const port = await freePort();
+
+    const server = createServer().listen(port, '127.0.0.1');
+    await once(server, 'listening');
+    server.close();
+
+    expect(port).toBeLessThan(32_768);
+  });
+
+  it('is not given to a caller that shares no memory with the first, though nobody listens yet', async () => {
+    const port = await freePort();
+    jest.resetModules();
+    const other = await import('./free-port.js');
+
+    expect(other.firstFreePort).not.toBe(firstFreePort);
+    await expect(other.firstFreePort([port])).rejects.toThrow(`EADDRINUSE 127.0.0.1:${port}`);
+  });
+
+  it('is not one on which somebody listens', async () => {
+    const server = createServer().listen(0, '127.0.0.1');
+    await once(server, 'listening');
+    const { port } = server.address() as AddressInfo;
+
+    const search = firstFreePort([port]).finally(() => server.close());
+
+    await expect(search).rejects.toThrow('EADDRINUSE');
+  });
+});
