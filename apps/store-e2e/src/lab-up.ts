@@ -18,7 +18,12 @@ export interface RunningLab {
 
 /** @param options of `lab up` */
 export async function startLab(dataDir: string, options: readonly string[] = []): Promise<RunningLab> {
-  const port = await findFreeBasePort();
+  const count = (flag: string): number => (options.includes(flag) ? Number(options[options.indexOf(flag) + 1]) : 1);
+  const port = await findFreeBasePort({
+    frontends: count('--frontends'),
+    catalogs: count('--catalogs'),
+    faults: options.includes('--faults'),
+  });
   const url = `http://127.0.0.1:${port}`;
   const up = spawn(process.execPath, [labMain, 'up', '--data-dir', dataDir, '--port', String(port), ...options], {
     stdio: ['ignore', 'pipe', 'inherit'],

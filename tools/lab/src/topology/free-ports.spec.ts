@@ -2,6 +2,7 @@ import { afterEach, describe, expect, it } from '@jest/globals';
 import { once } from 'node:events';
 import { createServer, type Server } from 'node:net';
 import { findFreeBasePort, requireFreePorts } from './free-ports.js';
+import { portBlock, portOwners } from './port-block.js';
 
 let occupant: Server | undefined;
 
@@ -14,6 +15,18 @@ async function occupy(port: number): Promise<void> {
   occupant = createServer().listen({ port, host: '127.0.0.1' });
   await once(occupant, 'listening');
 }
+
+describe('findFreeBasePort', () => {
+  // Chosen by chance alone, so many blocks overlap in more than 999 of 1,000 runs.
+  it('gives no port to two stores, though none of them listens yet', async () => {
+    const ports: number[] = [];
+
+    for (let store = 0; store < 150; store++)
+      ports.push(...portOwners(portBlock(await findFreeBasePort())).map(({ port }) => port));
+
+    expect(new Set(ports).size).toBe(ports.length);
+  });
+});
 
 describe('requireFreePorts', () => {
   it('names the taken port, the process it is for and the option that moves the store', async () => {

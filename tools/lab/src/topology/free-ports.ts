@@ -1,4 +1,6 @@
 import { randomInt } from 'node:crypto';
+import { createSocket } from 'node:dgram';
+import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { LabError } from '../lab-error.js';
 import { portBlock, portOwners } from './port-block.js';
@@ -9,6 +11,7 @@ const loopback = '127.0.0.1';
 /** Below the range from which Linux (32768) and macOS (49152) hand out ports for outgoing connections. */
 const freeRange = { lowest: 12_000, highest: 32_000 } as const;
 const attemptsMax = 200;
+const reservationMs = 600_000;
 
 /** Whether a listener could be opened on `port` right now; another process may still take it afterwards. */
 export function isPortFree(port: number, host = loopback): Promise<boolean> {
@@ -41,10 +44,16 @@ export interface StoreExtent {
   readonly hosts?: StoreHosts;
 }
 
-async function takenPorts(
+interface StorePort {
+  readonly port: number;
+  readonly owner: string;
+  readonly host: string;
+}
+
+function storePorts(
   basePort: number,
   { frontends = 1, catalogs = 1, faults = false, hosts = storeHosts({}) }: StoreExtent,
-): Promise<readonly { port: number; owner: string }[]> {
+): readonly StorePort[] {
   const links = faults
     ? storeLinks(basePort, { frontends, catalogs }).map(({ port, from, to }) => ({
         port,
@@ -53,16 +62,36 @@ async function takenPorts(
       }))
     : [];
   const listeners = portOwners(portBlock(basePort, { frontends, catalogs }));
-  const owners = [...listeners.map((owner) => ({ ...owner, host: hosts[owner.listener] })), ...links];
-  const free = await Promise.all(owners.map(({ port, host }) => isPortFree(port, host)));
-  return owners.filter((_, offset) => free[offset] === false);
+  return [...listeners.map((owner) => ({ ...owner, host: hosts[owner.listener] })), ...links];
 }
 
-/** A block of ports that are all free at this moment, chosen at random so that stores started side by side rarely meet. */
+async function takenAmong(ports: readonly StorePort[]): Promise<readonly StorePort[]> {
+  const free = await Promise.all(ports.map(({ port, host }) => isPortFree(port, host)));
+  return ports.filter((_, offset) => free[offset] === false);
+}
+
+/**
+ * Locks all of the ports or none, by the UDP ports of the same numbers. `freePort` of `@quorumkit/leader/testing` takes the
+ * same locks; importing it would load Nest into the lab.
+ */
+async function reserve(ports: readonly StorePort[]): Promise<boolean> {
+  const locks = ports.map(({ port }) =>
+    createSocket('udp4').bind({ port, address: loopback, exclusive: true }).unref(),
+  );
+  const release = (): void => locks.forEach((lock) => lock.close());
+  const outcomes = await Promise.allSettled(locks.map((lock) => once(lock, 'listening')));
+  const isReserved = outcomes.every(({ status }) => status === 'fulfilled');
+  if (isReserved) setTimeout(release, reservationMs).unref();
+  else release();
+  return isReserved;
+}
+
+/** A block of free ports. No other search gets one of them, in any process, for ten minutes or until this process ends. */
 export async function findFreeBasePort(extent: StoreExtent = {}): Promise<number> {
   for (let attempt = 0; attempt < attemptsMax; attempt += 1) {
     const basePort = randomInt(freeRange.lowest, freeRange.highest);
-    if ((await takenPorts(basePort, extent)).length === 0) return basePort;
+    const ports = storePorts(basePort, extent);
+    if ((await reserve(ports)) && (await takenAmong(ports)).length === 0) return basePort;
   }
   throw new LabError(
     'port-taken',
@@ -72,7 +101,7 @@ export async function findFreeBasePort(extent: StoreExtent = {}): Promise<number
 
 /** Resolves when all ports of the block are free; otherwise names those that are not, and the way out. */
 export async function requireFreePorts(basePort: number, extent: StoreExtent = {}): Promise<void> {
-  const taken = await takenPorts(basePort, extent);
+  const taken = await takenAmong(storePorts(basePort, extent));
   if (taken.length === 0) return;
   const list = taken.map(({ port, owner }) => `port ${port} (for ${owner})`).join(', ');
   throw new LabError(
