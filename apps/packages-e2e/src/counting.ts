@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from '@jest/globals';
-import { freePort, RunningProgram } from './run.js';
+import { freePort } from '@quorumkit/leader/testing';
+import { RunningProgram } from './run.js';
 
 type Command = readonly [program: string, ...args: string[]];
 

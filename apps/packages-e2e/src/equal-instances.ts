@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { startPostgres } from '@quorumkit/leader/testing';
+import { freePort, startPostgres } from '@quorumkit/leader/testing';
 import pg from 'pg';
 import { untilTrue } from './counting.js';
-import { freePort, RunningProgram } from './run.js';
+import { RunningProgram } from './run.js';
 
 const secret = 'known-to-three-instances';
 

@@ -2,7 +2,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { hasPostgres } from '@quorumkit/leader/testing';
+import { freePort, hasPostgres } from '@quorumkit/leader/testing';
 import { aloneInItsGroup, expectThreeToCountTogether, expectToCountOnAfterAKill, untilTrue } from './counting.js';
 import { expectThreeToShowEachChange } from './equal-instances.js';
 import {
@@ -15,7 +15,7 @@ import {
 } from './fresh-application.js';
 import { checkout, programsIn } from './readme-programs.js';
 import { expectJobsToOutliveAKill } from './recorded-jobs.js';
-import { freePort, run, RunningProgram } from './run.js';
+import { run, RunningProgram } from './run.js';
 
 const compiler = join(checkout, 'node_modules/typescript7/bin/tsc');
 const common = [

@@ -1,5 +1,4 @@
 import { execFile, spawn, type ChildProcess } from 'node:child_process';
-import { createServer, type AddressInfo } from 'node:net';
 import { promisify } from 'node:util';
 
 /** What npm tells the scripts that it starts, this test among them, is not what a user's terminal says. */
@@ -54,12 +53,4 @@ export class RunningProgram {
     if (this.child.pid !== undefined && this.child.exitCode === null) process.kill(-this.child.pid, signal);
     return this.ended;
   }
-}
-
-export async function freePort(): Promise<number> {
-  const server = createServer();
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  const { port } = server.address() as AddressInfo;
-  await new Promise((resolve) => server.close(resolve));
-  return port;
 }

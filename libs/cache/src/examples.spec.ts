@@ -1,9 +1,9 @@
 import { readdir, readFile } from 'node:fs/promises';
-import { createServer, type AddressInfo } from 'node:net';
 
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import type { INestApplication } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
+import { freePort } from '@quorumkit/leader/testing';
 
 /** An example between `// example: name` and `// end`, or in a code block below `<!-- example: name -->`. */
 const inCode = /^ *\/\/ example: ([\w-]+)\n([^]*?)^ *\/\/ end$/gm;
@@ -12,14 +12,6 @@ const inText = /<!-- example: ([\w-]+) -->\s*```ts\n([^]*?)```/g;
 async function examplesIn(file: URL, pattern: RegExp): Promise<readonly (readonly [string, string])[]> {
   const text = await readFile(file, 'utf8');
   return [...text.matchAll(pattern)].map(([, name = '', code = '']) => [name, code.replaceAll(/\s+/g, ' ').trim()]);
-}
-
-async function freePort(): Promise<string> {
-  const server = createServer().listen(0, '127.0.0.1');
-  await new Promise((resolve) => server.once('listening', resolve));
-  const { port } = server.address() as AddressInfo;
-  await new Promise((resolve) => server.close(resolve));
-  return String(port);
 }
 
 describe('the examples of the README and of the pages about the cache', () => {
@@ -38,7 +30,8 @@ describe('the examples of the README and of the pages about the cache', () => {
       apps.push(app);
       return app;
     }) as never);
-    for (const name of Object.keys(ports) as (keyof typeof ports)[]) process.env[name] = ports[name] = await freePort();
+    for (const name of Object.keys(ports) as (keyof typeof ports)[])
+      process.env[name] = ports[name] = String(await freePort());
   });
 
   afterAll(async () => {
@@ -81,7 +74,7 @@ describe('the examples of the README and of the pages about the cache', () => {
 
   it('owner and reader: a change is answered when no process shows the old price any more', async () => {
     const { OWNER_PORT } = ports;
-    const PORT = (process.env['PORT'] = await freePort());
+    const PORT = (process.env['PORT'] = String(await freePort()));
     await run('owner');
     await run('reader');
     while (!(await ask(PORT)).how.includes('; hit;')) await new Promise((resolve) => setTimeout(resolve, 20));

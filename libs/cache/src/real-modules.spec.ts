@@ -6,6 +6,7 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { Controller, Get, Injectable, Module, Param, UseInterceptors } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { FastifyAdapter, type NestFastifyApplication } from '@nestjs/platform-fastify';
+import { freePort } from '@quorumkit/leader/testing';
 
 import {
   absent,
@@ -117,12 +118,12 @@ interface Frontend {
 
 const running: { close(): Promise<void> }[] = [];
 
-async function listening(app: NestFastifyApplication, port = 0): Promise<string> {
-  await app.listen(port, '127.0.0.1');
+async function listening(app: NestFastifyApplication, port?: number): Promise<string> {
+  await app.listen(port ?? (await freePort()), '127.0.0.1');
   return app.getUrl();
 }
 
-async function startOwner(stock: Stock, options: Partial<CachePublisherOptions> = {}, port = 0): Promise<Owner> {
+async function startOwner(stock: Stock, options: Partial<CachePublisherOptions> = {}, port?: number): Promise<Owner> {
   @Module({
     imports: [
       CachePublisherModule.forRoot({

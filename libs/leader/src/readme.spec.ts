@@ -1,9 +1,8 @@
 import { mkdtemp, rm } from 'node:fs/promises';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
+import { freePort } from './testing/free-port.js';
 // example: smallest
 import { Injectable, Module } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
@@ -35,10 +34,7 @@ async function program(): Promise<void> {
 
 it('the program of the README leads, alone, with nothing but its members in the environment', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'leader-readme-'));
-  const server = createServer();
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  const { port } = server.address() as AddressInfo;
-  await new Promise((resolve) => server.close(resolve));
+  const port = await freePort();
   Object.assign(process.env, {
     PORT: String(port),
     LEADER_MEMBERS: `a=http://127.0.0.1:${port}`,

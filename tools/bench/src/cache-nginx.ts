@@ -1,11 +1,10 @@
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { createServer } from 'node:net';
-import { type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { freePort } from '@quorumkit/leader/testing';
 import type { Yardstick } from './yardstick.js';
 
 const startAttempts = 50;
@@ -79,14 +78,4 @@ async function untilHit(url: string): Promise<void> {
     await sleep(startPollMs);
   }
   throw new Error(`nginx did not answer ${url} from its cache; it answered ${last}.`);
-}
-
-/** nginx cannot choose one itself. */
-async function freePort(): Promise<number> {
-  const probe = createServer().listen(0, '127.0.0.1');
-  await once(probe, 'listening');
-  const { port } = probe.address() as AddressInfo;
-  probe.close();
-  await once(probe, 'close');
-  return port;
 }

@@ -1,10 +1,9 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { freePort } from '@quorumkit/leader/testing';
 import type { ReplicaOrder, ReplicaReport } from './replicated-log-protocol.js';
 
 export type Proposed = Extract<ReplicaReport, { kind: 'proposed' }>;
@@ -92,14 +91,4 @@ async function stopReplica({ process: child }: Replica): Promise<void> {
   const order: ReplicaOrder = { kind: 'stop' };
   child.send(order);
   await exited;
-}
-
-async function freePort(): Promise<number> {
-  const server = createServer();
-  server.listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const { port } = server.address() as AddressInfo;
-  server.close();
-  await once(server, 'close');
-  return port;
 }

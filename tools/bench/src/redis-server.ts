@@ -1,6 +1,6 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { tmpdir } from 'node:os';
-import { findFreeBasePort } from '@toystore/lab';
+import { freePort } from '@quorumkit/leader/testing';
 
 export interface RedisServer {
   readonly program: string;
@@ -12,7 +12,7 @@ export interface RedisServer {
 export async function startRedis(): Promise<RedisServer | undefined> {
   const program = ['valkey-server', 'redis-server'].find((name) => spawnSync(name, ['--version']).status === 0);
   if (program === undefined) return undefined;
-  const port = String(await findFreeBasePort());
+  const port = String(await freePort());
   const server = spawn(program, ['--bind', '127.0.0.1', '--port', port, '--save', ''], { cwd: tmpdir() });
   const stop = () => void server.kill();
   process.once('exit', stop);

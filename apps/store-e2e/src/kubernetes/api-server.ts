@@ -5,8 +5,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { hasEtcd, startEtcd, type TestServer } from '@quorumkit/leader/testing';
-import { freePort } from '../free-port.js';
+import { freePort, hasEtcd, startEtcd, type TestServer } from '@quorumkit/leader/testing';
 
 const run = promisify(execFile);
 

@@ -4,8 +4,8 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { freePort } from '@quorumkit/leader/testing';
 import { until } from '../store-under-test.js';
-import { freePort } from '../free-port.js';
 
 /** The files that an operator copies. */
 export const monitoringFolder = fileURLToPath(new URL('../../../../docs/monitoring/', import.meta.url));

@@ -1,9 +1,10 @@
 import { createServer, type Server } from 'node:http';
-import type { AddressInfo, Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import { describe, expect, it } from '@jest/globals';
 import { type HostedCall, StreamHost } from '@quorumkit/leader';
 import { UndiciTransport } from '@toystore/contracts';
 import { describeHttpTransport, LoopbackPeer, type ScriptedPeer } from '@toystore/contracts/testing';
+import { freePort } from '@quorumkit/leader/testing';
 import { callStreams, StreamTransport } from './stream-transport.js';
 
 const deriveKey = (purpose: string): Uint8Array => Buffer.alloc(32, purpose);
@@ -32,8 +33,8 @@ class StreamingPeer {
     server.on('connection', (socket) => this.sockets.add(socket));
     const { path, service } = callStreams('peer', deriveKey, (call) => void serve(this.script)(call));
     StreamHost.of(server).serve(path, service);
+    this.port ||= await freePort();
     await new Promise<void>((resolve) => server.listen(this.port, '127.0.0.1', resolve));
-    this.port = (server.address() as AddressInfo).port;
     this.server = server;
     return `http://127.0.0.1:${this.port}`;
   }

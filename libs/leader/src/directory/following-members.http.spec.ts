@@ -1,6 +1,4 @@
 import { mkdtemp, rm } from 'node:fs/promises';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from '@jest/globals';
@@ -15,6 +13,7 @@ import type { ReplicatedLog } from '../group/replicated-log/replicated-log.js';
 import type { CommittedEntry, StateMachine } from '../group/replicated-log/state-machine.js';
 import { replicatedLogToken } from '../nest/tokens.js';
 import { LeaderDirectory } from './leader-directory.js';
+import { freePort } from '../testing/free-port.js';
 
 @ReplicatedStateMachine('counter')
 class Counter implements StateMachine {
@@ -41,10 +40,7 @@ afterEach(async () => {
 async function addressesOf(ids: readonly string[]): Promise<MemberOptions[]> {
   return Promise.all(
     ids.map(async (id, position) => {
-      const server = createServer();
-      await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-      const { port } = server.address() as AddressInfo;
-      await new Promise((resolve) => server.close(resolve));
+      const port = await freePort();
       return { id, url: `http://127.0.0.1:${port}`, priority: position + 1 };
     }),
   );

@@ -18,7 +18,8 @@ import type { CommittedEntry } from '../group/replicated-log/state-machine.js';
 import { electionToken, replicatedLogToken } from '../nest/tokens.js';
 import { etcd } from './etcd/index.js';
 import { postgres } from './postgres/index.js';
-import { freePort, hasEtcd, hasPostgres, startEtcd, startPostgres, type TestServer } from './testing/server-process.js';
+import { hasEtcd, hasPostgres, startEtcd, startPostgres, type TestServer } from './testing/server-process.js';
+import { freePort } from '../testing/free-port.js';
 
 @ReplicatedStateMachine('toys')
 class Toys {

@@ -26,7 +26,7 @@ import { ReplicatedStateMachine } from './decorators/replicated-state-machine.de
 import type { CommittedEntry, StateMachine } from '../group/replicated-log/state-machine.js';
 import { LeaderTestingModule } from '../testing/leader-testing.module.js';
 import { InjectElection, InjectReplicatedLog, electionToken, membershipToken, replicatedLogToken } from './tokens.js';
-import { freePort } from '../engines/testing/server-process.js';
+import { freePort } from '../testing/free-port.js';
 
 interface Add {
   readonly add: number;

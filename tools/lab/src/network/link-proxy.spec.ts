@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
+import { freePort } from '@quorumkit/leader/testing';
 import { isPortFree } from '../topology/free-ports.js';
 import type { LinkFate } from './link-table.js';
 import { LinkProxy } from './link-proxy.js';
@@ -27,22 +28,14 @@ async function until(what: string, condition: () => boolean | Promise<boolean>):
   }
 }
 
-/** A listener that echoes what it gets, on a port of the system's choice or the given one. */
-async function listen(port = 0): Promise<number> {
+/** A listener that echoes what it gets, on a free port or the given one. */
+async function listen(port?: number): Promise<number> {
   answering = createServer({ allowHalfOpen: false }, (socket) => {
     atTarget.push(socket);
     socket.on('error', () => undefined).on('data', (bytes) => void socket.write(`<${bytes.toString()}>`));
   });
-  await once(answering.listen({ port, host }), 'listening');
+  await once(answering.listen({ port: port ?? (await freePort()), host }), 'listening');
   return (answering.address() as AddressInfo).port;
-}
-
-async function freePort(): Promise<number> {
-  const server = createServer();
-  await once(server.listen({ port: 0, host }), 'listening');
-  const { port } = server.address() as AddressInfo;
-  await new Promise((resolve) => server.close(resolve));
-  return port;
 }
 
 /** A caller's end, with everything that arrives there. */

@@ -1,22 +1,13 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { createServer, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { freePort } from '@quorumkit/leader/testing';
 import type { StatusReport } from '../observation/status-report.js';
 import type { VerifyReport } from '../verification/verify-report.js';
 import { readEnvironmentFile, runOnMembers } from './member-store.js';
 
 const secret = 'a'.repeat(32);
-
-/** A port on this machine at which nobody listens. */
-async function closedPort(): Promise<number> {
-  const server = createServer();
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  const { port } = server.address() as AddressInfo;
-  await new Promise((resolve) => server.close(resolve));
-  return port;
-}
 
 describe('a store that the lab has not started', () => {
   let folder: string;
@@ -26,7 +17,7 @@ describe('a store that the lab has not started', () => {
   const verify = { kind: 'verify', restWaitMs: 0, acknowledged: [] } as const;
 
   it('is asked at every address that its settings name, with the secret of a file too', async () => {
-    const url = `http://127.0.0.1:${await closedPort()}`;
+    const url = `http://127.0.0.1:${await freePort()}`;
     const file = join(folder, 'secret');
     writeFileSync(file, secret, { mode: 0o600 });
     const settings = { CLUSTER_SECRET_FILE: file, MEMBERS: `order-7=${url};1`, CATALOG_URL: url };

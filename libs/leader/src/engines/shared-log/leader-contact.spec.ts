@@ -1,9 +1,9 @@
 import { createServer, type Server } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { type Clock, SystemClock } from '../../primitives/clock.js';
 import { probeProcess, type ProbeResult } from '../../wire/transport/process-probe.js';
 import { LeaderContact } from './leader-contact.js';
+import { freePort } from '../../testing/free-port.js';
 
 const ends: (() => Promise<unknown>)[] = [];
 afterEach(() => Promise.all(ends.splice(0).map((end) => end())));
@@ -13,13 +13,14 @@ async function listen(bootId: string): Promise<{ readonly server: Server; readon
   const status = { id: 'a', term: 1, role: 'leader', leader: null, inOffice: true, bootId, history: 'some' };
   const answer = { ...status, lastLogIndex: 1, lastLogTerm: 1, leaderContactAgeMs: 0, configuration: null };
   const server = createServer((_, response) => response.end(JSON.stringify(answer)));
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  const port = await freePort();
+  await new Promise<void>((resolve) => server.listen(port, '127.0.0.1', resolve));
   const kill = (): void => {
     server.close();
     server.closeAllConnections();
   };
   ends.push(async () => kill());
-  return { server, url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, kill };
+  return { server, url: `http://127.0.0.1:${port}`, kill };
 }
 
 /** A contact whose questions are asked when the test says so, with what it found out and said. */

@@ -1,5 +1,6 @@
 import { request } from 'undici/index.js';
-import { freePort, startEtcdMember, type TestServer } from './server-process.js';
+import { startEtcdMember, type TestServer } from './server-process.js';
+import { freePort } from '../../testing/free-port.js';
 
 interface AddedMember {
   readonly members: readonly { readonly name?: string; readonly peerURLs: readonly string[] }[];

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { Agent, type Dispatcher, request } from 'undici/index.js';
 import type { LedgerState, Step } from './member-process.js';
-import { freePort } from './server-process.js';
+import { freePort } from '../../testing/free-port.js';
 
 /** One process of the application; under the same URL again after each start. */
 export class FleetMember {

@@ -1,7 +1,8 @@
 import { chownSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { freePort, program, serve, type TestServer, unprivileged } from './server-process.js';
+import { program, serve, type TestServer, unprivileged } from './server-process.js';
+import { freePort } from '../../testing/free-port.js';
 
 /** Programs between applications and PostgreSQL, by their names in Debian. */
 export type Pooler = 'pgbouncer' | 'pgpool';

@@ -1,9 +1,9 @@
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { chownSync, existsSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
-import { createServer, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { freePort } from '../../testing/free-port.js';
 
 /** A server of its own for tests: on a free port of 127.0.0.1, with its data in a new folder. */
 export interface TestServer {
@@ -37,14 +37,6 @@ const programs = {
 
 export const hasPostgres = programs.postgres !== undefined && programs.initdb !== undefined;
 export const hasEtcd = programs.etcd !== undefined;
-
-export async function freePort(): Promise<number> {
-  const probe = createServer();
-  await new Promise<void>((resolve) => probe.listen(0, '127.0.0.1', resolve));
-  const { port } = probe.address() as AddressInfo;
-  await new Promise((resolve) => probe.close(resolve));
-  return port;
-}
 
 /** PostgreSQL refuses to run as root, and so do its poolers. */
 export function unprivileged(): { readonly uid: number; readonly gid: number } | undefined {

@@ -31,7 +31,7 @@ import { ReplicatedStateMachine } from '../../nest/decorators/replicated-state-m
 import type { CommittedEntry } from '../replicated-log/state-machine.js';
 import { LeaderInterval } from '../../nest/schedule/leader-interval.decorator.js';
 import { electionToken, replicatedLogToken } from '../../nest/tokens.js';
-import { freePort } from '../../engines/testing/server-process.js';
+import { freePort } from '../../testing/free-port.js';
 
 @ReplicatedStateMachine()
 class Counter {

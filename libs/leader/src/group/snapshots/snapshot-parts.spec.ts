@@ -1,6 +1,4 @@
 import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it, jest } from '@jest/globals';
@@ -17,6 +15,7 @@ import type { ReplicatedLog } from '../replicated-log/replicated-log.js';
 import { electionToken, replicatedLogToken } from '../../nest/tokens.js';
 import { partNameOf } from '../../log-store/part-name.js';
 import { Diary, notesPerPage } from './testing/diary.js';
+import { freePort } from '../../testing/free-port.js';
 
 // A machine may stall for seconds; what is waited for has a deadline of its own.
 jest.setTimeout(150_000);
@@ -122,11 +121,7 @@ async function membersOf(count: number, options?: Partial<GroupOptions>): Promis
 }
 
 async function freeUrl(): Promise<string> {
-  const server = createServer();
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  const { port } = server.address() as AddressInfo;
-  await new Promise((resolve) => server.close(resolve));
-  return `http://127.0.0.1:${port}`;
+  return `http://127.0.0.1:${await freePort()}`;
 }
 
 async function until(what: string, holds: () => boolean | Promise<boolean>): Promise<void> {

@@ -31,7 +31,7 @@ import { ReplicatedLog } from '../../group/replicated-log/replicated-log.js';
 import { ReplicatedStateMachine } from '../decorators/replicated-state-machine.decorator.js';
 import type { CommittedEntry } from '../../group/replicated-log/state-machine.js';
 import { InjectReplicatedLog, electionToken } from '../tokens.js';
-import { freePort } from '../../engines/testing/server-process.js';
+import { freePort } from '../../testing/free-port.js';
 
 @ReplicatedStateMachine('counter')
 class Counter {

@@ -1,6 +1,4 @@
 import { cp, mkdir, mkdtemp, readFile, readdir, rm, writeFile } from 'node:fs/promises';
-import type { AddressInfo } from 'node:net';
-import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
@@ -14,6 +12,7 @@ import { FolderOfOtherMemberError } from '../../log-store/errors.js';
 import { LeaderModule } from '../leader.module.js';
 import { ReplicatedStateMachine } from '../decorators/replicated-state-machine.decorator.js';
 import { encodeEnvelope } from '../../wire/transport/message-codec.js';
+import { freePort } from '../../testing/free-port.js';
 
 @ReplicatedStateMachine('counter')
 class Counter {
@@ -43,11 +42,7 @@ afterEach(async () => {
 });
 
 async function freeUrl(): Promise<string> {
-  const server = createServer();
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  const { port } = server.address() as AddressInfo;
-  await new Promise((resolve) => server.close(resolve));
-  return `http://127.0.0.1:${port}`;
+  return `http://127.0.0.1:${await freePort()}`;
 }
 
 /** Member n1 of the group, with a folder of its own; not yet started. */

@@ -9,6 +9,7 @@ import { raft } from '../../group/options/raft-engine.js';
 import type { CommittedEntry, StateMachine } from '../../group/replicated-log/state-machine.js';
 import type { PeerTransport } from '../../wire/transport/peer-transport.js';
 import { HostedGroup } from './hosted-group.js';
+import { freePort } from '../../testing/free-port.js';
 
 // A machine may stall for seconds; what is waited for has deadlines of its own.
 jest.setTimeout(150_000);
@@ -48,7 +49,8 @@ class Doorway {
     const server = createServer();
     const doorway = new Doorway(server);
     server.on('connection', (socket) => doorway.connect(socket));
-    await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+    const port = await freePort();
+    await new Promise<void>((resolve) => server.listen(port, '127.0.0.1', resolve));
     return doorway;
   }
 
@@ -165,7 +167,8 @@ async function listen(group: HostedGroup): Promise<HttpServer> {
         .catch((error: Error) => response.writeHead(403).end(error.message));
     });
   });
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  const port = await freePort();
+  await new Promise<void>((resolve) => server.listen(port, '127.0.0.1', resolve));
   return server;
 }
 

@@ -35,7 +35,7 @@ import type { MemberOptions } from '../../primitives/member.js';
 import { LeaderModule } from '../leader.module.js';
 import { InjectElection, electionToken } from '../tokens.js';
 import { ForwardToLeader } from './forward-to-leader.decorator.js';
-import { freePort } from '../../engines/testing/server-process.js';
+import { freePort } from '../../testing/free-port.js';
 
 /** What Express and Fastify requests have in common. */
 interface Seen {

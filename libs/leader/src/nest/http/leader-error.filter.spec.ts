@@ -17,7 +17,7 @@ import { firstValueFrom } from 'rxjs';
 import { NotLeaderError } from '../../primitives/errors/leader-errors.js';
 import { LeaderTestingModule } from '../../testing/leader-testing.module.js';
 import { LeaderErrorFilter } from './leader-error.filter.js';
-import { freePort } from '../../engines/testing/server-process.js';
+import { freePort } from '../../testing/free-port.js';
 
 const refuse = (): never => {
   throw new NotLeaderError('a', { id: 'b', url: 'http://b.example' }, 3);

@@ -1,9 +1,9 @@
 import { type RequestListener, type Server, createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import type { HttpException } from '@nestjs/common';
 import type { ElectionState } from '../../group/election/election.js';
 import { forwardToLeader } from './leader-forwarding.js';
+import { freePort } from '../../testing/free-port.js';
 
 const servers: Server[] = [];
 
@@ -17,8 +17,9 @@ afterEach(async () => {
 async function listen(handler: RequestListener): Promise<string> {
   const server = createServer(handler);
   servers.push(server);
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const port = await freePort();
+  await new Promise<void>((resolve) => server.listen(port, '127.0.0.1', resolve));
+  return `http://127.0.0.1:${port}`;
 }
 
 /** A member that follows the one at `leaderUrl`; what it would handle itself is answered with "here". */

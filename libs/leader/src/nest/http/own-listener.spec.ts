@@ -12,6 +12,7 @@ import { LeaderModule } from '../leader.module.js';
 import type { SoleGroupOptions } from '../leader-module-options.js';
 import { LeaderInterval } from '../schedule/leader-interval.decorator.js';
 import { electionToken } from '../tokens.js';
+import { freePort } from '../../testing/free-port.js';
 
 const secret = '0123456789abcdef';
 const runs: string[] = [];
@@ -28,12 +29,6 @@ async function listenAnywhere(): Promise<{ readonly server: Server; readonly por
   const server = createServer();
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   return { server, port: (server.address() as AddressInfo).port };
-}
-
-async function freePort(): Promise<number> {
-  const { server, port } = await listenAnywhere();
-  await new Promise((resolve) => server.close(resolve));
-  return port;
 }
 
 async function until(what: string, isSo: () => boolean): Promise<void> {

@@ -7,7 +7,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { request } from 'undici/index.js';
-import { type TestServer, freePort, hasEtcd, startEtcd } from '../../engines/testing/server-process.js';
+import { type TestServer, hasEtcd, startEtcd } from '../../engines/testing/server-process.js';
+import { freePort } from '../../testing/free-port.js';
 
 const here = (file: string): string => fileURLToPath(new URL(file, import.meta.url));
 /** Compiling in a loaded machine's child processes can take long; nothing here waits for a time. */

@@ -22,12 +22,12 @@ import { ExpressAdapter } from '@nestjs/platform-express';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
 import { map } from 'rxjs';
 import type { Election } from '../../group/election/election.js';
-import { freePort } from '../../engines/testing/server-process.js';
 import type { CallAuthenticator } from '../../wire/signing/call-authenticator.js';
 import type { GroupSettings } from '../../group/options/group-settings.js';
 import { sharedSecret } from '../../wire/signing/shared-secret.js';
 import { LeaderModule } from '../leader.module.js';
 import { electionToken } from '../tokens.js';
+import { freePort } from '../../testing/free-port.js';
 
 const secret = '0123456789abcdef';
 const apps: INestApplication[] = [];

@@ -6,11 +6,11 @@ import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { type INestApplicationContext, Injectable, type Type } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { Registry } from 'prom-client';
-import { freePort } from '../../engines/testing/server-process.js';
 import type { JobRun } from '../../group/jobs/job-views.js';
 import { LeaderModule } from '../leader.module.js';
 import { LeaderCron } from '../schedule/leader-cron.decorator.js';
 import { LeaderJobs } from '../schedule/leader-jobs.js';
+import { freePort } from '../../testing/free-port.js';
 
 @Injectable()
 class Reports {

@@ -13,7 +13,6 @@ import {
   type ReadableSpan,
   SimpleSpanProcessor,
 } from '@opentelemetry/sdk-trace-node';
-import { freePort } from '../../engines/testing/server-process.js';
 import type { Election } from '../../group/election/election.js';
 import { ReplicatedLog } from '../../group/replicated-log/replicated-log.js';
 import type { CommittedEntry } from '../../group/replicated-log/state-machine.js';
@@ -24,6 +23,7 @@ import { LeaderCron } from '../schedule/leader-cron.decorator.js';
 import { LeaderInterval } from '../schedule/leader-interval.decorator.js';
 import { LeaderJobs } from '../schedule/leader-jobs.js';
 import { electionToken, InjectReplicatedLog, replicatedLogToken } from '../tokens.js';
+import { freePort } from '../../testing/free-port.js';
 
 const exporter = new InMemorySpanExporter();
 const provider = new NodeTracerProvider({ spanProcessors: [new SimpleSpanProcessor(exporter)] });

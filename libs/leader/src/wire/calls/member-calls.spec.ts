@@ -1,7 +1,7 @@
 import { createServer, type Server } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { HttpMemberCalls } from './member-calls.js';
+import { freePort } from '../../testing/free-port.js';
 
 const closing: (() => Promise<unknown>)[] = [];
 afterEach(async () => {
@@ -14,9 +14,10 @@ async function startMember(answer: object, statusCode = 200): Promise<string> {
     response.statusCode = statusCode;
     response.end(JSON.stringify(answer));
   });
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  const port = await freePort();
+  await new Promise<void>((resolve) => server.listen(port, '127.0.0.1', resolve));
   closing.push(() => new Promise((resolve) => server.close(resolve)));
-  return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  return `http://127.0.0.1:${port}`;
 }
 
 function newCalls(): HttpMemberCalls {

@@ -4,6 +4,7 @@ import { afterEach, describe, expect, it } from '@jest/globals';
 import type { HostedCall } from './hosted-stream.js';
 import { StreamCaller } from './stream-caller.js';
 import { StreamHost } from './stream-host.js';
+import { freePort } from '../../testing/free-port.js';
 
 const secret = Buffer.alloc(32, 7);
 const path = '/of/tests';
@@ -15,12 +16,13 @@ afterEach(async () => {
 async function listen(server = createServer((_, response) => response.end('an ordinary answer'))) {
   const sockets = new Set<Socket>();
   server.on('connection', (socket: Socket) => sockets.add(socket));
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  const port = await freePort();
+  await new Promise<void>((resolve) => server.listen(port, '127.0.0.1', resolve));
   ends.push(() => {
     for (const socket of sockets) socket.destroy();
     return new Promise((resolve) => server.close(resolve));
   });
-  return { server, baseUrl: `http://127.0.0.1:${(server.address() as AddressInfo).port}` };
+  return { server, baseUrl: `http://127.0.0.1:${port}` };
 }
 
 function serveAt(server: Server, serve: (call: HostedCall) => void, more = {}): StreamHost {
@@ -77,9 +79,7 @@ describe('a stream between two processes', () => {
     const { server, baseUrl } = await listen();
     const served: string[] = [];
     serveAt(server, ({ head }) => served.push(head));
-    const answered = new Promise((resolve) =>
-      server.on('connection', (socket: Socket) => socket.on('close', resolve)),
-    );
+    const answered = new Promise((resolve) => server.on('connection', (socket: Socket) => socket.on('close', resolve)));
     const { caller } = callerOf(baseUrl, more);
 
     expect(caller.isReady).toBe(false);

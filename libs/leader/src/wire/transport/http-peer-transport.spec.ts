@@ -11,6 +11,7 @@ import { describePeerTransport } from '../../testing/peer-transport-conformance.
 import { HttpPeerTransport, WrongPeerError } from './http-peer-transport.js';
 import { decodeEnvelope, encodeEnvelope } from './message-codec.js';
 import { bootHeader, type SecondProcess } from './peer-processes.js';
+import { freePort } from '../../testing/free-port.js';
 
 /** A plain listener that does what the Nest controller does. */
 async function listen(
@@ -26,8 +27,9 @@ async function listen(
         .catch((error: Error) => response.writeHead(403).end(error.message));
     });
   });
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  return { server, url: `http://127.0.0.1:${(server.address() as AddressInfo).port}` };
+  const port = await freePort();
+  await new Promise<void>((resolve) => server.listen(port, '127.0.0.1', resolve));
+  return { server, url: `http://127.0.0.1:${port}` };
 }
 
 async function stop(server: Server): Promise<void> {

@@ -5,8 +5,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { startEtcd, startPostgres, type TestServer } from '@quorumkit/leader/testing';
-import { findFreeBasePort } from '@toystore/lab';
+import { freePort, startEtcd, startPostgres, type TestServer } from '@quorumkit/leader/testing';
 import { PriceTable } from './price-table.js';
 import { Relay } from './relay.js';
 
@@ -117,11 +116,7 @@ export class PriceFleet {
     this.servers.push(database);
     if (engine === 'etcd') this.servers.push(await startEtcd());
     await PriceTable.create(database.url);
-    const ports: number[] = [];
-    while (ports.length < size * 2) {
-      const port = await findFreeBasePort();
-      if (!ports.includes(port)) ports.push(port);
-    }
+    const ports = await Promise.all(Array.from({ length: size * 2 }, () => freePort()));
     this.instances = ports
       .slice(0, size)
       .map((port, at) => ({ port, peerPort: canBeCut ? (ports[size + at] as number) : port }));

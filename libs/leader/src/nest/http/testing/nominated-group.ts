@@ -1,6 +1,4 @@
 import { mkdtemp, rm } from 'node:fs/promises';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type INestApplication, Module } from '@nestjs/common';
@@ -16,6 +14,7 @@ import type { CommittedEntry, StateMachine } from '../../../group/replicated-log
 import { SystemClock, type Timer } from '../../../primitives/clock.js';
 import { electionToken, replicatedLogToken } from '../../tokens.js';
 import type { PeerTransport } from '../../../wire/transport/peer-transport.js';
+import { freePort } from '../../../testing/free-port.js';
 
 /** What `until` waits for at most, and so what a test takes, is less: nobody campaigns of its own accord meanwhile. */
 const electionTimeoutMs = [60_000, 90_000] as const;
@@ -221,11 +220,7 @@ export class NominatedGroup {
 }
 
 async function freeUrl(): Promise<string> {
-  const server = createServer();
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  const { port } = server.address() as AddressInfo;
-  await new Promise((resolve) => server.close(resolve));
-  return `http://127.0.0.1:${port}`;
+  return `http://127.0.0.1:${await freePort()}`;
 }
 
 export async function until(what: string, holds: () => boolean): Promise<void> {
