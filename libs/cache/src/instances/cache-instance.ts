@@ -97,9 +97,9 @@ export class CacheInstance implements OtherInstances {
   }
 
   /** Answers a call that is meant for the leader of `term`. */
-  async answer(term: number, call: Call): Promise<Answer> {
+  answer(term: number, call: Call): Promise<Answer> {
     const leader = this.group.leader();
-    if (leader?.isSelf !== true || leader.term !== term) return { kind: 'not-leader' };
+    if (leader?.isSelf !== true || leader.term !== term) return Promise.resolve({ kind: 'not-leader' });
     if (this.authority?.term !== term) {
       const proof = new LeadershipProof(this.group, term, () => this.runtime.scheduler.now());
       this.authority = new LeaseAuthority(term, proof, this.leaderScheduler, this.config.changeMs);

@@ -12,11 +12,13 @@ export interface Unanswered {
 
 export type Outcome = Exclude<Answer, { readonly kind: 'not-leader' }> | Unanswered;
 
+type End = (outcome: Outcome) => void;
+
 /** Calls to the leader of the moment, which may be this instance. */
 export class LeaderCalls {
   /** Since when no call was answered, and why the last one was not. */
   outage: { readonly since: number; readonly cause: Error } | undefined;
-  private readonly waiting = new Set<(outcome: Outcome) => void>();
+  private readonly waiting = new Set<End>();
 
   constructor(
     private readonly group: InstanceGroup,
@@ -24,18 +26,29 @@ export class LeaderCalls {
     private readonly answerHere: (term: number, call: Call) => Promise<Answer>,
   ) {}
 
-  /** One attempt; never rejects. Without a timeout it lasts until the answer, or `hangUp`. */
-  async ask(call: Call, timeoutMs?: number): Promise<Outcome> {
-    const outcome = await this.wait(timeoutMs, this.send(call));
-    if (outcome.kind === 'unanswered')
-      this.outage = { since: this.outage?.since ?? this.scheduler.now(), cause: outcome.cause };
-    else this.outage = undefined;
-    return outcome;
+  /**
+   * One attempt; never rejects. Without a timeout it lasts until the answer, or `hangUp`.
+   * No chain of async functions: a change waits for this on every instance, and each promise runs the hooks of its context.
+   */
+  ask(call: Call, timeoutMs?: number): Promise<Outcome> {
+    return new Promise((resolve) => {
+      const end = this.wait(timeoutMs, (outcome) => resolve(this.noted(outcome)));
+      const leader = this.group.leader();
+      if (leader === undefined) return end(unanswered('no leader is known'));
+      const { term, isSelf } = leader;
+      const answered = (answer: Answer): void => end(answer.kind === 'not-leader' ? unproven(term) : answer);
+      const failed = (cause: unknown): void => end({ kind: 'unanswered', cause: cause as Error });
+      try {
+        (isSelf ? this.answerHere(term, call) : this.group.call(term, call)).then(answered, failed);
+      } catch (error) {
+        failed(error);
+      }
+    });
   }
 
   /** Ends early on `hangUp`. */
-  async pause(pauseMs: number): Promise<void> {
-    await this.wait(pauseMs);
+  pause(pauseMs: number): Promise<void> {
+    return new Promise((resolve) => this.wait(pauseMs, () => resolve()));
   }
 
   /** Gives up the connection and all calls under way. */
@@ -44,29 +57,22 @@ export class LeaderCalls {
     this.group.hangUp();
   }
 
-  private async send(call: Call): Promise<Outcome> {
-    const leader = this.group.leader();
-    if (leader === undefined) return unanswered('no leader is known');
-    try {
-      const answer = await (leader.isSelf ? this.answerHere(leader.term, call) : this.group.call(leader.term, call));
-      if (answer.kind !== 'not-leader') return answer;
-      return unanswered(`the process that answered could not prove that it leads in term ${leader.term}`);
-    } catch (error) {
-      return { kind: 'unanswered', cause: error as Error };
-    }
+  /** `ended` hears of the first of three: the function that is returned, the timeout, `hangUp`. */
+  private wait(timeoutMs: number | undefined, ended: End): End {
+    const end: End = (outcome) => {
+      cancel?.();
+      if (this.waiting.delete(end)) ended(outcome);
+    };
+    const cancel = timeoutMs === undefined ? undefined : this.scheduler.after(timeoutMs, () => end(timedOut));
+    this.waiting.add(end);
+    return end;
   }
 
-  private wait(timeoutMs: number | undefined, sent?: Promise<Outcome>): Promise<Outcome> {
-    return new Promise((resolve) => {
-      const end = (outcome: Outcome): void => {
-        cancel?.();
-        this.waiting.delete(end);
-        resolve(outcome);
-      };
-      const cancel = timeoutMs === undefined ? undefined : this.scheduler.after(timeoutMs, () => end(timedOut));
-      this.waiting.add(end);
-      void sent?.then(end);
-    });
+  private noted(outcome: Outcome): Outcome {
+    if (outcome.kind === 'unanswered')
+      this.outage = { since: this.outage?.since ?? this.scheduler.now(), cause: outcome.cause };
+    else this.outage = undefined;
+    return outcome;
   }
 }
 
@@ -74,4 +80,8 @@ const timedOut = unanswered('the leader did not answer in time');
 
 function unanswered(why: string): Unanswered {
   return { kind: 'unanswered', cause: new Error(why) };
+}
+
+function unproven(term: number): Unanswered {
+  return unanswered(`the process that answered could not prove that it leads in term ${term}`);
 }

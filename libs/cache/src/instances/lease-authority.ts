@@ -56,11 +56,10 @@ export class LeaseAuthority {
     this.holdOffs = new HoldOffs(scheduler);
   }
 
-  async answer(call: Call): Promise<Answer> {
+  answer(call: Call): Promise<Answer> {
     switch (call.kind) {
       case 'register':
-        // A holder that took a hold-off for a plain invalidation would cache what it loads before the commit.
-        return call.keepsHoldOffs === true ? this.register(call.session) : { kind: 'void' };
+        return Promise.resolve(this.register(call));
       case 'heartbeat':
         return this.renew(call);
       case 'poll':
@@ -68,10 +67,10 @@ export class LeaseAuthority {
       case 'leave':
         unsubscribe(this.ledger, call.session);
         this.settle();
-        return done;
+        return Promise.resolve(done);
       case 'note':
         this.noted.heard(call.change, this.scheduler.now());
-        return (await this.proof.ageMs()) === undefined ? notLeader : done;
+        return this.proof.ageMs().then((ageMs) => (ageMs === undefined ? notLeader : done));
       case 'hold-off':
         return this.holdOff(call);
       case 'tell':
@@ -91,7 +90,9 @@ export class LeaseAuthority {
     }
   }
 
-  private register(name: string): Answer {
+  private register({ session: name, keepsHoldOffs }: CallOf<'register'>): Answer {
+    // A holder that took a hold-off for a plain invalidation would cache what it loads before the commit.
+    if (keepsHoldOffs !== true) return { kind: 'void' };
     const facts = { id: name, session: parseSession(name) as Session, callbackUrl: '', capability: undefined };
     const decision = subscribe(this.ledger, facts, this.scheduler.now());
     this.settle();
