@@ -37,6 +37,7 @@ import { HttpPeerTransport } from '../../wire/transport/http-peer-transport.js';
 import { MemberRefusals } from '../../wire/transport/member-refusals.js';
 import { encodeExport } from '../../engines/moving/exported-state.js';
 import { peerStreamSecret } from '../../wire/transport/peer-stream.js';
+import { isBesideThis, processSocketOf } from '../http/process-socket.js';
 import { MemberStandings } from './member-standings.js';
 import { refusalOfWorker } from './one-of-a-cluster.js';
 import type { ReplicaFitness, ReplicaStatus } from './replica-status.js';
@@ -125,6 +126,13 @@ export class HostedGroup {
   get leaderBehindOwnUrl(): string | undefined {
     const leader = this.sharedLog?.leader;
     return leader?.url === this.config.self.url ? leader.bootId : undefined;
+  }
+
+  /** Where a leader behind the URL of this process can be told from the others there: a local socket, without TLS. */
+  async leaderSocket(): Promise<string | undefined> {
+    const bootId = this.leaderBehindOwnUrl;
+    if (bootId === undefined || bootId === this.bootId) return undefined;
+    return (await isBesideThis(bootId)) ? processSocketOf(bootId) : undefined;
   }
 
   get replica(): GroupReplica | undefined {

@@ -19,6 +19,8 @@ export interface StreamCallerOptions {
   /** Origin of the listener that may upgrade. */
   readonly baseUrl: string;
   readonly path: string;
+  /** A local socket to connect to in place of the host and port of `baseUrl`. */
+  readonly socketPath?: string | undefined;
   /** Known to both sides and to nobody else. */
   readonly secret: Uint8Array;
   readonly parties: StreamParties;
@@ -123,12 +125,13 @@ export class StreamCaller {
   }
 
   private openWhenDue(report?: (refusal: StreamRefusal | undefined) => void): void {
-    const { now, baseUrl, path, parties, openTimeoutMs = openTimeoutMsDefault } = this.options;
+    const { now, baseUrl, path, socketPath, parties, openTimeoutMs = openTimeoutMsDefault } = this.options;
     if (this.opening !== undefined || now() < this.openAgainAt) return;
     const callerNonce = newNonce();
     const send = baseUrl.startsWith('https:') ? httpsRequest : httpRequest;
     const request = send(new URL(path, baseUrl), {
       agent: false,
+      socketPath,
       headers: {
         connection: 'Upgrade',
         upgrade: streamProtocol,
