@@ -1,10 +1,12 @@
 import { createHash } from 'node:crypto';
 
-import { StreamCaller, type ElectionState, type HostedGroup, type StreamService } from '@quorumkit/leader';
+import type { ElectionState, HostedCall, HostedGroup, StreamService } from '@quorumkit/leader';
 
 import { CacheOptionsError } from '../calls/options-error.js';
-import { LeaderTakesNoPartError } from '../instances/instance-group.js';
 import { isCall, type Answer, type Call } from '../instances/messages.js';
+import { LeaderStream } from './leader-stream.js';
+
+type Answering = (term: number, call: Call) => Promise<Answer>;
 
 /** Any process behind the leader's address may take the stream; each call says whom it is for. */
 const host = 'leader';
@@ -17,7 +19,7 @@ export class InstanceStreams {
   readonly path: string;
   private readonly purpose: string;
   private readonly secret: Uint8Array;
-  private connection: { readonly caller: StreamCaller; readonly opened: Promise<void> } | undefined;
+  private stream: LeaderStream | undefined;
 
   /** @throws CacheOptionsError */
   constructor(
@@ -36,62 +38,50 @@ export class InstanceStreams {
     this.secret = secret;
   }
 
-  service(answer: (term: number, call: Call) => Promise<Answer>): StreamService {
-    const answerBytes = async (body: Buffer): Promise<Buffer> => {
-      const { to, term, call } = JSON.parse(body.toString()) as Record<string, unknown>;
-      if (typeof term !== 'number' || !isCall(call)) throw new TypeError('the call is not understood');
-      return encode(to === this.group.config.nodeId ? await answer(term, call) : { kind: 'not-leader' });
+  service(answer: Answering): StreamService {
+    const serve = (hosted: HostedCall): void => {
+      const failed = (error: unknown): void => hosted.answer('failed', Buffer.from(String(error)));
+      try {
+        this.serve(hosted.body, answer, (bytes) => hosted.answer('ok', bytes), failed);
+      } catch (error) {
+        failed(error);
+      }
     };
-    const serve: StreamService['serve'] = (hosted) =>
-      void answerBytes(hosted.body).then(
-        (bytes) => hosted.answer('ok', bytes),
-        (error: unknown) => hosted.answer('failed', Buffer.from(String(error))),
-      );
     return { purpose: this.purpose, host, secret: this.secret, callBytesMax, callsMax, serve };
   }
 
-  async call({ leader: to, leaderUrl = '' }: ElectionState, term: number, call: Call): Promise<Answer> {
-    const { caller, opened } = (this.connection ??= this.connect(leaderUrl));
-    if (!caller.isReady) await opened;
-    const body = await new Promise<Buffer>((resolve, reject) => {
-      const fail = (why: string) => reject(new Error(`a call to the leader at ${leaderUrl} failed: ${why}`));
-      if (!caller.isReady) return fail('the stream is closed or full');
-      caller.call('', encode({ to, term, call }), {
-        answered: (head, bytes) => (head === 'ok' ? resolve(bytes) : fail(bytes.toString())),
-        failed: ({ message }) => fail(message),
-      });
-    });
-    return JSON.parse(body.toString()) as Answer;
+  call({ leader: to, leaderUrl = '' }: ElectionState, term: number, call: Call): Promise<Answer> {
+    const stream = (this.stream ??= this.connect(leaderUrl, term));
+    return new Promise<Buffer>((resolve, reject) => stream.call(encode({ to, term, call }), resolve, reject)).then(
+      decode<Answer>,
+    );
   }
 
   hangUp(): void {
-    this.connection?.caller.close();
-    this.connection = undefined;
+    this.stream?.close();
+    this.stream = undefined;
   }
 
-  private connect(url: string) {
-    const { origin, pathname } = new URL(url);
-    const caller: StreamCaller = new StreamCaller({
-      baseUrl: origin,
-      path: pathname.replace(/\/$/, '') + this.path,
-      secret: this.secret,
-      parties: { purpose: this.purpose, host, caller: 'instance' },
-      now: () => performance.now(),
-      sendsAtOnce: true,
-      onClosed: () => {
-        if (this.connection?.caller === caller) this.hangUp();
-      },
-    });
-    const opened = caller.open().then((refusal) => {
-      if (refusal === undefined) return;
-      const message = `the leader at ${url} takes no stream: ${refusal.why}`;
-      if (refusal.status === undefined || refusal.status >= 500) throw new Error(message);
-      throw new LeaderTakesNoPartError(`${message}; it runs without acrossInstances, or a proxy is in the way`);
-    });
-    return { caller, opened };
+  private serve(body: Buffer, answer: Answering, reply: (bytes: Buffer) => void, fail: (error: unknown) => void): void {
+    const { to, term, call } = decode<Record<string, unknown>>(body);
+    if (typeof term !== 'number' || !isCall(call)) throw new TypeError('the call is not understood');
+    // A caller on another machine cannot choose among the processes that share the leader's port.
+    if (this.stream?.isDirectFor(term) === true) this.stream.call(body, reply, fail);
+    else if (to === this.group.config.nodeId) answer(term, call).then((answered) => reply(encode(answered)), fail);
+    else reply(encode({ kind: 'not-leader' }));
+  }
+
+  private connect(url: string, term: number): LeaderStream {
+    const { group, path, secret, purpose } = this;
+    const parties = { purpose, host, caller: 'instance' };
+    return new LeaderStream({ group, url, term, path, secret, parties, onClosed: () => this.hangUp() });
   }
 }
 
 function encode(message: object): Buffer {
   return Buffer.from(JSON.stringify(message));
+}
+
+function decode<Message>(bytes: Buffer): Message {
+  return JSON.parse(bytes.toString()) as Message;
 }
