@@ -71,6 +71,7 @@ export class HostedGroup {
   private observer: ReplicaObserver | undefined;
   private current: GroupReplica | undefined;
   private handedOver: Promise<void> | undefined;
+  private readonly lastWork: (() => Promise<void>)[] = [];
   private isCommand: boolean;
   private neighbour: Neighbour | undefined;
   private readonly calls: GroupCalls;
@@ -319,6 +320,11 @@ export class HostedGroup {
     return this.handedOver;
   }
 
+  /** For another package whose last calls need a leader: `handOver` waits for `work`, which has to end by itself. */
+  beforeHandOver(work: () => Promise<void>): void {
+    this.lastWork.push(work);
+  }
+
   async stop(): Promise<void> {
     await this.current?.stop();
     await this.folder?.idle();
@@ -447,6 +453,8 @@ export class HostedGroup {
   }
 
   private async handOverOnce(report: (what: string, error: unknown) => void): Promise<void> {
+    for (const work of this.lastWork)
+      await work().catch((error: unknown) => report('work before the shutdown failed', error));
     const { current, config, clock } = this;
     if (current?.status === undefined) return;
     if (current.status.role === 'leader') {
