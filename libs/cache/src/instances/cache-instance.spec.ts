@@ -65,6 +65,20 @@ describe('an instance that reaches no leader', () => {
     expect(await change).toMatchObject({ result: 12, definite: false, message: expect.stringContaining('is made') });
   });
 
+  it('holds up a shutdown for waitMs at most, however much it owes', async () => {
+    const { time, link, writer, follower } = await twoInstances();
+    link.failure = new Error('the cable is cut');
+    writer.invalidate('toys/tux');
+    await time.advance(100);
+    writer.invalidate('toys/fox');
+    let hasLeft = false;
+
+    void follower.instance.leave().then(() => (hasLeft = true));
+    await time.advance(5_000);
+
+    expect(hasLeft).toBe(true);
+  });
+
   it('proceeds without waiting again where the application chose that, and tells later', async () => {
     const { time, link, writer, reader } = await twoInstances({ withoutLeader: 'proceed' });
     link.failure = new Error('the cable is cut');

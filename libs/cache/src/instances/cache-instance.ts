@@ -113,7 +113,7 @@ export class CacheInstance implements OtherInstances {
     const deadline = scheduler.now() + this.config.waitMs;
     const awaited = new Set(this.changes.open.map(({ id }) => id));
     this.standing.isEnabled = false;
-    await Promise.all([this.holder.leave(), this.reports.tellOwed()]);
+    await Promise.all([this.holder.leave(), this.tellOwedWithin(this.config.waitMs)]);
     while (this.changes.open.some(({ id }) => awaited.has(id)) && scheduler.now() < deadline)
       await this.leader.pause(retryPauseMs);
     // Otherwise the leader would take the silence for a death, and invalidate all that it has noted.
@@ -126,6 +126,14 @@ export class CacheInstance implements OtherInstances {
     this.changes.disableContext();
     this.authority?.close();
     this.leader.hangUp('the application has ended');
+  }
+
+  /** `tellOwed` alone may take twice `waitMs`: a message waits for the one before it. */
+  private tellOwedWithin(timeoutMs: number): Promise<void> {
+    return new Promise((resolve) => {
+      const cancel = this.runtime.scheduler.after(timeoutMs, resolve);
+      void this.reports.tellOwed().then(cancel).then(resolve);
+    });
   }
 
   private async beatUntilStopped(): Promise<void> {

@@ -1,7 +1,10 @@
 import 'reflect-metadata';
+import { setTimeout as sleep } from 'node:timers/promises';
+
 import { describe, expect, it } from '@jest/globals';
-import type { DynamicModule } from '@nestjs/common';
+import { Injectable, type DynamicModule, type Provider } from '@nestjs/common';
 import { Test } from '@nestjs/testing';
+import { OnDeposed } from '@quorumkit/leader';
 import { LeaderTestingModule } from '@quorumkit/leader/testing';
 import { Registry } from 'prom-client';
 
@@ -10,11 +13,11 @@ import { CoherentCacheModule } from '../module/coherent-cache.module.js';
 import { CoherentCache } from '../serving/coherent-cache.service.js';
 import { acrossInstances } from './across-instances.js';
 
-async function start(others: DynamicModule[], options: InstanceOptions = {}) {
+async function start(others: DynamicModule[], options: InstanceOptions = {}, providers: Provider[] = []) {
   const metrics = new Registry();
   const instances = acrossInstances({ waitMs: 600_000, ...options });
   const imports = [CoherentCacheModule.forRoot({ instances, metrics }), ...others];
-  return { app: await (await Test.createTestingModule({ imports }).compile()).init(), metrics };
+  return { app: await (await Test.createTestingModule({ imports, providers }).compile()).init(), metrics };
 }
 
 describe('acrossInstances', () => {
@@ -29,6 +32,28 @@ describe('acrossInstances', () => {
     expect(because).toContain('serve: false');
     expect(text).toContain('cache_instance_state{cache="cache",state="tells_only"} 1');
     expect(text).toContain('cache_changes_total{cache="cache",outcome="acknowledged"} 1');
+  });
+
+  it('has a change under way confirmed before a shutdown ends the leadership, also where a hook brings that forward', async () => {
+    const events: string[] = [];
+    @Injectable()
+    class Hooks {
+      @OnDeposed()
+      deposed() {
+        events.push('deposed');
+      }
+    }
+    const { app } = await start([LeaderTestingModule.forGroups()], {}, [Hooks]);
+    const cache = app.get(CoherentCache);
+    while (!cache.stats().leaseInForce) await sleep(1);
+    const change = cache.mutate('toys/tux', async () => {
+      while (cache.stats().leaseInForce) await sleep(1);
+      events.push('committed');
+    });
+
+    await Promise.all([app.close(), change]);
+
+    expect(events).toEqual(['committed', 'deposed']);
   });
 
   it('does not start without a LeaderModule', async () => {

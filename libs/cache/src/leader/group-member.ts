@@ -1,7 +1,7 @@
 import { Server } from 'node:http';
 import { Server as TlsServer } from 'node:https';
 
-import { Logger, type OnApplicationShutdown, type OnModuleDestroy, type OnModuleInit } from '@nestjs/common';
+import { Logger, type OnApplicationShutdown, type OnModuleInit } from '@nestjs/common';
 import { HttpAdapterHost, type ModuleRef } from '@nestjs/core';
 import type { ElectionState, HostedGroup } from '@quorumkit/leader';
 import { distinctUntilChanged, type Subscription } from 'rxjs';
@@ -18,7 +18,7 @@ import { findGroup } from './find-group.js';
 import { InstanceStreams } from './instance-streams.js';
 
 /** Runs a `CacheInstance` on a group of `LeaderModule`, from the application's start to its end. */
-export class GroupMember implements InstanceGroup, OnModuleInit, OnModuleDestroy, OnApplicationShutdown {
+export class GroupMember implements InstanceGroup, OnModuleInit, OnApplicationShutdown {
   private readonly instance: CacheInstance;
   private joined: { readonly group: HostedGroup; readonly streams: InstanceStreams; state: ElectionState } | undefined;
   private following: Subscription | undefined;
@@ -40,6 +40,8 @@ export class GroupMember implements InstanceGroup, OnModuleInit, OnModuleDestroy
     const streams = new InstanceStreams(group, this.runtime.config.name);
     const service = streams.service((term, call) => instance.answer(term, call));
     groups.memberStreams.add(group, streams.path, service);
+    // No hook of Nest would do: a provider with jobs brings the hand-over forward to its own `onModuleDestroy`.
+    group.beforeHandOver(() => instance.leave());
     const joined = (this.joined = { group, streams, state: group.election.state() });
     this.following = group.election.state$.pipe(distinctUntilChanged(namesSameLeader)).subscribe((state) => {
       joined.state = state;
@@ -50,11 +52,6 @@ export class GroupMember implements InstanceGroup, OnModuleInit, OnModuleDestroy
       if (group.isObserver) void instance.leave();
       instance.start();
     });
-  }
-
-  /** The first hook of a shutdown: the group still has its leader. */
-  onModuleDestroy(): Promise<void> {
-    return this.instance.leave();
   }
 
   onApplicationShutdown(): void {
