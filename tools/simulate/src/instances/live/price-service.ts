@@ -10,7 +10,6 @@ import { postgres } from '@quorumkit/leader/postgres';
 import { PriceTable } from './price-table.js';
 
 @Controller('toys')
-@UseInterceptors(CacheInterceptor)
 class ToysController {
   constructor(
     private readonly cache: CoherentCache,
@@ -18,6 +17,7 @@ class ToysController {
   ) {}
 
   @Get(':id')
+  @UseInterceptors(CacheInterceptor)
   @Cached()
   toy(@Param('id') id: string) {
     return this.prices.read(id);
