@@ -38,7 +38,17 @@ export async function installWithYarn(folder: string, yarn: string, application:
   await run(folder, yarn, 'install', '--no-immutable');
 }
 
-export function copyFixtures(name: 'both' | 'nest11' | 'nest12', folder: string): void {
+/** From `src` to `dist`, as ES modules. */
+export async function compile(application: string, options: Readonly<Record<string, unknown>> = {}): Promise<void> {
+  const compilerOptions = {
+    ...{ module: 'nodenext', target: 'es2023', strict: true, types: ['node'], rootDir: 'src', outDir: 'dist' },
+    ...{ experimentalDecorators: true, emitDecoratorMetadata: true, ...options },
+  };
+  writeFileSync(join(application, 'tsconfig.json'), JSON.stringify({ compilerOptions }));
+  await run(application, process.execPath, join(checkout, 'node_modules/typescript7/bin/tsc'));
+}
+
+export function copyFixtures(name: 'both' | 'nest11' | 'nest12' | 'transactions', folder: string): void {
   cpSync(join(checkout, 'apps/packages-e2e/fixtures', name), folder, { recursive: true });
 }
 

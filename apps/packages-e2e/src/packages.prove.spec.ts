@@ -4,8 +4,10 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { freePort, hasPostgres } from '@quorumkit/leader/testing';
 import { aloneInItsGroup, expectThreeToCountTogether, expectToCountOnAfterAKill, untilTrue } from './counting.js';
-import { expectThreeToShowEachChange } from './equal-instances.js';
+import { describeEqualInstances, expectThreeToShowEachChange } from './equal-instances/describe-equal-instances.js';
+import { instancesProgram } from './equal-instances/manual-programs.js';
 import {
+  compile,
   copyFixtures,
   installInto,
   installWithYarn,
@@ -13,11 +15,10 @@ import {
   readText,
   replaceOnce,
 } from './fresh-application.js';
-import { checkout, programsIn } from './readme-programs.js';
+import { programsIn } from './readme-programs.js';
 import { expectJobsToOutliveAKill } from './recorded-jobs.js';
 import { run, RunningProgram } from './run.js';
 
-const compiler = join(checkout, 'node_modules/typescript7/bin/tsc');
 const common = [
   ...['reflect-metadata@0.2', 'rxjs@7', 'cache-manager@7', 'keyv@5', '@types/node@20'],
   ...['@nestjs/throttler@6', '@opentelemetry/sdk-trace-node@2'],
@@ -59,20 +60,11 @@ describe('a NestJS 12 application of ES modules', () => {
     copyFixtures('nest12', join(application, 'src'));
     await writeFile(join(application, 'src/job.ts'), onLoopback(programsIn('libs/leader/README.md')[0]));
     await writeFile(join(application, 'src/counter.ts'), onLoopback(counterProgram()));
-    await writeFile(join(application, 'src/instances.ts'), programsIn('docs/cache-instances.md').join(''));
+    await writeFile(join(application, 'src/instances.ts'), instancesProgram);
     await writeFile(join(application, 'src/nightly.ts'), programsIn('docs/jobs.md')[0] ?? '');
     for (const [index, program] of programsIn('libs/cache/README.md').entries())
       await writeFile(join(application, `src/cache-${index + 1}.ts`), program);
-    await writeFile(
-      join(application, 'tsconfig.json'),
-      JSON.stringify({
-        compilerOptions: {
-          ...{ module: 'nodenext', target: 'es2023', strict: true, types: ['node'], rootDir: 'src', outDir: 'dist' },
-          ...{ experimentalDecorators: true, emitDecoratorMetadata: true },
-        },
-      }),
-    );
-    await run(application, process.execPath, compiler);
+    await compile(application);
   });
 
   it("runs the leader package's first example, which leads", async () => {
@@ -154,13 +146,6 @@ describe('a NestJS 12 application of ES modules', () => {
     }
   });
 
-  (hasPostgres ? it : it.skip)(
-    'runs three instances of the program for one database, and kills their leader',
-    async () => {
-      await expectThreeToShowEachChange(application, 'dist/instances.js');
-    },
-  );
-
   it('shows no product from before a sale, on Fastify and on Express', async () => {
     const seen = await run(application, process.execPath, 'dist/sale.js');
 
@@ -185,12 +170,23 @@ describe('a NestJS 12 application of ES modules', () => {
   });
 });
 
+(hasPostgres ? describe : describe.skip)('equal instances on one database', () => {
+  describeEqualInstances(() => ({ folder, libraries }));
+});
+
 describe('a NestJS 11 application as `nest new` makes it', () => {
   let application: string;
   beforeAll(async () => {
     const nest = ['common', 'core', 'platform-express', 'testing', 'cli'].map((name) => `@nestjs/${name}@11`);
     const testing = ['jest@30', 'ts-jest@29', 'typescript@5', '@types/jest@30', '@types/express@5'];
-    await installInto(join(folder, 'nest11'), {}, [...nest, ...common, ...testing, ...libraries]);
+    await installInto(join(folder, 'nest11'), {}, [
+      ...nest,
+      ...common,
+      ...testing,
+      'pg@8',
+      '@types/pg@8',
+      ...libraries,
+    ]);
     // The application finds the packages in the folder above: one installation instead of two.
     await run(
       join(folder, 'nest11'),
@@ -208,6 +204,7 @@ describe('a NestJS 11 application as `nest new` makes it', () => {
     copyFixtures('both', join(application, 'src'));
     copyFixtures('nest11', join(application, 'src'));
     await writeFile(join(application, 'src/counter.ts'), asCommonJs(onLoopback(counterProgram())));
+    await writeFile(join(application, 'src/instances.ts'), asCommonJs(instancesProgram));
     await run(application, 'npx', 'nest', 'build');
   });
 
@@ -221,6 +218,10 @@ describe('a NestJS 11 application as `nest new` makes it', () => {
 
   it('retries a job that fails twice, and one whose leader is killed, in the trace of whoever asked', async () => {
     await expectJobsToOutliveAKill(application);
+  });
+
+  (hasPostgres ? it : it.skip)('runs three instances on one database, and kills their leader', async () => {
+    await expectThreeToShowEachChange(application, 'dist/instances.js');
   });
 
   it('finds the types with the older settings of `nest new`, which know no `exports`', async () => {

@@ -3,11 +3,20 @@ import { join } from 'node:path';
 
 export const checkout = join(import.meta.dirname, '../../..');
 
-/** The examples of a page that are whole programs: they import what they use. The others are parts of one. */
+/** The examples of a page that import what they use. The others are parts of a program. */
 export function programsIn(page: string): readonly string[] {
-  const text = readFileSync(join(checkout, page), 'utf8');
-  const blocks = [...text.matchAll(/```(?:ts|js)\n(.*?)```/gs)].map(([, code = '']) => code);
-  const programs = blocks.filter((code) => code.startsWith('import '));
+  const programs = examplesIn(page).filter((code) => code.startsWith('import '));
   if (programs.length === 0) throw new Error(`${page} has no example that is a whole program.`);
   return programs;
+}
+
+export function exampleWith(page: string, text: string): string {
+  const [example, ...others] = examplesIn(page).filter((code) => code.includes(text));
+  if (example === undefined || others.length > 0) throw new Error(`${page} must have one example with "${text}".`);
+  return example;
+}
+
+function examplesIn(page: string): readonly string[] {
+  const text = readFileSync(join(checkout, page), 'utf8');
+  return [...text.matchAll(/```(?:ts|js|sql)\n(.*?)```/gs)].map(([, code = '']) => code);
 }

@@ -1,0 +1,151 @@
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
+import { freePort } from '@quorumkit/leader/testing';
+import { untilTrue } from '../counting.js';
+import { compile, copyFixtures, installInto } from '../fresh-application.js';
+import { run } from '../run.js';
+import { instancesProgram, linesOfTheManual, programWithOutsideWrites, trigger } from './manual-programs.js';
+import { Shop } from './shop.js';
+
+const packages = [
+  ...['common', 'core', 'platform-express'].map((name) => `@nestjs/${name}@12`),
+  ...['reflect-metadata@0.2', 'rxjs@7', '@types/node@20', 'pg@8', '@types/pg@8'],
+  ...['typeorm@1', 'drizzle-orm@0.45', 'prisma@7', '@prisma/client@7', '@prisma/adapter-pg@7'],
+];
+
+/** Three instances: a price is changed on one and read on all, before and after the leader is killed. */
+export async function expectThreeToShowEachChange(application: string, program: string): Promise<void> {
+  const shop = await Shop.open(application, program);
+  try {
+    for (let count = 0; count < 3; count += 1) await shop.start();
+    await shop.expectChangeEverywhere(12);
+
+    await shop.untilAllCache();
+    await untilTrue(() => shop.killLeader());
+    await shop.expectChangeEverywhere(14);
+    await shop.untilAllCache();
+  } finally {
+    await shop.close();
+  }
+}
+
+/** All that `docs/cache-instances.md` shows, in one application. */
+export function describeEqualInstances(packed: () => { folder: string; libraries: readonly string[] }): void {
+  let application: string;
+  let shop: Shop;
+  beforeAll(async () => {
+    const { folder, libraries } = packed();
+    application = join(folder, 'instances');
+    // Prisma's scripts download an engine for migrations, which its client does not need.
+    await installInto(application, { type: 'module' }, ['--ignore-scripts', ...packages, ...libraries]);
+    copyFixtures('transactions', join(application, 'src'));
+    await writeFile(join(application, 'src/instances.ts'), instancesProgram);
+    await writeFile(join(application, 'src/outside-writes.ts'), programWithOutsideWrites());
+    await writeFile(join(application, 'src/lines-of-the-manual.ts'), linesOfTheManual());
+    const offline = ['CHECKPOINT_DISABLE=1', `PRISMA_SCHEMA_ENGINE_BINARY=${process.execPath}`];
+    await run(application, 'env', ...offline, 'npx', 'prisma', 'generate', '--schema', 'src/schema.prisma');
+    // Drizzle's declarations name every database that it knows.
+    await compile(application, { skipLibCheck: true });
+  });
+
+  it('show each change on all three, also when their leader is killed', async () => {
+    await expectThreeToShowEachChange(application, 'dist/instances.js');
+  });
+
+  it('reach a leader although another process answers at its port', async () => {
+    const PORT = `${await freePort()}`;
+    const sharing = await Shop.open(application, 'dist/instances.js');
+    try {
+      // As among the workers of a cluster, but without their luck: no connection ever goes to the leader.
+      await sharing.start({ LEADER_URL: `http://127.0.0.1:${PORT}` });
+      await sharing.start({ PORT });
+      await sharing.start();
+
+      await sharing.expectChangeEverywhere(12);
+    } finally {
+      await sharing.close();
+    }
+  });
+
+  describe('after a transaction', () => {
+    let price = 10;
+    beforeAll(async () => {
+      shop = await Shop.open(application, 'dist/transactions.js');
+      for (let count = 0; count < 3; count += 1) await shop.start();
+    });
+    afterAll(() => shop.close());
+
+    describe.each(['TypeORM', 'Prisma', 'Drizzle', 'pg'])('of %s', (client) => {
+      it.each([
+        ...(client === 'pg' ? [] : [['is as in the manual', 'new', 200] as const]),
+        ['commits', 'new', 200],
+        ['rolls back', 'old', 409],
+        ['throws after its commit', 'new', 409],
+        ['has a change inside', 'new', 200],
+      ])('that %s show the %s price', async (manner, shown, status) => {
+        await shop.untilAllCache();
+        const before = await shop.prices();
+        price += 1;
+
+        const answer = await shop.change({ client, manner, price, reader: shop.urls[1] });
+
+        expect(answer.status).toBe(status);
+        expect(await shop.prices()).toEqual(shown === 'new' ? [price] : before);
+      });
+    });
+  });
+
+  describe('show a write that went past the cache', () => {
+    afterEach(() => shop.close());
+
+    async function threeThatCache(settingsOfTheLast = {}): Promise<void> {
+      shop = await Shop.open(application, 'dist/outside-writes.js');
+      for (const settings of [{}, {}, settingsOfTheLast]) await shop.start(settings);
+      await shop.untilAllCache();
+    }
+    const untilAllShow = (price: number) => untilTrue(async () => String(await shop.prices()) === String(price));
+
+    it('when a DELETE at one of them is answered', async () => {
+      const INTERNAL_PORT = `${await freePort()}`;
+      const internal = `http://127.0.0.1:${INTERNAL_PORT}/cache`;
+      await threeThatCache({ INTERNAL_PORT });
+      await untilTrue(async () => (await fetch(`${internal}/explain/toys/tux`)).ok);
+      await shop.query('update toys set price = 12');
+
+      const answer = await fetch(`${internal}/toys/tux`, { method: 'DELETE' });
+
+      expect(answer.status).toBe(204);
+      expect(await shop.prices()).toEqual([12]);
+    });
+
+    it('when a command has made it', async () => {
+      await threeThatCache();
+
+      await shop.run({ LEADER_OBSERVER: 'true', PRICE: '12' }).printed('the price is changed');
+
+      expect(await shop.prices()).toEqual([12]);
+    });
+
+    it('after a trigger has told of it, also to the next leader', async () => {
+      await threeThatCache();
+      await shop.query(trigger);
+
+      await shop.query('update toys set price = 12');
+      await untilAllShow(12);
+      await untilTrue(() => shop.killLeader());
+      await shop.untilAllCache();
+      await shop.query('update toys set price = 14');
+
+      await untilAllShow(14);
+    });
+
+    it('after a notification that is no key', async () => {
+      await threeThatCache();
+
+      await shop.query('update toys set price = 12; notify cache');
+
+      await untilAllShow(12);
+    });
+  });
+}

@@ -1,0 +1,94 @@
+import { expect } from '@jest/globals';
+import { freePort, startPostgres, type TestServer } from '@quorumkit/leader/testing';
+import pg from 'pg';
+import { untilTrue } from '../counting.js';
+import { RunningProgram } from '../run.js';
+
+const secret = 'known-to-three-instances';
+
+type Settings = Readonly<Record<string, string>>;
+
+/** Instances of a program like that of `docs/cache-instances.md`, on a PostgreSQL of their own with one toy. */
+export class Shop {
+  private readonly running = new Map<string, RunningProgram>();
+
+  private constructor(
+    private readonly application: string,
+    private readonly program: string,
+    private readonly database: TestServer,
+  ) {}
+
+  static async open(application: string, program: string): Promise<Shop> {
+    const shop = new Shop(application, program, await startPostgres());
+    await shop.query("create table toys (name text primary key, price int); insert into toys values ('tux', 10)");
+    return shop;
+  }
+
+  get urls(): readonly string[] {
+    return [...this.running.keys()];
+  }
+
+  /** Resolves when the instance caches. The first one leads. */
+  async start(settings: Settings = {}): Promise<void> {
+    const PORT = settings['PORT'] ?? `${await freePort()}`;
+    const url = `http://127.0.0.1:${PORT}`;
+    const instance = this.run({ PORT, LEADER_URL: url, ...settings });
+    this.running.set(url, instance);
+    await instance.printed('successfully started');
+    await untilTrue(async () => (await read(url)).isHit);
+  }
+
+  run(settings: Settings): RunningProgram {
+    const all = { LEADER_SECRET: secret, DATABASE_URL: this.database.url, ...settings };
+    return new RunningProgram(this.application, process.execPath, [this.program], all);
+  }
+
+  async query(text: string): Promise<void> {
+    const client = new pg.Client(this.database.url);
+    await client.connect();
+    await client.query(text).finally(() => client.end());
+  }
+
+  async untilAllCache(): Promise<void> {
+    for (const url of this.urls) await untilTrue(async () => (await read(url)).isHit);
+  }
+
+  /** Each price that an instance shows, once. */
+  async prices(): Promise<readonly number[]> {
+    return [...new Set(await Promise.all(this.urls.map(async (url) => (await read(url)).price)))];
+  }
+
+  /** At the instance that started last. */
+  change(body: object): Promise<Response> {
+    const headers = { 'content-type': 'application/json' };
+    return fetch(`${this.urls.at(-1)}/toys/tux`, { method: 'PUT', headers, body: JSON.stringify(body) });
+  }
+
+  /** A change is refused, or not acknowledged, while there is no leader. */
+  async expectChangeEverywhere(price: number): Promise<void> {
+    await untilTrue(async () => (await this.change({ price })).ok);
+    expect(await this.prices()).toEqual([price]);
+  }
+
+  /** False: nobody leads. */
+  async killLeader(): Promise<boolean> {
+    for (const [url, instance] of this.running) {
+      const status = await fetch(`${url}/leader/status`, { headers: { 'x-leader-secret': secret } });
+      if (((await status.json()) as { role: string }).role !== 'leader') continue;
+      await instance.end('SIGKILL');
+      return this.running.delete(url);
+    }
+    return false;
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([...this.running.values()].map((instance) => instance.end('SIGTERM')));
+    await this.database.dispose();
+  }
+}
+
+async function read(url: string): Promise<{ readonly price: number; readonly isHit: boolean }> {
+  const answer = await fetch(`${url}/toys/tux`);
+  const { price } = (await answer.json()) as { price: number };
+  return { price, isHit: String(answer.headers.get('cache-status')).includes('; hit') };
+}
