@@ -1,18 +1,18 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { hasPostgres } from '@quorumkit/leader/testing';
-import { PriceFleet, PriceTraffic } from '@toystore/simulate/instances';
-import { cpuMicrosOf } from './cpu-time.js';
+import { PriceFleet } from '@toystore/simulate/instances';
 import { median, round, spread } from './figures.js';
+import { MachineSpeed } from './machine-speed.js';
 import type { Measurement } from './measurement.js';
+import { hitMicros, timePhase, warmUp, warmUpChanges, type Phase } from './price-phases.js';
 import { startRedis, type RedisServer } from './redis-server.js';
 
-const phaseMs = 2_000;
-/** Before that, a change measures the compiler. */
-const warmUpChanges = 8_000;
-const warmUpMsMax = 120_000;
-/** Not timed: what the load before has left (the async context of `mutate`, its estimate of a write) has to wear off. */
-const leadInMs = 1_000;
-const busyLoad = { depth: 20, writers: 2, writerPauseMs: 20 };
+const size = 5;
+/** For a moment in which the machine is quick. */
+const patienceMs = 3_000;
+const loads = {
+  busy: { depth: 20, writers: 2, writerPauseMs: 20 },
+  quiet: { depth: 0, writers: 1, writerPauseMs: 5 },
+} as const;
 const program = new URL('instances-server.js', import.meta.url);
 const engines = [
   { engine: 'folders', where: "in members' folders", overlap: true, changeRatioMax: 1.5 },
@@ -20,90 +20,109 @@ const engines = [
   { engine: 'folders', where: "in members' folders, with overlap: false", overlap: false, changeRatioMax: undefined },
 ] as const;
 
-/** What one way of caching did in one round. */
-type Sample = Record<'reads' | 'readsPerSecond' | 'stale' | 'failed' | 'busyChangeMs' | 'quietChangeMs', number>;
+type Load = keyof typeof loads;
 
-interface Phase {
-  readonly counts: PriceTraffic['counts'];
-  readonly readsPerSecond: number;
-  readonly changeMs: number;
+/** One way of caching, and what it did in each round. */
+interface Contestant extends Record<Load, Phase[]> {
+  readonly name: string;
+  readonly path: string;
+}
+
+interface Rounds {
+  readonly contestants: readonly [ours: Contestant, none: Contestant, ...others: Contestant[]];
+  readonly hitRatios: number[];
+  readonly speeds: number[];
 }
 
 interface Bench {
   readonly five: PriceFleet;
-  /** One process with a cache that knows of no others. */
+  /** As many processes, whose caches know of no others. */
   readonly alone: PriceFleet;
+  readonly machine: MachineSpeed;
   readonly redis: RedisServer | undefined;
   readonly rounds: number;
 }
 
-export async function benchInstances({ rounds = 7 } = {}): Promise<readonly Measurement[]> {
+export async function benchInstances({ rounds = 25 } = {}): Promise<readonly Measurement[]> {
   if (!hasPostgres) {
     const conditions = 'Not measured: PostgreSQL is not installed (postgres, initdb).';
     return [{ title: 'Five instances', conditions, columns: [], rows: [], goals: [] }];
   }
   const redis = await startRedis();
   const shared = { program, environment: { REDIS_URL: redis?.url ?? '' } };
+  const machine = new MachineSpeed();
   const measurements: Measurement[] = [];
   try {
-    await PriceFleet.during({ ...shared, engine: 'none', size: 1 }, async (alone) => {
+    await PriceFleet.during({ ...shared, engine: 'none', size }, async (alone) => {
+      // What a process has run before decides how well a hit is compiled.
+      for (const path of ['/toys', '/uncached', ...(redis ? ['/redis'] : [])])
+        await warmUp(alone.ports, path, loads.busy);
       for (const each of engines) {
         const environment = { ...shared.environment, OVERLAP: String(each.overlap) };
-        const options = { program, environment, engine: each.engine, size: 5 };
-        measurements.push(await PriceFleet.during(options, (five) => measure({ five, alone, redis, rounds }, each)));
+        const options = { program, environment, engine: each.engine, size };
+        const bench = { alone, machine, redis: each.overlap ? redis : undefined, rounds };
+        measurements.push(report(await PriceFleet.during(options, (five) => measure({ ...bench, five })), each, redis));
       }
     });
   } finally {
     redis?.stop();
+    await machine.stop();
   }
   return measurements;
 }
 
-async function measure(
-  { five, alone, redis, rounds }: Bench,
-  { where, overlap, changeRatioMax }: (typeof engines)[number],
-): Promise<Measurement> {
-  const contestant = (name: string, path: string) => ({ name, path, samples: [] as Sample[] });
-  const [ours, none] = [contestant('this cache', '/toys'), contestant('no cache', '/uncached')];
-  const all = [ours, none, ...(redis && overlap ? [contestant(`cache-manager, ${redis.program}`, '/redis')] : [])];
-  const hitRatios: number[] = [];
-  for (const { path } of all) await warmUp(five.ports, path);
-  // Round 0 warms up the rest.
-  for (let count = 0; count <= rounds; count += 1) {
-    for (const { path, samples } of all) {
-      const taken = await sample(five.ports, path);
-      if (count > 0) samples.push(taken);
+async function measure({ five, alone, machine, redis, rounds }: Bench): Promise<Rounds> {
+  const contestant = (name: string, path: string): Contestant => ({ name, path, busy: [], quiet: [] });
+  const others = redis === undefined ? [] : [contestant(`cache-manager, ${redis.program}`, '/redis')];
+  const contestants = [contestant('this cache', '/toys'), contestant('no cache', '/uncached'), ...others] as const;
+  const measured: Rounds = { contestants, hitRatios: [], speeds: [] };
+  for (const { path } of contestants) await warmUp(five.ports, path, loads.busy);
+  for (let count = 0; count < rounds; count += 1) {
+    // What is compared follows within a second or two: the speed of a shared machine does not last longer.
+    for (const load of ['busy', 'quiet'] as const) {
+      measured.speeds.push(await machine.untilIdle(patienceMs));
+      for (const each of contestants)
+        each[load].push(await timePhase({ ports: five.ports, path: each.path, ...loads[load] }));
     }
-    const hitRatio = (await hitMicros(five)) / (await hitMicros(alone));
-    if (count > 0) hitRatios.push(hitRatio);
+    measured.hitRatios.push((await hitMicros(five, count % size)) / (await hitMicros(alone, count % size)));
   }
-  const ratios = (samples: readonly Sample[], figure: keyof Sample) =>
-    samples.map((each, at) => each[figure] / (none.samples[at] as Sample)[figure]);
-  const changeGoal = (when: string, figure: keyof Sample) => {
+  return measured;
+}
+
+function report(
+  { contestants, hitRatios, speeds }: Rounds,
+  { where, changeRatioMax }: (typeof engines)[number],
+  redis: RedisServer | undefined,
+): Measurement {
+  const [ours, none] = contestants;
+  const ratios = (of: Contestant, load: Load) =>
+    of[load].map(({ changeMs }, at) => changeMs / (none[load][at] as Phase).changeMs);
+  const changeGoal = (load: Load) => {
     if (changeRatioMax === undefined) return [];
-    const measured = ratios(ours.samples, figure);
-    const goal = `a change ${when} takes at most ${changeRatioMax} times an uncached one`;
+    const measured = ratios(ours, load);
+    const goal = `a change on ${load} instances takes at most ${changeRatioMax} times an uncached one`;
     return [{ goal, measured: spread(measured), met: median(measured) <= changeRatioMax }];
   };
-  const changeCell = (samples: readonly Sample[], figure: keyof Sample) =>
-    `${round(median(samples.map((each) => each[figure])), 2)} (${round(median(ratios(samples, figure)), 2)})`;
-  const stale = sum(ours.samples, 'stale');
+  const changeCell = (of: Contestant, load: Load) =>
+    `${round(median(of[load].map(({ changeMs }) => changeMs)), 2)} (${round(median(ratios(of, load)), 2)})`;
+  const stale = total(ours, 'stale');
   return {
     title: `Five instances on one database, the group's log ${where}`,
     conditions:
-      `20 prices; medians of ${rounds} rounds in turns, after ${warmUpChanges} changes of each. Busy: 20 pipelined reads under way at each instance, and two writers ` +
-      'that pause 20 ms. Quiet: one writer, and each change read once everywhere. ' +
+      `20 prices; medians of ${hitRatios.length} rounds in turns, after ${warmUpChanges} changes of each, while the machine did ${spread(speeds)} million steps a second of a fixed computation. ` +
+      'Busy: 20 pipelined reads under way at each instance, and two writers that pause 20 ms. ' +
+      'Quiet: one writer, and each change read once everywhere. ' +
       (redis
         ? 'cache-manager: wrap for 1 s, del after each change.'
         : 'Neither valkey-server nor redis-server is installed.'),
     columns: ['', 'reads/s', 'change p50 ms (uncached = 1), busy', 'quiet', 'stale answers', 'failed'],
-    rows: all.map(({ name, samples }) => [
-      name,
-      round(median(samples.map((each) => each.readsPerSecond)), 0),
-      changeCell(samples, 'busyChangeMs'),
-      changeCell(samples, 'quietChangeMs'),
-      `${sum(samples, 'stale')} of ${sum(samples, 'reads')}`,
-      sum(samples, 'failed'),
+    rows: contestants.map((each) => [
+      each.name,
+      round(median(each.busy.map(({ readsPerSecond }) => readsPerSecond)), 0),
+      changeCell(each, 'busy'),
+      changeCell(each, 'quiet'),
+      `${total(each, 'stale')} of ${total(each, 'reads')}`,
+      total(each, 'failedReads') + total(each, 'failedChanges'),
     ]),
     goals: [
       { goal: 'no stale answer', measured: String(stale), met: stale === 0 },
@@ -112,57 +131,12 @@ async function measure(
         measured: spread(hitRatios),
         met: median(hitRatios) <= 1.1,
       },
-      ...changeGoal('on busy instances', 'busyChangeMs'),
-      ...changeGoal('on quiet instances', 'quietChangeMs'),
+      ...changeGoal('busy'),
+      ...changeGoal('quiet'),
     ],
   };
 }
 
-async function warmUp(ports: readonly number[], path: string): Promise<void> {
-  for (let count = 0; count < 2; count += 1) await phase(new PriceTraffic({ ports, path, ...busyLoad }));
-  const deadline = performance.now() + warmUpMsMax;
-  const traffic = new PriceTraffic({ ports, path, depth: 0, writers: 3, writerPauseMs: 0 });
-  while (traffic.counts.changes < warmUpChanges && performance.now() < deadline) await sleep(100);
-  await traffic.stop();
-}
-
-async function sample(ports: readonly number[], path: string): Promise<Sample> {
-  const busy = await steadily(new PriceTraffic({ ports, path, ...busyLoad }));
-  const quiet = await steadily(new PriceTraffic({ ports, path, depth: 0, writers: 1, writerPauseMs: 5 }));
-  return {
-    reads: busy.counts.reads + quiet.counts.reads,
-    readsPerSecond: busy.readsPerSecond,
-    stale: busy.counts.stale + quiet.counts.stale,
-    failed: busy.counts.failedReads + busy.counts.failedChanges + quiet.counts.failedChanges,
-    busyChangeMs: busy.changeMs,
-    quietChangeMs: quiet.changeMs,
-  };
-}
-
-/** The counts, of stale answers too, include the lead-in. */
-async function steadily(traffic: PriceTraffic): Promise<Phase> {
-  await sleep(leadInMs);
-  const before = { ...traffic.counts, at: performance.now() };
-  const { counts, changeMs } = await phase(traffic);
-  const readsPerSecond = ((counts.reads - before.reads) * 1_000) / (performance.now() - before.at);
-  return { counts, readsPerSecond, changeMs: median(changeMs.slice(before.changes)) };
-}
-
-/** Of the first instance, with all else that its process does meanwhile. */
-async function hitMicros({ instances, ports }: PriceFleet): Promise<number> {
-  const pid = instances[0]?.process?.pid as number;
-  const before = cpuMicrosOf(pid);
-  const load = { ports: ports.slice(0, 1), path: '/toys', depth: 100, writers: 0, writerPauseMs: 0 };
-  const { counts } = await phase(new PriceTraffic(load));
-  return (cpuMicrosOf(pid) - before) / counts.reads;
-}
-
-async function phase(traffic: PriceTraffic): Promise<PriceTraffic> {
-  await sleep(phaseMs);
-  await traffic.stop();
-  return traffic;
-}
-
-function sum(samples: readonly Sample[], figure: keyof Sample): number {
-  return samples.reduce((total, each) => total + each[figure], 0);
+function total({ busy, quiet }: Contestant, count: keyof Phase['counts']): number {
+  return [...busy, ...quiet].reduce((sum, { counts }) => sum + counts[count], 0);
 }

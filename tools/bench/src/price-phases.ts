@@ -1,0 +1,58 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { PriceTraffic, type PriceFleet, type TrafficOptions } from '@toystore/simulate/instances';
+import { cpuMicrosOf } from './cpu-time.js';
+import { median } from './figures.js';
+
+const phaseMs = 600;
+/** Not timed: what the load before has left (the async context of `mutate`, its estimate of a write) has to wear off. */
+const leadInMs = 700;
+const loadAllMs = 100;
+const warmUpReadsMs = 4_000;
+const warmUpMsMax = 120_000;
+
+/** Before that, a change measures the compiler. */
+export const warmUpChanges = 8_000;
+
+export interface Phase {
+  /** With those of the lead-in, stale answers too. */
+  readonly counts: PriceTraffic['counts'];
+  readonly readsPerSecond: number;
+  readonly changeMs: number;
+}
+
+export async function warmUp(
+  ports: readonly number[],
+  path: string,
+  reads: Omit<TrafficOptions, 'ports' | 'path'>,
+): Promise<void> {
+  await stopAfter(warmUpReadsMs, new PriceTraffic({ ports, path, ...reads }));
+  const deadline = performance.now() + warmUpMsMax;
+  const traffic = new PriceTraffic({ ports, path, depth: 0, writers: 3, writerPauseMs: 0 });
+  while (traffic.counts.changes < warmUpChanges && performance.now() < deadline) await sleep(100);
+  await traffic.stop();
+}
+
+export async function timePhase(load: TrafficOptions): Promise<Phase> {
+  const traffic = new PriceTraffic(load);
+  await sleep(leadInMs);
+  const before = { ...traffic.counts, at: performance.now() };
+  const { counts, changeMs } = await stopAfter(phaseMs, traffic);
+  const readsPerSecond = ((counts.reads - before.reads) * 1_000) / (performance.now() - before.at);
+  return { counts, readsPerSecond, changeMs: median(changeMs.slice(before.changes)) };
+}
+
+/** CPU time of a hit at one instance, with all else that its process does meanwhile. */
+export async function hitMicros({ instances, ports }: PriceFleet, at: number): Promise<number> {
+  const pid = instances[at]?.process?.pid as number;
+  const load = { ports: ports.slice(at, at + 1), path: '/toys', depth: 100, writers: 0, writerPauseMs: 0 };
+  await stopAfter(loadAllMs, new PriceTraffic(load));
+  const before = cpuMicrosOf(pid);
+  const { counts } = await stopAfter(phaseMs, new PriceTraffic(load));
+  return (cpuMicrosOf(pid) - before) / counts.reads;
+}
+
+async function stopAfter(lastsMs: number, traffic: PriceTraffic): Promise<PriceTraffic> {
+  await sleep(lastsMs);
+  await traffic.stop();
+  return traffic;
+}
