@@ -77,6 +77,8 @@ async function measure({ five, alone, machine, redis, rounds }: Bench): Promise<
   const contestants = [contestant('this cache', '/toys'), contestant('no cache', '/uncached'), ...others] as const;
   const measured: Rounds = { contestants, hitRatios: [], speeds: [] };
   for (const { path } of contestants) await warmUp(five.ports, path, loads.busy);
+  // A process that has idled compiles its hits anew, which would count against it.
+  for (const fleet of [alone, five]) for (let at = 0; at < size; at += 1) await hitMicros(fleet, at);
   for (let count = 0; count < rounds; count += 1) {
     // What is compared follows within a second or two: the speed of a shared machine does not last longer.
     for (const load of ['busy', 'quiet'] as const) {

@@ -6,7 +6,6 @@ import { median } from './figures.js';
 const phaseMs = 600;
 /** Not timed: what the load before has left (the async context of `mutate`, its estimate of a write) has to wear off. */
 const leadInMs = 700;
-const loadAllMs = 100;
 const warmUpReadsMs = 4_000;
 const warmUpMsMax = 120_000;
 
@@ -45,7 +44,7 @@ export async function timePhase(load: TrafficOptions): Promise<Phase> {
 export async function hitMicros({ instances, ports }: PriceFleet, at: number): Promise<number> {
   const pid = instances[at]?.process?.pid as number;
   const load = { ports: ports.slice(at, at + 1), path: '/toys', depth: 100, writers: 0, writerPauseMs: 0 };
-  await stopAfter(loadAllMs, new PriceTraffic(load));
+  await stopAfter(leadInMs, new PriceTraffic(load));
   const before = cpuMicrosOf(pid);
   const { counts } = await stopAfter(phaseMs, new PriceTraffic(load));
   return (cpuMicrosOf(pid) - before) / counts.reads;
