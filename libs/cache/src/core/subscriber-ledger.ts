@@ -106,8 +106,8 @@ export interface Announcement {
   readonly sequence: number;
   /** False: deliver, but release the mutation at once. */
   readonly awaited: boolean;
-  /** A session that has dropped the keys itself, after the commit. */
-  readonly except?: string | undefined;
+  /** Sessions that have dropped the keys already, or that somebody else tells and waits for. */
+  readonly except?: string | readonly string[] | undefined;
 }
 
 /**
@@ -118,9 +118,10 @@ export function announce(ledger: SubscriberLedger, change: Announcement, now: nu
   expireLeases(ledger, now);
   block(ledger, change.mutation);
   ledger.sequence = Math.max(ledger.sequence, change.sequence);
+  const except = typeof change.except === 'string' ? [change.except] : change.except;
   for (const session of [...ledger.sessions.values()]) {
     if (session.leaseEndsAt === neverLeased) continue;
-    if (session.name === change.except) continue;
+    if (except?.includes(session.name) === true) continue;
     // Its lease has run out and it now misses a change. Should it come back, it has to start empty.
     if (ledger.rules.forgetsWhoMissed(session.leaseEndsAt, now)) dropSession(ledger, session);
     else for (const key of change.keys) enqueue(ledger, session, key, change, now);

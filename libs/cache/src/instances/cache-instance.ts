@@ -15,8 +15,9 @@ import { LeaderCalls, retryPauseMs, type Outcome } from './leader-calls.js';
 import { LeadershipProof } from './leadership-proof.js';
 import { LeaseAuthority } from './lease-authority.js';
 import { LeaseHolder } from './lease-holder.js';
-import { heartbeatMs, leaseMs, type Answer, type Call } from './messages.js';
+import { heartbeatMs, leaseMs, type Answer, type Call, type PeerCall } from './messages.js';
 import { Overlaps } from './overlaps.js';
+import { Peers } from './peers.js';
 import { StandingNotes } from './standing-notes.js';
 
 /** One of several equal instances: reads (`LeaseHolder`), writes (`Changes`), and at times leads (`LeaseAuthority`). */
@@ -27,6 +28,7 @@ export class CacheInstance implements OtherInstances {
   private readonly holder: LeaseHolder;
   private readonly reports: ChangeReports;
   private readonly standing: StandingNotes;
+  private readonly peers: Peers;
   private readonly overlaps: Overlaps;
   private readonly changes: Changes;
   private authority: LeaseAuthority | undefined;
@@ -46,15 +48,22 @@ export class CacheInstance implements OtherInstances {
     this.awaitedSets = new AwaitedSets(runtime);
     this.holdOffs = new HoldOffs(leaderScheduler);
     this.leader = new LeaderCalls(group, runtime.scheduler, (term, call) => this.answer(term, call));
-    this.holder = new LeaseHolder(runtime, this.holdOffs, this.leader, config.serve);
+    // The leader is nobody's peer: each change calls it anyway.
+    const url = () => (group.leader()?.isSelf === true ? undefined : group.url?.());
+    this.holder = new LeaseHolder(runtime, this.holdOffs, this.leader, config.serve, url);
     this.reports = new ChangeReports(runtime, this.leader, config);
     this.standing = new StandingNotes(runtime.scheduler, nextId, config.overlap);
-    this.overlaps = new Overlaps(runtime.scheduler, this.reports, this.standing);
+    this.peers = new Peers(group, runtime.scheduler);
+    this.overlaps = new Overlaps(runtime.scheduler, this.reports, this.standing, this.peers);
     this.changes = new Changes(runtime, this.reports, this.overlaps, this.standing, nextId);
   }
 
   get counts(): ChangeCounts {
     return this.changes.counts;
+  }
+
+  get peerCount(): number {
+    return this.peers.sessions.length;
   }
 
   mutate<T>(keys: readonly CacheKey[], change: () => T | Promise<T>): Promise<T> {
@@ -107,6 +116,10 @@ export class CacheInstance implements OtherInstances {
     return this.authority.answer(call);
   }
 
+  answerPeer(call: PeerCall): boolean {
+    return this.holder.dropForPeer(call);
+  }
+
   /** Stops caching, and gives the changes under way `waitMs` to be confirmed. Later changes are still told. */
   async leave(): Promise<void> {
     const { scheduler } = this.runtime;
@@ -142,7 +155,8 @@ export class CacheInstance implements OtherInstances {
       const sentAt = scheduler.now();
       const news = this.overlaps.news(this.changes.open);
       const outcome = await this.holder.renew(news);
-      if (outcome.kind === 'known' || outcome.kind === 'done') this.overlaps.heard(news, sentAt);
+      if (outcome.kind === 'known') this.overlaps.heard(news, sentAt, outcome.peers);
+      if (outcome.kind === 'done') this.overlaps.heard(news, sentAt);
       if (outcome.kind === 'unanswered') {
         counters.heartbeatsFailed += 1;
         // The connection may be dead, or have reached another of the processes that share the leader's port.
@@ -153,6 +167,7 @@ export class CacheInstance implements OtherInstances {
       const pauseMs = this.isSteady(outcome) ? Math.max(1, sentAt + heartbeatMs - scheduler.now()) : retryPauseMs;
       if (outcome.kind !== 'granted' && this.isRunning) await this.leader.pause(pauseMs);
     }
+    this.peers.follow([]);
   }
 
   /** Asking again soon would bring nothing new. */

@@ -29,10 +29,10 @@ export class ChangeReports {
     return this.leader.outage === undefined;
   }
 
-  /** One attempt. True: the change is noted, and with `ms` every other holder of a lease holds its keys off. */
-  async sendAhead(change: OpenChange, ms: number | undefined): Promise<boolean> {
+  /** One attempt. True: the change is noted, and with `ms` every other holder of a lease but `peers` holds its keys off. */
+  async sendAhead(change: OpenChange, ms: number | undefined, peers: readonly string[]): Promise<boolean> {
     const session = sessionOf(this.runtime.state.lease);
-    const call: Call = ms === undefined ? { kind: 'note', change } : { kind: 'hold-off', change, ms, session };
+    const call: Call = ms === undefined ? { kind: 'note', change } : { kind: 'hold-off', change, ms, session, peers };
     return (await this.leader.ask(call, this.config.waitMs)).kind === 'done';
   }
 
@@ -40,9 +40,10 @@ export class ChangeReports {
     return this.insist({ kind: 'note', change });
   }
 
-  /** To be called when this cache has dropped the keys. */
-  async tell(keys: readonly CacheKey[], ended: readonly string[]): Promise<Failure> {
-    const failure = await this.insist({ kind: 'tell', keys, ended, session: sessionOf(this.runtime.state.lease) });
+  /** To be called when this cache has dropped the keys. The leader leaves `peers` to the caller. */
+  async tell(keys: readonly CacheKey[], ended: readonly string[], peers: readonly string[] = []): Promise<Failure> {
+    const session = sessionOf(this.runtime.state.lease);
+    const failure = await this.insist({ kind: 'tell', keys, ended, session, peers });
     if (failure !== undefined) this.owe(keys);
     return failure;
   }

@@ -1,4 +1,4 @@
-import type { Answer, Call } from './messages.js';
+import type { Answer, Call, PeerCall } from './messages.js';
 
 /** What the caches need of the group that their instances form. */
 export interface InstanceGroup {
@@ -10,6 +10,16 @@ export interface InstanceGroup {
   call(term: number, call: Call): Promise<Answer>;
   /** The next call needs a new connection. */
   hangUp(): void;
+  /** Where other instances can `connect` to this one. Without the two, all invalidations go through the leader. */
+  url?(): string | undefined;
+  connect?(url: string): PeerConnection;
+}
+
+/** A connection to whichever process answers at an address. */
+export interface PeerConnection {
+  /** `answered` hears what `answerPeer` has returned there, or false for a failure. It may never be called. */
+  call(call: PeerCall, answered: (isDone: boolean) => void): void;
+  close(): void;
 }
 
 /** The leader runs the application as it was before `acrossInstances`. */

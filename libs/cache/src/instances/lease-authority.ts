@@ -17,7 +17,7 @@ import {
 import { everything } from '../serving/other-instances.js';
 import { HoldOffs } from './hold-offs.js';
 import { quietMs, type LeadershipProof } from './leadership-proof.js';
-import { bounded, heartbeatMs, leaseMs, type Answer, type Call } from './messages.js';
+import { bounded, heartbeatMs, holdersWithPeersMax, leaseMs, type Answer, type Call, type Peer } from './messages.js';
 import { NotedChanges } from './noted-changes.js';
 
 type CallOf<Kind extends Call['kind']> = Extract<Call, { readonly kind: Kind }>;
@@ -90,10 +90,10 @@ export class LeaseAuthority {
     }
   }
 
-  private register({ session: name, keepsHoldOffs }: CallOf<'register'>): Answer {
+  private register({ session: name, keepsHoldOffs, url = '' }: CallOf<'register'>): Answer {
     // A holder that took a hold-off for a plain invalidation would cache what it loads before the commit.
     if (keepsHoldOffs !== true) return { kind: 'void' };
-    const facts = { id: name, session: parseSession(name) as Session, callbackUrl: '', capability: undefined };
+    const facts = { id: name, session: parseSession(name) as Session, callbackUrl: url, capability: undefined };
     const decision = subscribe(this.ledger, facts, this.scheduler.now());
     this.settle();
     return decision.kind === 'granted' ? decision : { kind: 'void' };
@@ -118,7 +118,17 @@ export class LeaseAuthority {
       leaseMs: grantedMs,
       invalidations: decision.invalidations,
       holdOffs: this.holdOffs.remaining(),
+      peers: this.peersOf(holder.session, now),
     };
+  }
+
+  private peersOf(caller: string, now: number): readonly Peer[] {
+    const holders = [...this.ledger.sessions.values()].filter(({ leaseEndsAt }) => now < leaseEndsAt);
+    if (holders.length > holdersWithPeersMax) return [];
+    const peers = holders.map(({ name, facts }) => ({ session: name, url: facts.callbackUrl }));
+    // A caller cannot choose among the workers behind one port.
+    const isOwnUrl = (url: string) => url !== '' && peers.filter((peer) => peer.url === url).length === 1;
+    return peers.filter(({ session, url }) => session !== caller && isOwnUrl(url));
   }
 
   /** Before each renewal and not by a timer, so that no lease that is granted later goes without it. */
@@ -139,22 +149,23 @@ export class LeaseAuthority {
     });
   }
 
-  private holdOff({ change, ms, session }: CallOf<'hold-off'>): Promise<Answer> {
+  private holdOff({ change, ms, session, peers = [] }: CallOf<'hold-off'>): Promise<Answer> {
     const now = this.scheduler.now();
     this.noted.heard(change, now);
     for (const key of change.keys) this.holdOffs.add({ key, ms });
-    return this.confirm({ kind: 'tell', keys: change.keys, ended: [], session });
+    return this.confirm({ kind: 'tell', keys: change.keys, ended: [], session, peers });
   }
 
-  private async confirm({ keys, ended, session }: CallOf<'tell'>): Promise<Answer> {
+  private async confirm({ keys, ended, session, peers = [] }: CallOf<'tell'>): Promise<Answer> {
+    const except = session === undefined ? peers : [session, ...peers];
     const proven = this.proof.ageMs();
-    const answer = await new Promise<Answer>((reply) => this.announce(keys, reply, session));
+    const answer = await new Promise<Answer>((reply) => this.announce(keys, reply, except));
     if ((await proven) === undefined) return notLeader;
     for (const id of ended) this.noted.ended(id);
     return answer;
   }
 
-  private announce(keys: readonly CacheKey[], reply?: Reply, except?: string): void {
+  private announce(keys: readonly CacheKey[], reply?: Reply, except?: readonly string[]): void {
     const sequence = this.ledger.sequence + 1;
     if (reply !== undefined) this.confirmations.set(sequence, reply);
     announce(this.ledger, { mutation: sequence, sequence, keys, awaited: true, except }, this.scheduler.now());

@@ -12,7 +12,7 @@ import { ownVersion } from '../serving/own-data.js';
 import { dropKey } from './drop-key.js';
 import type { HoldOffs } from './hold-offs.js';
 import { retryPauseMs, type LeaderCalls, type Outcome } from './leader-calls.js';
-import { heartbeatMs, leaseMs, type ChangeNews, type HoldOff, type Registration } from './messages.js';
+import { heartbeatMs, leaseMs, type ChangeNews, type HoldOff, type PeerCall, type Registration } from './messages.js';
 
 /** An instance's part as a reader: holds a lease from the leader, and drops what the leader names. */
 export class LeaseHolder {
@@ -24,6 +24,7 @@ export class LeaseHolder {
     private readonly holdOffs: HoldOffs,
     private readonly leader: LeaderCalls,
     public wantsLease: boolean,
+    private readonly url: () => string | undefined,
   ) {}
 
   /** One registration or heartbeat. */
@@ -47,6 +48,16 @@ export class LeaseHolder {
     return outcome;
   }
 
+  /** False: the call is meant for another process, which has or had this address. */
+  dropForPeer({ session, keys, ms }: PeerCall): boolean {
+    if (!session.startsWith(this.runtime.instance)) return false;
+    for (const key of keys) {
+      dropKey(this.runtime, key, sourceOf(key));
+      if (ms !== undefined) this.holdOffs.add({ key, ms });
+    }
+    return true;
+  }
+
   /** Caches nothing from now on, and gives the lease back so that no change waits for its end. */
   async leave(): Promise<void> {
     const holder = this.registration;
@@ -62,7 +73,7 @@ export class LeaseHolder {
     const session = formatSession({ instance, ordinal: this.ordinal });
     beginSession(state, session);
 
-    const outcome = await this.leader.ask({ kind: 'register', session, keepsHoldOffs: true }, leaseMs);
+    const outcome = await this.leader.ask({ kind: 'register', session, keepsHoldOffs: true, url: this.url() }, leaseMs);
 
     if (outcome.kind === 'granted' && takeGrant(state, session, { epoch: ownVersion.epoch, number: outcome.grant })) {
       counters[counters.flushesAtStart === 0 ? 'flushesAtStart' : 'flushesForSession'] += 1;

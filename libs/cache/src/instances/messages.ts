@@ -17,6 +17,9 @@ export const holdOffMsMax = 5;
 /** More keys in one message stand for `everything`. */
 export const keysPerChangeMax = 1_000;
 
+/** With more holders of leases, the leader names no peers: each writer would connect to all of them. */
+export const holdersWithPeersMax = 16;
+
 /** A change that has begun, and that no leader has confirmed. */
 export interface OpenChange {
   readonly id: string;
@@ -40,28 +43,48 @@ export interface Registration {
   readonly grant: number;
 }
 
+/** A holder of a lease that a writer can call. */
+export interface Peer {
+  readonly session: string;
+  readonly url: string;
+}
+
+/** From a writer to the process behind `session`. With `ms`, a hold-off. */
+export interface PeerCall {
+  readonly kind: 'drop';
+  readonly session: string;
+  readonly keys: readonly CacheKey[];
+  readonly ms?: number | undefined;
+}
+
+/** Whom the leader leaves out of an invalidation. */
+export interface Exceptions {
+  /** Of the caller, which drops the keys itself. */
+  readonly session: string | undefined;
+  /** Sessions that the caller tells, and waits for. */
+  readonly peers?: readonly string[];
+}
+
 /** What an instance asks of the leader. The leader calls nobody: it answers a `poll` when it has invalidations. */
 export type Call =
-  | { readonly kind: 'register'; readonly session: string; readonly keepsHoldOffs?: true }
+  | {
+      readonly kind: 'register';
+      readonly session: string;
+      readonly keepsHoldOffs?: true;
+      readonly url?: string | undefined;
+    }
   | ({ readonly kind: 'heartbeat'; readonly holder: Registration | undefined } & ChangeNews)
   | { readonly kind: 'poll'; readonly session: string; readonly acknowledged: readonly PendingInvalidation[] }
   | { readonly kind: 'leave'; readonly session: string }
   | { readonly kind: 'note'; readonly change: OpenChange }
   /** `note` and `tell` in one, ahead of the commit. */
-  | {
-      readonly kind: 'hold-off';
-      readonly change: OpenChange;
-      readonly ms: number;
-      readonly session: string | undefined;
-    }
-  | {
+  | ({ readonly kind: 'hold-off'; readonly change: OpenChange; readonly ms: number } & Exceptions)
+  | ({
       readonly kind: 'tell';
       readonly keys: readonly CacheKey[];
       /** The changes that certainly write nothing any more. */
       readonly ended: readonly string[];
-      /** Of the caller, which has dropped the keys already. */
-      readonly session: string | undefined;
-    };
+    } & Exceptions);
 
 export type Answer =
   | { readonly kind: 'done' }
@@ -71,6 +94,7 @@ export type Answer =
       readonly leaseMs: number;
       readonly invalidations: readonly PendingInvalidation[];
       readonly holdOffs?: readonly HoldOff[];
+      readonly peers?: readonly Peer[];
     }
   /** The session has ended, or could not begin. */
   | { readonly kind: 'void' }
@@ -88,11 +112,18 @@ const isKey = (value: unknown) => value === everything || isCacheKey(value);
 const isId = (value: unknown) => parseSession(value) !== undefined;
 const isChange = (value: unknown) => isId(fieldsOf(value)['id']) && isListOf(fieldsOf(value)['keys'], isKey);
 const isInvalidation = (value: unknown) => isKey(fieldsOf(value)['key']) && isVersionPart(fieldsOf(value)['sequence']);
+const isHoldOffMs = (value: unknown) => typeof value === 'number' && value >= 0 && value <= holdOffMsMax;
+
+export function isPeerCall(value: unknown): value is PeerCall {
+  const { kind, session, keys, ms } = fieldsOf(value);
+  return kind === 'drop' && typeof session === 'string' && isListOf(keys, isKey) && isHoldOffMs(ms ?? 0);
+}
 
 export function isCall(value: unknown): value is Call {
-  const { kind, session, holder, open, acknowledged, change, keys, ended, ms } = fieldsOf(value);
+  const { kind, session, holder, open, acknowledged, change, keys, ended, ms, url, peers } = fieldsOf(value);
   switch (kind) {
     case 'register':
+      return isId(session) && typeof (url ?? '') === 'string';
     case 'leave':
       return isId(session);
     case 'heartbeat':
@@ -106,9 +137,9 @@ export function isCall(value: unknown): value is Call {
     case 'note':
       return isChange(change);
     case 'hold-off':
-      return isChange(change) && typeof ms === 'number' && ms >= 0 && ms <= holdOffMsMax;
+      return isChange(change) && isHoldOffMs(ms) && Array.isArray(peers ?? []);
     case 'tell':
-      return isListOf(keys, isKey) && isListOf(ended, isId);
+      return isListOf(keys, isKey) && isListOf(ended, isId) && Array.isArray(peers ?? []);
     default:
       return false;
   }

@@ -1,11 +1,14 @@
 import 'reflect-metadata';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { describe, expect, it } from '@jest/globals';
 import { Injectable, type DynamicModule, type Provider } from '@nestjs/common';
 import { Test } from '@nestjs/testing';
-import { OnDeposed } from '@quorumkit/leader';
-import { LeaderTestingModule } from '@quorumkit/leader/testing';
+import { LeaderModule, OnDeposed } from '@quorumkit/leader';
+import { freePort, LeaderTestingModule } from '@quorumkit/leader/testing';
 import { Registry } from 'prom-client';
 
 import type { InstanceOptions } from '../instances/instance-options.js';
@@ -54,6 +57,48 @@ describe('acrossInstances', () => {
     await Promise.all([app.close(), change]);
 
     expect(events).toEqual(['committed', 'deposed']);
+  });
+
+  it('connects two followers, and tells a quick change over that connection', async () => {
+    const folder = await mkdtemp(join(tmpdir(), 'peers-'));
+    const ports = [await freePort(), await freePort(), await freePort()];
+    const members = ports.map((port) => ({ id: `m${port}`, url: `http://127.0.0.1:${port}` }));
+    const three = await Promise.all(
+      ports.map(async (port) => {
+        const metrics = new Registry();
+        const group = {
+          members,
+          nodeId: `m${port}`,
+          dataDir: join(folder, `${port}`),
+          secret: 'known-to-three-instances',
+        };
+        const instances = acrossInstances({ waitMs: 600_000 });
+        const imports = [
+          LeaderModule.forRoot({ ...group, metrics }),
+          CoherentCacheModule.forRoot({ instances, metrics }),
+        ];
+        const app = (await Test.createTestingModule({ imports }).compile()).createNestApplication();
+        await app.listen(port, '127.0.0.1');
+        return { app, metrics, cache: app.get(CoherentCache) };
+      }),
+    );
+    const held: unknown[] = [];
+    // The leader has two peers, a follower one.
+    const hasPeers = async ({ metrics }: { metrics: Registry }) =>
+      /^cache_instance_peers.* [12]$/m.test(await metrics.metrics());
+
+    for (let areConnected = false; !areConnected; await sleep(20)) {
+      areConnected = !(await Promise.all(three.map(hasPeers))).includes(false);
+      for (const writer of three) {
+        for (const { cache } of three) await cache.wrap('toys/tux', () => 10);
+        await writer.cache.mutate('toys/tux', () => 12);
+        held.push(...three.map(({ cache }) => cache.get('toys/tux')));
+      }
+    }
+    await Promise.all(three.map(({ app }) => app.close()));
+    await rm(folder, { recursive: true });
+
+    expect(held).not.toContain(10);
   });
 
   it('does not start without a LeaderModule', async () => {

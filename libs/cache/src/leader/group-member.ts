@@ -10,7 +10,7 @@ import { CacheOptionsError } from '../calls/options-error.js';
 import { systemScheduler } from '../calls/scheduler.js';
 import { invariant } from '../core/invariant.js';
 import { CacheInstance } from '../instances/cache-instance.js';
-import type { InstanceGroup } from '../instances/instance-group.js';
+import type { InstanceGroup, PeerConnection } from '../instances/instance-group.js';
 import type { InstanceConfig } from '../instances/instance-options.js';
 import type { Answer, Call } from '../instances/messages.js';
 import type { CacheRuntime } from '../serving/cache-runtime.js';
@@ -38,7 +38,7 @@ export class GroupMember implements InstanceGroup, OnModuleInit, OnApplicationSh
     const { groups, group } = findGroup(this.application, this.groupName);
     this.refuseHttp2();
     const streams = new InstanceStreams(group, this.runtime.config.name);
-    const service = streams.service((term, call) => instance.answer(term, call));
+    const service = streams.service(instance);
     groups.memberStreams.add(group, streams.path, service);
     // No hook of Nest would do: a provider with jobs brings the hand-over forward to its own `onModuleDestroy`.
     group.beforeHandOver(() => instance.leave());
@@ -77,6 +77,15 @@ export class GroupMember implements InstanceGroup, OnModuleInit, OnApplicationSh
 
   hangUp(): void {
     this.joined?.streams.hangUp();
+  }
+
+  url(): string | undefined {
+    return this.joined?.group.config.self.url;
+  }
+
+  connect(url: string): PeerConnection {
+    invariant(this.joined !== undefined, 'only a member hears of peers');
+    return this.joined.streams.connectToPeer(url);
   }
 
   private refuseHttp2(): void {

@@ -3,23 +3,26 @@ import { createHash } from 'node:crypto';
 import type { ElectionState, HostedCall, HostedGroup, StreamService } from '@quorumkit/leader';
 
 import { CacheOptionsError } from '../calls/options-error.js';
-import { isCall, type Answer, type Call } from '../instances/messages.js';
-import { LeaderStream } from './leader-stream.js';
+import type { CacheInstance } from '../instances/cache-instance.js';
+import type { PeerConnection } from '../instances/instance-group.js';
+import { isCall, isPeerCall, type Answer, type Call } from '../instances/messages.js';
+import { OutgoingStream, type OutgoingStreamOptions } from './outgoing-stream.js';
 
-type Answering = (term: number, call: Call) => Promise<Answer>;
+type Answering = Pick<CacheInstance, 'answer' | 'answerPeer'>;
 
-/** Any process behind the leader's address may take the stream; each call says whom it is for. */
+/** Any process behind an address may take the stream; each call says whom it is for. */
 const host = 'leader';
 const callBytesMax = 64 * 1024 * 1024;
 /** Above the changes that an instance may have open: polls must get through while all of those wait. */
 const callsMax = 65_536;
+const nothing = Buffer.alloc(0);
 
-/** Calls between instances as JSON, over a stream to the leader's listener that rests on the group's secret. */
+/** Calls between instances as JSON, over streams to their listeners that rest on the group's secret. */
 export class InstanceStreams {
   readonly path: string;
   private readonly purpose: string;
   private readonly secret: Uint8Array;
-  private stream: LeaderStream | undefined;
+  private stream: OutgoingStream | undefined;
 
   /** @throws CacheOptionsError */
   constructor(
@@ -38,11 +41,11 @@ export class InstanceStreams {
     this.secret = secret;
   }
 
-  service(answer: Answering): StreamService {
+  service(instance: Answering): StreamService {
     const serve = (hosted: HostedCall): void => {
       const failed = (error: unknown): void => hosted.answer('failed', Buffer.from(String(error)));
       try {
-        this.serve(hosted.body, answer, (bytes) => hosted.answer('ok', bytes), failed);
+        this.serve(hosted.body, instance, (bytes) => hosted.answer('ok', bytes), failed);
       } catch (error) {
         failed(error);
       }
@@ -51,7 +54,7 @@ export class InstanceStreams {
   }
 
   call({ leader: to, leaderUrl = '' }: ElectionState, term: number, call: Call): Promise<Answer> {
-    const stream = (this.stream ??= this.connect(leaderUrl, term));
+    const stream = (this.stream ??= this.connectToLeader(leaderUrl, term));
     return new Promise<Buffer>((resolve, reject) => stream.call(encode({ to, term, call }), resolve, reject)).then(
       decode<Answer>,
     );
@@ -62,19 +65,43 @@ export class InstanceStreams {
     this.stream = undefined;
   }
 
-  private serve(body: Buffer, answer: Answering, reply: (bytes: Buffer) => void, fail: (error: unknown) => void): void {
+  connectToPeer(url: string): PeerConnection {
+    const stream: OutgoingStream = this.connect({ url, onClosed: () => stream.close() });
+    return {
+      call: (call, answered) =>
+        stream.call(
+          encode({ call }),
+          () => answered(true),
+          () => answered(false),
+        ),
+      close: () => stream.close(),
+    };
+  }
+
+  private serve(
+    body: Buffer,
+    instance: Answering,
+    reply: (bytes: Buffer) => void,
+    fail: (error: unknown) => void,
+  ): void {
     const { to, term, call } = decode<Record<string, unknown>>(body);
+    if (isPeerCall(call)) return instance.answerPeer(call) ? reply(nothing) : fail('another process has this address');
     if (typeof term !== 'number' || !isCall(call)) throw new TypeError('the call is not understood');
     // A caller on another machine cannot choose among the processes that share the leader's port.
     if (this.stream?.isDirectFor(term) === true) this.stream.call(body, reply, fail);
-    else if (to === this.group.config.nodeId) answer(term, call).then((answered) => reply(encode(answered)), fail);
+    else if (to === this.group.config.nodeId)
+      instance.answer(term, call).then((answered) => reply(encode(answered)), fail);
     else reply(encode({ kind: 'not-leader' }));
   }
 
-  private connect(url: string, term: number): LeaderStream {
-    const { group, path, secret, purpose } = this;
-    const parties = { purpose, host, caller: 'instance' };
-    return new LeaderStream({ group, url, term, path, secret, parties, onClosed: () => this.hangUp() });
+  private connectToLeader(url: string, term: number): OutgoingStream {
+    const leader = { term, socket: () => this.group.leaderSocket() };
+    return this.connect({ url, leader, onClosed: () => this.hangUp() });
+  }
+
+  private connect(to: Pick<OutgoingStreamOptions, 'url' | 'leader' | 'onClosed'>): OutgoingStream {
+    const { path, secret, purpose } = this;
+    return new OutgoingStream({ ...to, path, secret, parties: { purpose, host, caller: 'instance' } });
   }
 }
 

@@ -73,6 +73,13 @@ const changesMetric: MetricDefinition = {
   labelNames: ['cache', 'outcome'],
 };
 
+const peersMetric: MetricDefinition = {
+  name: 'cache_instance_peers',
+  help: 'Instances that this one tells of its quick changes itself, and not through the leader',
+  kind: 'gauge',
+  labelNames: ['cache'],
+};
+
 /** Returns how to take the metrics of this cache away again. */
 function registerCacheMetrics(runtime: CacheRuntime): () => void {
   const { metrics, name } = runtime.config;
@@ -161,6 +168,7 @@ function ofInstances(registry: Registry | undefined, { config, instances }: Cach
       const current = instances.status().state;
       return instanceStates.map((state) => ({ labels: { cache, state }, value: state === current ? 1 : 0 }));
     }),
+    registerSource(registry, peersMetric, () => [{ labels: { cache }, value: instances.peerCount }]),
     registerSource(registry, changesMetric, () =>
       Object.entries(instances.counts).map(([outcome, value]) => ({ labels: { cache, outcome }, value })),
     ),

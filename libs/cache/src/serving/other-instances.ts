@@ -27,6 +27,7 @@ export type ChangeCounts = Record<'acknowledged' | 'refused' | 'unacknowledged',
 /** The caches of the application's other instances, as the cache of this one sees them. */
 export interface OtherInstances {
   readonly counts: Readonly<ChangeCounts>;
+  readonly peerCount: number;
   readonly awaitedSets: AwaitedSets;
   /** Whether another instance is changing a key just now, so that what is loaded may be neither kept nor joined. */
   readonly holdOffs: { covers(key: CacheKey): boolean };

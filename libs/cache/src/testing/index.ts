@@ -1,7 +1,7 @@
 export type { HttpAnswer, HttpCall, HttpCaller } from '../calls/http-caller.js';
 export { PoolCaller, type PoolCallerOptions } from '../calls/pool-caller.js';
 export type { Scheduler } from '../calls/scheduler.js';
-export type { InstanceGroup } from '../instances/instance-group.js';
+export type { InstanceGroup, PeerConnection } from '../instances/instance-group.js';
 export {
   createPublisherInMemory,
   createSubscriberInMemory,

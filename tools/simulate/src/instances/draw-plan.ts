@@ -27,7 +27,8 @@ export function drawPlan(seed: number, variant?: string): InstancesPlan {
       ? { kind: 'release', places: Array.from({ length: random.integer(1, 12) }, () => random.integer(0, 63)) }
       : { kind: 'wait', ms: random.integer(0, random.pick([1, 5, 50, 600, 3_000])) },
   ]);
-  return { seed, isInterleaved, instances, steps: [...(opening?.steps ?? earlier), ...steps] };
+  const sharesAddress = opening?.sharesAddress ?? random.chance(0.1);
+  return { seed, isInterleaved, instances, sharesAddress, steps: [...(opening?.steps ?? earlier), ...steps] };
 }
 
 function drawStep(random: Prng, count: number): Step {
@@ -44,6 +45,7 @@ function drawStep(random: Prng, count: number): Step {
     const heardAfterMs = Array.from({ length: count }, () => random.pick([0, 50, 1_000, 6_000]));
     return { kind: 'elect', at, heardAfterMs };
   }
+  if (lot < 0.82) return { kind: 'sever', at, from: random.integer(0, count - 1), ms: random.integer(50, 9_000) };
   if (lot < 0.94) return { kind: random.pick(['cut', 'cut', 'pause'] as const), at, ms: random.integer(50, 9_000) };
   return { kind: random.pick(['restart', 'leave'] as const), at };
 }

@@ -1,4 +1,9 @@
-import { createInstanceInMemory, type InstanceGroup, type InstanceInMemory } from '@quorumkit/cache/testing';
+import {
+  createInstanceInMemory,
+  type InstanceGroup,
+  type InstanceInMemory,
+  type PeerConnection,
+} from '@quorumkit/cache/testing';
 import type { VirtualProcess } from '../world/virtual-process.js';
 import type { World } from '../world/world.js';
 import { changeMs, type InstancesPlan } from './plan.js';
@@ -9,12 +14,22 @@ interface Leadership {
   readonly life: number;
 }
 
+interface Route {
+  readonly from: Member;
+  /** Of the caller. */
+  readonly life: number;
+  readonly to: Member;
+  readonly call: string;
+}
+
 export interface Member {
   readonly process: VirtualProcess;
   readonly role: InstancesPlan['instances'][number];
   running: InstanceInMemory | undefined;
   follows: Leadership | undefined;
   cutUntil: number;
+  /** Until when this member and another one do not reach each other. */
+  readonly severedUntil: Map<Member, number>;
 }
 
 /**
@@ -30,10 +45,11 @@ export class Fleet {
 
   constructor(
     readonly world: World,
-    roles: InstancesPlan['instances'],
+    private readonly plan: Pick<InstancesPlan, 'instances' | 'sharesAddress'>,
   ) {
-    this.members = roles.map((role, at) => {
-      return { process: world.addProcess(`instance ${at}`), role, running: undefined, follows: undefined, cutUntil: 0 };
+    this.members = plan.instances.map((role, at) => {
+      const process = world.addProcess(`instance ${at}`);
+      return { process, role, running: undefined, follows: undefined, cutUntil: 0, severedUntil: new Map() };
     });
     for (const member of this.members) this.restart(member);
   }
@@ -105,7 +121,6 @@ export class Fleet {
 
   private groupOf(member: Member): InstanceGroup {
     const { life } = member.process;
-    const lost = () => new Promise<never>(() => undefined);
     return {
       leader: () => {
         const { follows } = member;
@@ -118,23 +133,55 @@ export class Fleet {
         if (leadership?.member !== member) throw new Error('another instance leads');
         return leadership.term;
       },
-      call: async (term, call) => {
-        const leader = (member.follows as Leadership).member;
-        const isLost = () =>
-          member.process.life !== life || this.world.now < Math.max(member.cutUntil, leader.cutUntil);
-        const called = this.record(member, leader, call.kind);
-        await this.hop(leader);
-        if (isLost() || leader.running === undefined) return lost();
-        called?.();
-        const answer = await leader.running.instance.answer(term, call);
-        const answered = this.record(leader, member, call.kind, answer.kind);
-        if (isLost()) return lost();
-        await this.hop(member);
-        answered?.();
-        this.world.note(() => `${member.process.name}: ${call.kind} in term ${term} is answered ${answer.kind}`);
-        return answer;
-      },
+      call: (term, call) =>
+        this.exchange(
+          { from: member, life, to: (member.follows as Leadership).member, call: call.kind },
+          (instance) => instance.answer(term, call),
+          ({ kind }) => `${kind} in term ${term}`,
+        ),
       hangUp: () => undefined,
+      url: () => this.urlOf(member),
+      connect: (url) => this.connect(member, life, url),
     };
+  }
+
+  private urlOf(member: Member): string {
+    return this.plan.sharesAddress === true && this.members.indexOf(member) % 2 === 0 ? 'shared' : member.process.name;
+  }
+
+  /** Each call ends at any process behind the address. */
+  private connect(from: Member, life: number, url: string): PeerConnection {
+    return {
+      call: (call, answered) => {
+        const to = this.world.prng.pick(this.members.filter((other) => this.urlOf(other) === url));
+        const route = { from, life, to, call: call.kind };
+        const describe = (isDone: boolean) => (isDone ? 'done' : 'not for this process');
+        void this.exchange(route, (instance) => instance.answerPeer(call), describe).then(answered);
+      },
+      close: () => undefined,
+    };
+  }
+
+  /** A call and its answer. Never settles if either is lost. */
+  private async exchange<Answer>(
+    { from, life, to, call }: Route,
+    serve: (instance: InstanceInMemory['instance']) => Answer | Promise<Answer>,
+    describe: (answer: Answer) => string,
+  ): Promise<Answer> {
+    const lost = new Promise<never>(() => undefined);
+    const isLost = () =>
+      from.process.life !== life ||
+      this.world.now < Math.max(from.cutUntil, to.cutUntil, from.severedUntil.get(to) ?? 0);
+    const called = this.record(from, to, call);
+    await this.hop(to);
+    if (isLost() || to.running === undefined) return lost;
+    called?.();
+    const answer = await serve(to.running.instance);
+    const answered = this.record(to, from, call, describe(answer));
+    if (isLost()) return lost;
+    await this.hop(from);
+    answered?.();
+    this.world.note(() => `${from.process.name}: ${call} to ${to.process.name} is answered ${describe(answer)}`);
+    return answer;
   }
 }

@@ -1,13 +1,14 @@
 import type { Prng } from '../world/prng.js';
 import { changeMs, manners, type ChangeStep, type InstancesPlan, type Step } from './plan.js';
 
-type Opening = (random: Prng) => Pick<InstancesPlan, 'instances' | 'steps'>;
+type Opening = (random: Prng) => Pick<InstancesPlan, 'instances' | 'sharesAddress' | 'steps'>;
 
 const instances = ['serves', 'serves', 'serves'] as const;
 const read: Step = { kind: 'read', toy: 'tux' };
 const wait = (ms: number): Step => ({ kind: 'wait', ms });
 const elect = (...heardAfterMs: number[]): Step => ({ kind: 'elect', at: 1, heardAfterMs });
 const cut = (at: number, ms = 9_000): Step => ({ kind: 'cut', at, ms });
+const sever = (at: number, from: number): Step => ({ kind: 'sever', at, from, ms: 9_000 });
 
 function change(at: number, manner: ChangeStep['manner'] = 'plain', lastsMs = 0): ChangeStep {
   return { kind: 'change', at, toy: 'tux', manner, names: 'key', lastsMs };
@@ -119,6 +120,25 @@ export const openings: Readonly<Record<string, Opening>> = {
       elect(6_000, 0, 0),
       { kind: 'restart', at: 2 },
     ],
+  }),
+  /** Loses the way to its peer, or to the leader alone, while both go on serving. */
+  'severed writer': (random) => ({
+    instances,
+    steps: [
+      ...earlierChanges([1], random.pick([1.5, 10])),
+      ...[read, wait(10), sever(1, random.pick([0, 2, 2])), wait(random.pick([0, 0, 2_000]))],
+      change(1, 'plain', random.pick([0, 8])),
+    ],
+  }),
+  /** Its peer misses the invalidation that the leader has left to it. */
+  'dying teller': () => ({
+    instances,
+    steps: [change(1, 'nested'), wait(1_500), read, wait(10), sever(1, 2), change(1, 'dies while it tells')],
+  }),
+  'shared address': () => ({
+    instances,
+    sharesAddress: true,
+    steps: [...earlierChanges([1]), ...repeated(6, () => [change(1), wait(700)])],
   }),
   'first deployment': () => ({ instances: ['tells', 'tells', 'unaware'], steps: [change(2)] }),
 };

@@ -9,6 +9,7 @@ export const manners = [
   'throws before a late commit',
   'dies after its commit',
   'dies before a late commit',
+  'dies while it tells',
   'nested',
   'nested in a neighbour',
   'invalidate inside',
@@ -34,6 +35,8 @@ export type Step =
   | { readonly kind: 'restart' | 'leave'; readonly at: number }
   | { readonly kind: 'pause'; readonly at: number; readonly ms: number }
   | { readonly kind: 'cut'; readonly at: number; readonly ms: number }
+  /** Cuts the way between two instances alone. */
+  | { readonly kind: 'sever'; readonly at: number; readonly from: number; readonly ms: number }
   /** Each instance hears of the new leader after its own delay, the old leader too. */
   | { readonly kind: 'elect'; readonly at: number; readonly heardAfterMs: readonly number[] }
   /** Lets held messages, loads and commits go on, each chosen by its place among those that wait. */
@@ -45,5 +48,7 @@ export interface InstancesPlan {
   readonly isInterleaved: boolean;
   /** `unaware`: of the release before the first deployment, which changes the database and tells nobody. */
   readonly instances: readonly ('serves' | 'tells' | 'proceeds' | 'unaware')[];
+  /** Instances 0, 2 and 4 are workers on one port: a call to the leader finds it among them, one to a peer may not. */
+  readonly sharesAddress?: boolean;
   readonly steps: readonly Step[];
 }

@@ -9,7 +9,7 @@ const recoveryMs = 30_000;
 
 export async function runPlan(plan: InstancesPlan, { record = false, recorder }: RunOptions = {}): Promise<Outcome> {
   const world = new World(plan.seed, { keepTrace: record, recorder });
-  const fleet = new Fleet(world, plan.instances);
+  const fleet = new Fleet(world, plan);
   const shoppers = new Shoppers(fleet);
   const readAll = async () => {
     for (const toy of toys) shoppers.readEverywhere(toy);
@@ -61,6 +61,11 @@ async function take(step: Step, fleet: Fleet, shoppers: Shoppers): Promise<unkno
       return member.process.pause(step.ms);
     case 'cut':
       return (member.cutUntil = world.now + step.ms);
+    case 'sever': {
+      const other = fleet.members[step.from] as Member;
+      member.severedUntil.set(other, world.now + step.ms);
+      return other.severedUntil.set(member, world.now + step.ms);
+    }
     case 'elect':
       return fleet.elect(member, step.heardAfterMs);
     case 'release':

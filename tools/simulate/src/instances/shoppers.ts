@@ -116,6 +116,11 @@ export class Shoppers {
         return cache.mutate(key, () => abandon(0).then(die));
       case 'dies before a late commit':
         return cache.mutate(key, () => abandon(lateCommitMs).then(die));
+      case 'dies while it tells': {
+        // Inside a change of another collection, so that no standing note covers the key.
+        const dieSoon = () => void member.process.after(2, () => void die());
+        return cache.mutate('orders/1', () => cache.mutate(key, () => abandon(0)).then(dieSoon));
+      }
       case 'nested':
         return cache.mutate('orders/1', () => cache.mutate(key, () => this.fleet.hop(member)).then(commit));
       case 'nested in a neighbour':

@@ -1,33 +1,33 @@
-import { StreamCaller, type HostedGroup, type StreamCallerOptions, type StreamReply } from '@quorumkit/leader';
+import { StreamCaller, type StreamCallerOptions, type StreamReply } from '@quorumkit/leader';
 
 import { LeaderTakesNoPartError } from '../instances/instance-group.js';
 
-export interface LeaderStreamOptions extends Pick<StreamCallerOptions, 'path' | 'secret' | 'parties'> {
-  readonly group: Pick<HostedGroup, 'leaderSocket'>;
+export interface OutgoingStreamOptions extends Pick<StreamCallerOptions, 'path' | 'secret' | 'parties'> {
   readonly url: string;
-  readonly term: number;
+  /** Undefined: it goes to a peer. */
+  readonly leader?: { readonly term: number; socket(): Promise<string | undefined> };
   onClosed(): void;
 }
 
-/** One connection to the leader of one term. */
-export class LeaderStream {
+/** One connection: to the leader of one term, or to a peer. */
+export class OutgoingStream {
   private readonly opened: Promise<void>;
   private caller: StreamCaller | undefined;
   private socketPath: string | undefined;
   private isClosed = false;
 
-  constructor(private readonly options: LeaderStreamOptions) {
+  constructor(private readonly options: OutgoingStreamOptions) {
     this.opened = this.open();
   }
 
   /** Whether it ends at the very process that leads in `term`, and not just at a port that several may share. */
   isDirectFor(term: number): boolean {
-    return this.socketPath !== undefined && this.options.term === term;
+    return this.socketPath !== undefined && this.options.leader?.term === term;
   }
 
   /** Waits for the stream to open. An answer that is not `ok` is a failure. */
   call(body: Uint8Array, answered: (body: Buffer) => void, failed: StreamReply['failed']): void {
-    const fail = (why: string): void => failed(new Error(`a call to the leader at ${this.options.url} failed: ${why}`));
+    const fail = (why: string): void => failed(new Error(`a call to ${this.callee} failed: ${why}`));
     const send = (): void => {
       if (this.caller?.isReady !== true) return fail('the stream is closed or full');
       this.caller.call('', body, {
@@ -44,9 +44,13 @@ export class LeaderStream {
     this.caller?.close();
   }
 
+  private get callee(): string {
+    return `${this.options.leader === undefined ? 'the instance' : 'the leader'} at ${this.options.url}`;
+  }
+
   private async open(): Promise<void> {
-    const { group, url, path, secret, parties, onClosed } = this.options;
-    const socketPath = (this.socketPath = await group.leaderSocket());
+    const { leader, url, path, secret, parties, onClosed } = this.options;
+    const socketPath = (this.socketPath = await leader?.socket());
     if (this.isClosed) return;
     const { origin, host, pathname } = new URL(url);
     this.caller = new StreamCaller({
@@ -61,7 +65,7 @@ export class LeaderStream {
     });
     const refusal = await this.caller.open();
     if (refusal === undefined) return;
-    const message = `the leader at ${url} takes no stream: ${refusal.why}`;
+    const message = `${this.callee} takes no stream: ${refusal.why}`;
     if (refusal.status === undefined || refusal.status >= 500) throw new Error(message);
     throw new LeaderTakesNoPartError(`${message}; it runs without acrossInstances, or a proxy is in the way`);
   }

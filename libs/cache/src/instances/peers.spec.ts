@@ -1,0 +1,107 @@
+import { afterEach, describe, expect, it } from '@jest/globals';
+
+import { createInstanceInMemory, type InstanceInMemory } from '../testing/instance-in-memory.js';
+import { ManualScheduler } from '../testing/manual-scheduler.js';
+import type { InstanceGroup } from './instance-group.js';
+import type { InstanceOptions } from './instance-options.js';
+
+const started: InstanceInMemory[] = [];
+afterEach(() => started.splice(0).forEach(({ instance }) => instance.stop()));
+
+/** The first instance leads, and the second has made a change. `way` is that from the second to its peers. */
+async function afterOneChange({
+  count = 3,
+  tookMs = 2,
+  options = {} as InstanceOptions,
+  urlOf = String as (at: number) => string,
+} = {}) {
+  const time = new ManualScheduler();
+  const way = { state: 'open', connections: 0, relayed: 0 };
+  const group = (at: number): InstanceGroup => ({
+    leader: () => ({ term: 1, isSelf: at === 0 }),
+    proveLeadership: async () => 1,
+    call: (term, call) => {
+      if (call.kind === 'poll') way.relayed += call.acknowledged.length;
+      return started[0]!.instance.answer(term, call);
+    },
+    hangUp: () => undefined,
+    url: () => urlOf(at),
+    connect: (url) => {
+      way.connections += 1;
+      const { instance } = started.find((_, other) => urlOf(other) === url)!;
+      return {
+        call: (call, answered) => way.state !== 'silent' && answered(way.state === 'open' && instance.answerPeer(call)),
+        close: () => (way.connections -= 1),
+      };
+    },
+  });
+  for (let at = 0; at < count; at += 1) started.push(createInstanceInMemory(group(at), time, options));
+  const [, writer, reader] = started as [unknown, InstanceInMemory, InstanceInMemory];
+  /** Resolves with the time that it took, and with what the peer holds afterwards. */
+  const change = async () => {
+    await reader.cache.wrap('toys/tux', () => 10);
+    const beganAt = time.now();
+    const write = () => new Promise<void>((resolve) => time.after(tookMs, resolve));
+    const done = writer.cache
+      .mutate('toys/tux', write)
+      .then(() => [time.now() - beganAt, reader.cache.get('toys/tux')]);
+    await time.advance(1_100);
+    return done;
+  };
+  await time.advance(100);
+  await change();
+  way.relayed = 0;
+  return { time, way, writer, change };
+}
+
+describe('a quick change', () => {
+  it.each([
+    ['with a hold-off', { tookMs: 2 }, 1, 0],
+    ['without a hold-off', { tookMs: 10 }, 1, 0],
+    ['among 16 instances', { count: 16 }, 14, 0],
+    ['among 17', { count: 17 }, 0, 15],
+    ['with two workers on one port', { count: 5, urlOf: (at: number) => String(Math.min(at, 3)) }, 1, 2],
+    ['that may not overlap', { options: { overlap: false } }, 0, 1],
+  ])('%s has its connections, and leaves the other followers to the leader', async (_, fleet, connections, relayed) => {
+    const { way, change } = await afterOneChange(fleet);
+
+    const [, held] = await change();
+
+    expect({ ...way, held }).toMatchObject({ connections, relayed, held: undefined });
+  });
+
+  it.each([
+    ['silent', 500],
+    ['broken', 2],
+  ])('waits once for a peer when the way is %s, and goes back to it when it is mended', async (state, firstMs) => {
+    const { time, way, change } = await afterOneChange();
+    way.state = state;
+
+    const changes = [await change(), await change()];
+    way.state = 'open';
+    await time.advance(1_100);
+    changes.push(await change());
+
+    expect(changes).toEqual([firstMs, 2, 2].map((ms) => [ms, undefined]));
+    expect(way).toMatchObject({ connections: 1, relayed: 2 });
+  });
+});
+
+describe('the connections to peers', () => {
+  it('end after a minute without a quick change', async () => {
+    const { time, way } = await afterOneChange();
+
+    await time.advance(61_000);
+
+    expect(way.connections).toBe(0);
+  });
+
+  it('end with the application', async () => {
+    const { time, way, writer } = await afterOneChange();
+
+    writer.instance.stop();
+    await time.advance(0);
+
+    expect(way.connections).toBe(0);
+  });
+});
