@@ -36,6 +36,16 @@ describe('CACHE_MANAGER over the coherent cache', () => {
 
   const load = (name: string, sequence = 1) =>
     cache.fetch(`products/${name}`, async () => ({ value: { name }, ...at(sequence) }));
+  it("stores in the private slots with scope 'private', so that no cached response is evicted", async () => {
+    const small = createTestingCache({ capacity: 1 });
+    const keyv = createCoherentKeyv(small, { scope: 'private' });
+    await small.fetch('products/tux', async () => ({ value: 1, ...at(1) }));
+
+    await keyv.set('hints/tux', versioned('hint', at(1)));
+
+    expect([small.stats().keys, await keyv.get('hints/tux')]).toEqual([['products/tux'], 'hint']);
+  });
+
   const list = async () => {
     const names: string[] = [];
     for await (const [key] of manager.stores[0]?.iterator?.(undefined) as AsyncGenerator<[string]>) names.push(key);

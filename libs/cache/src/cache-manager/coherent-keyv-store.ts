@@ -13,6 +13,14 @@ interface KeyvEnvelope {
   readonly expires?: number;
 }
 
+export interface CoherentKeyvOptions {
+  /**
+   * Which slots `set` uses. `private`: the `privateCapacity` slots, so that these values never evict the cached
+   * responses of shared routes. `get` finds a value in either. Default `shared`.
+   */
+  readonly scope?: 'shared' | 'private';
+}
+
 /**
  * The coherent cache as a Keyv store: the same entries under the same rules, for whoever injects `CACHE_MANAGER`.
  * - `get` answers only what a request would be answered from the cache, and counts as a use.
@@ -27,7 +35,10 @@ export class CoherentKeyvStore {
   readonly opts = Object.freeze({ dialect: 'coherent-cache', url: '' });
   namespace: string | undefined;
 
-  constructor(private readonly cache: CoherentCache) {}
+  constructor(
+    private readonly cache: CoherentCache,
+    private readonly options: CoherentKeyvOptions = {},
+  ) {}
 
   async get<Value>(key: string): Promise<Value | undefined> {
     const envelope = this.read(key);
@@ -44,7 +55,7 @@ export class CoherentKeyvStore {
     const { state, scheduler, counters, config, instances } = this.cache.runtime;
     if (!isEntryKeyText(key)) throw new UnusableCacheKeyError(key, true);
     try {
-      const result = toResult(config, key, loadedFrom(envelope.value), { keep: { ttlMs } });
+      const result = toResult(config, key, loadedFrom(envelope.value), { keep: { ttlMs, scope: this.options.scope } });
       const store = () => offer(state, key, result, scheduler.now()) === 'stored';
       return instances === undefined ? store() : await this.setAcross(instances, key, store);
     } catch (error) {

@@ -3,7 +3,7 @@ import type { Keyv } from 'keyv';
 import type { CacheKey } from '../core/cache-key.js';
 import type { CoherentCache } from '../serving/coherent-cache.service.js';
 import { versioned } from '../serving/loaded.js';
-import { CoherentKeyvStore } from './coherent-keyv-store.js';
+import { type CoherentKeyvOptions, CoherentKeyvStore } from './coherent-keyv-store.js';
 
 /** The class, however it was loaded. */
 export type KeyvClass = typeof Keyv;
@@ -12,8 +12,8 @@ export type KeyvClass = typeof Keyv;
  * A Keyv over the coherent cache; values are handed on as they are, without serialisation or key prefix. What could never
  * be stored is an error of `set`, which Keyv would otherwise keep to itself.
  */
-export function coherentKeyv(KeyvOfApplication: KeyvClass, cache: CoherentCache): Keyv {
-  const store = new CoherentKeyvStore(cache);
+export function coherentKeyv(KeyvOfApplication: KeyvClass, cache: CoherentCache, options?: CoherentKeyvOptions): Keyv {
+  const store = new CoherentKeyvStore(cache, options);
   const keyv = new KeyvOfApplication({
     store,
     useKeyPrefix: false,

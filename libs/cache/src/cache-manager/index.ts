@@ -1,2 +1,2 @@
 export { coherentCacheManagerOptions, createCoherentKeyv } from './cache-manager-options.js';
-export { CoherentKeyvStore } from './coherent-keyv-store.js';
+export { type CoherentKeyvOptions, CoherentKeyvStore } from './coherent-keyv-store.js';

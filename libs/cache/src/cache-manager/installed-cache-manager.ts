@@ -1,4 +1,5 @@
 import type { CoherentCache } from '../serving/coherent-cache.service.js';
+import type { CoherentKeyvOptions } from './coherent-keyv-store.js';
 import { coherentKeyv } from './coherent-keyv.js';
 import { installedKeyv } from './installed-keyv.js';
 
@@ -11,14 +12,14 @@ type Keyv = import('keyv').Keyv;
  * when this is called.
  * @throws KeyvMissingError
  */
-export function createCoherentKeyv(cache: CoherentCache): Keyv {
-  return coherentKeyv(installedKeyv(), cache);
+export function createCoherentKeyv(cache: CoherentCache, options?: CoherentKeyvOptions): Keyv {
+  return coherentKeyv(installedKeyv(), cache, options);
 }
 
 /**
  * As `coherentCacheManagerOptions` of `@quorumkit/cache/cache-manager`, for who imports it from the main entry.
  * @throws KeyvMissingError
  */
-export function coherentCacheManagerOptions(cache: CoherentCache): { stores: Keyv[] } {
-  return { stores: [createCoherentKeyv(cache)] };
+export function coherentCacheManagerOptions(cache: CoherentCache, options?: CoherentKeyvOptions): { stores: Keyv[] } {
+  return { stores: [createCoherentKeyv(cache, options)] };
 }
