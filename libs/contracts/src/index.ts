@@ -195,7 +195,7 @@ export {
 } from './transport/transport-error.js';
 export { UndiciTransport, type UndiciTransportOptions } from './transport/undici-transport.js';
 export { unreachable } from './unreachable.js';
-export { fieldProblemsMax, parseDto, type ParsedDto } from './validation/parse-dto.js';
+export { fieldProblemsMax, fieldProblemsOf, parseDto, type ParsedDto } from './validation/parse-dto.js';
 export {
   FlagProperty,
   HexProperty,

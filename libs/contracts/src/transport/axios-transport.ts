@@ -1,4 +1,5 @@
-import { Agent } from 'node:http';
+import * as http from 'node:http';
+import * as https from 'node:https';
 
 import type { HttpService } from '@nestjs/axios';
 import type { AxiosRequestConfig } from 'axios';
@@ -28,24 +29,37 @@ export interface AxiosTransportOptions extends TransportOptions {
 
 type AbortReason = 'deadline' | 'caller';
 
+/** One call, across its first request and a possible second one after a 401. */
+interface Exchange {
+  readonly signal: AbortSignal;
+  /** Whether the current request is known to be waiting for a connection, so that the peer cannot have received it. */
+  isUnsent: boolean;
+}
+
+/** An idle connection is closed after this time, in ms, which is before the store's servers close it (75 s). */
+const keepAliveMs = 60_000;
+
 /**
- * The transport over Nest's `HttpService`, for everything that is not on a hot path: interceptors that the host put on
- * its axios instance see the calls. Kept-alive connections of its own; costs about three times `UndiciTransport`.
+ * The transport over Nest's `HttpService`: interceptors on its axios instance see every call. It keeps connections of
+ * its own alive, and takes about three times the CPU time of `UndiciTransport`.
  */
 export class AxiosTransport implements HttpTransport {
-  private readonly agent: Agent;
+  private readonly protocol: typeof http | typeof https;
+  private readonly agent: http.Agent;
   private readonly origin: string;
   private readonly answerBytesMax: number;
   private readonly inFlight = new Set<AbortController>();
   private isClosed = false;
 
   constructor(
-    private readonly http: HttpService,
+    private readonly httpService: HttpService,
     private readonly options: AxiosTransportOptions,
   ) {
     this.origin = originOf(options.baseUrl);
     this.answerBytesMax = options.answerBytesMax ?? answerBytesMaxDefault;
-    this.agent = new Agent({ keepAlive: true, maxSockets: options.connections ?? 16 });
+    this.protocol = this.origin.startsWith('https:') ? https : http;
+    const maxSockets = options.connections ?? 16;
+    this.agent = new this.protocol.Agent({ keepAlive: true, maxSockets, timeout: keepAliveMs });
   }
 
   async request(call: TransportCall): Promise<TransportAnswer> {
@@ -67,12 +81,13 @@ export class AxiosTransport implements HttpTransport {
     const onAbort = giveUp('caller');
     call.signal?.addEventListener('abort', onAbort, { once: true });
     this.inFlight.add(abort);
+    const exchange: Exchange = { signal: abort.signal, isUnsent: false };
     try {
-      const answer = await this.exchange(call, prepareCall(call, this.options), abort.signal);
+      const answer = await this.send(call, prepareCall(call, this.options), exchange);
       const anew = answer.status === 401 ? prepareAnew(call, this.options, answer.headers) : undefined;
-      return anew === undefined ? answer : await this.exchange(call, anew, abort.signal);
+      return anew === undefined ? answer : await this.send(call, anew, exchange);
     } catch (cause) {
-      throw this.errorOf(target, call, reason, cause);
+      throw this.errorOf(target, call, reason, { definite: exchange.isUnsent, cause });
     } finally {
       this.inFlight.delete(abort);
       clearTimeout(timer);
@@ -86,8 +101,8 @@ export class AxiosTransport implements HttpTransport {
     this.agent.destroy();
   }
 
-  private async exchange(call: TransportCall, prepared: PreparedCall, signal: AbortSignal): Promise<TransportAnswer> {
-    const answer = await this.http.axiosRef.request<Buffer>(this.configOf(call, prepared, signal));
+  private async send(call: TransportCall, prepared: PreparedCall, exchange: Exchange): Promise<TransportAnswer> {
+    const answer = await this.httpService.axiosRef.request<Buffer>(this.configOf(call, prepared, exchange));
     return { status: answer.status, headers: answer.headers as TransportAnswer['headers'], body: answer.data };
   }
 
@@ -95,27 +110,27 @@ export class AxiosTransport implements HttpTransport {
     target: CallTarget,
     call: TransportCall,
     reason: AbortReason | undefined,
-    cause: unknown,
+    { definite, cause }: { readonly definite: boolean; readonly cause: unknown },
   ): TransportError {
-    if (reason === 'caller') return new CallAbortedError(target, { definite: false, cause });
+    if (reason === 'caller') return new CallAbortedError(target, { definite, cause });
     if (reason === 'deadline')
-      return new DeadlineExceededError(target, { deadlineMs: call.deadlineMs, definite: false, cause });
+      return new DeadlineExceededError(target, { deadlineMs: call.deadlineMs, definite, cause });
     const { code, message } = cause as { code?: unknown; message?: unknown };
     if (code === 'ERR_BAD_RESPONSE' && String(message).startsWith('maxContentLength')) {
       const tooLong = `its body is longer than ${this.answerBytesMax} bytes`;
       return new UnexpectedAnswerError(target, { status: 200, reason: tooLong, definite: false, cause });
     }
-    return new ConnectionFailedError(target, { definite: failedBeforeConnection(cause), cause });
+    return new ConnectionFailedError(target, { definite: definite || failedBeforeConnection(cause), cause });
   }
 
-  private configOf(call: TransportCall, { body, headers }: PreparedCall, signal: AbortSignal): AxiosRequestConfig {
+  private configOf(call: TransportCall, { body, headers }: PreparedCall, exchange: Exchange): AxiosRequestConfig {
     return {
       method: call.method,
       url: this.origin + call.path,
       // Without headers of its own axios would declare bytes to be a form, and ask for a compression that nobody undoes here.
       headers: { 'content-type': false, accept: '*/*', 'accept-encoding': 'identity', ...headers },
       data: body === undefined ? undefined : Buffer.from(body.buffer, body.byteOffset, body.byteLength),
-      signal,
+      signal: exchange.signal,
       responseType: 'arraybuffer',
       validateStatus: () => true,
       transformRequest: [(data: unknown) => data],
@@ -126,8 +141,22 @@ export class AxiosTransport implements HttpTransport {
       decompress: false,
       proxy: false,
       httpAgent: this.agent,
+      httpsAgent: this.agent,
+      transport: {
+        request: (options: http.RequestOptions, onResponse: (response: http.IncomingMessage) => void) =>
+          noteConnection(this.protocol.request(options, onResponse), exchange),
+      },
     };
   }
+}
+
+/** A call that times out while it waits for a connection has certainly not been sent, which no error code shows. */
+function noteConnection(request: http.ClientRequest, exchange: Exchange): http.ClientRequest {
+  exchange.isUnsent = true;
+  const connected = (): void => void (exchange.isUnsent = false);
+  return request.once('socket', (socket) =>
+    socket.pending ? socket.prependOnceListener('connect', connected) : connected(),
+  );
 }
 
 /**

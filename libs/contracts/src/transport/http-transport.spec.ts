@@ -134,6 +134,31 @@ describe('AxiosTransport', () => {
       ),
       { baseUrl: 'http://127.0.0.1:1', receiver: 'peer' },
     );
+  it('knows that a call was not sent when it is given up while it waits for a connection', async () => {
+    let arrived: () => void = () => undefined;
+    const isBusy = new Promise<void>((resolve) => (arrived = resolve));
+    const peer = new LoopbackPeer(() => {
+      arrived();
+      return { kind: 'stay_silent' };
+    });
+    const transport = new AxiosTransport(new HttpService(), {
+      baseUrl: await peer.start(),
+      receiver: 'peer',
+      connections: 1,
+    });
+    const abort = new AbortController();
+    const sent = transport.request({ method: 'POST', path: '/', deadlineMs: 60_000, signal: abort.signal });
+    await isBusy;
+
+    const waiting = transport.request({ method: 'POST', path: '/', deadlineMs: 50 });
+
+    await expect(waiting).rejects.toMatchObject({ code: 'DEADLINE_EXCEEDED', definite: true });
+    abort.abort();
+    await expect(sent).rejects.toMatchObject({ code: 'CALL_ABORTED', definite: false });
+    await transport.close();
+    await peer.stop();
+  });
+
   const connecting = { code: 'EHOSTUNREACH', syscall: 'connect' };
 
   it.each<[string, object, boolean]>([

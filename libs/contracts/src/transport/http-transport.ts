@@ -48,8 +48,8 @@ export interface TransportOptions {
 }
 
 /**
- * Requests to one peer over kept-alive connections. A port: `UndiciTransport` for hot paths, `AxiosTransport` over
- * Nest's HttpService elsewhere, `MemoryTransport` (`./testing`) for tests; all run one conformance suite.
+ * Requests to one peer over kept-alive connections. A port: `AxiosTransport` over Nest's HttpService in the services,
+ * `UndiciTransport` in the client and the tools, `MemoryTransport` (`./testing`) for tests; all run one conformance suite.
  *
  * Promise: resolves for every status; redirects are answers, not followed; rejects with a `TransportError` whose
  * `definite` says whether the peer certainly did not act on the call. Never sends a call twice, but for a signed one that

@@ -35,11 +35,16 @@ export function parseWithClassValidator<T extends object>(type: MessageClass<T>,
   if (hostile !== undefined) return refuse([hostile]);
   const message = plainToInstance(type, value, { enableImplicitConversion: false, exposeDefaultValues: false });
   const errors = validateSync(message, { whitelist: true, forbidNonWhitelisted: true, forbidUnknownValues: true });
-  return errors.length === 0 ? { ok: true, value: message } : refuse(flatten(errors, ''));
+  return errors.length === 0 ? { ok: true, value: message } : refuse(fieldProblemsOf(errors));
+}
+
+/** Converts class-validator's errors to JSON pointers with messages, at most `fieldProblemsMax` of them. */
+export function fieldProblemsOf(errors: readonly ValidationError[]): FieldProblem[] {
+  return flatten(errors, '').slice(0, fieldProblemsMax);
 }
 
 function refuse(problems: FieldProblem[]): { ok: false; problems: readonly FieldProblem[] } {
-  return { ok: false, problems: problems.slice(0, fieldProblemsMax) };
+  return { ok: false, problems };
 }
 
 function flatten(errors: readonly ValidationError[], parent: string): FieldProblem[] {

@@ -1,7 +1,8 @@
 import { applyDecorators } from '@nestjs/common';
-import { Type } from 'class-transformer';
+import { Transform, Type } from 'class-transformer';
 import { ArrayMaxSize, IsArray, IsObject, ValidateBy, ValidateIf, ValidateNested } from 'class-validator';
 
+import { parseProductName } from './product-name.js';
 import { describeRule, obeysScalarRule } from './property-rules.js';
 import { addPropertySpec, type MessageClass, type PropertyDocs, type PropertyRule } from './property-spec.js';
 
@@ -50,6 +51,7 @@ function property(rule: PropertyRule, docs: PropertyDocs): PropertyDecorator {
     },
     ...(docs.nullable === true ? [ValidateIf((_message: object, value: unknown) => value !== null)] : []),
     ...(docs.optional === true ? [ValidateIf((_message: object, value: unknown) => value !== undefined)] : []),
+    ...(rule.kind === 'product-name' ? [Transform(({ value }) => parseProductName(value) ?? (value as unknown))] : []),
     ...validators(rule),
   ) as PropertyDecorator;
 }
