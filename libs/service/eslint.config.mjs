@@ -5,6 +5,7 @@ export default [
   ...workspace,
   layers(import.meta.dirname, [
     ['run', 'streams'], // start and shutdown; calls that come on a stream
+    ['module'], // the Nest modules that an application imports
     ['http', 'faults', 'metrics'], // the hardened server; injected faults; Prometheus
     ['pages'], // files for browsers
     ['problem', 'health'], // error answers; readiness

@@ -8,6 +8,7 @@ export {
 } from './auth/hmac-authenticator.js';
 export { authenticatorOf, type SigningSettings } from './auth/process-authenticator.js';
 export { InternalCallGuard, OpenRoute, senderOf } from './auth/internal-call.guard.js';
+export { streamCallerOf } from './auth/stream-caller.js';
 export { type RefusalReason, UnauthenticatedCallError } from './auth/unauthenticated-call-error.js';
 export { type CatalogFields, catalogFields, catalogsOf, soleCatalogId } from './config/catalog-settings.js';
 export { type CommonFields, commonFields } from './config/common-fields.js';
@@ -33,10 +34,11 @@ export {
   type ConfigOf,
   type ConfigSchema,
   type Environment,
+  isFlagOn,
   readConfig,
   refuseSettings,
 } from './config/read-config.js';
-export { storeHome } from './config/store-home.js';
+export { envFilesIn, storeHome } from './config/store-home.js';
 export type { DiskFaults } from './faults/disk-faults.js';
 export { FaultBoard, type FaultBoardOptions, FaultRefusedError } from './faults/fault-board.js';
 export { FaultsController } from './faults/faults.controller.js';
@@ -50,10 +52,11 @@ export { listenerUrl } from './http/listener-url.js';
 export { readJson } from './http/read-json.js';
 export { rawBodyOf, rawTargetOf } from './auth/raw-body.js';
 export type { FastPath, ServerLimits } from './http/server-factory.js';
+export { type ListenerKind, ServiceAdapter, type ServiceAdapterOptions } from './http/service-adapter.js';
 export { createServiceApp, type ServiceAppOptions } from './http/service-app.js';
 export {
   createJsonLogger,
-  type JsonLogger,
+  JsonLogger,
   type JsonLoggerOptions,
   type LogFacts,
   type LogSink,
@@ -62,13 +65,18 @@ export { type LogLevel, logLevels } from './log/log-level.js';
 export { annotateRequest, type AnyRequest, RequestLog } from './log/request-log.js';
 export { METRICS_REGISTRY, MetricsController } from './metrics/metrics.controller.js';
 export { MetricsModule } from './metrics/metrics.module.js';
+export { BeforeShutdown } from './module/before-shutdown.js';
+export { HttpPipelineModule, type HttpPipelineOptions } from './module/http-pipeline.module.js';
+export { SERVICE_SETTINGS, type ServiceSettings } from './module/service-settings.js';
+export { type ServiceModuleOptions, ServiceModule } from './module/service.module.js';
 export { ProblemError, type ProblemExtra } from './problem/problem-error.js';
 export { problemOf, type ProblemTranslation } from './problem/problem-of.js';
 export { ProblemFilter } from './problem/problem.filter.js';
 export { DataFolderError, type FolderOps, openDataFolder } from './run/data-folder.js';
-export { runService, type RunServiceOptions, type ServiceRun } from './run/run-service.js';
+export { runService, type RunServiceOptions, serviceAppOptions, type ServiceRun } from './run/run-service.js';
 export { balancedDelayMs, shutdownDelay } from './run/shutdown-delay.js';
 export type { ShutdownHook } from './run/shutdown-sequence.js';
+export { dispatchStreamedCall } from './streams/dispatch-streamed-call.js';
 export {
   type ReplyHeaders,
   serveStreamedCalls,

@@ -2,6 +2,7 @@ import { type CanActivate, type ExecutionContext, SetMetadata } from '@nestjs/co
 import type { FastifyRequest } from 'fastify';
 
 import { rawBodyOf, rawTargetOf } from './raw-body.js';
+import { streamCallerOf } from './stream-caller.js';
 
 import type { CallVerifier } from './hmac-authenticator.js';
 
@@ -21,7 +22,8 @@ export function senderOf(request: object): string | undefined {
 
 /**
  * The global guard of internal apps: every handler is behind it, whatever its path looks like on the wire, because it
- * stands behind the router and not before it.
+ * stands behind the router and not before it. A call on a stream needs no signature of its own, because its caller was
+ * authenticated when the stream was opened.
  */
 export class InternalCallGuard implements CanActivate {
   private readonly openRoutes = new Map<object, Map<object, boolean>>();
@@ -31,12 +33,14 @@ export class InternalCallGuard implements CanActivate {
   canActivate(context: ExecutionContext): boolean {
     if (this.isOpenRoute(context)) return true;
     const request = context.switchToHttp().getRequest<FastifyRequest & { [senderKey]?: string }>();
-    request[senderKey] = this.verifier.verify({
-      method: request.method,
-      path: rawTargetOf(request),
-      headers: request.headers,
-      body: rawBodyOf(request),
-    });
+    request[senderKey] =
+      streamCallerOf(request.raw) ??
+      this.verifier.verify({
+        method: request.method,
+        path: rawTargetOf(request),
+        headers: request.headers,
+        body: rawBodyOf(request),
+      });
     return true;
   }
 

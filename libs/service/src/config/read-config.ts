@@ -51,6 +51,19 @@ export function refuseSettings(problems: readonly SettingProblem[]): void {
   if (problems.length > 0) throw new ConfigError(problems);
 }
 
+/**
+ * A condition for `ConditionalModule.registerWhen`: whether a flag is on. An invalid value counts as off here, and
+ * `readConfig` reports it together with all other problems.
+ */
+export function isFlagOn({ variable, missing, read }: Field<boolean>): (env: Environment) => boolean {
+  return (env) => {
+    const raw = env[variable];
+    if (raw === undefined || raw === '') return missing.kind === 'default' && missing.value;
+    const reading = read(raw);
+    return reading.ok && reading.value;
+  };
+}
+
 function readFlags(
   variables: ReadonlySet<string>,
   argv: readonly string[],

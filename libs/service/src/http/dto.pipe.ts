@@ -1,10 +1,10 @@
 import type { ArgumentMetadata, PipeTransform } from '@nestjs/common';
-import { isMessageClass, type MessageClass, parseDto } from '@toystore/contracts';
+import { type FieldProblem, isMessageClass, type MessageClass, parseDto } from '@toystore/contracts';
 
 import { ProblemError } from '../problem/problem-error.js';
 
 /**
- * The global pipe of every service app: a `@Body()` whose declared type is a message class of the contracts is parsed
+ * The global pipe of `createServiceApp`: a `@Body()` whose declared type is a message class of the contracts is parsed
  * with `parseDto`; everything else passes as it is. Import the class as a value: an `import type` erases it (and does
  * not compile in a decorated signature).
  */
@@ -19,8 +19,13 @@ export class DtoPipe implements PipeTransform {
 export function parseBody<T extends object>(type: MessageClass<T>, value: unknown): T {
   const parsed = parseDto(type, value);
   if (parsed.ok) return parsed.value;
-  const list = parsed.problems.map(({ pointer, detail }) =>
+  throw validationFailed(parsed.problems);
+}
+
+/** The 400 response that lists every problem of a request. */
+export function validationFailed(problems: readonly FieldProblem[]): ProblemError {
+  const list = problems.map(({ pointer, detail }) =>
     pointer === '' ? `The body ${detail}` : `${pointer.slice(1)} ${detail}`,
   );
-  throw new ProblemError('validation-failed', `${list.join('; ')}.`, { errors: parsed.problems });
+  return new ProblemError('validation-failed', `${list.join('; ')}.`, { errors: problems });
 }

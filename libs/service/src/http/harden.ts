@@ -2,9 +2,9 @@ import type { IncomingMessage } from 'node:http';
 
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 
+import { streamCallerOf } from '../auth/stream-caller.js';
 import { UnauthenticatedCallError } from '../auth/unauthenticated-call-error.js';
 import type { LogFacts } from '../log/json-logger.js';
-import type { RequestLog } from '../log/request-log.js';
 import { ProblemError } from '../problem/problem-error.js';
 
 import { bodyKindOf } from './media-type.js';
@@ -19,27 +19,19 @@ export type AnswerFacts = (reply: FastifyReply) => LogFacts | undefined;
 export interface Hardening {
   readonly kind: 'public' | 'internal';
   /** Whether callers have to authenticate. */
-  readonly isAuthenticated: boolean;
-  readonly log: RequestLog;
-  readonly answerFacts?: AnswerFacts | undefined;
+  readonly isAuthenticated: () => boolean;
 }
 
 const jsonDepthMaxOf = { public: 8, internal: 32 } as const;
 
-/** Gives a Fastify instance this library's body parser, its answers for unknown paths and methods, and its request log. */
+/** Gives a Fastify instance this library's body parser and its responses for unknown paths and methods. */
 export function harden(fastify: FastifyInstance, hardening: Hardening): void {
-  const { kind, log, answerFacts } = hardening;
+  const { kind } = hardening;
   const routes = new RouteTable();
   fastify.addHook('onRoute', ({ method, url }) => routes.add(method, url));
   fastify.addHook('onRequest', (request, _reply, done) => {
     done(request.is404 ? nothingAt(request, routes) : refuseBody(request.raw, hardening));
   });
-  if (log.isEnabled) {
-    fastify.addHook('onResponse', (request, reply, done) => {
-      log.record(request, reply.statusCode, reply.elapsedTime, answerFacts?.(reply));
-      done();
-    });
-  }
   fastify.removeAllContentTypeParsers();
   fastify.addContentTypeParser('*', { parseAs: 'buffer' }, (request, body, done) => {
     (request as RequestWithRawBody).rawBody = body as Buffer;
@@ -77,7 +69,7 @@ function refuseBody(request: IncomingMessage, { kind, isAuthenticated }: Hardeni
   const length = headers['content-length'];
   if ((length === undefined || length === '0') && headers['transfer-encoding'] === undefined) return undefined;
   if (request.method === 'GET' || request.method === 'HEAD') return undefined;
-  if (isAuthenticated && headers.authorization === undefined) {
+  if (isAuthenticated() && headers.authorization === undefined && streamCallerOf(request) === undefined) {
     // The guard decides about every call; a stranger's body is not even read.
     return new ProblemError('unauthenticated', new UnauthenticatedCallError('unsigned').message, closing);
   }

@@ -2,8 +2,7 @@ import 'reflect-metadata';
 
 import type { DynamicModule, Type } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
-import { FastifyAdapter, type NestFastifyApplication } from '@nestjs/platform-fastify';
-import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 
 import type { CallVerifier } from '../auth/hmac-authenticator.js';
 import { InternalCallGuard } from '../auth/internal-call.guard.js';
@@ -14,14 +13,9 @@ import type { ProblemTranslation } from '../problem/problem-of.js';
 import { ProblemFilter } from '../problem/problem.filter.js';
 
 import { DtoPipe } from './dto.pipe.js';
-import { type AnswerFacts, harden } from './harden.js';
-import {
-  answerClientError,
-  createHardenedServer,
-  type FastPath,
-  type RequestHandler,
-  type ServerLimits,
-} from './server-factory.js';
+import type { AnswerFacts } from './harden.js';
+import type { FastPath, ServerLimits } from './server-factory.js';
+import { ServiceAdapter } from './service-adapter.js';
 
 interface CommonAppOptions {
   readonly logger: JsonLogger;
@@ -44,65 +38,24 @@ export type ServiceAppOptions =
   | (CommonAppOptions & { readonly kind: 'public' })
   | (CommonAppOptions & { readonly kind: 'internal'; readonly auth: CallVerifier | 'none' });
 
-const limitsOf = {
-  public: {
-    headersTimeoutMs: 1500,
-    requestTimeoutMs: 2000,
-    keepAliveTimeoutMs: 75_000,
-    targetBytesMax: 4096,
-    headersMax: 100,
-  },
-  internal: {
-    headersTimeoutMs: 5000,
-    requestTimeoutMs: 30_000,
-    keepAliveTimeoutMs: 75_000,
-    targetBytesMax: 4096,
-    headersMax: 100,
-  },
-} as const satisfies Record<string, ServerLimits>;
-
-const bodyBytesMaxOf = { public: 16 * 1024, internal: 8 * 1024 * 1024 } as const;
-
 /**
- * Makes a Nest application over a hardened Fastify. Not yet listening, so hooks and plugins can still be added.
+ * Creates a Nest application on a `ServiceAdapter` from parts that the caller has constructed. It does not listen yet.
+ * An application that gets these parts by dependency injection imports `ServiceModule` and `HttpPipelineModule` instead.
  *
- * Promise: every request gets an answer, every error answer is a problem document; bodies are bounded, strictly JSON
- * (or bytes, internally) and kept as `request.rawBody`; known paths answer other methods with 405; internal handlers
- * run only for authenticated calls. Slow clients are cut off with 408.
+ * Every error response is a problem document, and internal handlers run only for authenticated calls.
  */
 export async function createServiceApp(
   module: Type | DynamicModule,
   options: ServiceAppOptions,
 ): Promise<NestFastifyApplication> {
-  const { kind, logger } = options;
-  const limits: ServerLimits = { ...limitsOf[kind], ...options.limits };
+  const { kind, logger, answerFacts } = options;
   const filter = new ProblemFilter(logger, options.toProblem);
-  const adapter = new FastifyAdapter({
-    serverFactory: (handler) =>
-      createHardenedServer(handler as RequestHandler, { kind, limits, fastPath: options.fastPath }),
-    clientErrorHandler: answerClientError as never,
-    frameworkErrors: (error: Error, request: FastifyRequest, reply: FastifyReply) =>
-      filter.answer(error, request, reply),
-    bodyLimit: options.bodyBytesMax ?? bodyBytesMaxOf[kind],
-    routerOptions: { maxParamLength: 1024 },
-    keepAliveTimeout: limits.keepAliveTimeoutMs,
-    requestTimeout: limits.requestTimeoutMs,
-    return503OnClosing: true,
-    exposeHeadRoutes: true,
-    skipMiddie: true,
-    logger: false,
-  } as ConstructorParameters<typeof FastifyAdapter>[0]);
-  const fastify = adapter.getInstance() as unknown as FastifyInstance;
-  const level = options.requestLogLevel ?? (kind === 'public' ? 'info' : 'debug');
-  const isAuthenticated = options.kind === 'internal' && options.auth !== 'none';
-  harden(fastify, { kind, isAuthenticated, log: new RequestLog(logger, level), answerFacts: options.answerFacts });
+  const log = new RequestLog(logger, options.requestLogLevel ?? (kind === 'public' ? 'info' : 'debug'));
+  const adapter = new ServiceAdapter(kind, options);
+  adapter.bind({ filter, log, answerFacts, isAuthenticated: options.kind === 'internal' && options.auth !== 'none' });
+  adapter.useFastPath(options.fastPath);
 
-  const app = await NestFactory.create<NestFastifyApplication>(module, adapter, {
-    bodyParser: false,
-    logger,
-    forceCloseConnections: false,
-    abortOnError: false,
-  });
+  const app = await NestFactory.create<NestFastifyApplication>(module, adapter, { logger, abortOnError: false });
   app.useGlobalFilters(filter);
   app.useGlobalPipes(new DtoPipe());
   if (options.kind === 'internal' && options.auth !== 'none') app.useGlobalGuards(new InternalCallGuard(options.auth));

@@ -8,9 +8,9 @@ import { Script } from 'node:vm';
 
 import { nameSourcesInStacks } from './source-lines.js';
 
-/** What a project's `program.ts` exports. Loading it starts nothing. */
+/** What the entry module of a bundle exports. Loading it starts nothing. */
 interface Program {
-  main(): Promise<void>;
+  main(): Promise<unknown>;
 }
 
 /** A file that a bundle was made from, with its path from the root. */
@@ -27,8 +27,8 @@ export const bundleFiles = {
 } as const;
 
 /**
- * Runs the program of the `dist/main.js` at `mainUrl` from its bundle. The modules are run instead where they have changed
- * since, and for whoever needs to see them.
+ * Runs a project from its bundle. `mainUrl` is a file one folder below the project. The compiled modules run instead
+ * when they have changed since the build, or when a debugger or tracing agent needs to see them.
  */
 export async function launch(mainUrl: string, importModules: () => Promise<Program>): Promise<void> {
   const project = fileURLToPath(new URL('..', mainUrl));
@@ -65,7 +65,8 @@ export function loadBundle(project: string): { readonly program: Program; readon
     return { url: pathToFileURL(file).href, filename: file, dirname: join(file, '..') };
   };
   const program = {} as Program;
-  (script.runInThisContext() as (...scope: unknown[]) => void)(program, createRequire(filename), importMetaOf);
+  const scope = [program, createRequire(filename), importMetaOf, pathToFileURL(filename).href];
+  (script.runInThisContext() as (...scope: unknown[]) => void)(...scope);
   return { program, script };
 }
 

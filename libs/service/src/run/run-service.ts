@@ -1,13 +1,16 @@
 import type { Server } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 
+import type { INestApplication, NestApplicationOptions } from '@nestjs/common';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 
 import { Readiness } from '../health/readiness.js';
 import { drainServer } from '../http/drain.js';
 import { listenerUrl } from '../http/listener-url.js';
 import { markDraining } from '../http/server-factory.js';
-import { createJsonLogger, type JsonLogger } from '../log/json-logger.js';
+import { createJsonLogger, JsonLogger } from '../log/json-logger.js';
+import { BeforeShutdown } from '../module/before-shutdown.js';
+import { SERVICE_SETTINGS, type ServiceSettings } from '../module/service-settings.js';
 
 import { ownProcess, type ProcessPort } from './process-port.js';
 import { runFor } from './shutdown-delay.js';
@@ -23,10 +26,22 @@ export interface RunServiceOptions {
   readonly process?: ProcessPort;
 }
 
+/**
+ * Options for `NestFactory.create` under `runService`. Nest's log lines are buffered until `ServiceRun.attach` supplies
+ * the logger, and a failed start is left to `runService`, which reports a configuration error without a stack trace.
+ */
+export const serviceAppOptions: NestApplicationOptions = Object.freeze({
+  abortOnError: false,
+  bufferLogs: true,
+  autoFlushLogs: false,
+});
+
 /** What a service's `main` works with. */
 export interface ServiceRun {
   /** Goes to `HealthModule.forRoot`; not ready from the first signal on. */
   readonly readiness: Readiness;
+  /** Takes the logger, readiness, shutdown delay and shutdown steps of an application that imports `ServiceModule`. */
+  attach(app: INestApplication): void;
   /** The logger for start and end; until one is given, a plain one. */
   useLogger(logger: JsonLogger): void;
   /**
@@ -76,7 +91,9 @@ export async function runService(
 class ProcessRun implements ServiceRun {
   readonly readiness = new Readiness();
   private logger: JsonLogger = createJsonLogger({ level: 'info', worker: 'starting' });
-  private readonly before: ShutdownStep[] = [];
+  private readonly readinesses = [this.readiness];
+  private readonly ownSteps = new BeforeShutdown();
+  private readonly before = [this.ownSteps];
   private readonly after: ShutdownStep[] = [];
   private readonly apps: NestFastifyApplication[] = [];
   private delayMs = 0;
@@ -88,6 +105,15 @@ class ProcessRun implements ServiceRun {
     private readonly wait: (ms: number) => Promise<void>,
   ) {}
 
+  attach(app: INestApplication): void {
+    this.useLogger(app.get(JsonLogger));
+    app.useLogger(this.logger);
+    app.flushLogs();
+    this.useShutdownDelay(app.get<ServiceSettings>(SERVICE_SETTINGS).shutdownDelayMs);
+    this.readinesses.push(app.get(Readiness));
+    this.before.push(app.get(BeforeShutdown));
+  }
+
   useLogger(logger: JsonLogger): void {
     this.logger = logger;
   }
@@ -97,7 +123,7 @@ class ProcessRun implements ServiceRun {
   }
 
   beforeShutdown(name: string, run: ShutdownHook): void {
-    this.before.unshift({ name, run });
+    this.ownSteps.add(name, run);
   }
 
   afterShutdown(name: string, run: ShutdownHook): void {
@@ -149,13 +175,14 @@ class ProcessRun implements ServiceRun {
     // Nobody was sent to a process that does not listen yet, and nobody at a terminal wants to wait.
     const delayMs = reason === 'SIGINT' || this.apps.length === 0 ? 0 : this.delayMs;
     this.logger.write('info', 'shutting down', { reason, servesOnMs: delayMs });
-    this.readiness.drain();
+    for (const readiness of this.readinesses) readiness.drain();
     for (const app of this.apps) markDraining(app.getHttpServer() as Server);
     await runFor(delayMs, this.wait);
     const startedMs = performance.now();
     const remainingMs = (): number => Math.max(closingMsMin, startedMs + this.graceMs - performance.now());
     const beforeEndMs = startedMs + this.graceMs / 2;
-    let isClean = await this.runAll(this.before, () => Math.max(0, beforeEndMs - performance.now()));
+    const before = this.before.flatMap(({ steps }) => steps);
+    let isClean = await this.runAll(before, () => Math.max(0, beforeEndMs - performance.now()));
     const drained = await Promise.all(
       this.apps.map((app) => drainServer(app.getHttpServer() as Server, remainingMs())),
     );

@@ -50,8 +50,9 @@ const jsonDepthMax = 32;
 const notServed = '[0,{}]';
 
 /**
- * Answers calls on streams as the application answers them by HTTP: the same handlers, messages, problems and log lines.
- * Who calls has proved itself when the stream was opened.
+ * Passes calls on streams directly to the given handlers.
+ *
+ * @deprecated No guard, pipe or interceptor sees these calls. Use `dispatchStreamedCall`.
  */
 export function serveStreamedCalls(
   routes: StreamedRoutes,

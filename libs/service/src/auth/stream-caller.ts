@@ -1,0 +1,9 @@
+import type { IncomingMessage } from 'node:http';
+
+/** A symbol, so that nothing that a client sends can set it. */
+export const streamCallerKey = Symbol('authenticated caller of a stream');
+
+/** The id of the process that sent this request on a stream; `undefined` for a request that arrived over HTTP. */
+export function streamCallerOf(request: IncomingMessage): string | undefined {
+  return (request as { readonly [streamCallerKey]?: string })[streamCallerKey];
+}

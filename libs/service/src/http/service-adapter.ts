@@ -1,0 +1,157 @@
+import { FastifyAdapter } from '@nestjs/platform-fastify';
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+
+import type { RequestLog } from '../log/request-log.js';
+import type { ProblemFilter } from '../problem/problem.filter.js';
+
+import { type AnswerFacts, harden } from './harden.js';
+import {
+  answerClientError,
+  createHardenedServer,
+  type FastPath,
+  type RequestHandler,
+  type ServerLimits,
+} from './server-factory.js';
+
+/** A public listener accepts JSON from anyone. An internal one accepts JSON and bytes from the store's processes. */
+export type ListenerKind = 'public' | 'internal';
+
+export interface ServiceAdapterOptions {
+  /** Largest request body in bytes. Default: 16 KiB on a public listener, 8 MiB on an internal one. */
+  readonly bodyBytesMax?: number | undefined;
+  /** Overrides the listener's timeouts and limits. */
+  readonly limits?: Partial<ServerLimits> | undefined;
+}
+
+/** The parts of an application that the adapter needs outside Nest's request pipeline. */
+interface AdapterBindings {
+  /** Formats the errors that Fastify's router raises before a route is found. */
+  readonly filter: ProblemFilter;
+  readonly log: RequestLog;
+  readonly answerFacts?: AnswerFacts | undefined;
+  /** Whether callers must authenticate. The body of an unsigned request is then not read. */
+  readonly isAuthenticated: boolean;
+}
+
+/** Set after the adapter is constructed, because the application is created later. */
+interface LateBindings {
+  application?: AdapterBindings;
+  fastPath?: FastPath | undefined;
+}
+
+const commonLimits = { keepAliveTimeoutMs: 75_000, targetBytesMax: 4096, headersMax: 100 } as const;
+const limitsOf: Readonly<Record<ListenerKind, ServerLimits>> = {
+  public: { ...commonLimits, headersTimeoutMs: 1500, requestTimeoutMs: 2000 },
+  internal: { ...commonLimits, headersTimeoutMs: 5000, requestTimeoutMs: 30_000 },
+};
+const requestHook = /^(onRequest|preParsing|preValidation|preHandler|preSerialization|onSend|onResponse)$/;
+const bodyBytesMaxOf = { public: 16 * 1024, internal: 8 * 1024 * 1024 } as const;
+
+/**
+ * Nest's Fastify adapter with the store's limits. Bodies are bounded, strictly JSON (or bytes, on an internal listener)
+ * and available as `request.rawBody`. A known path responds to other methods with 405, and slow clients receive 408.
+ *
+ * @example
+ * const app = await NestFactory.create(AppModule, new ServiceAdapter('public'), serviceAppOptions);
+ */
+export class ServiceAdapter extends FastifyAdapter {
+  private readonly late: LateBindings;
+  private middlewareCount = 0;
+
+  constructor(kind: ListenerKind, options: ServiceAdapterOptions = {}) {
+    const limits: ServerLimits = { ...limitsOf[kind], ...options.limits };
+    const late: LateBindings = {};
+    const fastPath: FastPath = (request, response) => late.fastPath?.(request, response) ?? false;
+    super({
+      serverFactory: (handler: RequestHandler) => createHardenedServer(handler, { kind, limits, fastPath }),
+      clientErrorHandler: answerClientError as never,
+      frameworkErrors: (error: Error, request: FastifyRequest, reply: FastifyReply) =>
+        late.application === undefined ? reply.send(error) : late.application.filter.answer(error, request, reply),
+      bodyLimit: options.bodyBytesMax ?? bodyBytesMaxOf[kind],
+      routerOptions: { maxParamLength: 1024 },
+      keepAliveTimeout: limits.keepAliveTimeoutMs,
+      requestTimeout: limits.requestTimeoutMs,
+      return503OnClosing: true,
+      exposeHeadRoutes: true,
+      logger: false,
+    } as never);
+    this.late = late;
+    harden(this.fastify, { kind, isAuthenticated: () => late.application?.isAuthenticated ?? false });
+    this.countRequestHooks();
+  }
+
+  /**
+   * Whether the application has added middleware, a Fastify request hook, CORS or security headers, all of which a fast
+   * path would skip. Plugins can add hooks until Fastify is ready.
+   */
+  get hasMiddleware(): boolean {
+    return this.middlewareCount > 0;
+  }
+
+  /** Connects the application's exception filter and request log. `HttpPipelineModule` calls this. */
+  bind(application: AdapterBindings): void {
+    this.late.application = application;
+    const { log, answerFacts } = application;
+    if (!log.isEnabled) return;
+    const { middlewareCount } = this;
+    this.fastify.addHook('onResponse', (request, reply, done) => {
+      log.record(request, reply.statusCode, reply.elapsedTime, answerFacts?.(reply));
+      done();
+    });
+    // A fast path writes its own log lines.
+    this.middlewareCount = middlewareCount;
+  }
+
+  /** Lets `fastPath` respond before Fastify and Nest see a request. No guard, filter or hook runs for such a response. */
+  useFastPath(fastPath: FastPath | undefined): void {
+    this.late.fastPath = fastPath;
+  }
+
+  /** The constructor has installed the only body parser. */
+  override registerParserMiddleware(): void {
+    return undefined;
+  }
+
+  /** Nest registers its own middleware plugin here, which does nothing until the application uses it. */
+  override async init(): Promise<void> {
+    const { middlewareCount } = this;
+    await super.init();
+    this.middlewareCount = middlewareCount;
+  }
+
+  override use(...args: Parameters<FastifyAdapter['use']>): ReturnType<FastifyAdapter['use']> {
+    this.middlewareCount += 1;
+    return super.use(...args);
+  }
+
+  override createMiddlewareFactory(
+    ...args: Parameters<FastifyAdapter['createMiddlewareFactory']>
+  ): ReturnType<FastifyAdapter['createMiddlewareFactory']> {
+    this.middlewareCount += 1;
+    return super.createMiddlewareFactory(...args);
+  }
+
+  override enableCors(...args: Parameters<FastifyAdapter['enableCors']>): void {
+    this.middlewareCount += 1;
+    super.enableCors(...args);
+  }
+
+  override registerSecurityHook(...args: Parameters<FastifyAdapter['registerSecurityHook']>): void {
+    this.middlewareCount += 1;
+    super.registerSecurityHook(...args);
+  }
+
+  /** Fastify cannot be asked which hooks it has, so they are counted as they are added. */
+  private countRequestHooks(): void {
+    const addHook = this.fastify.addHook as (this: unknown, name: string, hook: unknown) => unknown;
+    const count = (name: string): void => void (this.middlewareCount += Number(requestHook.test(name)));
+    this.fastify.addHook = function (this: unknown, name: string, hook: unknown) {
+      count(name);
+      return addHook.call(this, name, hook);
+    } as FastifyInstance['addHook'];
+  }
+
+  private get fastify(): FastifyInstance {
+    return this.getInstance() as unknown as FastifyInstance;
+  }
+}

@@ -1,0 +1,25 @@
+import { Injectable } from '@nestjs/common';
+
+interface Step {
+  readonly name: string;
+  readonly run: () => void | Promise<void>;
+}
+
+/**
+ * Work that runs on SIGTERM while the process still accepts requests, such as transferring leadership. `runService`
+ * calls Nest's own shutdown hooks later, after the last request has finished.
+ */
+@Injectable()
+export class BeforeShutdown {
+  private readonly added: Step[] = [];
+
+  /** In the order in which they run. */
+  get steps(): readonly Step[] {
+    return this.added;
+  }
+
+  /** The step that is added last runs first. `name` appears in the log if the step fails or times out. */
+  add(name: string, run: Step['run']): void {
+    this.added.unshift({ name, run });
+  }
+}

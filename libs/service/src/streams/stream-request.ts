@@ -1,0 +1,51 @@
+import { type IncomingHttpHeaders, IncomingMessage } from 'node:http';
+import type { Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
+
+import { streamCallerKey } from '../auth/stream-caller.js';
+
+/** A call on a stream between two of the store's processes. `HostedCall` of @quorumkit/leader has this shape. */
+export interface ArrivedCall {
+  /** The id of the calling process, which was authenticated when the stream was opened. */
+  readonly caller: string;
+  readonly connection: Duplex;
+  /** JSON: method, request target and headers. */
+  readonly head: string;
+  readonly body: Buffer;
+  /** @param head JSON: status and headers */
+  answer(head: string, body?: Uint8Array): void;
+}
+
+/** A call from a stream in the form that Node's HTTP server gives to a request. */
+export class StreamRequest extends IncomingMessage {
+  readonly [streamCallerKey]: string;
+
+  constructor({ caller, connection, head, body }: ArrivedCall) {
+    super(connection as Socket);
+    const [method, url, headers] = JSON.parse(head) as [string, string, IncomingHttpHeaders];
+    headers.host ??= 'localhost';
+    this[streamCallerKey] = caller;
+    this.method = method;
+    this.url = url;
+    this.headers = headers;
+    this.httpVersion = '1.1';
+    this.httpVersionMajor = 1;
+    this.httpVersionMinor = 1;
+    this.complete = true;
+    if (body.length > 0) {
+      headers['content-length'] = String(body.length);
+      this.push(body);
+    }
+    this.push(null);
+  }
+
+  /** The whole body is buffered. The inherited method would resume the connection, which other calls share. */
+  override _read(): void {
+    return undefined;
+  }
+
+  /** The inherited method would close the connection, and with it all other calls of the stream. */
+  override _destroy(_error: Error | null, done: (error?: Error | null) => void): void {
+    done();
+  }
+}
