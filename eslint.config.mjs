@@ -15,6 +15,10 @@ const boundaries = [
   { sourceTag: 'layer:report', onlyDependOnLibsWithTags: [] },
   { sourceTag: 'layer:service', onlyDependOnLibsWithTags: ['layer:contracts'] },
   { sourceTag: 'layer:domain', onlyDependOnLibsWithTags: ['layer:contracts', 'layer:nest'] },
+  {
+    sourceTag: 'layer:cluster',
+    onlyDependOnLibsWithTags: ['layer:contracts', 'layer:nest', 'layer:service', 'layer:domain'],
+  },
   { sourceTag: 'layer:app', onlyDependOnLibsWithTags: ['type:lib'] },
   { sourceTag: 'layer:client', onlyDependOnLibsWithTags: ['layer:contracts', 'layer:report'] },
   { sourceTag: 'type:lib', onlyDependOnLibsWithTags: ['type:lib'] },
@@ -103,10 +107,10 @@ export default tseslint.config(
     rules: { '@typescript-eslint/no-require-imports': 'off', 'no-restricted-syntax': 'off' },
   },
   {
-    // Architecture invariant: a service does not know the demonstration. Its entry point may hand it one as an observer.
+    // Architecture invariant: a service does not know the demonstration. Only its root module may import one, as an observer.
     basePath: import.meta.dirname,
     files: ['apps/{catalog,frontend,order}/src/**/*.ts'],
-    ignores: ['apps/*/src/program.ts', '**/*.spec.ts', '**/testing/**'],
+    ignores: ['apps/*/src/app.module.ts', '**/*.spec.ts', '**/testing/**'],
     rules: {
       'no-restricted-syntax': [
         'error',

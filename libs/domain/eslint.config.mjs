@@ -9,10 +9,10 @@ export default [
     ['order/admission', 'order/querying'],
     ['order/batching'],
     ['order/replies'],
-    ['catalog/calling', 'catalog/debits', 'catalog/import', 'catalog/products', 'catalog/restock', 'catalog/sales'],
+    ['catalog/debits', 'catalog/import', 'catalog/products', 'catalog/restock', 'catalog/sales'],
     ['catalog/opening'],
     ['order/ledger', 'catalog/stock'], // the states that the two logs lead to
-    ['engine', 'observer', 'products', 'streams', 'upgrade'],
+    ['observer', 'products', 'upgrade'],
     ['tracing'],
   ]),
 ];

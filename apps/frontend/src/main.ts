@@ -1,3 +1,38 @@
-import { launch } from '@toystore/service/launch';
+import { NestFactory } from '@nestjs/core';
+import type { NestFastifyApplication } from '@nestjs/platform-fastify';
+import { traceRequests } from '@toystore/cluster';
+import { runService, ServiceAdapter, serviceAppOptions, type ServiceRun } from '@toystore/service';
+import { AppModule } from './app.module.js';
+import { CacheLease } from './cache/cache-lease.js';
+import { type FrontendConfig, frontendConfig } from './config/frontend.config.js';
+import { ApiDocument } from './docs/api-document.js';
+import { InternalModule } from './internal/internal.module.js';
+import { compressLists } from './products/compressed-lists.js';
 
-await launch(import.meta.url, () => import('./program.js'));
+/** Two applications share this process: the public one, and an internal one that receives the catalog's DELETEs. */
+async function bootstrap(service: ServiceRun): Promise<void> {
+  const app = await NestFactory.create<NestFastifyApplication>(
+    AppModule,
+    new ServiceAdapter('public'),
+    serviceAppOptions,
+  );
+  await compressLists(app);
+  traceRequests(app.getHttpServer());
+  app.get(ApiDocument).describe(app);
+
+  const internalApp = await NestFactory.create<NestFastifyApplication>(
+    InternalModule.alongside(app),
+    new ServiceAdapter('internal'),
+    serviceAppOptions,
+  );
+
+  service.attach(app);
+  const { host, port, internalHost, internalPort } = app.get<FrontendConfig>(frontendConfig.KEY);
+  // The internal application listens first, because the catalog calls it as soon as the cache has a lease.
+  const internalUrl = await service.listen(internalApp, { host: internalHost, port: internalPort });
+  app.get(CacheLease).start(internalUrl);
+  await service.listen(app, { host, port });
+}
+
+// Reports a failed start, and shuts the applications down gracefully on SIGTERM and SIGINT.
+void runService(bootstrap);

@@ -1,3 +1,19 @@
-import { launch } from '@toystore/service/launch';
+import { NestFactory } from '@nestjs/core';
+import type { NestFastifyApplication } from '@nestjs/platform-fastify';
+import { runService, ServiceAdapter, serviceAppOptions, type ServiceRun } from '@toystore/service';
+import { AppModule } from './app.module.js';
+import { type OrderConfig, orderConfig } from './config/order.config.js';
 
-await launch(import.meta.url, () => import('./program.js'));
+async function bootstrap(service: ServiceRun): Promise<void> {
+  const app = await NestFactory.create<NestFastifyApplication>(
+    AppModule,
+    new ServiceAdapter('internal'),
+    serviceAppOptions,
+  );
+  service.attach(app);
+  const { host, port } = app.get<OrderConfig>(orderConfig.KEY);
+  await service.listen(app, { host, port });
+}
+
+// Reports a failed start, and shuts the application down gracefully on SIGTERM and SIGINT.
+void runService(bootstrap);

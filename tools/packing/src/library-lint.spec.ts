@@ -24,7 +24,7 @@ const cases: readonly Case[] = [
   ['refuses a clock in the consensus core', 'raft/src/election/a.ts', 'Date.now();', "Unexpected use of 'Date'"],
   ['refuses a clock in the core of the cache', 'cache/src/core/a.ts', 'Date.now();', "Unexpected use of 'Date'"],
   ['refuses the demonstration in a service', '../apps/order/src/a.ts', demonstration, 'does not know the demo'],
-  ['allows the demonstration where a service is started', '../apps/order/src/program.ts', demonstration],
+  ['allows the demonstration in the root module of a service', '../apps/order/src/app.module.ts', demonstration],
   ...libraries.map((name): Case => [`refuses an unlisted folder in ${name}`, `${name}/src/new/a.ts`, '', 'no layer']),
 ];
 

@@ -1,24 +1,25 @@
 import { join } from 'node:path';
 import { type DynamicModule, Module } from '@nestjs/common';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
-import { CachePublisherModule } from '@quorumkit/cache';
-import { LeaderModule } from '@quorumkit/leader';
-import { InMemoryNetwork, MemoryLogStore } from '@quorumkit/leader/testing';
-import { SystemClock } from '@quorumkit/leader';
+import { Test, type TestingModuleBuilder } from '@nestjs/testing';
+import { LeaderModule, SystemClock } from '@quorumkit/leader';
+import { InMemoryNetwork, type MemoryLogStore } from '@quorumkit/leader/testing';
+import { type InjectedCall, injectSigned } from '@toystore/cluster/testing';
 import { toyListBytesMax } from '@toystore/contracts';
 import { CatalogOpening } from '@toystore/domain/catalog';
-import { createJsonLogger, createServiceApp } from '@toystore/service';
-import { Registry } from 'prom-client';
-import { CatalogModule } from '../catalog.module.js';
-import { metricsRegistryToken } from '../catalog-metrics.js';
-import { LeaderGuard } from '../leader.guard.js';
-import { ToysFile } from '../toys/toys-file.js';
+import { METRICS_REGISTRY, ServiceAdapter } from '@toystore/service';
+import type { Registry } from 'prom-client';
+import { AppModule } from '../app.module.js';
+import { catalogConfig, readCatalogConfig } from '../config/catalog.config.js';
+import { ReplicationModule } from '../replication/replication.module.js';
 
 export interface CatalogAppOptions {
   /** What survives from one start to the next. */
   readonly store: MemoryLogStore;
   readonly folder: string;
   readonly leaseMs?: number;
+  /** Further settings. */
+  readonly env?: Readonly<Record<string, string>>;
   /** One of several catalogs; default: the only one. */
   readonly member?: CatalogMember;
 }
@@ -30,15 +31,33 @@ export interface CatalogMember {
   readonly network: InMemoryNetwork;
 }
 
-/** The catalog as it runs, over a log in memory; it can be stopped and started again on the same log. */
+/** The real `AppModule`, over a log in memory; it can be stopped and started again on the same log. */
 export class CatalogApp {
   private constructor(readonly app: NestFastifyApplication) {}
 
   /** Resolves when the catalog is open, and one of several at once; rejects when it cannot open. */
-  static async start(options: CatalogAppOptions): Promise<CatalogApp> {
-    const logger = createJsonLogger({ level: 'silent', worker: 'test' });
-    const app = await createServiceApp(CatalogAppModule.forRoot(options), { kind: 'internal', auth: 'none', logger });
-    if (options.member !== undefined) app.useGlobalGuards(app.get(LeaderGuard));
+  static async start(
+    options: CatalogAppOptions,
+    builder: TestingModuleBuilder = Test.createTestingModule({ imports: [AppModule] }),
+  ): Promise<CatalogApp> {
+    const { folder, leaseMs = 100, member } = options;
+    const config = readCatalogConfig({
+      DATA_DIR: folder,
+      TOYS_CSV: join(folder, 'toys.csv'),
+      LEASE_MS: String(leaseMs),
+      // The tests run the rounds themselves.
+      RESTOCK_INTERVAL_MS: '1h',
+      CLUSTER_SECRET: 's'.repeat(32),
+      LOG_LEVEL: 'silent',
+      ...options.env,
+    });
+    const module = await builder
+      .overrideProvider(catalogConfig.KEY)
+      .useValue({ ...config, hasStandBys: member !== undefined })
+      .overrideModule(ReplicationModule)
+      .useModule(replicationInMemory(options))
+      .compile();
+    const app = module.createNestApplication<NestFastifyApplication>(new ServiceAdapter('internal'), { logger: false });
     await app.init();
     try {
       if (options.member === undefined) await app.get(CatalogOpening).opened;
@@ -50,14 +69,14 @@ export class CatalogApp {
   }
 
   async get(url: string) {
-    const { statusCode, json } = await this.app.inject({ method: 'GET', url });
+    const { statusCode, json } = await this.call({ method: 'GET', url });
     return { status: statusCode, body: json<Record<string, unknown>>() };
   }
 
   /** Registers a cache, or keeps its lease. */
   async subscriber(method: 'POST' | 'PUT', url: string, body: object) {
     const headers = { 'content-type': 'application/json' };
-    const { statusCode, json } = await this.app.inject({ method, url, headers, payload: JSON.stringify(body) });
+    const { statusCode, json } = await this.call({ method, url, headers, payload: JSON.stringify(body) });
     return { status: statusCode, body: json<Record<string, unknown>>() };
   }
 
@@ -71,7 +90,7 @@ export class CatalogApp {
       statusCode,
       json,
       headers: answered,
-    } = await this.app.inject({
+    } = await this.call({
       method: 'POST',
       url: '/debits',
       headers,
@@ -82,7 +101,7 @@ export class CatalogApp {
 
   /** Sends a toy list; `query` says what becomes of it. */
   async sendToys(list: string, query: string) {
-    const { statusCode, json } = await this.app.inject({
+    const { statusCode, json } = await this.call({
       method: 'POST',
       url: `/toys?${query}`,
       headers: { 'content-type': 'application/octet-stream' },
@@ -98,8 +117,13 @@ export class CatalogApp {
 
   /** What a metric without labels shows. */
   async metricOf(name: string): Promise<number | undefined> {
-    const metric = await this.app.get<Registry>(metricsRegistryToken, { strict: false }).getSingleMetric(name)?.get();
+    const metric = await this.app.get<Registry>(METRICS_REGISTRY).getSingleMetric(name)?.get();
     return metric?.values[0]?.value;
+  }
+
+  /** Sends a signed request. */
+  call(request: InjectedCall) {
+    return injectSigned(this.app, request);
   }
 
   stop(): Promise<void> {
@@ -108,44 +132,31 @@ export class CatalogApp {
 }
 
 @Module({})
-class CatalogAppModule {
-  static forRoot({ store, folder, leaseMs = 100, member }: CatalogAppOptions): DynamicModule {
-    const clock = new SystemClock();
-    const { id, ids, network } = member ?? { id: 'catalog', ids: ['catalog'], network: new InMemoryNetwork(clock) };
-    return {
-      module: CatalogAppModule,
-      imports: [
-        LeaderModule.forRoot({
-          isGlobal: true,
-          metrics: false,
-          takeOffice: 'bootstrap',
-          groups: [
-            {
-              name: 'catalog',
-              nodeId: id,
-              members: ids.map((each) => ({ id: each, url: `http://${each}.invalid`, priority: 1 })),
-              firstStart: 'assumeNew',
-              dataDir: 'memory',
-              auth: 'none',
-              // No election but those that a test asks for, however slow the machine is.
-              electionTimeoutMs: [20_000, 30_000],
-              limits: { commandBytesMax: toyListBytesMax, deadlineMs: member === undefined ? 5_000 : 1_000 },
-              clock,
-              logStore: store,
-              transport: network.transport(id),
-            },
-          ],
-        }),
-        CachePublisherModule.forRoot({ isGlobal: true, leaseMs, auth: 'none', metrics: false }),
-        CatalogModule.forRoot({
-          initialStock: new ToysFile(join(folder, 'toys.csv')),
-          // Rounds are called by the tests.
-          restock: { intervalMs: 3_600_000, level: 100 },
-          catalogCsvPath: join(folder, 'catalog.csv'),
-          hasStandBys: member !== undefined,
-          metrics: new Registry(),
-        }),
-      ],
-    };
-  }
+class InMemoryReplicationModule {}
+
+function replicationInMemory({ store, member }: CatalogAppOptions): DynamicModule {
+  const clock = new SystemClock();
+  const { id, ids, network } = member ?? { id: 'catalog', ids: ['catalog'], network: new InMemoryNetwork(clock) };
+  const leader = LeaderModule.forRoot({
+    isGlobal: true,
+    metrics: false,
+    serveFrom: 'bootstrap',
+    groups: [
+      {
+        name: 'catalog',
+        nodeId: id,
+        members: ids.map((each) => ({ id: each, url: `http://${each}.invalid`, priority: 1 })),
+        firstStart: 'assumeNew',
+        dataDir: 'memory',
+        auth: 'none',
+        // No election but those that a test asks for, however slow the machine is.
+        electionTimeoutMs: [20_000, 30_000],
+        limits: { commandBytesMax: toyListBytesMax, deadlineMs: member === undefined ? 5_000 : 1_000 },
+        clock,
+        logStore: store,
+        transport: network.transport(id),
+      },
+    ],
+  });
+  return { module: InMemoryReplicationModule, imports: [leader] };
 }

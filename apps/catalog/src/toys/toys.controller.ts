@@ -8,9 +8,9 @@ import {
   StockStateMachine,
 } from '@toystore/domain/catalog';
 import { ProblemError } from '@toystore/service';
-import { openEpoch } from '../open-epoch.js';
+import { openEpoch } from '../stock/open-epoch.js';
 import { catalogCsv } from '../projection/catalog-csv.js';
-import { repeatLater } from '../repeat-later.js';
+import { repeatLater } from '../stock/repeat-later.js';
 import { parseToys, type Toy } from './toys-csv.js';
 import { toyProblemLines } from './toys-file-error.js';
 

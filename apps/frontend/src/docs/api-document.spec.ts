@@ -122,6 +122,7 @@ describe('the description of the API', () => {
     group.isFull = exchange.isFull ?? false;
     catalog.failure = exchange.catalogFailure;
     const { notReady } = exchange;
+    application.get(Readiness).register('leader', () => ({ ready: true }));
     application
       .get(Readiness, { strict: false })
       .register('catalog', () => (notReady === undefined ? { ready: true } : { ready: false, reason: notReady }));

@@ -1,16 +1,19 @@
+import type { Leader } from '@quorumkit/leader';
 import type { ReadinessResult } from '@toystore/service';
-import type { LeaderWatch } from './leader-watch.js';
+
+/** What `LeaderWatch` knows. */
+interface LeaderKnowledge {
+  readonly leader: Leader | undefined;
+  readonly hasFoundLeader: boolean;
+  readonly hasBeaten: boolean;
+}
 
 /**
  * What `/health/ready` says of the order group's leader. A frontend that was just started gets a moment to find the
  * leader; after that it is given work even without one: the other frontends cannot take orders then either, and all of
  * them can still show products.
  */
-export function leaderReadiness({
-  leader,
-  hasFoundLeader,
-  hasBeaten,
-}: Pick<LeaderWatch, 'leader' | 'hasFoundLeader' | 'hasBeaten'>): ReadinessResult {
+export function leaderReadiness({ leader, hasFoundLeader, hasBeaten }: LeaderKnowledge): ReadinessResult {
   if (leader !== undefined) return { ready: true };
   if (!hasFoundLeader && !hasBeaten) return { ready: false, reason: 'no leader of the order group was found yet' };
   return {

@@ -1,9 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
 import { ScheduleModule, SchedulerRegistry } from '@nestjs/schedule';
 import { Test } from '@nestjs/testing';
-import type { Leader } from '@quorumkit/leader';
-import { createJsonLogger } from '@toystore/service';
+import { type Leader, LeaderDirectory } from '@quorumkit/leader';
+import { createJsonLogger, JsonLogger, Readiness } from '@toystore/service';
 import { BehaviorSubject } from 'rxjs';
+import { frontendConfig } from '../config/frontend.config.js';
 import { heartbeatName, LeaderWatch } from './leader-watch.js';
 
 const leader: Leader = { id: 'order-3', url: 'http://order-3', term: 7 };
@@ -29,12 +30,11 @@ async function watch({
   const application = await Test.createTestingModule({
     imports: [ScheduleModule.forRoot()],
     providers: [
-      {
-        provide: LeaderWatch,
-        inject: [SchedulerRegistry],
-        useFactory: (scheduler: SchedulerRegistry) =>
-          new LeaderWatch({ directory, scheduler, logger, heartbeatIntervalMs }),
-      },
+      LeaderWatch,
+      Readiness,
+      { provide: LeaderDirectory, useValue: directory },
+      { provide: JsonLogger, useValue: logger },
+      { provide: frontendConfig.KEY, useValue: { heartbeatIntervalMs } },
     ],
   }).compile();
   application.useLogger(false);
@@ -50,6 +50,16 @@ describe('the leader watch', () => {
     await application.close();
 
     expect(did).toEqual(['start', 'close']);
+  });
+
+  it('is a scheduled job with the default interval too, which ends with the application', async () => {
+    const { application } = await watch({ heartbeatIntervalMs: 3000 });
+    const scheduler = application.get(SchedulerRegistry);
+    expect(scheduler.getIntervals()).toEqual([heartbeatName]);
+
+    await application.close();
+
+    expect(scheduler.getIntervals()).toEqual([]);
   });
 
   it('beats in Nest’s scheduler, one heartbeat at a time', async () => {

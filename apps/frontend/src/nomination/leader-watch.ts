@@ -1,26 +1,19 @@
-import type { OnApplicationBootstrap, OnApplicationShutdown } from '@nestjs/common';
-import type { SchedulerRegistry } from '@nestjs/schedule';
-import type { Leader, LeaderDirectory } from '@quorumkit/leader';
-import type { JsonLogger } from '@toystore/service';
+import { Inject, Injectable, type OnApplicationBootstrap, type OnApplicationShutdown } from '@nestjs/common';
+import { Interval, SchedulerRegistry } from '@nestjs/schedule';
+import { type Leader, LeaderDirectory } from '@quorumkit/leader';
+import { JsonLogger, Readiness } from '@toystore/service';
 import type { Subscription } from 'rxjs';
+import { type FrontendConfig, frontendConfig, heartbeatIntervalMsDefault } from '../config/frontend.config.js';
+import { leaderReadiness } from './leader-readiness.js';
 
-/** The directory, as far as watching needs it. */
-export type WatchedDirectory = Pick<LeaderDirectory, 'start' | 'close' | 'leader$' | 'checkLeader'>;
-
-export interface LeaderWatchOptions {
-  readonly directory: WatchedDirectory;
-  readonly scheduler: SchedulerRegistry;
-  readonly logger: JsonLogger;
-  readonly heartbeatIntervalMs: number;
-}
-
-/** Name of the heartbeat in Nest's scheduler. */
+/** The name of the heartbeat job in Nest's `SchedulerRegistry`. */
 export const heartbeatName = 'leader-heartbeat';
 
 /**
  * Keeps the order group's leader known for as long as the application runs: an election when it starts, at every failed
  * heartbeat, and (the directory's own doing) at once when a request meets a dead connection.
  */
+@Injectable()
 export class LeaderWatch implements OnApplicationBootstrap, OnApplicationShutdown {
   private changes: Subscription | undefined;
   private known: Leader | undefined;
@@ -28,7 +21,13 @@ export class LeaderWatch implements OnApplicationBootstrap, OnApplicationShutdow
   private hasBegun = false;
   private beating = false;
 
-  constructor(private readonly options: LeaderWatchOptions) {}
+  constructor(
+    private readonly directory: LeaderDirectory,
+    private readonly scheduler: SchedulerRegistry,
+    private readonly readiness: Readiness,
+    private readonly logger: JsonLogger,
+    @Inject(frontendConfig.KEY) private readonly config: Pick<FrontendConfig, 'heartbeatIntervalMs'>,
+  ) {}
 
   /** The leader that a majority follows, as of the last heartbeat or failed call; undefined while there is none. */
   get leader(): Leader | undefined {
@@ -46,32 +45,36 @@ export class LeaderWatch implements OnApplicationBootstrap, OnApplicationShutdow
   }
 
   onApplicationBootstrap(): void {
-    const { directory, scheduler, logger, heartbeatIntervalMs } = this.options;
-    this.changes = directory.leader$().subscribe((leader) => {
+    this.readiness.register('leader', () => leaderReadiness(this));
+    this.changes = this.directory.leader$().subscribe((leader) => {
       this.known = leader;
       if (leader) this.everFound = true;
-      logger.write('info', leader ? 'leader known' : 'leader unknown', { leader: leader?.id, term: leader?.term });
+      this.logger.write('info', leader ? 'leader known' : 'leader unknown', { leader: leader?.id, term: leader?.term });
     });
-    directory.start();
-    scheduler.addInterval(
+    this.directory.start();
+
+    // A decorator cannot read the configuration, so another HEARTBEAT_INTERVAL_MS replaces the job's timer here.
+    const { heartbeatIntervalMs } = this.config;
+    if (heartbeatIntervalMs === heartbeatIntervalMsDefault) return;
+    this.scheduler.deleteInterval(heartbeatName);
+    this.scheduler.addInterval(
       heartbeatName,
-      setInterval(() => void this.beat(), heartbeatIntervalMs),
+      setInterval(() => void this.heartbeat(), heartbeatIntervalMs),
     );
   }
 
   async onApplicationShutdown(): Promise<void> {
-    const { directory, scheduler } = this.options;
-    if (scheduler.doesExist('interval', heartbeatName)) scheduler.deleteInterval(heartbeatName);
     this.changes?.unsubscribe();
-    await directory.close();
+    await this.directory.close();
   }
 
-  /** A heartbeat that is not answered yet is not overtaken by the next one. */
-  private async beat(): Promise<void> {
+  /** Checks the leader, and starts an election if it does not respond. Heartbeats do not overlap. */
+  @Interval(heartbeatName, heartbeatIntervalMsDefault)
+  async heartbeat(): Promise<void> {
     this.hasBegun = true;
     if (this.beating) return;
     this.beating = true;
-    await this.options.directory.checkLeader();
+    await this.directory.checkLeader();
     this.beating = false;
   }
 }

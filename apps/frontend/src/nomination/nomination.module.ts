@@ -1,24 +1,46 @@
-import { type DynamicModule, Module } from '@nestjs/common';
-import { ScheduleModule, SchedulerRegistry } from '@nestjs/schedule';
-import { LeaderWatch, type LeaderWatchOptions } from './leader-watch.js';
+import { Module } from '@nestjs/common';
+import { LeaderDirectory } from '@quorumkit/leader';
+import { HmacAuthenticator, JsonLogger } from '@toystore/service';
+import { type FrontendConfig, frontendConfig } from '../config/frontend.config.js';
+import { CoarseClock } from './coarse-clock.js';
+import { traceTo } from './directory-trace.js';
+import { LeaderWatch } from './leader-watch.js';
 
-export type NominationModuleOptions = Omit<LeaderWatchOptions, 'scheduler'>;
+/**
+ * After this time without a response, the leader is asked whether it still leads, and has 250 ms to confirm. Its peers
+ * notice a paused leader within 1 s. A leader that confirms is only busy, and the order keeps waiting for it.
+ */
+const attemptTimeoutMs = 750;
 
-/** Watches the order group's leader and conducts its elections while the application runs. */
-@Module({})
-export class NominationModule {
-  static forRoot(options: NominationModuleOptions): DynamicModule {
-    return {
-      module: NominationModule,
-      imports: [ScheduleModule.forRoot()],
-      providers: [
-        {
-          provide: LeaderWatch,
-          inject: [SchedulerRegistry],
-          useFactory: (scheduler: SchedulerRegistry) => new LeaderWatch({ ...options, scheduler }),
-        },
-      ],
-      exports: [LeaderWatch],
-    };
-  }
+/** Provides the `LeaderDirectory` of the order group, which finds the leader or nominates one, and keeps it current. */
+@Module({
+  providers: [
+    {
+      provide: LeaderDirectory,
+      inject: [frontendConfig.KEY, HmacAuthenticator, JsonLogger],
+      useFactory: createDirectory,
+    },
+    LeaderWatch,
+  ],
+  exports: [LeaderDirectory],
+})
+export class NominationModule {}
+
+function createDirectory(
+  { members }: FrontendConfig,
+  authenticator: HmacAuthenticator,
+  logger: JsonLogger,
+): LeaderDirectory {
+  return new LeaderDirectory(
+    {
+      group: 'orders',
+      members,
+      auth: authenticator.calling,
+      // LeaderWatch runs the heartbeat as a scheduled job.
+      heartbeatIntervalMs: 0,
+      attemptTimeoutMs,
+      trace: traceTo(logger),
+    },
+    { clock: new CoarseClock() },
+  );
 }

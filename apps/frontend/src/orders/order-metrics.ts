@@ -1,3 +1,5 @@
+import { Inject, Injectable } from '@nestjs/common';
+import { METRICS_REGISTRY } from '@toystore/service';
 import { Counter, Histogram, type Registry } from 'prom-client';
 import type { SettledRequest } from '@toystore/domain/frontend';
 
@@ -20,11 +22,12 @@ const outcomes: Readonly<Record<Outcome, true>> = {
 const secondsBounds = [0.002, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
 
 /** Orders as shoppers met them: how they ended, how long that took, and how often it took another attempt. */
+@Injectable()
 export class OrderMetrics {
   private readonly seconds: Histogram<'outcome'>;
   private readonly repetitions: Counter;
 
-  constructor(registry: Registry) {
+  constructor(@Inject(METRICS_REGISTRY) registry: Registry) {
     const registers = [registry];
     this.seconds = new Histogram({
       name: 'toystore_frontend_order_seconds',

@@ -7,33 +7,22 @@ import {
   headerNames,
   idempotencyKeySchema,
   OrderAnswer,
+  type OrderNumber,
   OrderPlacedAnswer,
   parseIdempotencyKey,
-  parseOrderNumber,
   PlaceOrderBody,
-  unreachable,
   writePlacedHeaders,
-  writeRefusal,
 } from '@toystore/contracts';
-import { annotateRequest, type AnyRequest, ProblemError, type ReplyHeaders } from '@toystore/service';
+import { annotateRequest, ProblemError } from '@toystore/service';
+import type { FastifyReply, FastifyRequest } from 'fastify';
 import { ApiProblems } from '../docs/api-problems.decorator.js';
-import { LookUpOrder, SubmitOrder } from '@toystore/domain/frontend';
-import { CatalogReader } from '../products/catalog-reader.js';
-import { unknownProduct } from '../products/unknown-product.js';
-import { OrderMetrics } from './order-metrics.js';
-
-/** How long to wait before an order is looked up again, ms. */
-const retryAfterMs = 1_000;
+import { OrderParams } from './order-params.js';
+import { OrdersService } from './orders.service.js';
 
 @ApiTags('orders')
 @Controller('orders')
 export class OrdersController {
-  constructor(
-    private readonly submitOrder: SubmitOrder,
-    private readonly lookUpOrder: LookUpOrder,
-    private readonly metrics: OrderMetrics,
-    private readonly catalog: CatalogReader,
-  ) {}
+  constructor(private readonly orders: OrdersService) {}
 
   @Post()
   @HttpCode(200)
@@ -68,26 +57,15 @@ export class OrdersController {
   async place(
     @Body() order: PlaceOrderBody,
     @Headers(headerNames.idempotencyKey) rawKey: string | undefined,
-    @Req() request: AnyRequest,
-    @Res({ passthrough: true }) reply: ReplyHeaders,
+    @Req() request: FastifyRequest,
+    @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<OrderPlacedAnswer> {
     const key = rawKey === undefined ? randomUUID() : parseIdempotencyKey(rawKey);
     if (key === undefined)
       throw new ProblemError('invalid-idempotency-key', `${describeKeyProblem(rawKey)} Nothing was placed.`);
-    const startedAt = performance.now();
-    const settled = await this.submitOrder.execute({ ...order, key });
-    this.metrics.record(settled, performance.now() - startedAt);
-    const { outcome, attempts, leader } = settled;
-    annotateRequest(request, { outcome: outcome.kind, leader: leader?.id, term: leader?.term, attempts });
-    if (outcome.kind !== 'placed') {
-      const extra = { headers: { [headerNames.idempotencyKey]: key } };
-      const similar = outcome.kind === 'unknown_product' ? await this.catalog.similarTo(order.name) : undefined;
-      throw similar === undefined
-        ? ProblemError.of(writeRefusal(outcome), extra)
-        : unknownProduct(order.name, similar, extra);
-    }
-    reply.headers({ [headerNames.idempotencyKey]: key, ...writePlacedHeaders(outcome) });
-    return { data: { order_number: outcome.orderNumber } };
+    const placed = await this.orders.place({ ...order, key }, (facts) => annotateRequest(request, facts));
+    void reply.headers({ [headerNames.idempotencyKey]: key, ...writePlacedHeaders(placed) });
+    return { data: { order_number: placed.orderNumber } };
   }
 
   @Get(':number')
@@ -99,26 +77,9 @@ export class OrdersController {
   })
   @ApiOkResponse({ type: OrderAnswer })
   @ApiProblems('order-not-found', 'overloaded', 'bad-gateway', 'no-leader')
-  async find(@Param('number') rawNumber: string, @Req() request: AnyRequest): Promise<OrderAnswer> {
-    const number = parseOrderNumber(rawNumber);
-    if (number === undefined) throw new ProblemError('order-not-found', 'Order numbers are 0, 1, 2, …');
-    const { found, attempts, leader } = await this.lookUpOrder.execute(number);
-    annotateRequest(request, { leader: leader?.id, term: leader?.term, attempts });
-    switch (found.kind) {
-      case 'order':
-        return { data: { number: found.order.number, ...contentOf(found.order) } };
-      case 'absent':
-        throw new ProblemError('order-not-found', `There is no order ${number}.`);
-      case 'overloaded':
-        throw new ProblemError('overloaded', 'Too many requests are waiting here. Try again.', {
-          retryAfterMs,
-        });
-      case 'no_leader':
-        throw new ProblemError('no-leader', 'No leader could be reached in time. Try again.', {
-          retryAfterMs,
-        });
-      default:
-        return unreachable(found);
-    }
+  async find(@Param() params: OrderParams, @Req() request: FastifyRequest): Promise<OrderAnswer> {
+    const number = Number(params.number) as OrderNumber;
+    const order = await this.orders.find(number, (facts) => annotateRequest(request, facts));
+    return { data: { number: order.number, ...contentOf(order) } };
   }
 }

@@ -1,36 +1,35 @@
-import { type DynamicModule, Module } from '@nestjs/common';
-import type { Registry } from 'prom-client';
-import { LookUpOrder, type OrderGroup, SubmitOrder } from '@toystore/domain/frontend';
-import { CatalogReader } from '../products/catalog-reader.js';
+import { Module } from '@nestjs/common';
+import { PeersModule } from '@toystore/cluster';
+import { LookUpOrder, SubmitOrder } from '@toystore/domain/frontend';
+import { type FrontendConfig, frontendConfig } from '../config/frontend.config.js';
+import { NominationModule } from '../nomination/nomination.module.js';
+import { ProductsModule } from '../products/products.module.js';
+import { OrderGroupClient } from './order-group.client.js';
 import { OrderMetrics } from './order-metrics.js';
 import { OrdersController } from './orders.controller.js';
+import { OrdersService } from './orders.service.js';
 
-export interface OrdersModuleOptions {
-  readonly group: OrderGroup;
-  /** How long a shopper waits for an answer at most, ms. */
-  readonly deadlineMs: number;
-  /** Orders that are being placed at one time; more are refused. */
-  readonly ordersMax?: number;
-  readonly registry: Registry;
-  /** Knows which product was probably meant by a name that there is not. */
-  readonly catalog: CatalogReader;
-}
-
-@Module({})
-export class OrdersModule {
-  static forRoot({ group, deadlineMs, ordersMax, registry, catalog }: OrdersModuleOptions): DynamicModule {
-    return {
-      module: OrdersModule,
-      controllers: [OrdersController],
-      providers: [
-        { provide: CatalogReader, useValue: catalog },
-        {
-          provide: SubmitOrder,
-          useValue: new SubmitOrder(group, { deadlineMs, ...(ordersMax !== undefined && { ordersMax }) }),
-        },
-        { provide: OrderMetrics, useValue: new OrderMetrics(registry) },
-        { provide: LookUpOrder, useValue: new LookUpOrder(group, { deadlineMs }) },
-      ],
-    };
-  }
-}
+/** Places and finds orders at the leader of the order group. The retry rules are in `@toystore/domain/frontend`. */
+@Module({
+  imports: [PeersModule, NominationModule, ProductsModule],
+  controllers: [OrdersController],
+  providers: [
+    OrdersService,
+    OrderGroupClient,
+    OrderMetrics,
+    {
+      provide: SubmitOrder,
+      inject: [OrderGroupClient, frontendConfig.KEY],
+      useFactory: (group: OrderGroupClient, { orderDeadlineMs, ordersMax }: FrontendConfig) =>
+        new SubmitOrder(group, { deadlineMs: orderDeadlineMs, ordersMax }),
+    },
+    {
+      provide: LookUpOrder,
+      inject: [OrderGroupClient, frontendConfig.KEY],
+      useFactory: (group: OrderGroupClient, { orderDeadlineMs }: FrontendConfig) =>
+        new LookUpOrder(group, { deadlineMs: orderDeadlineMs }),
+    },
+  ],
+  exports: [OrdersService],
+})
+export class OrdersModule {}

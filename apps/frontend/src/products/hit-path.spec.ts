@@ -1,47 +1,57 @@
 import { once } from 'node:events';
-import { createServer, get, type IncomingMessage, type Server } from 'node:http';
-import type { AddressInfo } from 'node:net';
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import type { CoherentCache } from '@quorumkit/cache';
-import { createTestingCache } from '@quorumkit/cache/testing';
-import { createJsonLogger, type LogLevel, RequestLog } from '@toystore/service';
-import { createHitPath } from './hit-path.js';
+import { get, type IncomingMessage } from 'node:http';
+import { afterEach, describe, expect, it } from '@jest/globals';
+import type { NestFastifyApplication } from '@nestjs/platform-fastify';
+import { Test } from '@nestjs/testing';
+import { CoherentCache } from '@quorumkit/cache';
+import { holdLease } from '@quorumkit/cache/testing';
+import { PipelineProbe } from '@toystore/cluster/testing';
+import { createJsonLogger, type LogLevel } from '@toystore/service';
+import { AppModule } from '../app.module.js';
+import { watchFastPath } from '../testing/fast-path-watch.js';
+import { MemoryCatalog, publicApp } from '../testing/public-app.js';
 
-let cache: CoherentCache;
+let application: NestFastifyApplication;
 let lines: string[];
-let server: Server;
+let fastHits: number;
 
-beforeEach(async () => {
-  cache = createTestingCache({ name: 'frontend' });
-  await cache.fetch('products/tux', async () => ({
-    value: { data: { name: 'tux', price: 25.99, quantity: 100 } },
-    epoch: 1,
-    sequence: 2,
-  }));
+afterEach(() => application.close());
+
+async function start({
+  level = 'info',
+  configure,
+  builder,
+}: Parameters<typeof publicApp>[0] & { level?: LogLevel } = {}) {
   lines = [];
-});
-
-afterEach(() => {
-  server.closeAllConnections();
-  server.close();
-});
-
-async function ask(
-  path: string,
-  { headers = {}, level = 'info' }: { headers?: Record<string, string>; level?: LogLevel } = {},
-): Promise<{ message: IncomingMessage; body: string }> {
-  const logger = createJsonLogger({
-    level,
-    worker: 'frontend-1',
-    sink: { write: (line) => lines.push(line), flush: () => undefined },
+  fastHits = 0;
+  const sink = { write: (line: string) => lines.push(line), flush: () => undefined };
+  application = await publicApp({
+    catalog: new MemoryCatalog()
+      .set('ball/bat', { priceCents: 100, quantity: 1 })
+      .set('tux', { priceCents: 2599, quantity: 100 }),
+    logger: createJsonLogger({ level, worker: 'frontend-1', sink }),
+    builder,
+    configure: (created) => {
+      watchFastPath(created, () => (fastHits += 1));
+      configure?.(created);
+    },
   });
-  const hitPath = createHitPath(cache, new RequestLog(logger, 'info'), 'unchecked');
-  server = createServer((request, response) => {
-    if (!hitPath(request, response)) response.writeHead(418).end();
-  });
-  server.listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const { port } = server.address() as AddressInfo;
+  const cache = application.get(CoherentCache);
+  holdLease(cache);
+  for (const [name, price, quantity] of [
+    ['tux', 25.99, 100],
+    ['ball/bat', 1, 1],
+  ] as const)
+    await cache.fetch(`products/${name}`, async () => ({
+      value: { data: { name, price, quantity } },
+      epoch: 1,
+      sequence: 2,
+    }));
+  await application.listen(0, '127.0.0.1');
+}
+
+async function ask(path: string, headers: Record<string, string> = {}) {
+  const { port } = new URL(await application.getUrl());
   const [message] = (await once(get({ host: '127.0.0.1', port, path, headers, agent: false }), 'response')) as [
     IncomingMessage,
   ];
@@ -52,9 +62,12 @@ async function ask(
 
 describe('the way of hits', () => {
   it('answers what the cache holds, and leaves a line in the request log', async () => {
-    const { message, body } = await ask('/products/%74ux?a=1', { headers: { 'session-id': 's1' } });
+    await start();
+    lines.length = 0;
 
-    expect(message.statusCode).toBe(200);
+    const { message, body } = await ask('/products/%74ux?a=1', { 'session-id': 's1' });
+
+    expect([message.statusCode, fastHits]).toEqual([200, 1]);
     expect(message.headers).toMatchObject({
       etag: '"1.2-ivIksPMcD6Sf"',
       'content-type': 'application/json; charset=utf-8',
@@ -75,33 +88,77 @@ describe('the way of hits', () => {
   });
 
   it('answers a toy with a slash in its name', async () => {
-    const value = { data: { name: 'ball/bat', price: 1, quantity: 1 } };
-    await cache.fetch('products/ball/bat', async () => ({ value, epoch: 1, sequence: 2 }));
+    await start();
 
-    expect(JSON.parse((await ask('/products/ball%2Fbat')).body)).toEqual(value);
+    const { body } = await ask('/products/ball%2Fbat');
+
+    expect([JSON.parse(body), fastHits]).toEqual([{ data: { name: 'ball/bat', price: 1, quantity: 1 } }, 1]);
   });
 
   it('answers 304 to who holds it', async () => {
-    const { message } = await ask('/products/tux', {
-      headers: { 'if-none-match': '"1.2-ivIksPMcD6Sf"' },
-      level: 'warn',
-    });
+    await start({ level: 'warn' });
 
-    expect(message.statusCode).toBe(304);
-    expect(lines).toEqual([]);
+    const { message } = await ask('/products/tux', { 'if-none-match': '"1.2-ivIksPMcD6Sf"' });
+
+    expect([message.statusCode, fastHits, lines]).toEqual([304, 1, []]);
   });
 
-  it.each([
-    '/products',
-    '/products/',
-    '/products/fox',
-    '/products/tux/',
-    '/products/..%2Ftux',
-    '/products/%zz',
-    '/orders/tux',
-    '/',
-  ])('leaves %s to the framework', async (path) => {
-    expect((await ask(path)).message.statusCode).toBe(418);
-    expect(lines).toEqual([]);
+  it('leaves everything else to the framework', async () => {
+    await start();
+
+    for (const path of [
+      '/products',
+      '/products/',
+      '/products/fox',
+      '/products/..%2Ftux',
+      '/products/%zz',
+      '/orders/tux',
+      '/',
+    ])
+      await ask(path);
+
+    expect(fastHits).toBe(0);
+  });
+});
+
+describe('a cached toy goes through Nest when the fast path would skip something', () => {
+  const deny = (_request: unknown, response: { statusCode: number; end(): void }) => {
+    response.statusCode = 403;
+    response.end();
+  };
+
+  it.each<[string, (application: NestFastifyApplication) => unknown, object]>([
+    ['a global guard', (app) => app.useGlobalGuards({ canActivate: () => false }), { statusCode: 403 }],
+    ['a global middleware', (app) => app.use(deny), { statusCode: 403 }],
+    ['CORS', (app) => app.enableCors(), { headers: { 'access-control-allow-origin': '*' } }],
+    ['security headers', (app) => app.useSecurityHeaders(), { headers: { 'x-content-type-options': 'nosniff' } }],
+    ['a global prefix', (app) => app.setGlobalPrefix('api'), { statusCode: 404 }],
+    [
+      'a Fastify hook',
+      (app) =>
+        app
+          .getHttpAdapter()
+          .getInstance()
+          .addHook('preHandler', async (_request, reply) => reply.code(403).send()),
+      { statusCode: 403 },
+    ],
+  ])('%s', async (_what, configure, expected) => {
+    await start({ configure });
+
+    const { message } = await ask('/products/tux');
+
+    expect({ statusCode: message.statusCode, headers: message.headers }).toMatchObject(expected);
+    expect(fastHits).toBe(0);
+    expect(lines.join('')).toContain('Cached products are served through Nest');
+  });
+
+  it('is still a hit behind the guard, interceptor and middleware of a module', async () => {
+    const probe = new PipelineProbe();
+    await start({ builder: Test.createTestingModule({ imports: [probe.around(AppModule)] }) });
+
+    const { message } = await ask('/products/tux');
+
+    expect(message.headers['cache-status']).toContain('; hit;');
+    expect(probe.seen).toEqual(['middleware', 'guard', 'interceptor']);
   });
 });

@@ -1,30 +1,66 @@
-import type { INestApplicationContext } from '@nestjs/common';
-import { type CoherentCache, createRawFastPath } from '@quorumkit/cache';
+import { type INestApplicationContext, Injectable, Logger, type OnApplicationBootstrap } from '@nestjs/common';
+import { HttpAdapterHost, ModuleRef } from '@nestjs/core';
+import { CoherentCache, createRawFastPath, FastPathRefusedError, UnknownFastRouteError } from '@quorumkit/cache';
 import { productPath } from '@toystore/contracts';
-import type { FastPath, RequestLog } from '@toystore/service';
-import { loggedPath } from '../logged-path.js';
 import { productKeyInPath } from '@toystore/domain/products';
+import { type FastPath, JsonLogger, RequestLog, ServiceAdapter } from '@toystore/service';
 
 /**
- * Answers products that the cache holds in front of the framework: most requests are these, and no guard or pipe stands
- * before them. They are logged like all others.
- *
- * @param before the application, which is asked at once whether that is so
+ * Serves cached products before Nest sees the request, provided that this skips nothing. As soon as the route has a
+ * guard or another interceptor, or the application has middleware, every request goes through Nest instead.
  */
-export function createHitPath(
-  cache: CoherentCache,
-  log: RequestLog,
-  before: INestApplicationContext | 'unchecked',
-): FastPath {
-  return loggedPath(log, (record) =>
-    createRawFastPath(cache, {
-      prefix: productPath(''),
-      key: productKeyInPath,
-      public: true,
-      before,
-      ...(record && {
-        answered: (request, _response, { status, cacheStatus }) => record(request, status, { cache: cacheStatus }),
-      }),
-    }),
-  );
+@Injectable()
+export class HitPath implements OnApplicationBootstrap {
+  private readonly logger = new Logger(HitPath.name);
+
+  constructor(
+    private readonly cache: CoherentCache,
+    private readonly adapterHost: HttpAdapterHost,
+    private readonly moduleRef: ModuleRef,
+    private readonly jsonLogger: JsonLogger,
+  ) {}
+
+  onApplicationBootstrap(): void {
+    const adapter = this.adapterHost.httpAdapter;
+    // When Fastify is ready, every guard, interceptor, middleware and hook that will ever run is known.
+    if (adapter instanceof ServiceAdapter) adapter.getInstance().addHook('onReady', async () => this.install(adapter));
+  }
+
+  private install(adapter: ServiceAdapter): void {
+    if (adapter.hasMiddleware) return this.leaveToNest('the application has middleware or a Fastify hook');
+    try {
+      adapter.useFastPath(this.createFastPath());
+    } catch (error) {
+      if (error instanceof FastPathRefusedError)
+        this.leaveToNest(
+          `${error.route} has ${error.skipped.map(({ kind, name }) => `the ${kind} ${name}`).join(', ')}`,
+        );
+      else if (error instanceof UnknownFastRouteError) this.leaveToNest(`the route is not below ${error.prefix}`);
+      else throw error;
+    }
+  }
+
+  private leaveToNest(reason: string): void {
+    this.logger.log(`Cached products are served through Nest instead of the fast path, because ${reason}.`);
+  }
+
+  /** @throws FastPathRefusedError, UnknownFastRouteError */
+  private createFastPath(): FastPath {
+    const log = new RequestLog(this.jsonLogger, 'info');
+    // The fast path only looks a provider up in the application, which a ModuleRef can do as well.
+    const before = this.moduleRef as unknown as INestApplicationContext;
+    const route = { prefix: productPath(''), key: productKeyInPath, public: true, before };
+    if (!log.isEnabled) return createRawFastPath(this.cache, route);
+    // A hit is served and logged synchronously, so one start time is enough.
+    let startedAt = 0;
+    const serve = createRawFastPath(this.cache, {
+      ...route,
+      answered: (request, _response, { status, cacheStatus }) =>
+        log.record(request, status, performance.now() - startedAt, { cache: cacheStatus }),
+    });
+    return (request, response) => {
+      startedAt = performance.now();
+      return serve(request, response);
+    };
+  }
 }

@@ -2,9 +2,7 @@ import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { CoherentCache } from '@quorumkit/cache';
 import { holdLease } from '@quorumkit/cache/testing';
-import { createJsonLogger, type FastPath, RequestLog } from '@toystore/service';
 import { MemoryCatalog, publicApp } from '../testing/public-app.js';
-import { createHitPath } from './hit-path.js';
 
 const catalog = new MemoryCatalog()
   .set('tux', { priceCents: 2599, quantity: 100 })
@@ -12,12 +10,8 @@ const catalog = new MemoryCatalog()
 let application: NestFastifyApplication;
 
 beforeAll(async () => {
-  let answerHit: FastPath = () => false;
-  application = await publicApp({ catalog, fastPath: (request, response) => answerHit(request, response) });
-  const cache = application.get(CoherentCache);
-  holdLease(cache, { epoch: catalog.epoch });
-  const log = new RequestLog(createJsonLogger({ level: 'silent', worker: 'test' }), 'info');
-  answerHit = createHitPath(cache, log, application);
+  application = await publicApp({ catalog });
+  holdLease(application.get(CoherentCache), { epoch: catalog.epoch });
   await application.listen(0, '127.0.0.1');
 });
 
@@ -28,9 +22,10 @@ async function query(name: string) {
   const slots = application.get(CoherentCache).runtime.state.values;
   const peek = slots.peek.bind(slots);
   const questionsBefore = catalog.questions;
-  const searches = { lookUps: 0, whenStoring: 0 };
+  const searches = { lookUps: 0, whenStoring: 0, suggestions: 0 };
   const counting = jest.spyOn(slots, 'peek').mockImplementation((key) => {
-    searches[catalog.questions === questionsBefore ? 'lookUps' : 'whenStoring'] += 1;
+    if (key.endsWith('suggestion')) searches.suggestions += 1;
+    else searches[catalog.questions === questionsBefore ? 'lookUps' : 'whenStoring'] += 1;
     return peek(key);
   });
   const answer = await fetch(`${await application.getUrl()}/products/${name}`);
@@ -40,13 +35,23 @@ async function query(name: string) {
 }
 
 describe('a query', () => {
-  it('makes one look-up for a product that is not held', async () => {
-    expect(await query('tux')).toEqual({ lookUps: 1, whenStoring: 1, cacheStatus: 'frontend; fwd=uri-miss; stored' });
+  it('makes one look-up for a product that is not held, and one for a suggestion', async () => {
+    expect(await query('tux')).toEqual({
+      lookUps: 1,
+      whenStoring: 1,
+      suggestions: 1,
+      cacheStatus: 'frontend; fwd=uri-miss; stored',
+    });
   });
 
   it('makes one look-up for a product that is held', async () => {
     await query('fox');
 
-    expect(await query('fox')).toEqual({ lookUps: 1, whenStoring: 0, cacheStatus: expect.stringContaining('; hit;') });
+    expect(await query('fox')).toEqual({
+      lookUps: 1,
+      whenStoring: 0,
+      suggestions: 0,
+      cacheStatus: expect.stringContaining('; hit;'),
+    });
   });
 });

@@ -1,11 +1,13 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { NestFactory } from '@nestjs/core';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { CoherentCache } from '@quorumkit/cache';
 import { holdLease } from '@quorumkit/cache/testing';
+import { injectSigned } from '@toystore/cluster/testing';
 import { productPath, UnexpectedAnswerError } from '@toystore/contracts';
 import { ScriptedOrderGroup } from '@toystore/domain/testing';
-import { createJsonLogger, createServiceApp, Readiness } from '@toystore/service';
-import { InternalModule } from '../internal.module.js';
+import { ServiceAdapter } from '@toystore/service';
+import { InternalModule } from '../internal/internal.module.js';
 import { MemoryCatalog, publicApp } from '../testing/public-app.js';
 
 const catalog = new MemoryCatalog().set('tux', { priceCents: 2599, quantity: 100 });
@@ -17,11 +19,8 @@ beforeAll(async () => {
   application = await publicApp({ catalog, group });
   const cache = application.get(CoherentCache);
   holdLease(cache, { epoch: catalog.epoch });
-  const logger = createJsonLogger({ level: 'silent', worker: 'test' });
-  internal = await createServiceApp(InternalModule.forRoot({ cache, auth: 'none', readiness: new Readiness() }), {
-    kind: 'internal',
-    auth: 'none',
-    logger,
+  internal = await NestFactory.create(InternalModule.alongside(application), new ServiceAdapter('internal'), {
+    logger: false,
   });
   await internal.init();
 });
@@ -51,7 +50,7 @@ describe('a toy with a name as toys have them', () => {
     const first = await ask();
     const second = await ask();
     catalog.set(name, { priceCents: 100, quantity: 1 });
-    const { statusCode } = await internal.inject({
+    const { statusCode } = await injectSigned(internal, {
       method: 'DELETE',
       url: `/cache/products/${encodeURIComponent(name)}?epoch=${catalog.epoch}&sequence=${catalog.sequence}`,
       headers: { 'cache-capability': application.get(CoherentCache).runtime.capability },
@@ -94,6 +93,7 @@ describe('a name that is nearly that of a toy', () => {
 
   it('does not hide the answer to an order while the catalog does not say what was meant', async () => {
     group.play({ placements: [{ kind: 'unknown_product', detail: "There is no product 'Tux'." }] });
+    application.get(CoherentCache).clear();
     catalog.failure = new UnexpectedAnswerError(
       { method: 'GET', path: '/products/Tux', receiver: 'catalog' },
       { status: 500, reason: 'it failed' },

@@ -1,14 +1,11 @@
 import { brotliDecompressSync, gunzipSync } from 'node:zlib';
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { type Cache, CACHE_MANAGER } from '@nestjs/cache-manager';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { CoherentCache } from '@quorumkit/cache';
 import { holdLease } from '@quorumkit/cache/testing';
 import { ConnectionFailedError, UnexpectedAnswerError } from '@toystore/contracts';
-import { createJsonLogger, createServiceApp, Readiness, RequestLog } from '@toystore/service';
-import { InternalModule } from '../internal.module.js';
 import { MemoryCatalog, publicApp } from '../testing/public-app.js';
-import { createHitPath } from './hit-path.js';
 
 let catalog: MemoryCatalog;
 let application: NestFastifyApplication;
@@ -233,34 +230,37 @@ describe('GET /products/:name while the lease of the catalog is in force', () =>
     expect((await ask('fox', { 'min-catalog-seq': own })).headers['cache-status']).toContain('; hit;');
   });
 
-  it('may be answered in front of the framework: nothing stands before the route', () => {
-    const log = new RequestLog(createJsonLogger({ level: 'silent', worker: 'test' }), 'info');
+  it('caches a suggestion through cache-manager without evicting a toy, until an import', async () => {
+    const cache = application.get(CoherentCache);
+    const names = ['a', 'b', 'c', 'd', 'e', 'f', 'g'];
+    for (const name of names) catalog.set(name, { priceCents: 100, quantity: 1 });
+    for (const name of names) await ask(name);
+    const set = jest.spyOn(application.get<Cache>(CACHE_MANAGER), 'set');
+    const questionsBefore = catalog.questions;
 
-    expect(() => createHitPath(application.get(CoherentCache), log, application)).not.toThrow();
+    const details = [(await ask('TUX')).json().detail, (await ask('TUX')).json().detail];
+
+    expect(details).toEqual(Array(2).fill("There is no 'TUX'; did you mean 'tux'?"));
+    expect([catalog.questions - questionsBefore, set.mock.calls.length]).toEqual([1, 1]);
+    expect(cache.stats().keys).toEqual(names.map((name) => `products/${name}`));
+
+    catalog.set('TUX', { priceCents: 100, quantity: 1 });
+    cache.invalidate('products/', catalog);
+
+    expect((await ask('TUX')).statusCode).toBe(200);
   });
 
-  it('forgets a toy at the catalog’s DELETE, which only the internal port takes', async () => {
-    const internal = await createServiceApp(
-      InternalModule.forRoot({
-        cache: application.get(CoherentCache),
-        auth: 'none',
-        readiness: new Readiness(),
-      }),
-      { kind: 'internal', auth: 'none', logger: createJsonLogger({ level: 'silent', worker: 'test' }) },
-    );
-    await internal.init();
-    await ask('fox');
-    catalog.set('fox', { priceCents: 2999, quantity: 3 });
-    const url = `/cache/products/fox?epoch=${catalog.epoch}&sequence=${catalog.sequence}`;
-    const capability = application.get(CoherentCache).runtime.capability;
+  it('does not serve a cached suggestion to a client that has seen a newer version', async () => {
+    await ask('TUX');
+    catalog.set('TUX', { priceCents: 100, quantity: 1 });
 
-    expect((await application.inject({ method: 'DELETE', url })).statusCode).toBe(404);
-    expect(
-      (await internal.inject({ method: 'DELETE', url, headers: { 'cache-capability': capability } })).statusCode,
-    ).toBe(204);
+    const answer = await ask('TUX', { 'min-catalog-seq': `${catalog.epoch};${catalog.sequence}` });
 
-    expect((await ask('fox')).json()).toMatchObject({ data: { quantity: 3 } });
-    await internal.close();
+    expect(answer.statusCode).toBe(200);
+  });
+
+  it('repeats an invalid name as text', async () => {
+    expect((await ask('%20$target')).json().detail).toBe("There is no product ' $target'.");
   });
 });
 

@@ -1,4 +1,4 @@
-import { Controller, Get, Param, Query, Req, Res, UseInterceptors } from '@nestjs/common';
+import { Controller, Get, Headers, Param, Query, Req, Res, UseInterceptors } from '@nestjs/common';
 import {
   ApiExcludeEndpoint,
   ApiHeader,
@@ -9,32 +9,34 @@ import {
   ApiQuery,
   ApiTags,
 } from '@nestjs/swagger';
-import { absent, Cached, CacheInterceptor, type CachedResult, versioned } from '@quorumkit/cache';
+import { Cached, CacheInterceptor, type CachedResult } from '@quorumkit/cache';
 import {
+  headerNames,
   parsePage,
   parseProductName,
   ProductAnswer,
   ProductList,
+  type ProductName,
   productsPagePath,
   productsPerPage,
-  type Unavailable,
-  unreachable,
 } from '@toystore/contracts';
 import { ProblemError } from '@toystore/service';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { holds } from '@toystore/service/pages';
 import { entityTag } from '../conditional-requests/entity-tag.js';
 import { ApiProblems } from '../docs/api-problems.decorator.js';
-import { CatalogReader, pagesMax } from './catalog-reader.js';
+import { pagesMax } from '../catalog/catalog-reader.js';
 import { compressedBytesMin } from './compressed-lists.js';
 import { productKeyInPath } from '@toystore/domain/products';
 import { productView } from './product-mapping.js';
+import { ProductListQuery, ProductParams } from './product-params.js';
+import { ProductsService } from './products.service.js';
 import { unknownProduct } from './unknown-product.js';
 
 @ApiTags('products')
 @Controller('products')
 export class ProductsController {
-  constructor(private readonly catalog: CatalogReader) {}
+  constructor(private readonly products: ProductsService) {}
 
   @Get()
   @ApiOperation({
@@ -46,16 +48,12 @@ export class ProductsController {
   @ApiNotModifiedResponse({ description: 'Nothing has changed since the given `ETag`' })
   @ApiProblems('bad-request', 'bad-gateway', 'unavailable')
   async list(
-    @Query('page') rawPage: unknown,
+    @Query() query: ProductListQuery,
     @Req() request: FastifyRequest,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<ProductList | undefined> {
-    const page = parsePage(rawPage);
-    if (rawPage !== undefined && (page === undefined || page > pagesMax))
-      throw new ProblemError('bad-request', `The page must be a whole number from 1 to ${pagesMax}.`);
-    const answer = await this.catalog.list(page);
-    if (answer.kind === 'unavailable') throw unavailable(answer);
-    const { list } = answer;
+    const page = parsePage(query.page);
+    const list = await this.products.list(page);
     const contents = { data: list.products.map(productView) };
     const text = JSON.stringify(contents);
     const etag = entityTag(list, text);
@@ -76,7 +74,7 @@ export class ProductsController {
     key: ({ name }) => productKeyInPath(name),
     notFound: ({ name }) => unknownProduct(name),
     public: true,
-    // No hook in Fastify: `createHitPath` has answered the hits in front of it.
+    // No hook in Fastify is needed, because `HitPath` serves the hits.
     fastPath: false,
   })
   @ApiOperation({
@@ -92,22 +90,13 @@ export class ProductsController {
   @ApiOkResponse({ type: ProductAnswer })
   @ApiNotModifiedResponse({ description: 'The toy has not changed since the given `ETag`' })
   @ApiProblems('unknown-product', 'bad-gateway', 'unavailable')
-  async product(@Param('name') rawName: string): Promise<CachedResult<ProductAnswer>> {
-    const name = parseProductName(rawName);
-    if (name === undefined) throw unknownProduct(rawName);
-    const answer = await this.catalog.product(name);
-    switch (answer.kind) {
-      case 'stock':
-        return versioned({ data: productView(answer.stock) }, answer.stock);
-      case 'absent':
-        // Not cached: the absence has a name, and what it is similar to is the catalog's knowledge of this moment.
-        if (answer.similar !== undefined) throw unknownProduct(name, answer.similar);
-        return absent(answer);
-      case 'unavailable':
-        throw unavailable(answer);
-      default:
-        return unreachable(answer);
-    }
+  product(
+    @Param() params: ProductParams,
+    @Headers(headerNames.minCatalogSeq) minimumVersion: string | undefined,
+  ): Promise<CachedResult<ProductAnswer>> {
+    // The pipe has validated the name. Parsing normalizes it to NFC.
+    const name = parseProductName(params.name) as ProductName;
+    return this.products.find(name, { hasMinimumVersion: minimumVersion !== undefined });
   }
 
   @Get(':name/*')
@@ -127,8 +116,4 @@ const prefix = /^(?:\/[\w.~-]+)+$/;
 function forwardedPrefix({ headers }: FastifyRequest): string {
   const given = headers['x-forwarded-prefix'];
   return typeof given === 'string' && prefix.test(given) ? given : '';
-}
-
-function unavailable({ detail, retryAfterMs }: Unavailable): ProblemError {
-  return new ProblemError('unavailable', detail, { retryAfterMs: retryAfterMs ?? 1000 });
 }

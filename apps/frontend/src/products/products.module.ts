@@ -1,40 +1,16 @@
-import { CacheModule } from '@nestjs/cache-manager';
-import { type DynamicModule, Module } from '@nestjs/common';
-import {
-  CoherentCache,
-  coherentCacheManagerOptions,
-  CoherentCacheModule,
-  type CoherentCacheOptions,
-} from '@quorumkit/cache';
-import { headerNames } from '@toystore/contracts';
-import { CatalogReader } from './catalog-reader.js';
+import { Module } from '@nestjs/common';
+import { ProductCacheModule } from '../cache/product-cache.module.js';
+import { CatalogModule } from '../catalog/catalog.module.js';
+import { HitPath } from './hit-path.js';
 import { ProductsController } from './products.controller.js';
+import { ProductsService } from './products.service.js';
+import { SuggestionsService } from './suggestions.service.js';
 
-export interface ProductsModuleOptions {
-  readonly catalog: CatalogReader;
-  readonly cache: CoherentCacheOptions;
-}
-
-/**
- * Toys and their stock, from the catalog through the coherent cache. Who injects `CACHE_MANAGER` sees the same entries
- * under the same rules.
- */
-@Module({})
-export class ProductsModule {
-  static forRoot({ catalog, cache }: ProductsModuleOptions): DynamicModule {
-    // One module object: Nest tells dynamic modules apart by identity, and there is one cache.
-    const coherentCache = CoherentCacheModule.forRoot({ minimumVersionHeader: headerNames.minCatalogSeq, ...cache });
-    const cacheManager = CacheModule.registerAsync({
-      imports: [coherentCache],
-      inject: [CoherentCache],
-      useFactory: coherentCacheManagerOptions,
-    });
-    return {
-      module: ProductsModule,
-      imports: [coherentCache, cacheManager],
-      controllers: [ProductsController],
-      providers: [{ provide: CatalogReader, useValue: catalog }],
-      exports: [coherentCache, cacheManager],
-    };
-  }
-}
+/** Serves the toys and their stock, from the catalog and through the coherent cache. */
+@Module({
+  imports: [CatalogModule, ProductCacheModule],
+  controllers: [ProductsController],
+  providers: [ProductsService, SuggestionsService, HitPath],
+  exports: [ProductsService, SuggestionsService],
+})
+export class ProductsModule {}

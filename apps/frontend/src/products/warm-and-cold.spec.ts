@@ -3,10 +3,9 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { CoherentCache } from '@quorumkit/cache';
 import { holdLease } from '@quorumkit/cache/testing';
-import { createJsonLogger, type FastPath, RequestLog } from '@toystore/service';
+import { watchFastPath } from '../testing/fast-path-watch.js';
 import { MemoryCatalog, publicApp } from '../testing/public-app.js';
 import { exchangeRaw } from '../testing/raw-exchange.js';
-import { createHitPath } from './hit-path.js';
 
 const catalog = new MemoryCatalog()
   .set('tux', { priceCents: 2599, quantity: 100 })
@@ -18,18 +17,8 @@ let warmHits = 0;
 let cold: NestFastifyApplication;
 
 beforeAll(async () => {
-  let answerHit: FastPath = () => false;
-  warm = await publicApp({
-    catalog,
-    fastPath: (request, response) => {
-      const isHit = answerHit(request, response);
-      if (isHit) warmHits += 1;
-      return isHit;
-    },
-  });
-  const cache = warm.get(CoherentCache);
-  holdLease(cache, { epoch: catalog.epoch });
-  answerHit = createHitPath(cache, new RequestLog(createJsonLogger({ level: 'silent', worker: 'test' }), 'info'), warm);
+  warm = await publicApp({ catalog, configure: (application) => watchFastPath(application, () => (warmHits += 1)) });
+  holdLease(warm.get(CoherentCache), { epoch: catalog.epoch });
   cold = await publicApp({ catalog });
   await warm.listen(0, '127.0.0.1');
   await cold.listen(0, '127.0.0.1');

@@ -1,14 +1,17 @@
-import { type DynamicModule, Module } from '@nestjs/common';
-import type { Page } from '@toystore/service/pages';
+import { Module } from '@nestjs/common';
+import { type FrontendConfig, frontendConfig } from '../config/frontend.config.js';
+import { readStorefront } from './storefront-page.js';
 import { STOREFRONT, StorefrontController } from './storefront.controller.js';
 
-@Module({})
-export class StorefrontModule {
-  static forRoot(page: Page): DynamicModule {
-    return {
-      module: StorefrontModule,
-      controllers: [StorefrontController],
-      providers: [{ provide: STOREFRONT, useValue: page }],
-    };
-  }
-}
+/** The shop's web page. */
+@Module({
+  controllers: [StorefrontController],
+  providers: [
+    {
+      provide: STOREFRONT,
+      inject: [frontendConfig.KEY],
+      useFactory: ({ hasLabPage }: FrontendConfig) => readStorefront({ isObserved: hasLabPage }),
+    },
+  ],
+})
+export class StorefrontModule {}

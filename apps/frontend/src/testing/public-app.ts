@@ -1,19 +1,25 @@
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
-import { CoherentCache } from '@quorumkit/cache';
-import type { MemberReport } from '@quorumkit/leader';
-import { type ListCallOptions, productsPerPage, type StockListResult, type StockResult } from '@toystore/contracts';
-import { labPage } from '@toystore/demo/lab-page';
-import { createJsonLogger, createServiceApp, type FastPath, type JsonLogger, Readiness } from '@toystore/service';
-import { Registry } from 'prom-client';
-import { BehaviorSubject } from 'rxjs';
-import { ApiDocument } from '../docs/api-document.js';
+import { Test, type TestingModuleBuilder } from '@nestjs/testing';
+import { LeaderDirectory, type MemberReport } from '@quorumkit/leader';
+import {
+  CatalogClient,
+  type ListCallOptions,
+  productsPerPage,
+  type StockListResult,
+  type StockResult,
+} from '@toystore/contracts';
 import type { OrderGroup } from '@toystore/domain/frontend';
-import { cacheRefusal } from '../products/cache-refusal.js';
-import { compressLists } from '../products/compressed-lists.js';
-import { CatalogReader } from '../products/catalog-reader.js';
-import { PublicModule } from '../public.module.js';
-import { Page, staticFile } from '@toystore/service/pages';
 import { ScriptedOrderGroup } from '@toystore/domain/testing';
+import { JsonLogger, ServiceAdapter } from '@toystore/service';
+import { Page, staticFile } from '@toystore/service/pages';
+import { BehaviorSubject } from 'rxjs';
+import { AppModule } from '../app.module.js';
+import { CatalogConnection } from '../catalog/catalog-connection.js';
+import { frontendConfig, readFrontendConfig } from '../config/frontend.config.js';
+import { ApiDocument } from '../docs/api-document.js';
+import { OrderGroupClient } from '../orders/order-group.client.js';
+import { compressLists } from '../products/compressed-lists.js';
+import { STOREFRONT } from '../storefront/storefront.controller.js';
 
 /** The catalog in memory: products in order, one version for all. */
 export class MemoryCatalog {
@@ -62,64 +68,59 @@ function page(title: string): Page {
   );
 }
 
-/** The whole public application over fake ports, not listening; ask it with `inject`. */
+interface PublicAppOptions {
+  readonly catalog?: MemoryCatalog;
+  readonly group?: OrderGroup;
+  /** What the order replicas report to the lab page. */
+  readonly members?: readonly MemberReport[];
+  readonly logger?: JsonLogger;
+  /** Default: the real `AppModule` alone. */
+  readonly builder?: TestingModuleBuilder;
+  /** Runs before the application is initialized, like code in `main.ts`. */
+  readonly configure?: (application: NestFastifyApplication) => void;
+}
+
+/** The public application with fake clients. It does not listen and has no lease; send requests with `inject`. */
 export async function publicApp({
   catalog = new MemoryCatalog(),
   group = new ScriptedOrderGroup({}),
   members = [],
-  hasLabPage = true,
-  fastPath,
-  logger = createJsonLogger({ level: 'silent', worker: 'test' }),
-}: {
-  catalog?: MemoryCatalog;
-  group?: OrderGroup;
-  /** What the order replicas say when they are asked for the lab page. */
-  members?: readonly MemberReport[];
-  hasLabPage?: boolean;
-  /** Answers in front of the framework; only of use for an application that listens. */
-  fastPath?: FastPath;
-  logger?: JsonLogger;
-} = {}): Promise<NestFastifyApplication> {
-  const directory = {
+  logger = new JsonLogger({ level: 'silent', worker: 'test' }),
+  builder = Test.createTestingModule({ imports: [AppModule] }),
+  configure,
+}: PublicAppOptions = {}): Promise<NestFastifyApplication> {
+  const module = await builder
+    .overrideProvider(frontendConfig.KEY)
+    .useValue(readFrontendConfig({ NODE_ID: 'frontend-test', CLUSTER_SECRET: 's'.repeat(32), ORDER_DEADLINE_MS: '1s' }))
+    .overrideProvider(JsonLogger)
+    .useValue(logger)
+    .overrideProvider(CatalogClient)
+    .useValue(catalog)
+    .overrideProvider(CatalogConnection)
+    .useValue({ directory: idleDirectory([]), leader: { id: 'catalog', url: 'http://catalog.invalid' } })
+    .overrideProvider(OrderGroupClient)
+    .useValue(group)
+    .overrideProvider(LeaderDirectory)
+    .useValue(idleDirectory(members))
+    .overrideProvider(STOREFRONT)
+    .useValue(page('Toy Store'))
+    .compile();
+  const application = module.createNestApplication<NestFastifyApplication>(new ServiceAdapter('public'), { logger });
+  await compressLists(application);
+  application.get(ApiDocument).describe(application);
+  configure?.(application);
+  await application.init();
+  await application.getHttpAdapter().getInstance().ready();
+  return application;
+}
+
+function idleDirectory(members: readonly MemberReport[]): object {
+  return {
     start: () => undefined,
     close: async () => undefined,
     leader$: () => new BehaviorSubject(undefined),
     checkLeader: async () => undefined,
+    survey: async () => members,
+    current: () => undefined,
   };
-  const observer = hasLabPage ? labPage() : undefined;
-  const application = await createServiceApp(
-    PublicModule.forRoot({
-      products: {
-        catalog: new CatalogReader(catalog, { deadlineMs: 900 }),
-        cache: {
-          name: 'frontend',
-          subscriberId: 'frontend-test',
-          origin: { url: 'http://127.0.0.1:9', receiver: 'catalog' },
-          callbackUrl: 'http://127.0.0.1:9',
-          auth: 'none',
-          autoStart: false,
-          metrics: false,
-        },
-      },
-      orders: { group, deadlineMs: 1000 },
-      nomination: { directory, logger, heartbeatIntervalMs: 3000 },
-      storefront: page('Toy Store'),
-      observer,
-      readiness: new Readiness(),
-      registry: new Registry(),
-    }),
-    { kind: 'public', logger, toProblem: cacheRefusal, ...(fastPath && { fastPath }) },
-  );
-  observer?.notice({
-    kind: 'started',
-    frontend: 'frontend-test',
-    orders: { survey: async () => members, current: () => undefined },
-    catalog: { survey: async () => [] },
-    cache: application.get(CoherentCache),
-  });
-  await compressLists(application);
-  application.get(ApiDocument).describe(application);
-  await application.init();
-  await application.getHttpAdapter().getInstance().ready();
-  return application;
 }

@@ -1,13 +1,13 @@
 import type { HttpTransport } from '@toystore/contracts';
 import type { FaultBoard } from '@toystore/service';
-import { sellingRoutes } from '../way-to-catalog.js';
-import { withMethods } from '../with-methods.js';
+import { isSale } from '../catalog/catalog-connection.js';
+import { withMethods } from '../replication/with-methods.js';
 
 /** The points `after-intent-commit` and `after-debit-answer`, around each call that sells. */
 export function withDebitKillPoints(real: HttpTransport, board: FaultBoard): HttpTransport {
   return withMethods(real, {
     request: async (call) => {
-      if (call.method !== 'POST' || !sellingRoutes.includes(call.path)) return real.request(call);
+      if (!isSale(call)) return real.request(call);
       board.pass('after-intent-commit', 'the catalog was not asked');
       const answer = await real.request(call);
       if (answer.status === 200) board.pass('after-debit-answer', `${answer.body.length} bytes of results are lost`);

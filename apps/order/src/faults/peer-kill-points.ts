@@ -1,6 +1,6 @@
 import type { LogStore, PeerReceiver, PeerTransport, PortDecorators } from '@quorumkit/leader';
 import type { FaultBoard } from '@toystore/service';
-import { withMethods } from '../with-methods.js';
+import { withMethods } from '../replication/with-methods.js';
 
 type Envelope = Parameters<PeerTransport['send']>[0];
 type Message = Envelope['message'];

@@ -1,26 +1,8 @@
 import { type CallHandler, type ExecutionContext, Injectable, type NestInterceptor } from '@nestjs/common';
 import { orderRoutes } from '@toystore/contracts';
-import { FaultBoard, type StreamedRoutes } from '@toystore/service';
+import { FaultBoard } from '@toystore/service';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { type Observable, tap } from 'rxjs';
-import { placeOrderRoute } from '../place-order.controller.js';
-
-/** The same points around the answer that goes over a stream. */
-export function withReplyKillPoints(real: StreamedRoutes, board: FaultBoard): StreamedRoutes {
-  const place = real[placeOrderRoute];
-  if (place === undefined) return real;
-  return {
-    ...real,
-    [placeOrderRoute]: async (call) => {
-      const answer = await place(call);
-      const what = JSON.stringify(answer);
-      board.pass('before-reply', `${what} is not answered`);
-      // What is said in this turn leaves the process before the next one.
-      setTimeout(() => board.pass('after-reply', `${what} was answered`), 1);
-      return answer;
-    },
-  };
-}
 
 /** The points `before-reply` and `after-reply`, around the answer to an order that was placed. */
 @Injectable()

@@ -1,32 +1,49 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type DynamicModule, Module } from '@nestjs/common';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
+import { Test, type TestingModuleBuilder } from '@nestjs/testing';
 import { LeaderTestingModule } from '@quorumkit/leader/testing';
-import { createJsonLogger, createServiceApp } from '@toystore/service';
-import { Registry } from 'prom-client';
+import { type InjectedCall, injectSigned } from '@toystore/cluster/testing';
+import { CatalogClient } from '@toystore/contracts';
 import {
   type AdmissionOptions,
   admissionOptionsDefault,
   catalogCallOptionsDefault,
   Leadership,
 } from '@toystore/domain/order';
-import { OrderModule } from '../order.module.js';
 import { type FakeCatalog, until } from '@toystore/domain/testing';
+import { ServiceAdapter } from '@toystore/service';
+import { AppModule } from '../app.module.js';
+import { orderConfig, readOrderConfig } from '../config/order.config.js';
+import { ORDER_LIMITS, type OrderLimits } from '../orders/domain.providers.js';
 
-/** A replica that leads a group of one, over a log in memory and a catalog in the test's hands. */
+/** The real `AppModule` as the leader of a group of one, with its log in memory and a catalog that the test controls. */
 export class OrderApp {
   private constructor(
     readonly app: NestFastifyApplication,
     private readonly folder: string,
   ) {}
 
-  static async start(catalog: FakeCatalog, admission: Partial<AdmissionOptions> = {}): Promise<OrderApp> {
+  static async start(
+    catalog: FakeCatalog,
+    admission: Partial<AdmissionOptions> = {},
+    builder: TestingModuleBuilder = Test.createTestingModule({ imports: [AppModule] }),
+  ): Promise<OrderApp> {
     const folder = await mkdtemp(join(tmpdir(), 'order-app-'));
-    const module = OrderAppModule.forRoot(catalog, { folder, admission: { ...admissionOptionsDefault, ...admission } });
-    const logger = createJsonLogger({ level: 'silent', worker: 'test' });
-    const app = await createServiceApp(module, { kind: 'internal', auth: 'none', logger });
+    const limits: OrderLimits = {
+      catalogCalls: { ...catalogCallOptionsDefault, retry: { firstMs: 1, maxMs: 5 } },
+      admission: { ...admissionOptionsDefault, ...admission },
+    };
+    const module = await LeaderTestingModule.replaceIn(builder, { groups: ['orders'] })
+      .overrideProvider(orderConfig.KEY)
+      .useValue(readOrderConfig({ DATA_DIR: folder, CLUSTER_SECRET: 's'.repeat(32), LOG_LEVEL: 'silent' }))
+      .overrideProvider(CatalogClient)
+      .useValue(new CatalogClient(catalog.transport))
+      .overrideProvider(ORDER_LIMITS)
+      .useValue(limits)
+      .compile();
+    const app = module.createNestApplication<NestFastifyApplication>(new ServiceAdapter('internal'), { logger: false });
     await app.init();
     const leadership = app.get(Leadership);
     await until(() => leadership.sales?.isOpen === true, 'the replica serves as leader');
@@ -42,7 +59,7 @@ export class OrderApp {
       statusCode,
       json,
       headers: answered,
-    } = await this.app.inject({
+    } = await this.call({
       method: 'POST',
       url: '/orders',
       headers: { 'content-type': 'application/json', 'idempotency-key': 'k', ...headers },
@@ -52,34 +69,17 @@ export class OrderApp {
   }
 
   async get(url: string, headers: Record<string, string> = {}) {
-    const { statusCode, json } = await this.app.inject({ method: 'GET', url, headers });
+    const { statusCode, json } = await this.call({ method: 'GET', url, headers });
     return { status: statusCode, body: json<Record<string, unknown>>() };
+  }
+
+  /** Sends a signed request. */
+  call(request: InjectedCall) {
+    return injectSigned(this.app, request);
   }
 
   async stop(): Promise<void> {
     await this.app.close();
     await rm(this.folder, { recursive: true });
-  }
-}
-
-@Module({})
-class OrderAppModule {
-  static forRoot(
-    catalog: FakeCatalog,
-    { folder, admission }: { folder: string; admission: AdmissionOptions },
-  ): DynamicModule {
-    return {
-      module: OrderAppModule,
-      imports: [
-        LeaderTestingModule.forGroups({ groups: ['orders'] }),
-        OrderModule.forRoot({
-          catalog: catalog.transport,
-          ordersCsvPath: join(folder, 'orders.csv'),
-          catalogCalls: { ...catalogCallOptionsDefault, retry: { firstMs: 1, maxMs: 5 } },
-          admission,
-          metrics: new Registry(),
-        }),
-      ],
-    };
   }
 }

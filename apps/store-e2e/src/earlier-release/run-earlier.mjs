@@ -16,7 +16,7 @@ if (isMainThread && existsSync(run)) register(import.meta.url);
  * that release.
  */
 export function resolve(specifier, context, nextResolve) {
-  const [, app] = /\/apps\/(\w+)\/dist\/main\.js$/.exec(specifier) ?? [];
+  const [, app] = /\/apps\/(\w+)\/(?:bundle|dist)\/main\.js$/.exec(specifier) ?? [];
   if (context.parentURL === undefined && app !== undefined)
     return nextResolve(released(`apps/${app}/dist/main.js`), context);
   if (specifier.startsWith('@quorumkit/') && !context.parentURL.startsWith(released('')))

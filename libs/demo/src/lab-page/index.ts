@@ -1,1 +1,1 @@
-export { labPage } from './lab-page.module.js';
+export { LabPageModule } from './lab-page.module.js';

@@ -1,13 +1,11 @@
-import { Controller, Get, Header, Inject, Param, Req, Res } from '@nestjs/common';
+import { Controller, Get, Header, Param, Req, Res } from '@nestjs/common';
 import { ApiExcludeEndpoint, ApiOkResponse, ApiOperation, ApiParam, ApiResponse, ApiTags } from '@nestjs/swagger';
 import { ClusterAnswer, ExplanationAnswer, problemTypes, problemTypeUri } from '@toystore/contracts';
 import { ProblemError } from '@toystore/service';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { productKeyInPath } from '@toystore/domain/products';
-import type { ClusterWatch } from './cluster-watch.js';
+import { FrontendObserver } from './frontend-observer.js';
 import { fileRoutes, PageFiles, playerRoutes } from './page-files.js';
-
-export const CLUSTER_WATCH = Symbol('cluster watch');
 
 /** The live cluster page, and what it shows. For looking only: nothing can be changed here, and no address is told. */
 @ApiTags('lab')
@@ -15,7 +13,7 @@ export const CLUSTER_WATCH = Symbol('cluster watch');
 export class LabPageController {
   constructor(
     private readonly files: PageFiles,
-    @Inject(CLUSTER_WATCH) private readonly watch: () => ClusterWatch,
+    private readonly observer: FrontendObserver,
   ) {}
 
   @Get()
@@ -44,7 +42,7 @@ export class LabPageController {
   })
   @ApiOkResponse({ type: ClusterAnswer })
   async cluster(): Promise<ClusterAnswer> {
-    return { data: await this.watch().view() };
+    return { data: await this.observer.watch.view() };
   }
 
   @Get('explain/:name')
@@ -63,6 +61,6 @@ export class LabPageController {
   explain(@Param('name') rawName: string): ExplanationAnswer {
     const key = productKeyInPath(rawName);
     if (key === undefined) throw new ProblemError('unknown-product', 'This cannot be the name of a product.');
-    return { data: this.watch().explain(key) };
+    return { data: this.observer.watch.explain(key) };
   }
 }

@@ -1,3 +1,3 @@
 export { describeMessage } from './describe-message.js';
-export { messageTrace } from './message-trace.module.js';
+export { MessageTraceModule } from './message-trace.module.js';
 export { MessageTracer } from './message-tracer.js';

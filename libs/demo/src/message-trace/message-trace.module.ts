@@ -1,6 +1,7 @@
-import { Controller, Get, Inject, Module, Query } from '@nestjs/common';
+import { Controller, Get, Global, Inject, Module, Query } from '@nestjs/common';
 import { type MessageTrace, messageTracePath, talkPath } from '@toystore/contracts';
-import type { Observer } from '@toystore/domain/observer';
+import { OBSERVER } from '@toystore/domain/observer';
+import { SERVICE_SETTINGS, type ServiceSettings } from '@toystore/service';
 import { MessageTracer } from './message-tracer.js';
 
 /** `GET /message-trace` (or `/talk`): the end of this replica's log, and with `since` what it says to the others. */
@@ -16,18 +17,18 @@ export class MessageTraceController {
   }
 }
 
-@Module({})
-class MessageTraceModule {}
-
-/** The observer of an order replica. */
-export function messageTrace(replica: string): Observer {
-  const tracer = new MessageTracer(replica);
-  return {
-    notice: (event) => tracer.notice(event),
-    routes: {
-      module: MessageTraceModule,
-      controllers: [MessageTraceController],
-      providers: [{ provide: MessageTracer, useValue: tracer }],
+/** Observes an order replica, and serves what it has seen. */
+@Global()
+@Module({
+  controllers: [MessageTraceController],
+  providers: [
+    {
+      provide: MessageTracer,
+      inject: [SERVICE_SETTINGS],
+      useFactory: ({ nodeId }: ServiceSettings) => new MessageTracer(nodeId),
     },
-  };
-}
+    { provide: OBSERVER, useExisting: MessageTracer },
+  ],
+  exports: [OBSERVER],
+})
+export class MessageTraceModule {}

@@ -1,4 +1,3 @@
-export { CatalogGroupTransport, type CatalogGroupTransportOptions } from './calling/catalog-group-transport.js';
 export { type DebitRequest, TakeDebits, type TakenDebits } from './debits/take-debits.js';
 export { type ImportOutcome, ImportToys } from './import/import-toys.js';
 export type { ImportPlan, Repricing } from './stock/plan-import.js';

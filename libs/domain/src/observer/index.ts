@@ -1,1 +1,1 @@
-export type { Observer, ServiceEvent } from './observer.js';
+export { OBSERVER, type Observer, type ServiceEvent } from './observer.js';

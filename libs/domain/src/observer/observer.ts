@@ -1,4 +1,3 @@
-import type { DynamicModule } from '@nestjs/common';
 import type { CoherentCache } from '@quorumkit/cache';
 import type { LeaderDirectory, PeerTransport } from '@quorumkit/leader';
 
@@ -30,6 +29,7 @@ export type ServiceEvent =
 export interface Observer {
   /** Called on the service's own path: must neither throw nor take long. */
   notice(event: ServiceEvent): void;
-  /** Served beside the service's own routes, behind the same guards. */
-  readonly routes: DynamicModule;
 }
+
+/** Injection token of the `Observer`. A global module provides it, and services inject it as optional. */
+export const OBSERVER = Symbol('OBSERVER');

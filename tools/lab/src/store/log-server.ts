@@ -1,11 +1,11 @@
-import type { LogServer } from '@toystore/domain/engine';
+import type { LogServer } from '@toystore/cluster/engine';
 import { engineFields, readConfig } from '@toystore/service';
 import { messageOf } from '../lab-error.js';
 
 /** The server that keeps the store's log, as its processes find it in what they are given and inherit; undefined: none. */
 export async function logServer(env: Readonly<Record<string, string>>): Promise<LogServer | undefined> {
   // Loaded only here: most commands do not need it.
-  const { storeEngine } = await import('@toystore/domain/engine');
+  const { storeEngine } = await import('@toystore/cluster/engine');
   return storeEngine(readConfig(engineFields, { ...process.env, ...env }));
 }
 

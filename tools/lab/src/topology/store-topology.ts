@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { listenerUrl } from '@toystore/service';
 import { portBlock, type CatalogPort, type FrontendPorts } from './port-block.js';
@@ -90,7 +91,11 @@ export function storeTopology({
         return `${name}=${urlFor(from, name, port)};${offset + 1}`;
       })
       .join(',');
-  const entryOf = (app: string): string => join(repoRoot, 'apps', app, 'dist', 'main.js');
+  // `nx build` compiles a service without bundling it.
+  const entryOf = (app: string): string => {
+    const launcher = join(repoRoot, 'apps', app, 'bundle', 'main.js');
+    return existsSync(launcher) ? launcher : join(repoRoot, 'apps', app, 'dist', 'main.js');
+  };
   const commonEnv = (name: string, nodeId: string, port: number): Record<string, string> => ({
     NODE_ID: nodeId,
     HOST: hosts.internal,

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { areInputsUnchanged } from '@toystore/service/launch';
 
-/** The projects whose `main.js` launches a bundle. */
+/** The projects that are bundled. */
 export const bundledProjects = ['apps/frontend', 'apps/order', 'apps/catalog', 'tools/lab'];
 
 /** Bundles the compiled programs that have changed. The bundler is not even loaded while none has. */

@@ -4,28 +4,41 @@ import { dirname, join, relative, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { bundleFiles, describeInput, encodeSourceLines } from '@toystore/service/launch';
 import { type Plugin, rolldown } from 'rolldown';
-import { leanPackages } from './lean-packages.js';
+import { bundleEntry, isNestApplication, launcher, launcherFile } from './entry-points.js';
+import { packageResolution, withoutSideEffects } from './package-resolution.js';
 import { sourceLinesOf } from './source-lines-of.js';
 
 /** Compiled (`dist`) and as a source the way to it is the same. */
 const compiledBundler = join(import.meta.dirname, '../../dist/bundling');
 
-/** Makes one script of the project's `dist/program.js` and all that it imports, with the files that `launch` reads. */
+const entryId = '\0entry';
+
+/** Writes one script with the compiled project and everything that it imports, and the files that `launch` reads. */
 export async function writeBundle(root: string, folder: string): Promise<void> {
   const project = join(root, folder);
   const file = join(project, bundleFiles.code);
+  const manifest = join(project, 'package.json');
+  const { dependencies = {} } = JSON.parse(readFileSync(manifest, 'utf8')) as { dependencies?: object };
   const inputs = [
     join(root, 'node_modules/.package-lock.json'),
+    manifest,
     ...readdirSync(compiledBundler).map((name) => join(compiledBundler, name)),
   ]
     .filter((path) => /\.js(on)?$/.test(path) && existsSync(path))
     .map((path) => describeInput(root, relative(root, path)));
   const build = await rolldown({
-    input: join(project, 'dist/program.js'),
+    input: entryId,
     cwd: root,
     platform: 'node',
     tsconfig: false,
-    plugins: [leanPackages(), modulesInPlace(root, (path) => inputs.push(describeInput(root, path)))],
+    treeshake: { moduleSideEffects: [{ test: withoutSideEffects, sideEffects: false }] },
+    // Third-party modules resolve their optional packages relative to the bundle.
+    transform: { define: { 'import.meta.url': 'bundleUrl' } },
+    plugins: [
+      entryModule(project),
+      packageResolution(new Set(Object.keys(dependencies))),
+      modulesInPlace(root, (path) => inputs.push(describeInput(root, path))),
+    ],
     onLog: (_level, { code, message }) => {
       if (code === 'UNRESOLVED_IMPORT') throw new Error(`${folder} was not bundled. Run npm install. ${message}`);
     },
@@ -43,7 +56,7 @@ export async function writeBundle(root: string, folder: string): Promise<void> {
     // prints the one in which an uncaught error was thrown.
     minify: { compress: false, mangle: false, codegen: { removeWhitespace: false, asciiOnly: true } },
     comments: false,
-    postBanner: '(function (exports, require, importMetaOf) {',
+    postBanner: '(function (exports, require, importMetaOf, bundleUrl) {',
     postFooter: '})',
     sourcemap: 'hidden',
     sourcemapExcludeSources: true,
@@ -53,8 +66,10 @@ export async function writeBundle(root: string, folder: string): Promise<void> {
   const sourceLines = sourceLinesOf(code, map?.mappings ?? '');
   const sources = (map?.sources ?? []).map((source) => relative(root, resolve(dirname(file), source ?? '')));
 
-  rmSync(dirname(file), { recursive: true, force: true });
+  // The launcher is not removed: a supervisor may restart a service during the build.
+  for (const name of [bundleFiles.inputs, ...Object.values(bundleFiles)]) rmSync(join(project, name), { force: true });
   mkdirSync(dirname(file), { recursive: true });
+  if (isNestApplication(project)) writeFileSync(join(project, launcherFile), launcher('../dist/main.js'));
   writeFileSync(file, code);
   writeFileSync(join(project, bundleFiles.sourceLines), encodeSourceLines(sourceLines, sources));
   // V8 refuses a cache that was made under other flags.
@@ -63,7 +78,15 @@ export async function writeBundle(root: string, folder: string): Promise<void> {
   writeFileSync(join(project, bundleFiles.inputs), JSON.stringify(inputs));
 }
 
-/** Every module keeps its own `import.meta`, and so finds its files. Ours bring the compiler's map to their source. */
+function entryModule(project: string): Plugin {
+  return {
+    name: 'entry-module',
+    resolveId: { filter: { id: /^\0entry$/ }, handler: () => entryId },
+    load: { filter: { id: /^\0entry$/ }, handler: () => bundleEntry(project) },
+  };
+}
+
+/** Each of our own modules keeps its `import.meta`, so that it finds its files, and the compiler's source map. */
 function modulesInPlace(root: string, onOwnModule: (path: string) => void): Plugin {
   return {
     name: 'modules-in-place',
@@ -76,7 +99,7 @@ function modulesInPlace(root: string, onOwnModule: (path: string) => void): Plug
       },
     },
     transform: {
-      filter: { code: 'import.meta.' },
+      filter: { code: 'import.meta.', id: { exclude: /node_modules/ } },
       // As long as what it replaces, and declared behind the last line: no position moves.
       handler: (code, id) => ({
         code: `${code.replaceAll('import.meta.', '__ownMeta().')}

@@ -1,7 +1,8 @@
-import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { bundleFiles } from '@toystore/service/launch';
 import { bundledProjects } from '../bundling/bundle-programs.js';
+import { isNestApplication, launcher, launcherFile } from '../bundling/entry-points.js';
 import { workspacePackages } from '../workspace-package.js';
 import { partsOf } from './parts.js';
 import { withRelativeImports } from './relative-imports.js';
@@ -38,6 +39,17 @@ export function assemble(root: string): void {
     for (const file of Object.values(bundleFiles)) cpSync(join(root, folder, file), join(target, folder, file));
     // Nothing is compiled again in an installation.
     writeFileSync(join(target, folder, bundleFiles.inputs), '[]');
+    if (!isNestApplication(join(root, folder))) continue;
+    // Deployments of the image start `dist/main.js`, so there it is a launcher too.
+    renameSync(join(target, folder, 'dist/main.js'), join(target, folder, 'dist/main.unbundled.js'));
+    for (const file of [`${folder}/${launcherFile}`, `${folder}/dist/main.js`]) {
+      const text = withRelativeImports(launcher('../dist/main.unbundled.js'), {
+        file,
+        format: 'import',
+        parts: byName,
+      });
+      writeFileSync(join(target, file), text);
+    }
   }
   writeFileSync(join(target, 'package.json'), `${JSON.stringify({ type: 'module' })}\n`);
   cpSync(join(root, 'data/toys.csv'), join(target, 'data/toys.csv'));

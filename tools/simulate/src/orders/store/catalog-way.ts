@@ -1,7 +1,7 @@
 import type { HttpAnswer, HttpCall } from '@quorumkit/cache/testing';
 import type { LeaderDirectory } from '@quorumkit/leader';
 import type { TransportAnswer, TransportCall } from '@toystore/contracts';
-import { CatalogGroupTransport } from '@toystore/domain/catalog';
+import { CatalogGroupTransport } from '@toystore/cluster';
 import { carry } from '../network/calls.js';
 import type { VirtualProcess } from '../../world/virtual-process.js';
 import type { Catalog } from './catalog.js';

@@ -1,0 +1,46 @@
+import { Module } from '@nestjs/common';
+import { ConditionalModule, ConfigModule } from '@nestjs/config';
+import { ScheduleModule } from '@nestjs/schedule';
+import { nodeFileOps } from '@quorumkit/leader';
+import { IncomingCallsModule } from '@toystore/cluster';
+import { HttpPipelineModule, isFlagOn, openDataFolder, ServiceModule } from '@toystore/service';
+import { AuditModule } from './audit/audit.module.js';
+import { type CatalogConfig, catalogConfig, envFilePath, schema } from './config/catalog.config.js';
+import { FaultInjectionModule } from './faults/fault-injection.module.js';
+import { InvalidationModule } from './invalidation/invalidation.module.js';
+import { ProductsModule } from './products/products.module.js';
+import { ProjectionModule } from './projection/projection.module.js';
+import { ReplicationModule } from './replication/replication.module.js';
+import { RestockModule } from './restock/restock.module.js';
+import { SalesModule } from './sales/sales.module.js';
+import { StockModule } from './stock/stock.module.js';
+import { ToysModule } from './toys/toys.module.js';
+
+/** The catalog, which owns the stock. All of its routes are internal. */
+@Module({
+  imports: [
+    ConfigModule.forRoot({ isGlobal: true, envFilePath, load: [catalogConfig] }),
+    ScheduleModule.forRoot(),
+    ServiceModule.forRootAsync({
+      inject: [catalogConfig.KEY],
+      useFactory: async (config: CatalogConfig) => {
+        await openDataFolder(config.dataDir, nodeFileOps);
+        return config;
+      },
+    }),
+    // Before StockModule: global guards run in this order, and a caller is authenticated before a quorum is queried.
+    HttpPipelineModule.forRoot({ kind: 'internal' }),
+    IncomingCallsModule,
+    ReplicationModule,
+    InvalidationModule,
+    StockModule,
+    ProductsModule,
+    SalesModule,
+    RestockModule,
+    ToysModule,
+    AuditModule,
+    ProjectionModule,
+    ConditionalModule.registerWhen(FaultInjectionModule, isFlagOn(schema.faultInjection), { debug: false }),
+  ],
+})
+export class AppModule {}

@@ -1,0 +1,87 @@
+import { describe, expect, it } from '@jest/globals';
+import { defaultsOf, documentedDefaults } from '@toystore/service/testing';
+import { readCatalogConfig, schema } from './catalog.config.js';
+
+describe('readCatalogConfig', () => {
+  it('has a default for everything', () => {
+    expect(readCatalogConfig({})).toMatchObject({
+      nodeId: 'catalog',
+      port: 8082,
+      toysCsvPath: 'data/toys.csv',
+      restockIntervalMs: 10_000,
+      leaseMs: 2_000,
+      invalidationMode: 'strict',
+      clusterSecretPath: 'data/var/cluster-secret',
+      catalogCsvPath: 'data/var/catalog/catalog.csv',
+    });
+  });
+
+  it('starts paths that are not set from the home of the store', () => {
+    expect(readCatalogConfig({ DATA_DIR: 'here' }, '/home')).toMatchObject({
+      toysCsvPath: '/home/data/toys.csv',
+      clusterSecretPath: 'cluster-secret',
+    });
+    expect(readCatalogConfig({ TOYS_CSV: 'my.csv' }, '/home')).toMatchObject({
+      toysCsvPath: 'my.csv',
+      clusterSecretPath: '/home/data/var/cluster-secret',
+      catalogCsvPath: '/home/data/var/catalog/catalog.csv',
+    });
+  });
+
+  it.each([
+    [undefined, false],
+    ['1', true],
+  ])('with FAULT_INJECTION=%s fault injection is on: %s', (value, faultInjection) => {
+    expect(readCatalogConfig(value === undefined ? {} : { FAULT_INJECTION: value })).toMatchObject({ faultInjection });
+  });
+
+  describe('of several catalogs', () => {
+    const membersOf = (...numbers: readonly number[]): string =>
+      numbers.map((number) => `c${number}=http://10.0.0.${number}:90${number}0;1`).join(',');
+
+    it('takes port and folder from the member', () => {
+      expect(readCatalogConfig({ NODE_ID: 'c2', MEMBERS: membersOf(1, 2, 3) })).toMatchObject({
+        port: 9020,
+        dataDir: 'data/var/c2',
+        hasStandBys: true,
+      });
+    });
+
+    it('has a shorter lease, which a change of the one that leads makes sales wait for, unless it is set', () => {
+      const several = { NODE_ID: 'c2', MEMBERS: membersOf(1, 2, 3) };
+
+      expect(readCatalogConfig(several).leaseMs).toBe(1_000);
+      expect(readCatalogConfig({ ...several, LEASE_MS: '2s' }).leaseMs).toBe(2_000);
+    });
+
+    it('refuses two, which need each other, unless a server keeps their log', () => {
+      const two = { NODE_ID: 'c1', MEMBERS: membersOf(1, 2) };
+
+      expect(() => readCatalogConfig(two)).toThrow(/MEMBERS=c1, c2.*an odd number.*a majority of 2 is 2/);
+      expect(readCatalogConfig({ ...two, ENGINE: 'etcd://127.0.0.1:2379' }).hasStandBys).toBe(true);
+    });
+
+    it('refuses an id that is not a member', () => {
+      expect(() => readCatalogConfig({ MEMBERS: membersOf(1, 2, 3) })).toThrow(/NODE_ID=catalog.*c1, c2, c3/);
+    });
+  });
+
+  it('lists every problem at once', () => {
+    const read = () =>
+      readCatalogConfig({
+        PORT: 'x',
+        RESTOCK_INTERVAL_MS: '-1',
+        LEASE_MS: '1',
+        CLUSTER_SECRET: 'short',
+        INVALIDATION_MODE: 'await',
+      });
+
+    expect(read).toThrow(
+      /PORT=x[^]*CLUSTER_SECRET=\(hidden\)[^]*RESTOCK_INTERVAL_MS=-1[^]*LEASE_MS=1[^]*INVALIDATION_MODE=await.*one of strict, background/,
+    );
+  });
+
+  it('is documented with every variable and its default', () => {
+    expect(documentedDefaults('Catalog')).toEqual(defaultsOf(schema, readCatalogConfig({})));
+  });
+});

@@ -1,0 +1,122 @@
+import { join } from 'node:path';
+import { registerAs } from '@nestjs/config';
+import {
+  commonFields,
+  type ConfigOf,
+  durationMs,
+  engineFields,
+  envFilesIn,
+  type Environment,
+  flag,
+  integer,
+  listenerUrl,
+  members,
+  type MemberSetting,
+  oneOf,
+  optionalText,
+  readConfig,
+  refuseSettings,
+  type SettingProblem,
+  shutdownDelay,
+  storeHome,
+  text,
+} from '@toystore/service';
+
+export const restockIntervalMsDefault = 10_000;
+
+export const schema = {
+  ...commonFields({ nodeId: 'catalog', port: 8082, dataDir: 'data/var/catalog' }),
+  /** All catalogs of the store, the same list on each; none: this process alone. */
+  members: members('MEMBERS', { default: [] }),
+  /** The initial stock; read at the first start only. */
+  toysCsvPath: text('TOYS_CSV', { lengthMax: 4096, default: 'data/toys.csv', wanted: 'the path of a CSV file' }),
+  /** The encoding of a toy list that is not UTF-8; undefined: the text itself shows it. */
+  toysCsvEncoding: optionalText('TOYS_CSV_ENCODING', { lengthMax: 64 }),
+  restockIntervalMs: durationMs('RESTOCK_INTERVAL_MS', {
+    minMs: 10,
+    maxMs: 24 * 60 * 60 * 1000,
+    default: restockIntervalMsDefault,
+  }),
+  /** What a product that is out of stock is filled up to. */
+  restockLevel: integer('RESTOCK_LEVEL', { min: 1, max: 1_000_000, default: 100 }),
+  /** How long a cache may serve without hearing from the catalog. */
+  leaseMs: durationMs('LEASE_MS', { minMs: 100, maxMs: 600_000, default: 2_000 }),
+  /** `background`: sales are acknowledged without waiting for the caches, which may be stale for up to the lease. */
+  invalidationMode: oneOf('INVALIDATION_MODE', ['strict', 'background'], { default: 'strict' }),
+  /** No delay by default: no balancer stands before a catalog, and its callers find the next one that leads. */
+  shutdownDelayMs: shutdownDelay({ defaultMs: 0 }),
+  ...engineFields,
+  /** Whether the process can be told to suffer faults; for tests of a store, never for one that is used. */
+  faultInjection: flag('FAULT_INJECTION', { default: false }),
+};
+
+/**
+ * What `LEASE_MS` is by default where there are stand-bys: each of them makes sales wait for the leases of the catalog that
+ * it follows. One that is alone has no successor, and its caches need not ask as often.
+ */
+const leaseMsWithStandBys = 1_000;
+
+export type CatalogConfig = ConfigOf<typeof schema> & {
+  readonly clusterSecretPath: string;
+  readonly catalogCsvPath: string;
+  /** Whether other processes hold the stock as well, and may lead in this one's place. */
+  readonly hasStandBys: boolean;
+};
+
+const checkout = new URL('../../../../', import.meta.url);
+
+/** The files that `ConfigModule` reads. A variable of the environment takes precedence over them. */
+export const envFilePath: string[] = envFilesIn(checkout);
+
+/** Inject the `CatalogConfig` with `@Inject(catalogConfig.KEY)`. */
+export const catalogConfig = registerAs('catalog', (): CatalogConfig =>
+  readCatalogConfig(process.env, storeHome(checkout)),
+);
+
+/**
+ * Reads the catalog's settings. Paths that are not set start from `home`; with `MEMBERS`, port and data folder that are
+ * not set follow from this process's member, and without it the process is the only one.
+ *
+ * @throws ConfigError with all problems
+ */
+export function readCatalogConfig(env: Environment, home = ''): CatalogConfig {
+  const config = readConfig(schema, env);
+  const hasStandBys = config.members.length > 1;
+  refuseSettings(membersProblems(config));
+  const self = config.members.find(({ id }) => id === config.nodeId);
+  const port = self === undefined || env['PORT'] ? config.port : Number(new URL(self.url).port);
+  const folder = hasStandBys ? join('data', 'var', config.nodeId) : config.dataDir;
+  const dataDir = env['DATA_DIR'] ? config.dataDir : join(home, folder);
+  return Object.freeze({
+    ...config,
+    port,
+    dataDir,
+    members: self === undefined ? soleMember(config) : config.members,
+    hasStandBys,
+    leaseMs: hasStandBys && !env['LEASE_MS'] ? leaseMsWithStandBys : config.leaseMs,
+    toysCsvPath: env['TOYS_CSV'] ? config.toysCsvPath : join(home, config.toysCsvPath),
+    clusterSecretPath: config.clusterSecretFile ?? join(dataDir, '..', 'cluster-secret'),
+    catalogCsvPath: join(dataDir, 'catalog.csv'),
+  });
+}
+
+type MembershipSettings = Pick<ConfigOf<typeof schema>, 'members' | 'nodeId' | 'host' | 'port' | 'engine'>;
+
+function membersProblems({ members, nodeId, engine }: MembershipSettings): SettingProblem[] {
+  if (members.length === 0) return [];
+  const ids = members.map(({ id }) => id).join(', ');
+  const problems: SettingProblem[] = [];
+  // Without a server that keeps the log the catalogs themselves are the majority that it takes.
+  if (members.length % 2 === 0 && engine === undefined) {
+    const majority = members.length / 2 + 1;
+    const wanted = `an odd number of catalogs: a majority of ${members.length} is ${majority}, so they survive no more failures than ${members.length - 1}`;
+    problems.push({ variable: 'MEMBERS', given: ids, wanted });
+  }
+  if (!members.some(({ id }) => id === nodeId))
+    problems.push({ variable: 'NODE_ID', given: nodeId, wanted: `one of the members ${ids}` });
+  return problems;
+}
+
+function soleMember({ nodeId, host, port }: MembershipSettings): readonly MemberSetting[] {
+  return [{ id: nodeId, url: listenerUrl(host, port), priority: 1 }];
+}

@@ -1,0 +1,46 @@
+import { Module } from '@nestjs/common';
+import { CachePublisherModule, type CachePublisherOptions } from '@quorumkit/cache';
+import { PeerConnections, PeersModule } from '@toystore/cluster';
+import { HmacAuthenticator, METRICS_REGISTRY } from '@toystore/service';
+import type { Registry } from 'prom-client';
+import { type CatalogConfig, catalogConfig } from '../config/catalog.config.js';
+
+/** HTTP connections to each frontend, for the time in which there is no stream. */
+const connections = 8;
+
+/** Provides the `CachePublisher`, which grants leases to the frontends' caches and invalidates them with DELETE. */
+@Module({
+  imports: [
+    CachePublisherModule.forRootAsync({
+      isGlobal: true,
+      imports: [PeersModule],
+      inject: [catalogConfig.KEY, HmacAuthenticator, PeerConnections, METRICS_REGISTRY],
+      useFactory: publisherOptions,
+    }),
+  ],
+})
+export class InvalidationModule {}
+
+function publisherOptions(
+  { leaseMs, invalidationMode }: CatalogConfig,
+  authenticator: HmacAuthenticator,
+  peers: PeerConnections,
+  metrics: Registry,
+): CachePublisherOptions {
+  return {
+    leaseMs,
+    mode: invalidationMode,
+    auth: authenticator.calling,
+    metrics,
+    // Every sale waits for each frontend's response, so the DELETEs use a stream.
+    openCaller: ({ id, callbackUrl }, defaultCaller) => {
+      const stream = { takes: () => true, sendsAtOnce: true };
+      const frontend = peers.open({ id, url: callbackUrl }, { connections, stream });
+      return {
+        call: ({ method, path, headers, timeoutMs }) =>
+          frontend.request({ method, path, headers, deadlineMs: timeoutMs }),
+        close: async () => void (await Promise.all([frontend.close(), defaultCaller.close()])),
+      };
+    },
+  };
+}

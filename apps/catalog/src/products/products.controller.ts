@@ -1,0 +1,48 @@
+import { Controller, Get, Param, Query } from '@nestjs/common';
+import {
+  catalogRoutes,
+  parsePage,
+  parseProductName,
+  type StockList,
+  type StockView,
+  unreachable,
+} from '@toystore/contracts';
+import { ReadStock } from '@toystore/domain/catalog';
+import { ProblemError } from '@toystore/service';
+import { catalogStarting } from '../stock/open-epoch.js';
+
+/** The stock together with its version. */
+@Controller(catalogRoutes.products)
+export class ProductsController {
+  constructor(private readonly stock: ReadStock) {}
+
+  @Get()
+  list(@Query('page') rawPage: unknown): StockList {
+    const isWhole = rawPage === undefined;
+    const page = parsePage(rawPage);
+    if (!isWhole && page === undefined)
+      throw new ProblemError('bad-request', 'The page must be a whole number from 1.');
+    const read = this.stock.list(page);
+    if (read.kind === 'starting') throw catalogStarting();
+    const { products, total, epoch, sequence } = read;
+    // A release without pages refuses members that it does not know; it never asks for a page.
+    return { products: products.map((product) => ({ ...product })), ...(!isWhole && { total }), epoch, sequence };
+  }
+
+  @Get(':name')
+  product(@Param('name') rawName: string): StockView {
+    const read = this.stock.product(parseProductName(rawName));
+    switch (read.kind) {
+      case 'stock':
+        return { ...read.product, epoch: read.epoch, sequence: read.sequence };
+      case 'absent':
+        throw new ProblemError('unknown-product', 'There is no product of that name.', {
+          extensions: { epoch: read.epoch, sequence: read.sequence, similar: read.similar },
+        });
+      case 'starting':
+        throw catalogStarting();
+      default:
+        return unreachable(read);
+    }
+  }
+}

@@ -1,0 +1,55 @@
+import { Module } from '@nestjs/common';
+import { LeaderModule, type LeaderModuleOptions } from '@quorumkit/leader';
+import type { InjectedFaults } from '@toystore/cluster';
+import { storeEngine } from '@toystore/cluster/engine';
+import { toyListBytesMax } from '@toystore/contracts';
+import { HmacAuthenticator, METRICS_REGISTRY } from '@toystore/service';
+import type { Registry } from 'prom-client';
+import { type CatalogConfig, catalogConfig } from '../config/catalog.config.js';
+import { FAULTS } from '../faults/fault-injection.module.js';
+
+/** How much log is written to local disk between two snapshots. That part of the log is applied again at startup. */
+const snapshotEveryBytes = 2 * 1024 * 1024;
+
+/**
+ * This process's member of the group `catalog`. A catalog without stand-bys is a group of one voter, so that its stock
+ * has the same log, recovery and snapshots.
+ */
+@Module({
+  imports: [
+    LeaderModule.forRootAsync({
+      isGlobal: true,
+      names: ['catalog'],
+      inject: [catalogConfig.KEY, HmacAuthenticator, METRICS_REGISTRY, { token: FAULTS, optional: true }],
+      useFactory: leaderOptions,
+    }),
+  ],
+})
+export class ReplicationModule {}
+
+async function leaderOptions(
+  config: CatalogConfig,
+  authenticator: HmacAuthenticator,
+  metrics: Registry,
+  faults?: InjectedFaults,
+): Promise<LeaderModuleOptions> {
+  const { nodeId, members, dataDir } = config;
+  const engine = await storeEngine(config);
+  return {
+    metrics,
+    groups: [
+      {
+        name: 'catalog',
+        nodeId,
+        members,
+        dataDir,
+        // Signs outgoing calls. The application's global guard verifies incoming ones.
+        auth: authenticator.calling,
+        // A whole toy list is one command.
+        limits: { commandBytesMax: toyListBytesMax, ...(engine === undefined && { snapshotEveryBytes }) },
+        ...(engine && { engine }),
+        ...(faults && { decorate: { files: faults.files } }),
+      },
+    ],
+  };
+}

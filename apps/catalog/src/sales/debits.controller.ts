@@ -1,0 +1,19 @@
+import { Body, Controller, HttpCode, Post, Res } from '@nestjs/common';
+import { formatMinimumVersion } from '@quorumkit/cache';
+import { catalogRoutes, DebitBatch, type DebitResults, headerNames } from '@toystore/contracts';
+import type { FastifyReply } from 'fastify';
+import { SalesService } from './sales.service.js';
+
+/** `POST /debits` settles intents, which only earlier releases write to the order log. */
+@Controller(catalogRoutes.debits)
+export class DebitsController {
+  constructor(private readonly sales: SalesService) {}
+
+  @Post()
+  @HttpCode(200)
+  async debit(@Body() batch: DebitBatch, @Res({ passthrough: true }) reply: FastifyReply): Promise<DebitResults> {
+    const { answers, version } = await this.sales.debit(batch);
+    void reply.header(headerNames.minCatalogSeq, formatMinimumVersion(version));
+    return { results: answers.map(({ intent, outcome, costCents }) => ({ intent, outcome, costCents })) };
+  }
+}

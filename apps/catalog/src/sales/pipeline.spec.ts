@@ -1,0 +1,101 @@
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { UseGuards, UseInterceptors, UsePipes } from '@nestjs/common';
+import { Test } from '@nestjs/testing';
+import { MemoryLogStore } from '@quorumkit/leader/testing';
+import { callOnStream, PipelineProbe } from '@toystore/cluster/testing';
+import { AppModule } from '../app.module.js';
+import { CatalogApp } from '../testing/catalog-app.js';
+import { DebitsController } from './debits.controller.js';
+import { SalesController } from './sales.controller.js';
+
+const onController = new PipelineProbe();
+for (const controller of [SalesController, DebitsController]) {
+  UseGuards(onController.guard)(controller);
+  UseInterceptors(onController.interceptor)(controller);
+  UsePipes(onController.pipe)(controller);
+}
+
+let folder: string;
+let catalog: CatalogApp;
+let probe: PipelineProbe;
+let bodies: Record<'/sales' | '/debits', Record<string, unknown>>;
+
+beforeEach(async () => {
+  folder = await mkdtemp(join(tmpdir(), 'catalog-pipeline-'));
+  await writeFile(join(folder, 'toys.csv'), 'name,quantity,price\ntux,10,9.99\n');
+  probe = new PipelineProbe();
+  const builder = Test.createTestingModule({ imports: [probe.around(AppModule)] });
+  catalog = await CatalogApp.start({ store: new MemoryLogStore(), folder }, builder);
+  await catalog.app.listen(0, '127.0.0.1');
+  const { till, first } = (await byHttp('/tills', { term: 3 })).body;
+  const order = { key: 'a', fingerprint: '0123456789abcdef', name: 'tux', quantity: 2 };
+  bodies = {
+    '/sales': { term: 3, till, first, recordedThrough: 0, orders: [order] },
+    '/debits': { term: 3, settledThrough: 0, debits: [{ intent: 7, name: 'tux', quantity: 2 }] },
+  };
+  probe.seen.length = onController.seen.length = 0;
+});
+
+afterEach(async () => {
+  await catalog.stop();
+  await rm(folder, { recursive: true });
+});
+
+const request = (url: string, body: object) =>
+  ({ method: 'POST', url, headers: { 'content-type': 'application/json' }, payload: JSON.stringify(body) }) as const;
+
+async function byHttp(url: string, body: object) {
+  const answer = await catalog.call(request(url, body));
+  return { status: answer.statusCode, hasVersion: 'min-catalog-seq' in answer.headers, body: answer.json() };
+}
+
+async function byStream(url: string, body: object) {
+  const answer = await callOnStream(catalog.app, request(url, body));
+  return {
+    status: answer.status,
+    hasVersion: 'min-catalog-seq' in answer.headers,
+    body: JSON.parse(answer.body.toString()),
+  };
+}
+
+describe.each([
+  ['over HTTP', byHttp],
+  ['on a stream', byStream],
+])('a sale %s', (_transport, send) => {
+  it.each(['/sales', '/debits'] as const)('passes the global and the controller’s enhancers: %s', async (url) => {
+    const answer = await send(url, bodies[url]);
+
+    expect(answer.status).toBe(200);
+    expect(probe.seen).toEqual(['middleware', 'guard', 'interceptor', 'pipe']);
+    expect(onController.seen).toEqual(['guard', 'interceptor', 'pipe']);
+    expect(await catalog.quantityOf('tux')).toBe(8);
+  });
+
+  it.each(['/sales', '/debits'] as const)('is rejected by a guard and a filter: %s', async (url) => {
+    probe.denies = true;
+    const answer = await send(url, bodies[url]);
+    probe.denies = false;
+
+    expect([answer.status, await catalog.quantityOf('tux')]).toEqual([418, 10]);
+  });
+});
+
+it('responds on a stream as over HTTP', async () => {
+  const sales = bodies['/sales'];
+
+  for (const [url, body] of [
+    ['/sales', sales],
+    ['/debits', bodies['/debits']],
+    ['/sales', { ...sales, till: Number(sales['till']) - 1 }],
+    ['/sales', { ...sales, orders: [{}] }],
+    ['/nothing', sales],
+  ] as const) {
+    const streamed = await byStream(url, body);
+
+    expect(streamed).toEqual(await byHttp(url, body));
+  }
+  expect(await catalog.quantityOf('tux')).toBe(6);
+});

@@ -1,0 +1,14 @@
+import { Module } from '@nestjs/common';
+import { TakeDebits, TakeSales } from '@toystore/domain/catalog';
+import { StockModule } from '../stock/stock.module.js';
+import { DebitsController } from './debits.controller.js';
+import { SalesController } from './sales.controller.js';
+import { SalesService } from './sales.service.js';
+
+/** Sells to the leader of the order group. */
+@Module({
+  imports: [StockModule],
+  controllers: [SalesController, DebitsController],
+  providers: [SalesService, TakeSales, TakeDebits],
+})
+export class SalesModule {}

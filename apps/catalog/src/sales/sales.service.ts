@@ -1,0 +1,97 @@
+import { Injectable } from '@nestjs/common';
+import { type DebitBatch, keyedOrderOf, type SalesBatch, unreachable } from '@toystore/contracts';
+import {
+  CatalogEpoch,
+  CatalogLeadership,
+  type OpenedSession,
+  TakeDebits,
+  type TakenDebits,
+  type TakenSales,
+  TakeSales,
+} from '@toystore/domain/catalog';
+import { LogVersion } from '@toystore/domain/upgrade';
+import { ProblemError } from '@toystore/service';
+import { CatalogMetrics } from '../stock/catalog-metrics.js';
+import { openEpoch } from '../stock/open-epoch.js';
+import { repeatLater } from '../stock/repeat-later.js';
+
+/** Sells to the order leader. Every method may be repeated, and reports a refusal by throwing a `ProblemError`. */
+@Injectable()
+export class SalesService {
+  constructor(
+    private readonly takeSales: TakeSales,
+    private readonly takeDebits: TakeDebits,
+    private readonly epoch: CatalogEpoch,
+    private readonly leadership: CatalogLeadership,
+    private readonly metrics: CatalogMetrics,
+    private readonly logVersion: LogVersion,
+  ) {}
+
+  /** Opens the session of the leader of `term`, which closes all earlier sessions. */
+  async openSession(term: number): Promise<Extract<OpenedSession, { kind: 'till' }>> {
+    const opened = await this.write('The session is not open yet', () => this.takeSales.openSession(term));
+    switch (opened.kind) {
+      case 'till':
+        return opened;
+      case 'too_old':
+        throw new ProblemError('not-implemented', `No session was opened: ${opened.why}.`);
+      case 'fenced':
+        throw this.fenced(opened.term, term);
+      default:
+        return unreachable(opened);
+    }
+  }
+
+  /** Resolves when the batch is durable and no cache can serve the stock from before it. */
+  async sell(batch: SalesBatch): Promise<Extract<TakenSales, { kind: 'sold' }>> {
+    const { term, till, first, recordedThrough } = batch;
+    const request = { term, till, first, recordedThrough, orders: batch.orders.map(keyedOrderOf) };
+    const taken = await this.write('The sales are not recorded yet', () => this.takeSales.take(request));
+    switch (taken.kind) {
+      case 'sold':
+        return taken;
+      case 'closed':
+        throw new ProblemError('conflict', `Session ${till} is closed: a later one was opened. Nothing was sold.`);
+      case 'fenced':
+        throw this.fenced(taken.term, term);
+      default:
+        return unreachable(taken);
+    }
+  }
+
+  /** Like `sell`, for the intents that earlier releases wrote to the order log. */
+  async debit({ term, settledThrough, debits }: DebitBatch): Promise<Extract<TakenDebits, { kind: 'answered' }>> {
+    const request = {
+      term,
+      settledThrough,
+      debits: debits.map(({ intent, name, quantity }) => ({ intent, name, quantity })),
+    };
+    const taken = await this.write('The debits are not recorded yet', () => this.takeDebits.take(request));
+    if (taken.kind === 'fenced') throw this.fenced(taken.term, term, 'has sent debits');
+    return taken;
+  }
+
+  /** Lets the catalog's log hold entries of `version`, provided that every catalog knows it. */
+  async raiseLogVersion(version: number): Promise<void> {
+    const obstacle = await this.logVersion.obstacleTo(version);
+    if (obstacle !== undefined) throw new ProblemError('not-implemented', obstacle);
+    await this.write('The version is not recorded yet', () => this.logVersion.raiseTo(version));
+  }
+
+  /** @param failure begins the message when the write fails and should be retried */
+  private async write<T>(failure: string, work: () => Promise<T>): Promise<T> {
+    openEpoch(this.epoch);
+    try {
+      return await work();
+    } catch (error) {
+      throw repeatLater(failure, error, this.leadership);
+    }
+  }
+
+  private fenced(seenTerm: number, term: number, evidence = 'has been here'): ProblemError {
+    this.metrics.batchFenced();
+    return new ProblemError('stale-fence', `A leader of term ${seenTerm} ${evidence}; term ${term} is over.`, {
+      extensions: { term: seenTerm },
+    });
+  }
+}

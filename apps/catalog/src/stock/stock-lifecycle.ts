@@ -1,0 +1,54 @@
+import { Injectable, type OnModuleInit } from '@nestjs/common';
+import { LeaderGroups } from '@quorumkit/leader';
+import { CatalogLeadership, CatalogOpening, StockStateMachine } from '@toystore/domain/catalog';
+import { BeforeShutdown, ConfigError, JsonLogger } from '@toystore/service';
+import { filter, firstValueFrom, startWith } from 'rxjs';
+import { ToysFileError } from '../toys/toys-file-error.js';
+
+/** Waits for the stock at startup, and transfers leadership to a stand-by at shutdown. */
+@Injectable()
+export class StockLifecycle implements OnModuleInit {
+  constructor(
+    private readonly opening: CatalogOpening,
+    private readonly machine: StockStateMachine,
+    private readonly leadership: CatalogLeadership,
+    private readonly groups: LeaderGroups,
+    private readonly beforeShutdown: BeforeShutdown,
+    private readonly logger: JsonLogger,
+  ) {}
+
+  onModuleInit(): void {
+    if (!this.leadership.hasStandBys) return;
+    this.beforeShutdown.add('hand leadership over', async () => {
+      await this.groups.find('catalog')?.handOver((what, error) => this.logger.warn(`${what}: ${String(error)}`));
+    });
+  }
+
+  /**
+   * Resolves when this catalog is open for sales, or when it has the stock that another catalog has loaded.
+   *
+   * @throws ConfigError when the initial stock cannot be used; it is a setting like any other
+   */
+  async untilLoaded(): Promise<void> {
+    const { opened } = this.opening;
+    try {
+      await (this.leadership.hasStandBys ? Promise.race([opened, this.untilReplicated()]) : opened);
+    } catch (error) {
+      if (!(error instanceof ToysFileError)) throw error;
+      const { path, problems } = error;
+      throw new ConfigError(
+        problems.map(({ where, wanted }) => ({ variable: 'TOYS_CSV', given: `${path}, ${where}`, wanted })),
+      );
+    }
+  }
+
+  private untilReplicated(): Promise<void> {
+    const { changes$, ledger } = this.machine;
+    return firstValueFrom(
+      changes$.pipe(
+        startWith(undefined),
+        filter(() => ledger.isLoaded),
+      ),
+    );
+  }
+}

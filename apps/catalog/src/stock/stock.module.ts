@@ -1,0 +1,46 @@
+import { Module } from '@nestjs/common';
+import { APP_GUARD } from '@nestjs/core';
+import {
+  CatalogEpoch,
+  CatalogLeadership,
+  CatalogOpening,
+  hasStandBysToken,
+  initialStockToken,
+  LoggedLeases,
+  StockStateMachine,
+} from '@toystore/domain/catalog';
+import { LogVersion, logVersionProvider } from '@toystore/domain/upgrade';
+import { type CatalogConfig, catalogConfig } from '../config/catalog.config.js';
+import { ToysFile } from '../toys/toys-file.js';
+import { CatalogMetrics } from './catalog-metrics.js';
+import { LeaderGuard } from './leader.guard.js';
+import { StockLifecycle } from './stock-lifecycle.js';
+import { StockHealth } from './stock.health.js';
+
+/** The replicated stock, and whether this process may serve it. The rules are in `@toystore/domain/catalog`. */
+@Module({
+  providers: [
+    StockStateMachine,
+    CatalogEpoch,
+    CatalogLeadership,
+    CatalogOpening,
+    LoggedLeases,
+    logVersionProvider('catalog'),
+    StockLifecycle,
+    StockHealth,
+    CatalogMetrics,
+    { provide: APP_GUARD, useClass: LeaderGuard },
+    {
+      provide: hasStandBysToken,
+      inject: [catalogConfig.KEY],
+      useFactory: (config: CatalogConfig) => config.hasStandBys,
+    },
+    {
+      provide: initialStockToken,
+      inject: [catalogConfig.KEY],
+      useFactory: (config: CatalogConfig) => new ToysFile(config.toysCsvPath, config.toysCsvEncoding),
+    },
+  ],
+  exports: [StockStateMachine, CatalogEpoch, CatalogLeadership, LogVersion, CatalogMetrics],
+})
+export class StockModule {}

@@ -1,0 +1,32 @@
+import { Module } from '@nestjs/common';
+import { ConditionalModule, ConfigModule } from '@nestjs/config';
+import { ScheduleModule } from '@nestjs/schedule';
+import { LabPageModule } from '@toystore/demo/lab-page';
+import { HttpPipelineModule, isFlagOn, ServiceModule } from '@toystore/service';
+import { cacheFacts } from './cache/cache-facts.js';
+import { cacheRefusal } from './cache/cache-refusal.js';
+import { envFilePath, type FrontendConfig, frontendConfig, schema } from './config/frontend.config.js';
+import { DocsModule } from './docs/docs.module.js';
+import { NominationModule } from './nomination/nomination.module.js';
+import { ObservationModule } from './observation/observation.module.js';
+import { OrdersModule } from './orders/orders.module.js';
+import { ProductsModule } from './products/products.module.js';
+import { StorefrontModule } from './storefront/storefront.module.js';
+
+/** Everything that shoppers can reach. Internal routes belong in `InternalModule`, which has its own port. */
+@Module({
+  imports: [
+    ConfigModule.forRoot({ isGlobal: true, envFilePath, load: [frontendConfig] }),
+    ScheduleModule.forRoot(),
+    ServiceModule.forRootAsync({ inject: [frontendConfig.KEY], useFactory: (config: FrontendConfig) => config }),
+    HttpPipelineModule.forRoot({ kind: 'public', toProblem: cacheRefusal, answerFacts: cacheFacts }),
+    ProductsModule,
+    OrdersModule,
+    NominationModule,
+    StorefrontModule,
+    DocsModule,
+    ObservationModule,
+    ConditionalModule.registerWhen(LabPageModule, isFlagOn(schema.hasLabPage), { debug: false }),
+  ],
+})
+export class AppModule {}

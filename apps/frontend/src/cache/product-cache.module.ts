@@ -1,0 +1,57 @@
+import { CacheModule } from '@nestjs/cache-manager';
+import { Module } from '@nestjs/common';
+import { CoherentCache, CoherentCacheModule, type CoherentCacheOptions } from '@quorumkit/cache';
+import { coherentCacheManagerOptions } from '@quorumkit/cache/cache-manager';
+import { headerNames } from '@toystore/contracts';
+import { HmacAuthenticator, METRICS_REGISTRY } from '@toystore/service';
+import type { Registry } from 'prom-client';
+import { CatalogConnection } from '../catalog/catalog-connection.js';
+import { CatalogModule } from '../catalog/catalog.module.js';
+import { type FrontendConfig, frontendConfig } from '../config/frontend.config.js';
+import { CacheLease } from './cache-lease.js';
+
+/** Longer than one request to the catalog with its retry. */
+const fillTimeoutMs = 1800;
+
+/** The coherent LRU cache. Provides `CoherentCache`, `CacheInterceptor` and, over the same entries, `CACHE_MANAGER`. */
+@Module({
+  imports: [
+    CatalogModule,
+    CoherentCacheModule.forRootAsync({
+      isGlobal: true,
+      imports: [CatalogModule],
+      inject: [frontendConfig.KEY, CatalogConnection, HmacAuthenticator, METRICS_REGISTRY],
+      useFactory: cacheOptions,
+    }),
+    CacheModule.registerAsync({
+      isGlobal: true,
+      inject: [CoherentCache],
+      // Separate slots, so that these values never evict one of the cached products.
+      useFactory: (cache: CoherentCache) => coherentCacheManagerOptions(cache, { scope: 'private' }),
+    }),
+  ],
+  providers: [CacheLease],
+})
+export class ProductCacheModule {}
+
+function cacheOptions(
+  config: FrontendConfig,
+  catalog: CatalogConnection,
+  authenticator: HmacAuthenticator,
+  metrics: Registry,
+): CoherentCacheOptions {
+  return {
+    name: 'frontend',
+    subscriberId: config.nodeId,
+    origin: () => ({ url: catalog.leader.url, receiver: catalog.leader.id }),
+    callbackUrl: () => config.callbackUrl ?? catalog.callbackUrl,
+    // CacheLease starts the lease once the internal application listens.
+    autoStart: false,
+    auth: authenticator.calling,
+    capacity: config.cacheCapacity,
+    fillTimeoutMs,
+    minimumVersionHeader: headerNames.minCatalogSeq,
+    logDecisions: config.logLevel === 'debug',
+    metrics,
+  };
+}

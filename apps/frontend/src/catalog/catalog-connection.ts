@@ -1,0 +1,62 @@
+import { Inject, Injectable, type OnApplicationBootstrap, type OnApplicationShutdown } from '@nestjs/common';
+import { LeaderDirectory } from '@quorumkit/leader';
+import { CatalogGroupTransport, type Peer, PeerConnections } from '@toystore/cluster';
+import type { HttpTransport } from '@toystore/contracts';
+import { HmacAuthenticator, JsonLogger } from '@toystore/service';
+import { type FrontendConfig, frontendConfig } from '../config/frontend.config.js';
+import { traceTo } from '../nomination/directory-trace.js';
+
+const connections = 32;
+
+/** How often the leader of several catalogs is checked, so that the cache's lease follows it even without reads. */
+const heartbeatIntervalMs = 500;
+
+/** When a read takes longer, the catalogs are asked which of them leads. */
+const attemptTimeoutMs = 250;
+
+/** The connection to the only catalog, or to the leader of several. */
+@Injectable()
+export class CatalogConnection implements OnApplicationBootstrap, OnApplicationShutdown {
+  readonly directory: LeaderDirectory;
+  readonly transport: HttpTransport;
+  /** The URL of this process's internal listener, at which the catalog calls back. Empty until it listens. */
+  callbackUrl = '';
+  private readonly hasStandBys: boolean;
+  private lastLeader: Peer;
+
+  constructor(
+    @Inject(frontendConfig.KEY) { catalogMembers }: FrontendConfig,
+    peers: PeerConnections,
+    authenticator: HmacAuthenticator,
+    logger: JsonLogger,
+  ) {
+    this.hasStandBys = catalogMembers.length > 1;
+    this.lastLeader = catalogMembers[0] as Peer;
+    this.directory = new LeaderDirectory({
+      group: 'catalog',
+      members: catalogMembers,
+      auth: authenticator.calling,
+      heartbeatIntervalMs: this.hasStandBys ? heartbeatIntervalMs : 0,
+      attemptTimeoutMs,
+      trace: traceTo(logger, 'catalog'),
+    });
+    this.directory.leader$().subscribe((leader) => (this.lastLeader = leader ?? this.lastLeader));
+    const connect = (catalog: Peer): HttpTransport => peers.open(catalog, { connections });
+    this.transport = this.hasStandBys
+      ? new CatalogGroupTransport({ directory: this.directory, connect })
+      : connect(this.lastLeader);
+  }
+
+  /** The catalog that leads. While none is known, the last one that did: it may only have been slow. */
+  get leader(): Peer {
+    return this.lastLeader;
+  }
+
+  onApplicationBootstrap(): void {
+    if (this.hasStandBys) this.directory.start();
+  }
+
+  async onApplicationShutdown(): Promise<void> {
+    await Promise.all([this.directory.close(), this.transport.close()]);
+  }
+}

@@ -1,0 +1,82 @@
+import { join } from 'node:path';
+import { registerAs } from '@nestjs/config';
+import {
+  balancedDelayMs,
+  catalogFields,
+  catalogsOf,
+  commonFields,
+  type ConfigOf,
+  durationMs,
+  envFilesIn,
+  type Environment,
+  flag,
+  integer,
+  localReplicas,
+  members,
+  optionalText,
+  port,
+  readConfig,
+  refuseSettings,
+  shutdownDelay,
+  storeHome,
+  text,
+} from '@toystore/service';
+
+export const heartbeatIntervalMsDefault = 3000;
+
+export const schema = {
+  ...commonFields({ nodeId: 'frontend-1', port: 8080, dataDir: 'data/var/frontend-1' }),
+  internalHost: text('INTERNAL_HOST', { default: '127.0.0.1', lengthMax: 255 }),
+  internalPort: port('INTERNAL_PORT', { default: 8081 }),
+  /** Where the catalog reaches this process's internal listener, when that is not the listener's own address. */
+  callbackUrl: optionalText('CALLBACK_URL'),
+  ...catalogFields(),
+  members: members('MEMBERS', { default: localReplicas }),
+  heartbeatIntervalMs: durationMs('HEARTBEAT_INTERVAL_MS', {
+    minMs: 100,
+    maxMs: 60_000,
+    default: heartbeatIntervalMsDefault,
+  }),
+  orderDeadlineMs: durationMs('ORDER_DEADLINE_MS', { minMs: 100, maxMs: 60_000, default: 10_000 }),
+  ordersMax: integer('ORDERS_MAX', { min: 1, max: 16_384, default: 160 }),
+  cacheCapacity: integer('CACHE_CAPACITY', { min: 0, max: 100_000, default: 7 }),
+  shutdownDelayMs: shutdownDelay({ defaultMs: balancedDelayMs }),
+  /** Off: `/lab` does not exist, for a public port that strangers reach. */
+  hasLabPage: flag('LAB_PAGE', { default: true }),
+} as const;
+
+export type FrontendConfig = ConfigOf<typeof schema> & { readonly clusterSecretPath: string };
+
+const checkout = new URL('../../../../', import.meta.url);
+
+/** The files that `ConfigModule` reads. A variable of the environment takes precedence over them. */
+export const envFilePath: string[] = envFilesIn(checkout);
+
+/** Inject the `FrontendConfig` with `@Inject(frontendConfig.KEY)`. */
+export const frontendConfig = registerAs('frontend', (): FrontendConfig =>
+  readFrontendConfig(process.env, storeHome(checkout)),
+);
+
+/**
+ * Reads the frontend's settings. A data folder that is not set starts from `home`.
+ *
+ * @throws ConfigError that lists every problem at once
+ */
+export function readFrontendConfig(environment: Environment, home = ''): FrontendConfig {
+  const config = readConfig(schema, environment);
+  const samePort = config.port !== 0 && config.port === config.internalPort;
+  refuseSettings(
+    samePort
+      ? [
+          {
+            variable: 'INTERNAL_PORT',
+            given: String(config.internalPort),
+            wanted: 'another port than PORT: internal routes must not be reachable by shoppers',
+          },
+        ]
+      : [],
+  );
+  const dataDir = environment['DATA_DIR'] ? config.dataDir : join(home, config.dataDir);
+  const clusterSecretPath = config.clusterSecretFile ?? join(dataDir, '..', 'cluster-secret');
+  return Object.freeze({ ...config, catalogMembers: catalogsOf(config), dataDir, clusterSecretPath });
+}

@@ -1,0 +1,113 @@
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { NestFactory } from '@nestjs/core';
+import type { NestFastifyApplication } from '@nestjs/platform-fastify';
+import { CoherentCache } from '@quorumkit/cache';
+import { holdLease, PoolCaller } from '@quorumkit/cache/testing';
+import { callOnStream, injectSigned, PipelineProbe } from '@toystore/cluster/testing';
+import { createJsonLogger, HmacAuthenticator, ServiceAdapter } from '@toystore/service';
+import { publicApp } from '../testing/public-app.js';
+import { InternalModule } from './internal.module.js';
+
+const secret = 's'.repeat(32);
+const sale = '/cache/products/tux?epoch=1&sequence=4';
+
+let shop: NestFastifyApplication;
+let internal: NestFastifyApplication;
+let cache: CoherentCache;
+let probe: PipelineProbe;
+let lines: string[];
+let capability: Record<string, string>;
+
+beforeEach(async () => {
+  lines = [];
+  const sink = { write: (line: string) => lines.push(line), flush: () => undefined };
+  shop = await publicApp({ logger: createJsonLogger({ level: 'debug', worker: 'frontend-test', sink }) });
+  cache = shop.get(CoherentCache);
+  holdLease(cache);
+  await cache.fetch('products/tux', async () => ({ value: 10, epoch: 1, sequence: 3 }));
+  capability = { 'cache-capability': cache.runtime.capability };
+  probe = new PipelineProbe();
+  internal = await NestFactory.create<NestFastifyApplication>(
+    InternalModule.alongside(shop),
+    new ServiceAdapter('internal'),
+    { logger: false },
+  );
+  await internal.useGlobalGuards(probe.guard).useGlobalInterceptors(probe.interceptor).listen(0, '127.0.0.1');
+});
+
+afterEach(async () => {
+  await internal.close();
+  await shop.close();
+});
+
+function signed(
+  path: string,
+  { receiver = 'frontend-test', ...signer }: { receiver?: string; secret?: string; clockMs?: () => number } = {},
+) {
+  const catalog = new HmacAuthenticator({ self: 'catalog', secret, ...signer });
+  return catalog.sign({ method: 'DELETE', path, receiver, body: Buffer.alloc(0) });
+}
+
+describe('the catalog’s DELETE', () => {
+  it.each([
+    ['HTTP', injectSigned],
+    ['a stream', callOnStream],
+  ])('passes guards and interceptors, drops the toy and is logged, over %s', async (_transport, send) => {
+    const answer = await send(internal, {
+      method: 'DELETE',
+      url: sale,
+      headers: { ...capability, 'session-id': 's1' },
+    });
+
+    expect(answer.headers).toMatchObject({ 'cache-applied': 'dropped', 'cache-session': cache.stats().session });
+    expect(cache.get('products/tux')).toBeUndefined();
+    expect(probe.seen).toEqual(['guard', 'interceptor']);
+    while (!lines.join('').includes('"request"')) await new Promise((resolve) => setImmediate(resolve));
+    expect(JSON.parse(lines.at(-1) ?? '')).toMatchObject({ level: 'debug', session: 's1', path: sale, status: 204 });
+  });
+
+  it('does not exist on the public port', async () => {
+    const answer = await shop.inject({ method: 'DELETE', url: sale, headers: { ...capability, ...signed(sale) } });
+
+    expect([answer.statusCode, cache.get('products/tux')]).toEqual([404, 10]);
+  });
+
+  it.each<[string, () => Record<string, string>]>([
+    ['is not signed', () => ({})],
+    ['is signed for another frontend', () => signed(sale, { receiver: 'frontend-2' })],
+    ['is signed for another version', () => signed('/cache/products/tux?epoch=1&sequence=5')],
+    ['is signed by a stranger', () => signed(sale, { secret: 'x'.repeat(40) })],
+    ['was signed long ago', () => signed(sale, { clockMs: () => Date.now() - 60_000 })],
+    ['has the capability of another process', () => ({ ...signed(sale), 'cache-capability': 'x' })],
+  ])('is rejected when it %s', async (_what, headers) => {
+    const answer = await internal.inject({ method: 'DELETE', url: sale, headers: { ...capability, ...headers() } });
+
+    expect(answer.statusCode).toBe(401);
+    expect(answer.headers['content-type']).toContain('application/problem+json');
+    expect(answer.headers['www-authenticate']).toMatch(/^(Toystore-2 realm="frontend-test"|Quorumkit realm="cache")/);
+    expect(cache.get('products/tux')).toBe(10);
+  });
+
+  it('is rejected when it is replayed', async () => {
+    const request = { method: 'DELETE', url: sale, headers: { ...capability, ...signed(sale) } } as const;
+
+    const statuses = [(await internal.inject(request)).statusCode, (await internal.inject(request)).statusCode];
+
+    expect([statuses, cache.stats().invalidations]).toEqual([[204, 401], 1]);
+  });
+
+  it('is accepted from a catalog whose clock is a day behind', async () => {
+    const auth = new HmacAuthenticator({ self: 'catalog', secret, clockMs: () => Date.now() - 24 * 60 * 60 * 1000 });
+    const caller = new PoolCaller({
+      baseUrl: await internal.getUrl(),
+      receiver: 'frontend-test',
+      connections: 1,
+      auth,
+    });
+
+    const answer = await caller.call({ method: 'DELETE', path: sale, headers: capability, timeoutMs: 60_000 });
+    await caller.close();
+
+    expect([answer.status, cache.get('products/tux')]).toEqual([204, undefined]);
+  });
+});

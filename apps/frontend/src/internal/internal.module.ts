@@ -1,0 +1,42 @@
+import { type DynamicModule, type INestApplicationContext, Module } from '@nestjs/common';
+import { CacheInvalidationModule, CoherentCache } from '@quorumkit/cache';
+import { IncomingCallsModule } from '@toystore/cluster';
+import {
+  BeforeShutdown,
+  HealthController,
+  HmacAuthenticator,
+  HttpPipelineModule,
+  JsonLogger,
+  Readiness,
+  SERVICE_SETTINGS,
+} from '@toystore/service';
+
+/** The providers that exist once in the process, and that both of its applications use. */
+const shared = [SERVICE_SETTINGS, JsonLogger, HmacAuthenticator, Readiness, BeforeShutdown, CoherentCache];
+
+/**
+ * The root module of the frontend's internal port. It serves the catalog's `DELETE /cache/…`, and the health routes for
+ * probes that cannot use the public port.
+ */
+@Module({
+  imports: [
+    HttpPipelineModule.forRoot({ kind: 'internal' }),
+    IncomingCallsModule,
+    CacheInvalidationModule.forRootAsync({
+      inject: [CoherentCache, HmacAuthenticator],
+      useFactory: (cache: CoherentCache, authenticator: HmacAuthenticator) => ({ cache, auth: authenticator.calling }),
+    }),
+  ],
+  controllers: [HealthController],
+})
+export class InternalModule {
+  /** Each Nest application has its own container, so the shared providers are taken from the public one. */
+  static alongside(publicApp: INestApplicationContext): DynamicModule {
+    return {
+      module: InternalModule,
+      global: true,
+      providers: shared.map((token) => ({ provide: token, useValue: publicApp.get<unknown>(token) })),
+      exports: shared,
+    };
+  }
+}

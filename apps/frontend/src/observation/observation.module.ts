@@ -1,0 +1,25 @@
+import { Inject, Module, type OnModuleInit, Optional } from '@nestjs/common';
+import { CoherentCache } from '@quorumkit/cache';
+import { LeaderDirectory } from '@quorumkit/leader';
+import { OBSERVER, type Observer } from '@toystore/domain/observer';
+import { CatalogConnection } from '../catalog/catalog-connection.js';
+import { CatalogModule } from '../catalog/catalog.module.js';
+import { type FrontendConfig, frontendConfig } from '../config/frontend.config.js';
+import { NominationModule } from '../nomination/nomination.module.js';
+
+/** Gives the optional `Observer`, such as the lab page, read access to the cache and to both groups. */
+@Module({ imports: [CatalogModule, NominationModule] })
+export class ObservationModule implements OnModuleInit {
+  constructor(
+    @Inject(frontendConfig.KEY) private readonly config: FrontendConfig,
+    private readonly orders: LeaderDirectory,
+    private readonly catalog: CatalogConnection,
+    private readonly cache: CoherentCache,
+    @Optional() @Inject(OBSERVER) private readonly observer?: Observer,
+  ) {}
+
+  onModuleInit(): void {
+    const { config, orders, catalog, cache } = this;
+    this.observer?.notice({ kind: 'started', frontend: config.nodeId, orders, catalog: catalog.directory, cache });
+  }
+}

@@ -1,0 +1,67 @@
+import { Injectable, type OnApplicationShutdown } from '@nestjs/common';
+import { type Leader, LeaderDirectory } from '@quorumkit/leader';
+import { PeerConnections } from '@toystore/cluster';
+import { type HttpTransport, OrderClient, orderRoutes, type TransportCall } from '@toystore/contracts';
+import type { OrderGroup, OrderReplica } from '@toystore/domain/frontend';
+
+interface Connected {
+  readonly url: string;
+  readonly transport: HttpTransport;
+  readonly replica: OrderReplica;
+}
+
+/** Orders use a stream. Queries are rare and large, and use HTTP. */
+const stream = {
+  takes: ({ method, path }: Pick<TransportCall, 'method' | 'path'>) => method === 'POST' && path === orderRoutes.orders,
+};
+
+/** HTTP connections to one replica. */
+const connections = 64;
+
+/** More than a group has voters (15), so that every possible leader stays connected. */
+const replicasMax = 16;
+
+/**
+ * The order replicas, over kept-alive connections of their own: an invalidation never waits behind an order. Who they
+ * are is the directory's knowledge: a replica may lead that joined the group while this process was running.
+ */
+@Injectable()
+export class OrderGroupClient implements OrderGroup, OnApplicationShutdown {
+  readonly call: OrderGroup['call'];
+  /** By id; the one that was asked least recently comes first. */
+  private readonly connected = new Map<string, Connected>();
+
+  constructor(
+    private readonly directory: LeaderDirectory,
+    private readonly peers: PeerConnections,
+  ) {
+    this.call = directory.call.bind(directory);
+  }
+
+  urlOf(id: string): string | undefined {
+    return this.directory.members().find((member) => member.id === id)?.url;
+  }
+
+  async onApplicationShutdown(): Promise<void> {
+    await Promise.all([...this.connected.values()].map(({ transport }) => transport.close()));
+  }
+
+  replica({ id, url }: Leader): OrderReplica {
+    const existing = this.connected.get(id);
+    this.connected.delete(id);
+    if (existing !== undefined && existing.url !== url) void existing.transport.close();
+    const connected = existing?.url === url ? existing : this.newConnection(id, url);
+    this.connected.set(id, connected);
+    for (const [oldest, { transport }] of this.connected) {
+      if (this.connected.size <= replicasMax) break;
+      this.connected.delete(oldest);
+      void transport.close();
+    }
+    return connected.replica;
+  }
+
+  private newConnection(id: string, url: string): Connected {
+    const transport = this.peers.open({ id, url }, { connections, stream });
+    return { url, transport, replica: new OrderClient(transport, id) };
+  }
+}

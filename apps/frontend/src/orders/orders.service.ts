@@ -1,0 +1,66 @@
+import { Injectable } from '@nestjs/common';
+import {
+  headerNames,
+  type OrderNumber,
+  type OrderPlaced,
+  type OrderRequest,
+  type OrderView,
+  unreachable,
+  writeRefusal,
+} from '@toystore/contracts';
+import { LookUpOrder, SubmitOrder } from '@toystore/domain/frontend';
+import { type LogFacts, ProblemError } from '@toystore/service';
+import { SuggestionsService } from '../products/suggestions.service.js';
+import { unknownProduct } from '../products/unknown-product.js';
+import { OrderMetrics } from './order-metrics.js';
+
+/** How long a client should wait before it looks an order up again, in ms. */
+const retryAfterMs = 1_000;
+
+/** Receives the leader that was called and the number of attempts, for the request log. */
+type Annotate = (facts: LogFacts) => void;
+
+/** Places and finds orders. Both methods report a refusal by throwing a `ProblemError`. */
+@Injectable()
+export class OrdersService {
+  constructor(
+    private readonly submitOrder: SubmitOrder,
+    private readonly lookUpOrder: LookUpOrder,
+    private readonly suggestions: SuggestionsService,
+    private readonly metrics: OrderMetrics,
+  ) {}
+
+  /** Resolves when the order is durable. It is placed at most once for its key, however often this is called. */
+  async place(order: OrderRequest, annotate?: Annotate): Promise<OrderPlaced> {
+    const startedAt = performance.now();
+    const settled = await this.submitOrder.execute(order);
+    this.metrics.record(settled, performance.now() - startedAt);
+    const { outcome, attempts, leader } = settled;
+    annotate?.({ outcome: outcome.kind, leader: leader?.id, term: leader?.term, attempts });
+    if (outcome.kind === 'placed') return outcome;
+
+    const extra = { headers: { [headerNames.idempotencyKey]: order.key } };
+    const similar = outcome.kind === 'unknown_product' ? await this.suggestions.similarTo(order.name) : undefined;
+    throw similar === undefined
+      ? ProblemError.of(writeRefusal(outcome), extra)
+      : unknownProduct(order.name, similar, extra);
+  }
+
+  /** Finds every order that has been acknowledged. */
+  async find(number: OrderNumber, annotate?: Annotate): Promise<OrderView> {
+    const { found, attempts, leader } = await this.lookUpOrder.execute(number);
+    annotate?.({ leader: leader?.id, term: leader?.term, attempts });
+    switch (found.kind) {
+      case 'order':
+        return found.order;
+      case 'absent':
+        throw new ProblemError('order-not-found', `There is no order ${number}.`);
+      case 'overloaded':
+        throw new ProblemError('overloaded', 'Too many requests are waiting here. Try again.', { retryAfterMs });
+      case 'no_leader':
+        throw new ProblemError('no-leader', 'No leader could be reached in time. Try again.', { retryAfterMs });
+      default:
+        return unreachable(found);
+    }
+  }
+}

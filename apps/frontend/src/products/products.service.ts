@@ -1,0 +1,57 @@
+import { Injectable } from '@nestjs/common';
+import { absent, type CachedResult, versioned } from '@quorumkit/cache';
+import {
+  type ProductAnswer,
+  type ProductName,
+  type StockList,
+  type Unavailable,
+  unreachable,
+} from '@toystore/contracts';
+import { ProblemError } from '@toystore/service';
+import { CatalogReader } from '../catalog/catalog-reader.js';
+import { productView } from './product-mapping.js';
+import { SuggestionsService } from './suggestions.service.js';
+import { unknownProduct } from './unknown-product.js';
+
+/** Reads products from the catalog. Both methods report a failure by throwing a `ProblemError`. */
+@Injectable()
+export class ProductsService {
+  constructor(
+    private readonly catalog: CatalogReader,
+    private readonly suggestions: SuggestionsService,
+  ) {}
+
+  /** @param page from 1; without it, all products */
+  async list(page?: number): Promise<StockList> {
+    const answer = await this.catalog.list(page);
+    if (answer.kind === 'unavailable') throw unavailable(answer);
+    return answer.list;
+  }
+
+  /**
+   * The product or its absence, with the catalog's version, for `CacheInterceptor` to store.
+   *
+   * @param options.hasMinimumVersion the client may have seen a newer version than a cached suggestion has
+   */
+  async find(name: ProductName, { hasMinimumVersion = false } = {}): Promise<CachedResult<ProductAnswer>> {
+    const suggestion = hasMinimumVersion ? undefined : await this.suggestions.cached(name);
+    if (suggestion !== undefined) throw unknownProduct(name, suggestion);
+    const answer = await this.catalog.product(name);
+    switch (answer.kind) {
+      case 'stock':
+        return versioned({ data: productView(answer.stock) }, answer.stock);
+      case 'absent':
+        if (answer.similar === undefined) return absent(answer);
+        await this.suggestions.remember(name, answer.similar, answer);
+        throw unknownProduct(name, answer.similar);
+      case 'unavailable':
+        throw unavailable(answer);
+      default:
+        return unreachable(answer);
+    }
+  }
+}
+
+function unavailable({ detail, retryAfterMs }: Unavailable): ProblemError {
+  return new ProblemError('unavailable', detail, { retryAfterMs: retryAfterMs ?? 1000 });
+}

@@ -1,0 +1,40 @@
+import { CACHE_MANAGER } from '@nestjs/cache-manager';
+import { Inject, Injectable } from '@nestjs/common';
+import { type Version, versioned } from '@quorumkit/cache';
+import { variantOf } from '@quorumkit/cache/core';
+import { productKey } from '@toystore/domain/products';
+import type { Cache } from 'cache-manager';
+import { CatalogReader } from '../catalog/catalog-reader.js';
+
+/** The names behind "did you mean". A suggestion is cached until an import invalidates the products. */
+@Injectable()
+export class SuggestionsService {
+  constructor(
+    @Inject(CACHE_MANAGER) private readonly cache: Cache,
+    private readonly catalog: CatalogReader,
+  ) {}
+
+  /** The product that an unknown name may mean; undefined when there is none or the catalog is unavailable. */
+  async similarTo(name: string): Promise<string | undefined> {
+    const cached = await this.cached(name);
+    if (cached !== undefined) return cached;
+    const absence = await this.catalog.absenceOf(name);
+    if (absence?.similar !== undefined) await this.remember(name, absence.similar, absence);
+    return absence?.similar;
+  }
+
+  /** A cached suggestion also proves that the name itself is still unknown. */
+  cached(name: string): Promise<string | undefined> {
+    return this.cache.get<string>(keyOf(name));
+  }
+
+  /** @param version of the catalog's response; the cache discards a suggestion from before the latest invalidation */
+  async remember(name: string, similar: string, version: Version): Promise<void> {
+    await this.cache.set(keyOf(name), versioned(similar, version));
+  }
+}
+
+/** A variant of the product's own key, so that every invalidation of that name covers it. */
+function keyOf(name: string): string {
+  return variantOf(productKey(name), 'suggestion');
+}

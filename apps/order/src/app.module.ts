@@ -1,0 +1,35 @@
+import { Module } from '@nestjs/common';
+import { ConditionalModule, ConfigModule } from '@nestjs/config';
+import { nodeFileOps } from '@quorumkit/leader';
+import { IncomingCallsModule } from '@toystore/cluster';
+import { MessageTraceModule } from '@toystore/demo/message-trace';
+import { HttpPipelineModule, isFlagOn, openDataFolder, ServiceModule } from '@toystore/service';
+import { AuditModule } from './audit/audit.module.js';
+import { envFilePath, type OrderConfig, orderConfig, schema } from './config/order.config.js';
+import { FaultInjectionModule } from './faults/fault-injection.module.js';
+import { OrdersModule } from './orders/orders.module.js';
+import { ProjectionModule } from './projection/projection.module.js';
+import { ReplicationModule } from './replication/replication.module.js';
+
+/** One replica of the order group. All of its routes are internal. */
+@Module({
+  imports: [
+    ConfigModule.forRoot({ isGlobal: true, envFilePath, load: [orderConfig] }),
+    ServiceModule.forRootAsync({
+      inject: [orderConfig.KEY],
+      useFactory: async (config: OrderConfig) => {
+        await openDataFolder(config.dataDir, nodeFileOps);
+        return config;
+      },
+    }),
+    HttpPipelineModule.forRoot({ kind: 'internal' }),
+    IncomingCallsModule,
+    ReplicationModule,
+    OrdersModule,
+    AuditModule,
+    ProjectionModule,
+    ConditionalModule.registerWhen(MessageTraceModule, isFlagOn(schema.hasMessageTrace), { debug: false }),
+    ConditionalModule.registerWhen(FaultInjectionModule, isFlagOn(schema.faultInjection), { debug: false }),
+  ],
+})
+export class AppModule {}

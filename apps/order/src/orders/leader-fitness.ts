@@ -1,0 +1,26 @@
+import { Inject, Injectable } from '@nestjs/common';
+import { FitToLead } from '@quorumkit/leader';
+import { CatalogClient } from '@toystore/contracts';
+import { LogVersion } from '@toystore/domain/upgrade';
+import { ORDER_LIMITS, type OrderLimits } from './domain.providers.js';
+
+/** A replica that could place no order leaves leadership to one that can. */
+@Injectable()
+export class LeaderFitness {
+  constructor(
+    private readonly catalog: CatalogClient,
+    @Inject(ORDER_LIMITS) private readonly limits: OrderLimits,
+    private readonly logVersion: LogVersion,
+  ) {}
+
+  @FitToLead('orders')
+  noMemberIsTooOld(): boolean {
+    return this.logVersion.tooOld === undefined;
+  }
+
+  @FitToLead('orders')
+  async catalogAnswers(): Promise<boolean> {
+    const reply = await this.catalog.audit({ deadlineMs: this.limits.catalogCalls.probeTimeoutMs });
+    return reply.kind === 'audit';
+  }
+}

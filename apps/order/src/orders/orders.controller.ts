@@ -1,0 +1,82 @@
+import { Body, Controller, Get, Headers, HttpCode, Param, Post, Query, Res } from '@nestjs/common';
+import {
+  contentOf,
+  describeKeyProblem,
+  headerNames,
+  InternalOrderBody,
+  type OrderPlacedView,
+  orderRoutes,
+  OrdersPage,
+  ordersPerPageMax,
+  OrderView,
+  parseDeadlineMs,
+  parseIdempotencyKey,
+  parseOrderNumber,
+  writePlacedHeaders,
+} from '@toystore/contracts';
+import { ProblemError } from '@toystore/service';
+import type { FastifyReply } from 'fastify';
+import { OrdersService } from './orders.service.js';
+
+/** The deadline of an order without a `Deadline-Ms` header, in ms. */
+const deadlineMsDefault = 10_000;
+
+/** The frontend calls these routes, over HTTP or on a stream. */
+@Controller(orderRoutes.orders)
+export class OrdersController {
+  constructor(private readonly orders: OrdersService) {}
+
+  @Post()
+  @HttpCode(200)
+  async place(
+    @Body() order: InternalOrderBody,
+    @Headers(headerNames.idempotencyKey) rawKey: string | undefined,
+    @Headers(headerNames.deadlineMs) rawDeadline: string | undefined,
+    @Res({ passthrough: true }) reply: FastifyReply,
+  ): Promise<OrderPlacedView> {
+    const key = parseIdempotencyKey(rawKey);
+    if (key === undefined)
+      throw new ProblemError('invalid-idempotency-key', `${describeKeyProblem(rawKey)} Nothing was placed.`);
+    const deadlineMs = rawDeadline === undefined ? deadlineMsDefault : parseDeadlineMs(rawDeadline);
+    if (deadlineMs === undefined)
+      throw new ProblemError('bad-request', 'The Deadline-Ms header must be a whole number of milliseconds.');
+    const placed = await this.orders.place({ ...order, key }, deadlineMs);
+    void reply.headers(writePlacedHeaders(placed));
+    return { order_number: placed.orderNumber };
+  }
+
+  @Get()
+  page(
+    @Query('after') rawAfter: unknown,
+    @Query('limit') rawLimit: unknown,
+    @Headers(headerNames.logVersion) rawVersion: string | undefined,
+  ): OrdersPage {
+    const after = rawAfter === undefined || rawAfter === '-1' ? -1 : parseOrderNumber(rawAfter);
+    const limit = rawLimit === undefined ? ordersPerPageMax : parseOrderNumber(rawLimit);
+    if (after === undefined) throw badQuery('after', 'an order number, or -1 for all');
+    if (limit === undefined || limit < 1) throw badQuery('limit', `a whole number from 1 to ${ordersPerPageMax}`);
+    const page = this.orders.page(after, limit);
+    return { ...page, orders: page.orders.map((order) => viewOf(order, rawVersion)) };
+  }
+
+  @Get(':number')
+  async find(
+    @Param('number') rawNumber: string,
+    @Headers(headerNames.deadlineMs) rawDeadline: string | undefined,
+    @Headers(headerNames.logVersion) rawVersion: string | undefined,
+  ): Promise<OrderView> {
+    const number = parseOrderNumber(rawNumber);
+    if (number === undefined)
+      throw new ProblemError('bad-request', 'An order number is written in plain decimal digits, such as 0 or 17.');
+    return viewOf(await this.orders.find(number, parseDeadlineMs(rawDeadline)), rawVersion);
+  }
+}
+
+/** A frontend of an earlier release rejects fields that it does not know. */
+function viewOf(order: OrderView, rawVersion = '0'): OrderView {
+  return { number: order.number, ...contentOf(order, { version: Number(rawVersion) }) };
+}
+
+function badQuery(parameter: string, wanted: string): ProblemError {
+  return new ProblemError('bad-request', `The query parameter ${parameter} must be ${wanted}.`);
+}

@@ -1,0 +1,38 @@
+import { Injectable, type OnModuleInit } from '@nestjs/common';
+import { LeaderHealthIndicator } from '@quorumkit/leader';
+import { Leadership } from '@toystore/domain/order';
+import { LogVersion } from '@toystore/domain/upgrade';
+import { Readiness, type ReadinessResult } from '@toystore/service';
+
+/** The replica's checks in `/health/ready`. */
+@Injectable()
+export class OrdersHealth implements OnModuleInit {
+  constructor(
+    private readonly readiness: Readiness,
+    private readonly groupHealth: LeaderHealthIndicator,
+    private readonly leadership: Leadership,
+    private readonly logVersion: LogVersion,
+  ) {}
+
+  onModuleInit(): void {
+    this.readiness.register('orders', () => this.checkGroup());
+    this.readiness.register('sales', () => this.checkSales());
+    this.readiness.register('release', () => this.logVersion.readiness);
+  }
+
+  /** A follower is as ready as a leader. */
+  private checkGroup(): ReadinessResult {
+    const [group] = this.groupHealth.check({ group: 'orders' });
+    return group?.obstacle === null
+      ? { ready: true }
+      : { ready: false, reason: group?.obstacle.why ?? 'it has no group' };
+  }
+
+  /** A leader without a catalog stays ready: it still finds orders, and another replica could not sell either. */
+  private checkSales(): ReadinessResult {
+    const { sales } = this.leadership;
+    return sales?.isOpen === false
+      ? { ready: true, lacks: sales.tooOld ?? 'it leads, and has no session with the catalog' }
+      : { ready: true };
+  }
+}

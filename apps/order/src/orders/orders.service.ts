@@ -1,0 +1,54 @@
+import { Injectable } from '@nestjs/common';
+import { InjectReplicatedLog, type ReplicatedLog } from '@quorumkit/leader';
+import {
+  type OrderNumber,
+  type OrderPlaced,
+  type OrderRequest,
+  type OrdersPage,
+  type OrderView,
+  unreachable,
+  writeRefusal,
+} from '@toystore/contracts';
+import { FindOrder, PlaceOrder } from '@toystore/domain/order';
+import { ProblemError } from '@toystore/service';
+
+/** Places and finds orders on this replica. Every method reports a refusal by throwing a `ProblemError`. */
+@Injectable()
+export class OrdersService {
+  constructor(
+    private readonly placeOrder: PlaceOrder,
+    private readonly findOrder: FindOrder,
+    @InjectReplicatedLog('orders') private readonly log: ReplicatedLog,
+  ) {}
+
+  /** Resolves when the order is committed. Only the leader accepts orders. */
+  async place(order: OrderRequest, deadlineMs: number): Promise<OrderPlaced> {
+    const result = await this.placeOrder.place({ ...order, deadline: performance.now() + deadlineMs });
+    if (result.kind !== 'placed') throw ProblemError.of(writeRefusal(result));
+    return result;
+  }
+
+  /** Finds every acknowledged order. Only the leader can guarantee that, so the others refuse. */
+  async find(number: OrderNumber, deadlineMs: number | undefined): Promise<OrderView> {
+    const deadline = deadlineMs === undefined ? undefined : performance.now() + deadlineMs;
+    const result = await this.findOrder.byNumber(number, { deadline });
+    switch (result.kind) {
+      case 'order':
+        return result.order;
+      case 'absent':
+        throw new ProblemError('order-not-found', `There is no order ${number}.`);
+      case 'not_leader':
+      case 'unavailable':
+        throw ProblemError.of(writeRefusal(result));
+      default:
+        return unreachable(result);
+    }
+  }
+
+  /** The orders with a number greater than `after` that this replica has applied, whatever its role. */
+  page(after: number, limit: number): OrdersPage {
+    const { orders, more } = this.findOrder.after(after, limit);
+    const { commitIndex, appliedIndex } = this.log;
+    return { orders: [...orders], commitIndex, appliedIndex, more };
+  }
+}

@@ -1,0 +1,11 @@
+import workspace from '../../eslint.config.mjs';
+import { layers } from '../../tools/eslint-layers.mjs';
+
+export default [
+  ...workspace,
+  layers(import.meta.dirname, [
+    ['peers'], // the Nest module that the services import
+    ['catalog-group', 'engine', 'faults', 'streams'],
+    ['tracing'],
+  ]),
+];

@@ -1,0 +1,4 @@
+export default {
+  displayName: 'cluster',
+  preset: '../../jest.preset.js',
+};

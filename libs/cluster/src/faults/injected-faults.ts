@@ -1,0 +1,20 @@
+import type { PortDecorators } from '@quorumkit/leader';
+import type { KillPoint } from '@toystore/contracts';
+import { FaultBoard, type JsonLogger } from '@toystore/service';
+
+/** A fault board, and the decorator that applies its disk faults to a group's files. */
+export interface InjectedFaults {
+  readonly board: FaultBoard;
+  readonly files: NonNullable<PortDecorators['files']>;
+}
+
+/** Sets up fault injection for one process, and warns about it. The faulty disk's code is loaded only now. */
+export async function injectedFaults(points: readonly KillPoint[], logger: JsonLogger): Promise<InjectedFaults> {
+  logger.warn('FAULT INJECTION IS ON: whoever holds the cluster secret can make this process lose data and die.');
+  const { FaultDisk } = await import('@quorumkit/leader/testing');
+  const disk = new FaultDisk({
+    beforeSync: (path, unsyncedBytes) => board.pass('before-sync', `${unsyncedBytes} bytes of ${path} are lost`),
+  });
+  const board: FaultBoard = new FaultBoard({ points, disk, logger });
+  return { board, files: (real) => disk.wrap(real) };
+}

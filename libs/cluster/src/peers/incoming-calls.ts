@@ -1,0 +1,56 @@
+import type { Server } from 'node:http';
+import { type BeforeApplicationShutdown, Inject, Injectable, type OnModuleInit } from '@nestjs/common';
+import { HttpAdapterHost } from '@nestjs/core';
+import { StreamHost } from '@quorumkit/leader';
+import {
+  BeforeShutdown,
+  dispatchStreamedCall,
+  HmacAuthenticator,
+  SERVICE_SETTINGS,
+  type ServiceSettings,
+} from '@toystore/service';
+import { callStreamPath, callStreamPurpose } from '../streams/stream-transport.js';
+import { traceRequests } from '../tracing/call-spans.js';
+
+/** How long callers have to receive their responses before a stream is closed, in ms. */
+const drainMs = 1_000;
+
+/** Accepts streams on the application's HTTP server, and dispatches their calls through Nest. */
+@Injectable()
+export class IncomingCalls implements OnModuleInit, BeforeApplicationShutdown {
+  private streams: StreamHost | undefined;
+
+  constructor(
+    private readonly adapterHost: HttpAdapterHost,
+    private readonly authenticator: HmacAuthenticator,
+    @Inject(SERVICE_SETTINGS) private readonly settings: ServiceSettings,
+    beforeShutdown: BeforeShutdown,
+  ) {
+    // Other providers add their steps in a lifecycle hook, so this step is added first and runs last. Pending orders
+    // are therefore answered on their stream after leadership has been transferred.
+    beforeShutdown.add('end the streams', () => this.drain());
+  }
+
+  onModuleInit(): void {
+    // An application context has no HTTP adapter, although the type says otherwise.
+    const server = this.adapterHost.httpAdapter?.getHttpServer() as Server | undefined;
+    if (server === undefined) return;
+    traceRequests(server);
+    this.streams = StreamHost.of(server);
+    this.streams.serve(callStreamPath, {
+      purpose: callStreamPurpose,
+      host: this.settings.nodeId,
+      secret: this.authenticator.deriveKey(callStreamPurpose),
+      serve: (call) => dispatchStreamedCall(server, call),
+    });
+  }
+
+  /** Without this, `app.close()` would wait forever: a server does not close while it has a stream. */
+  beforeApplicationShutdown(): Promise<void> {
+    return this.drain();
+  }
+
+  private async drain(): Promise<void> {
+    await this.streams?.drain(drainMs);
+  }
+}

@@ -1,0 +1,37 @@
+import { HttpService } from '@nestjs/axios';
+import { Inject, Injectable } from '@nestjs/common';
+import { AxiosTransport, type HttpTransport } from '@toystore/contracts';
+import { HmacAuthenticator, SERVICE_SETTINGS, type ServiceSettings } from '@toystore/service';
+import { StreamTransport, type StreamTransportOptions } from '../streams/stream-transport.js';
+
+/** Another process of the store. */
+export interface Peer {
+  readonly id: string;
+  readonly url: string;
+}
+
+interface ConnectionOptions {
+  /** The most HTTP connections to the peer. Further calls wait for a free one, within their deadline. */
+  readonly connections: number;
+  /** Which calls use a stream whenever one is open. Default: none. */
+  readonly stream?: Pick<StreamTransportOptions, 'takes' | 'sendsAtOnce'>;
+}
+
+/** Opens authenticated connections to the store's other processes. */
+@Injectable()
+export class PeerConnections {
+  constructor(
+    private readonly http: HttpService,
+    private readonly authenticator: HmacAuthenticator,
+    @Inject(SERVICE_SETTINGS) private readonly settings: ServiceSettings,
+  ) {}
+
+  /** Connects lazily. The caller closes the transport. */
+  open({ id, url }: Peer, { connections, stream }: ConnectionOptions): HttpTransport {
+    const { sign, deriveKey } = this.authenticator.calling;
+    const peer = { baseUrl: url, receiver: id };
+    const http = new AxiosTransport(this.http, { ...peer, sign, connections });
+    if (stream === undefined) return http;
+    return new StreamTransport({ ...peer, ...stream, self: this.settings.nodeId, deriveKey, http });
+  }
+}

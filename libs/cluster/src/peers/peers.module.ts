@@ -1,0 +1,11 @@
+import { HttpModule } from '@nestjs/axios';
+import { Module } from '@nestjs/common';
+import { PeerConnections } from './peer-connections.js';
+
+/** Outgoing calls to the store's other processes. Interceptors on the exported `HttpService` see every REST call. */
+@Module({
+  imports: [HttpModule.register({})],
+  providers: [PeerConnections],
+  exports: [PeerConnections, HttpModule],
+})
+export class PeersModule {}

@@ -1,0 +1,45 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { NestFastifyApplication } from '@nestjs/platform-fastify';
+import type { TransportAnswer, TransportCall } from '@toystore/contracts';
+import { HmacAuthenticator, SERVICE_SETTINGS, type ServiceSettings } from '@toystore/service';
+import { StreamTransport } from '../streams/stream-transport.js';
+
+export interface InjectedCall {
+  readonly method: TransportCall['method'];
+  readonly url: string;
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly payload?: string | Buffer;
+}
+
+type Injected = Awaited<ReturnType<NestFastifyApplication['inject']>>;
+
+/** Injects an HTTP request into an internal application, signed with the application's own secret. */
+export async function injectSigned(app: NestFastifyApplication, call: InjectedCall): Promise<Injected> {
+  const { method, url, headers, payload = '' } = call;
+  const receiver = app.get<ServiceSettings>(SERVICE_SETTINGS).nodeId;
+  const signature = app.get(HmacAuthenticator).sign({ method, path: url, receiver, body: Buffer.from(payload) });
+  return app.inject({ ...call, headers: { ...headers, ...signature } });
+}
+
+/** Opens a real stream to an internal application that listens, and sends one call on it as the process `caller`. */
+export async function callOnStream(app: NestFastifyApplication, call: InjectedCall): Promise<TransportAnswer> {
+  const transport = new StreamTransport({
+    baseUrl: await app.getUrl(),
+    receiver: app.get<ServiceSettings>(SERVICE_SETTINGS).nodeId,
+    self: 'caller',
+    deriveKey: app.get(HmacAuthenticator).calling.deriveKey,
+    takes: () => true,
+    http: {
+      request: () => Promise.reject(new Error('The call did not use the stream.')),
+      close: async () => undefined,
+    },
+  });
+  try {
+    const deadline = performance.now() + 30_000;
+    while (!transport.isReady && performance.now() < deadline) await sleep(2);
+    const { method, url, headers, payload } = call;
+    return await transport.request({ method, path: url, headers, body: payload, deadlineMs: 30_000 });
+  } finally {
+    await transport.close();
+  }
+}

@@ -1,0 +1,98 @@
+import type { RequestListener, Server } from 'node:http';
+import {
+  type Context,
+  context,
+  propagation,
+  ROOT_CONTEXT,
+  type Span,
+  SpanKind,
+  SpanStatusCode,
+  trace,
+} from '@opentelemetry/api';
+import {
+  catalogRoutes,
+  frontendRoutes,
+  orderRoutes,
+  type TransportAnswer,
+  type TransportCall,
+} from '@toystore/contracts';
+import { isTracing, tracer } from '@toystore/domain/tracing';
+import { streamCallerOf } from '@toystore/service';
+
+interface Call {
+  readonly method?: string | undefined;
+  readonly path?: string | undefined;
+}
+
+/** Sends a call of an order in a client span. The trace travels in headers, which earlier releases ignore. */
+export function traceCall(
+  call: TransportCall,
+  receiver: string,
+  send: (call: TransportCall) => Promise<TransportAnswer>,
+): Promise<TransportAnswer> {
+  const started = startSpan(call, SpanKind.CLIENT, context.active());
+  if (started === undefined) return send(call);
+  const { span, inside } = started;
+  span.setAttribute('toystore.receiver', receiver);
+  const headers = { ...call.headers };
+  propagation.inject(inside, headers);
+  const answer = send({ ...call, headers });
+  answer.then(
+    ({ status }) => endSpan(span, status),
+    (error: unknown) => span.setStatus({ code: SpanStatusCode.ERROR, message: String(error) }).end(),
+  );
+  return answer;
+}
+
+/** Creates a server span for each request that belongs to an order, whether it arrives over HTTP or on a stream. */
+export function traceRequests(server: Server): void {
+  if (!isTracing) return;
+  const listeners = server.listeners('request') as RequestListener[];
+  server.removeAllListeners('request').on('request', (request, response) => {
+    const serve = (): void => listeners.forEach((listener) => listener.call(server, request, response));
+    const started = startSpan(
+      { method: request.method, path: request.url },
+      SpanKind.SERVER,
+      parentIn(request.headers),
+    );
+    if (started === undefined) return serve();
+    const { span, inside } = started;
+    if (streamCallerOf(request) !== undefined) span.setAttribute('network.protocol.name', 'quorumkit-stream');
+    response.once('close', () => {
+      if (response.writableEnded) endSpan(span, response.statusCode);
+      else span.setStatus({ code: SpanStatusCode.ERROR, message: 'The caller left before the answer.' }).end();
+    });
+    // The body arrives in events of the connection, outside of this context.
+    context.bind(inside, request);
+    return context.with(inside, serve);
+  });
+}
+
+/** Without baggage: a shopper's would travel with the orders of all others in the batch. */
+function parentIn(headers: object): Context {
+  return propagation.deleteBaggage(propagation.extract(ROOT_CONTEXT, headers));
+}
+
+/** Undefined off the way of an order. Only an order begins a trace: the DELETEs of a restock have none. */
+function startSpan(
+  call: Call,
+  kind: SpanKind,
+  parent: Context,
+): { readonly span: Span; readonly inside: Context } | undefined {
+  const route = routeOf(call);
+  if (route === undefined || (route !== orderRoutes.orders && trace.getSpan(parent) === undefined)) return undefined;
+  const attributes = { 'http.request.method': call.method, 'http.route': route };
+  const span = tracer.startSpan(`${call.method} ${route}`, { kind, attributes }, parent);
+  return { span, inside: trace.setSpan(parent, span) };
+}
+
+function routeOf({ method, path = '' }: Call): string | undefined {
+  if (method === 'DELETE' && path.startsWith('/cache/')) return frontendRoutes.cacheEntry;
+  const [route] = path.split('?', 1);
+  return method === 'POST' && (route === orderRoutes.orders || route === catalogRoutes.sales) ? route : undefined;
+}
+
+function endSpan(span: Span, status: number): void {
+  if (status >= 500) span.setStatus({ code: SpanStatusCode.ERROR });
+  span.setAttribute('http.response.status_code', status).end();
+}

@@ -1,0 +1,18 @@
+import { Injectable } from '@nestjs/common';
+import type { Observer, ServiceEvent } from '@toystore/domain/observer';
+import { ClusterWatch } from './cluster-watch.js';
+
+/** Receives the parts of a frontend that the lab page shows. */
+@Injectable()
+export class FrontendObserver implements Observer {
+  private started: ClusterWatch | undefined;
+
+  get watch(): ClusterWatch {
+    if (this.started === undefined) throw new Error('The frontend listens, but has not notified its observer.');
+    return this.started;
+  }
+
+  notice(event: ServiceEvent): void {
+    if (event.kind === 'started') this.started = new ClusterWatch(event);
+  }
+}

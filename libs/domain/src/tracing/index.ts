@@ -1,0 +1,1 @@
+export { isTracing, tracer } from './tracer.js';
