@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { median, quantile, spread } from './figures.js';
+import { median, medianAndRange, quantile, ratiosByRound, spread } from './figures.js';
 
 describe('quantile', () => {
   const oneToHundred = Array.from({ length: 100 }, (_, offset) => 100 - offset);
@@ -15,6 +15,31 @@ describe('quantile', () => {
 
   it('is not a number without samples', () => {
     expect(median([])).toBeNaN();
+  });
+});
+
+describe('median', () => {
+  it.each([
+    [[3, 1, 2], 2],
+    [[10, 1, 2, 3], 2.5],
+  ])('of %p is %p', (samples, expected) => {
+    expect(median(samples)).toBe(expected);
+  });
+});
+
+describe('ratiosByRound', () => {
+  it('pairs the rounds in the order in which they were measured', () => {
+    expect(ratiosByRound([10, 40, 30], { to: [20, 10, 30] })).toEqual([0.5, 4, 1]);
+  });
+
+  it('rejects series of different lengths', () => {
+    expect(() => ratiosByRound([1, 2], { to: [1] })).toThrow('they have 2 and 1');
+  });
+});
+
+describe('medianAndRange', () => {
+  it('includes outliers in the range', () => {
+    expect(medianAndRange([1, 9, 0.1, 1.1, 0.9], 2)).toBe('1.00 (0.10–9.00)');
   });
 });
 

@@ -6,8 +6,30 @@ export function quantile(samples: readonly number[], q: number): number {
   return sorted[position] as number;
 }
 
+/** The middle sample, or the mean of the two middle samples if their number is even. NaN without samples. */
 export function median(samples: readonly number[]): number {
-  return quantile(samples, 0.5);
+  const sorted = [...samples].sort((a, b) => a - b);
+  const middle = (sorted.length - 1) / 2;
+  return ((sorted[Math.floor(middle)] ?? Number.NaN) + (sorted[Math.ceil(middle)] ?? Number.NaN)) / 2;
+}
+
+export function sum(values: readonly number[]): number {
+  return values.reduce((total, value) => total + value, 0);
+}
+
+/** Divides each round by the same round of the other series, so that a slow period of the machine affects both terms. */
+export function ratiosByRound(rounds: readonly number[], { to }: { readonly to: readonly number[] }): number[] {
+  if (rounds.length !== to.length)
+    throw new RangeError(
+      `Both series need the same number of rounds, but they have ${rounds.length} and ${to.length}.`,
+    );
+  return rounds.map((value, offset) => value / (to[offset] as number));
+}
+
+/** Formats the median, minimum and maximum of all samples, as in `0.91 (0.64–1.02)`. */
+export function medianAndRange(samples: readonly number[], digits: number): string {
+  const [middle, min, max] = [median(samples), quantile(samples, 0), quantile(samples, 1)];
+  return `${middle.toFixed(digits)} (${min.toFixed(digits)}–${max.toFixed(digits)})`;
 }
 
 export function round(value: number, digits = 1): number {
@@ -17,6 +39,8 @@ export function round(value: number, digits = 1): number {
 
 /** Median and quartiles, as `1.9 (1.3–2.9)`: how far a ratio can be trusted. */
 export function spread(samples: readonly number[]): string {
-  const [low, middle, high] = [0.25, 0.5, 0.75].map((q) => quantile(samples, q).toFixed(2));
+  const [low, middle, high] = [quantile(samples, 0.25), median(samples), quantile(samples, 0.75)].map((value) =>
+    value.toFixed(2),
+  );
   return `${middle} (${low}–${high})`;
 }

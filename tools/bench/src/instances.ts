@@ -1,14 +1,11 @@
 import { hasPostgres } from '@quorumkit/leader/testing';
 import { PriceFleet } from '@toystore/simulate/instances';
 import { median, round, spread } from './figures.js';
-import { MachineSpeed } from './machine-speed.js';
 import type { Measurement } from './measurement.js';
 import { hitMicros, timePhase, warmUp, warmUpChanges, type Phase } from './price-phases.js';
 import { startRedis, type RedisServer } from './redis-server.js';
 
 const size = 5;
-/** For a moment in which the machine is quick. */
-const patienceMs = 3_000;
 const loads = {
   busy: { depth: 20, writers: 2, writerPauseMs: 20 },
   quiet: { depth: 0, writers: 1, writerPauseMs: 5 },
@@ -31,14 +28,12 @@ interface Contestant extends Record<Load, Phase[]> {
 interface Rounds {
   readonly contestants: readonly [ours: Contestant, none: Contestant, ...others: Contestant[]];
   readonly hitRatios: number[];
-  readonly speeds: number[];
 }
 
 interface Bench {
   readonly five: PriceFleet;
   /** As many processes, whose caches know of no others. */
   readonly alone: PriceFleet;
-  readonly machine: MachineSpeed;
   readonly redis: RedisServer | undefined;
   readonly rounds: number;
 }
@@ -50,7 +45,6 @@ export async function benchInstances({ rounds = 25 } = {}): Promise<readonly Mea
   }
   const redis = await startRedis();
   const shared = { program, environment: { REDIS_URL: redis?.url ?? '' } };
-  const machine = new MachineSpeed();
   const measurements: Measurement[] = [];
   try {
     await PriceFleet.during({ ...shared, engine: 'none', size }, async (alone) => {
@@ -60,29 +54,27 @@ export async function benchInstances({ rounds = 25 } = {}): Promise<readonly Mea
       for (const each of engines) {
         const environment = { ...shared.environment, OVERLAP: String(each.overlap) };
         const options = { program, environment, engine: each.engine, size };
-        const bench = { alone, machine, redis: each.overlap ? redis : undefined, rounds };
+        const bench = { alone, redis: each.overlap ? redis : undefined, rounds };
         measurements.push(report(await PriceFleet.during(options, (five) => measure({ ...bench, five })), each, redis));
       }
     });
   } finally {
     redis?.stop();
-    await machine.stop();
   }
   return measurements;
 }
 
-async function measure({ five, alone, machine, redis, rounds }: Bench): Promise<Rounds> {
+async function measure({ five, alone, redis, rounds }: Bench): Promise<Rounds> {
   const contestant = (name: string, path: string): Contestant => ({ name, path, busy: [], quiet: [] });
   const others = redis === undefined ? [] : [contestant(`cache-manager, ${redis.program}`, '/redis')];
   const contestants = [contestant('this cache', '/toys'), contestant('no cache', '/uncached'), ...others] as const;
-  const measured: Rounds = { contestants, hitRatios: [], speeds: [] };
+  const measured: Rounds = { contestants, hitRatios: [] };
   for (const { path } of contestants) await warmUp(five.ports, path, loads.busy);
   // A process that has idled compiles its hits anew, which would count against it.
   for (const fleet of [alone, five]) for (let at = 0; at < size; at += 1) await hitMicros(fleet, at);
   for (let count = 0; count < rounds; count += 1) {
     // What is compared follows within a second or two: the speed of a shared machine does not last longer.
     for (const load of ['busy', 'quiet'] as const) {
-      measured.speeds.push(await machine.untilIdle(patienceMs));
       for (const each of contestants)
         each[load].push(await timePhase({ ports: five.ports, path: each.path, ...loads[load] }));
     }
@@ -92,7 +84,7 @@ async function measure({ five, alone, machine, redis, rounds }: Bench): Promise<
 }
 
 function report(
-  { contestants, hitRatios, speeds }: Rounds,
+  { contestants, hitRatios }: Rounds,
   { where, changeRatioMax }: (typeof engines)[number],
   redis: RedisServer | undefined,
 ): Measurement {
@@ -111,7 +103,7 @@ function report(
   return {
     title: `Five instances on one database, the group's log ${where}`,
     conditions:
-      `20 prices; medians of ${hitRatios.length} rounds in turns, after ${warmUpChanges} changes of each, while the machine did ${spread(speeds)} million steps a second of a fixed computation. ` +
+      `20 prices; medians of ${hitRatios.length} rounds in turns, after ${warmUpChanges} changes of each. ` +
       'Busy: 20 pipelined reads under way at each instance, and two writers that pause 20 ms. ' +
       'Quiet: one writer, and each change read once everywhere. ' +
       (redis

@@ -3,6 +3,7 @@ import { benchCache } from './cache-bench.js';
 import { benchFailover, killsDefault } from './failover.js';
 import { benchGrowth } from './growth.js';
 import { benchInstances } from './instances.js';
+import type { Schedule } from './interleaved-rounds.js';
 import { benchJobKills } from './jobs/job-kills.js';
 import { benchManyJobs } from './jobs/many-jobs.js';
 import { benchLogStore } from './log-store-bench.js';
@@ -20,7 +21,22 @@ function positiveCount(text: string): string {
   return text;
 }
 
-const given = (): { kills: string; rounds?: string; json?: true; markdown?: true } => program.opts();
+function positiveSeconds(text: string): number {
+  const seconds = Number(text);
+  if (!(seconds >= 0.1 && seconds <= 600)) throw new InvalidArgumentError('It must be a number from 0.1 to 600.');
+  return seconds;
+}
+
+interface Flags {
+  readonly kills: string;
+  readonly rounds?: string;
+  readonly seconds?: number;
+  readonly warmUp?: number;
+  readonly json?: true;
+  readonly markdown?: true;
+}
+
+const given = (): Flags => program.opts();
 
 /** For those that say so in their help; undefined: as many as each of them takes by itself. */
 const rounds = (): { rounds?: number } => {
@@ -28,10 +44,19 @@ const rounds = (): { rounds?: number } => {
   return count === undefined ? {} : { rounds: Number(count) };
 };
 
+function schedule(): Partial<Schedule> {
+  const { seconds, warmUp } = given();
+  return {
+    ...rounds(),
+    ...(seconds !== undefined && { seconds }),
+    ...(warmUp !== undefined && { warmUpSeconds: warmUp }),
+  };
+}
+
 const measurements: Record<string, () => Promise<Measurement | readonly Measurement[]>> = {
   cache: () => benchCache(),
   instances: () => benchInstances(rounds()),
-  orders: () => benchOrders(rounds()),
+  orders: () => benchOrders(schedule()),
   overload: () => benchOverload(),
   growth: () => benchGrowth(),
   split: () => benchSplit(rounds()),
@@ -55,6 +80,8 @@ const program = new Command('bench')
     'how often instances, orders, restart, split, lists, commits and log measure everything, in turns',
     positiveCount,
   )
+  .option('--seconds <s>', 'length of a round of orders (default: 2)', positiveSeconds)
+  .option('--warm-up <s>', 'seconds of warm-up for each service in orders (default: 20)', positiveSeconds)
   .option('--markdown', 'print tables for a document')
   .option('--json', 'print one line of JSON for each measurement')
   // 1 means that a goal was missed; a wrong command line ends with 2.

@@ -4,6 +4,7 @@ import { hasPostgres, startPostgresPair, type TestServer } from '@quorumkit/lead
 import type { LocalStore } from '@toystore/lab';
 import { benchProducts, pidOf } from './bench-store.js';
 import { cpuMicrosOf, cpuMicrosOfFamily } from './cpu-time.js';
+import { orderServiceNames } from './order-service-names.js';
 import { startYardstick } from './yardstick.js';
 
 /** Something that takes the store's `POST /orders`. */
@@ -12,6 +13,8 @@ export interface OrderService {
   readonly url: string;
   /** CPU time that each of its parts has used so far, µs. */
   cpuMicros(): Readonly<Record<string, number>>;
+  /** The current role of each process whose name does not already state it. */
+  roles?(): Promise<Readonly<Record<string, string>>>;
   stop(): Promise<void>;
 }
 
@@ -20,9 +23,14 @@ export async function storeService(store: LocalStore): Promise<OrderService> {
   const names = ['frontend', 'order-1', 'order-2', 'order-3', 'catalog'];
   const pids = await Promise.all(names.map((name) => pidOf(store, name)));
   return {
-    name: 'the store',
+    name: orderServiceNames.store,
     url: store.url,
     cpuMicros: () => Object.fromEntries(names.map((name, offset) => [name, cpuMicrosOf(pids[offset] as number)])),
+    async roles() {
+      const { leader } = await store.status();
+      const replicas = names.filter((name) => name.startsWith('order-'));
+      return Object.fromEntries(replicas.map((name) => [name, name === leader ? 'leader' : 'followers']));
+    },
     stop: () => Promise.resolve(),
   };
 }
@@ -30,10 +38,8 @@ export async function storeService(store: LocalStore): Promise<OrderService> {
 /** Answers at once: the price of one exchange on this machine. */
 export async function bareRoute(): Promise<OrderService> {
   const { url, pid, stop } = await startYardstick('bare-fastify.js', {});
-  return { name: 'a bare route', url, cpuMicros: () => ({ route: cpuMicrosOf(pid) }), stop };
+  return { name: orderServiceNames.bareRoute, url, cpuMicros: () => ({ route: cpuMicrosOf(pid) }), stop };
 }
-
-export const plainServiceName = 'a plain service on PostgreSQL';
 
 /** One transaction an order, on disk at a synchronous standby too; undefined where PostgreSQL is not installed. */
 export async function plainService(): Promise<OrderService | undefined> {
@@ -45,7 +51,7 @@ export async function plainService(): Promise<OrderService | undefined> {
     const service = await startYardstick('plain-order-service.js', env);
     const servers = await Promise.all([primary, standby].map(postmasterOf));
     return {
-      name: plainServiceName,
+      name: orderServiceNames.plain,
       url: service.url,
       cpuMicros: () => ({
         service: cpuMicrosOf(service.pid),

@@ -1,0 +1,15 @@
+import { describe, expect, it } from '@jest/globals';
+import { interleavedRounds } from './interleaved-rounds.js';
+
+describe('interleavedRounds', () => {
+  it('reverses the order in every second round and returns every result under its contestant', async () => {
+    let turn = 0;
+
+    const results = await interleavedRounds(['a', 'b'], 3, (name) => Promise.resolve(`${name}${++turn}`));
+
+    expect(results).toEqual([
+      ['a1', 'a4', 'a5'],
+      ['b2', 'b3', 'b6'],
+    ]);
+  });
+});

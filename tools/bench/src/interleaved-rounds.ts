@@ -1,0 +1,26 @@
+export interface Schedule {
+  readonly rounds: number;
+  /** The measured duration of one round, for each contestant. */
+  readonly seconds: number;
+  /** The duration of the unmeasured load that each contestant receives first. */
+  readonly warmUpSeconds: number;
+}
+
+/**
+ * Measures every contestant once per round, one at a time. Every second round runs in reverse order, so that neither
+ * a drift in the machine's speed nor the position within a round favours a contestant.
+ *
+ * @returns the results of all rounds for each contestant, in the order of `contestants`
+ */
+export async function interleavedRounds<Contestant, Result>(
+  contestants: readonly Contestant[],
+  rounds: number,
+  measure: (contestant: Contestant) => Promise<Result>,
+): Promise<Result[][]> {
+  const series = contestants.map((contestant) => ({ contestant, results: [] as Result[] }));
+  for (let round = 0; round < rounds; round++) {
+    const turns = round % 2 === 0 ? series : [...series].reverse();
+    for (const { contestant, results } of turns) results.push(await measure(contestant));
+  }
+  return series.map(({ results }) => results);
+}
