@@ -1,4 +1,5 @@
 import { withStore } from './bench-store.js';
+import { floorService } from './floor/floor-service.js';
 import type { Schedule } from './interleaved-rounds.js';
 import type { Measurement } from './measurement.js';
 import { measureOrderSeries, orderConditions } from './order-rounds.js';
@@ -10,7 +11,7 @@ export async function benchOrders(options: Partial<Schedule> = {}): Promise<read
   const schedule: Schedule = { rounds: 5, seconds: 2, warmUpSeconds: 20, ...options };
   const baselines: OrderService[] = [];
   try {
-    for (const start of [plainService, bareRoute]) {
+    for (const start of [plainService, floorService, bareRoute]) {
       const service = await start();
       if (service !== undefined) baselines.push(service);
     }

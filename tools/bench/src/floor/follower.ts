@@ -1,0 +1,10 @@
+import { serveChannels } from './channel.js';
+import type { Appended, Entry } from './messages.js';
+import { setting } from './settings.js';
+import { SyncedLog } from './synced-log.js';
+
+const log = new SyncedLog(setting('LOG_FILE'));
+
+serveChannels<Entry, Appended>((leader) =>
+  leader.onMessage((entry) => log.append(entry, () => leader.send({ index: entry.index }))),
+);
