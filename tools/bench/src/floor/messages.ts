@@ -1,10 +1,11 @@
+/** Message 1, from the frontend to the leader. */
 export interface Order {
   readonly key: string;
   readonly name: string;
   readonly quantity: number;
 }
 
-/** Message 1 is an {@link Order}, from the frontend to the leader. Message 2 is this batch, from the leader to the catalog. */
+/** Message 2, from the leader to the catalog. */
 export interface Sell {
   readonly kind: 'sell';
   readonly orders: readonly Order[];
