@@ -16,19 +16,23 @@ export const benchProducts = [
   'bicycle',
 ];
 
+interface BenchStoreOptions {
+  readonly env?: Record<string, string>;
+  readonly products?: readonly string[];
+  /** The lab that starts the store. The default is the lab of this checkout. */
+  readonly start?: typeof startStore;
+}
+
 /** A real store on free ports with more stock than a measurement can sell; gone afterwards, unless that fails. */
 export async function withStore<T>(
   measure: (store: LocalStore) => Promise<T>,
-  {
-    env = {},
-    products = benchProducts,
-  }: { readonly env?: Record<string, string>; readonly products?: readonly string[] } = {},
+  { env = {}, products = benchProducts, start = startStore }: BenchStoreOptions = {},
 ): Promise<T> {
   const dataDir = await mkdtemp(join(tmpdir(), 'toystore-bench-'));
   const csv = join(dataDir, 'toys.csv');
   await writeFile(csv, ['name,quantity,price', ...products.map((name) => `${name},100000000,9.99`)].join('\n') + '\n');
   try {
-    const store = await startStore({ port: 'free', dataDir, env: { ...env, TOYS_CSV: csv } });
+    const store = await start({ port: 'free', dataDir, env: { ...env, TOYS_CSV: csv } });
     const measured = await measure(store).finally(() => store.stop());
     await rm(dataDir, { recursive: true, force: true });
     return measured;

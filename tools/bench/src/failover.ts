@@ -3,7 +3,7 @@ import type { LocalStore } from '@toystore/lab';
 import { withStore } from './bench-store.js';
 import { quantile } from './figures.js';
 import type { Measurement } from './measurement.js';
-import { orderUntil, type OrderSample } from './order-load.js';
+import { type OrderSample, whileOrdering } from './order-load.js';
 
 /** Enough kills for a p99 that is not the slowest one. Each takes 5 to 15 s, most of it for the restart of the replica. */
 export const killsDefault = 200;
@@ -21,17 +21,11 @@ export async function benchFailover({ kills = killsDefault, shoppers = 4 } = {})
   if (!Number.isInteger(kills) || kills < 1 || kills > killsMax)
     throw new RangeError(`--kills takes a whole number from 1 to ${killsMax}, got ${kills}. Nothing was measured.`);
   return withStore(async (store) => {
-    const stop = new AbortController();
-    const samples: OrderSample[] = [];
-    const load = Array.from({ length: shoppers }, () => orderUntil(store.url, stop.signal, samples));
     const outages: Outage[] = [];
-    try {
+    await whileOrdering(store.url, shoppers, async (samples) => {
       await sleep(2000);
       for (let kill = 0; kill < kills; kill++) outages.push(await killLeaderOnce(store, samples));
-    } finally {
-      stop.abort();
-      await Promise.all(load);
-    }
+    });
     const report = await store.verify();
     const silences = outages.map(({ silentMs }) => silentMs);
     const p50 = Math.round(quantile(silences, 0.5));
@@ -72,7 +66,11 @@ function distribution(values: readonly number[]): number[] {
   return [values.length, ...[0, 0.5, 0.9, 0.99, 1].map((share) => Math.round(quantile(values, share)))];
 }
 
-async function killLeaderOnce(store: LocalStore, samples: OrderSample[]): Promise<Outage> {
+/**
+ * Kills the leader, restarts it after the failover, and resolves when it has caught up. The caller keeps a load running
+ * that appends to `samples`.
+ */
+export async function killLeaderOnce(store: LocalStore, samples: OrderSample[]): Promise<Outage> {
   const { leader: name } = await store.status();
   if (name === null) throw new Error('There is no leader to kill; the last failover has not ended.');
   const killedAtMs = performance.now();

@@ -9,6 +9,23 @@ export interface OrderSample {
   readonly tries: number;
 }
 
+/** Runs `measure` while the shoppers place orders. Each acknowledged order is appended to `samples`. */
+export async function whileOrdering<T>(
+  url: string,
+  shoppers: number,
+  measure: (samples: OrderSample[]) => Promise<T>,
+): Promise<T> {
+  const stop = new AbortController();
+  const samples: OrderSample[] = [];
+  const load = Array.from({ length: shoppers }, () => orderUntil(url, stop.signal, samples));
+  try {
+    return await measure(samples);
+  } finally {
+    stop.abort();
+    await Promise.all(load);
+  }
+}
+
 /** Orders one toy after the other, whichever, over one kept-alive connection, each with its own key, until told to stop. */
 export async function orderUntil(url: string, stop: AbortSignal, samples: OrderSample[]): Promise<void> {
   const transport = new UndiciTransport({ baseUrl: url, receiver: 'store', connections: 1 });

@@ -3,7 +3,7 @@ import type { LocalStore } from '@toystore/lab';
 import { withStore } from './bench-store.js';
 import { lightOrderLoad } from './light-order-load.js';
 import type { Measurement } from './measurement.js';
-import { type OrderSample, orderUntil } from './order-load.js';
+import { whileOrdering } from './order-load.js';
 import { restartReport } from './restart-report.js';
 import { loadingCpuSeconds, measureStarts } from './store-starts.js';
 
@@ -33,12 +33,9 @@ export async function benchRestart({ rounds = 3 } = {}): Promise<Measurement> {
 }
 
 /** From `kill -9` of all replicas until an order is acknowledged that was first sent after their death. */
-async function outageSeconds(store: LocalStore): Promise<number> {
+export function outageSeconds(store: LocalStore): Promise<number> {
   const replicas = store.services.filter(({ spec }) => spec.kind === 'order');
-  const stop = new AbortController();
-  const samples: OrderSample[] = [];
-  const load = Array.from({ length: shoppers }, () => orderUntil(store.url, stop.signal, samples));
-  try {
+  return whileOrdering(store.url, shoppers, async (samples) => {
     await sleep(1_500);
     const killedAtMs = performance.now();
     await Promise.all(replicas.map(({ name }) => store.kill(name)));
@@ -51,8 +48,5 @@ async function outageSeconds(store: LocalStore): Promise<number> {
       return (next.acknowledgedAtMs - killedAtMs) / 1000;
     }
     throw new Error(`No order was acknowledged within ${patienceMs / 1000} s of the restart of all replicas.`);
-  } finally {
-    stop.abort();
-    await Promise.all(load);
-  }
+  });
 }

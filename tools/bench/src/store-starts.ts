@@ -1,13 +1,13 @@
-import { execFile, spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { execFile } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { findFreeBasePort } from '@toystore/lab';
+import { thisCheckout } from './this-checkout.js';
+import { whileOpen } from './while-open.js';
 
-const checkout = join(import.meta.dirname, '../../..');
 const idleSeconds = 10;
 
 /** CPU time of each service until it has read its configuration: it is given one that it refuses. */
@@ -16,7 +16,7 @@ export async function loadingCpuSeconds(rounds: number): Promise<Readonly<Record
   for (let round = 0; round < rounds; round++) {
     for (const [service, samples] of Object.entries(seconds)) {
       const command = ['-c', 'PORT=none "$0" "$1"; times', process.execPath, `apps/${service}/dist/main.js`];
-      const { stdout, stderr } = await promisify(execFile)('sh', command, { cwd: checkout });
+      const { stdout, stderr } = await promisify(execFile)('sh', command, { cwd: thisCheckout });
       if (!stderr.includes('PORT=none'))
         throw new Error(`${service} ended before it read its configuration: ${stderr}`);
       // The last two are user and system time of the shell's children.
@@ -37,7 +37,8 @@ export async function measureStarts(
   let idleMegabytes: readonly number[] = [];
   for (let round = 1; round <= rounds; round++) {
     const startedAtMs = performance.now();
-    await whileOpen(['--port', port, '--data-dir', dataDir], async (npm) => {
+    const args = ['start', '--', '--port', port, '--data-dir', dataDir];
+    await whileOpen({ command: 'npm', args, cwd: thisCheckout }, async (npm) => {
       opening.push((performance.now() - startedAtMs) / 1000);
       if (round < rounds) return;
       await sleep(idleSeconds * 1000);
@@ -46,25 +47,6 @@ export async function measureStarts(
   }
   rmSync(dataDir, { recursive: true });
   return { opening, idleMegabytes, idleSeconds };
-}
-
-async function whileOpen(flags: readonly string[], use: (npmPid: number) => Promise<void>): Promise<void> {
-  const npm = spawn('npm', ['start', '--', ...flags], { cwd: checkout, stdio: ['ignore', 'pipe', 'inherit'] });
-  const ended = once(npm, 'close');
-  const stop = (): void => void npm.kill();
-  process.once('exit', stop);
-  try {
-    let said = '';
-    await new Promise<void>((resolve, reject) => {
-      npm.stdout.on('data', (text) => (said += String(text)).includes(' is open') && resolve());
-      ended.then(() => reject(new Error(`npm start ended before the store was open:\n${said}`)), reject);
-    });
-    await use(npm.pid as number);
-  } finally {
-    process.off('exit', stop);
-    stop();
-    await ended;
-  }
 }
 
 function childrenOf(pid: number): number[] {
