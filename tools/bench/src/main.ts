@@ -1,5 +1,9 @@
+import { resolve } from 'node:path';
 import { Command, InvalidArgumentError } from 'commander';
 import { benchCache } from './cache-bench.js';
+import { isBuilt } from './compare/checkout.js';
+import { benchCompare } from './compare/compare.js';
+import { type MeasureName, measureNames } from './compare/measures.js';
 import { benchFailover, killsDefault } from './failover.js';
 import { benchGrowth } from './growth.js';
 import { benchInstances } from './instances.js';
@@ -27,7 +31,25 @@ function positiveSeconds(text: string): number {
   return seconds;
 }
 
+function builtCheckout(text: string): string {
+  // npm runs scripts in the root of the project, and passes the caller's directory in INIT_CWD.
+  const root = resolve(process.env['INIT_CWD'] ?? '.', text);
+  if (!isBuilt(root))
+    throw new InvalidArgumentError(`${root} is not a built checkout. Run "npm ci && npm run build" there.`);
+  return root;
+}
+
+function measureList(text: string): readonly MeasureName[] {
+  const names = new Set(text.split(','));
+  const known = measureNames.filter((name) => names.has(name));
+  if (known.length < names.size)
+    throw new InvalidArgumentError(`It must be a comma-separated list of: ${measureNames.join(', ')}.`);
+  return known;
+}
+
 interface Flags {
+  readonly baseline?: string;
+  readonly only?: readonly MeasureName[];
   readonly kills: string;
   readonly rounds?: string;
   readonly seconds?: number;
@@ -67,31 +89,54 @@ const measurements: Record<string, () => Promise<Measurement | readonly Measurem
   log: () => benchReplicatedLog(rounds()),
   restart: () => benchRestart(rounds()),
   failover: () => benchFailover({ kills: Number(given().kills) }),
+  compare: () =>
+    benchCompare({
+      ...schedule(),
+      baseline: given().baseline as string,
+      only: given().only,
+      kills: program.getOptionValueSource('kills') === 'cli' ? Number(given().kills) : undefined,
+    }),
 };
 
 const program = new Command('bench')
   .description(
     'Measures the store beside something simpler. Figures depend on the machine and its load; ratios much less.',
   )
-  .argument('[which...]', `some of: ${Object.keys(measurements).join(', ')}; all when left out`)
-  .option('--kills <n>', 'how many leaders failover and job-kills kill', positiveCount, String(killsDefault))
+  .argument(
+    '[which...]',
+    `some of: ${Object.keys(measurements).join(', ')}; all when left out (compare only with --baseline)`,
+  )
+  .option(
+    '--kills <n>',
+    'how many leaders failover and job-kills kill; also compare, which defaults to 3 per round',
+    positiveCount,
+    String(killsDefault),
+  )
   .option(
     '--rounds <n>',
-    'how often instances, orders, restart, split, lists, commits and log measure everything, in turns',
+    'how often instances, orders, restart, split, lists, commits, log and compare measure everything, in turns',
     positiveCount,
   )
-  .option('--seconds <s>', 'length of a round of orders (default: 2)', positiveSeconds)
-  .option('--warm-up <s>', 'seconds of warm-up for each service in orders (default: 20)', positiveSeconds)
+  .option('--seconds <s>', 'length of a round of load in orders and compare (default: 2)', positiveSeconds)
+  .option('--warm-up <s>', 'seconds of warm-up for each service in orders and compare (default: 20)', positiveSeconds)
+  .option('--baseline <dir>', 'the built checkout that compare measures alongside this one', builtCheckout)
+  .option('--only <list>', `what compare measures, some of: ${measureNames.join(',')}`, measureList)
   .option('--markdown', 'print tables for a document')
   .option('--json', 'print one line of JSON for each measurement')
   // 1 means that a goal was missed; a wrong command line ends with 2.
   .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : 2))
   .parse();
 
-const asked = program.args.length > 0 ? program.args : Object.keys(measurements);
+const hasBaseline = given().baseline !== undefined;
+const all = Object.keys(measurements).filter((name) => name !== 'compare' || hasBaseline);
+const asked = program.args.length > 0 ? program.args : all;
 const unknown = asked.filter((name) => !Object.hasOwn(measurements, name));
 if (unknown.length > 0)
   program.error(`There is no measurement '${unknown.join(', ')}'. There are: ${Object.keys(measurements).join(', ')}.`);
+if (asked.includes('compare') && !hasBaseline)
+  program.error('compare needs another built checkout: npm run bench -- compare --baseline <dir>');
+if (!asked.includes('compare') && (hasBaseline || given().only !== undefined))
+  program.error('--baseline and --only apply only to compare.');
 
 leaveNothingBehind();
 const print = given().json ? JSON.stringify : given().markdown ? measurementAsMarkdown : printMeasurement;

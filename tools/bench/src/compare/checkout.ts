@@ -1,0 +1,41 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import type { LocalStore, startStore } from '@toystore/lab';
+import { withStore } from '../bench-store.js';
+
+/** The roots of two built checkouts, or one value for each of them. */
+export type Pair<T> = readonly [current: T, baseline: T];
+
+export function labMainOf(checkout: string): string {
+  return join(checkout, 'tools/lab/dist/main.js');
+}
+
+function labLibraryOf(checkout: string): string {
+  return join(checkout, 'tools/lab/dist/index.js');
+}
+
+export function isBuilt(checkout: string): boolean {
+  return existsSync(labMainOf(checkout)) && existsSync(labLibraryOf(checkout));
+}
+
+/**
+ * Starts a new store from each checkout, and stops both afterwards. Each store is started by the lab of its own
+ * checkout, because releases differ in how they launch their services.
+ */
+export async function withStorePair<T>(
+  [current, baseline]: Pair<string>,
+  measure: (stores: Pair<LocalStore>) => Promise<T>,
+  env: Record<string, string> = {},
+): Promise<T> {
+  const [startCurrent, startBaseline] = [await startStoreOf(current), await startStoreOf(baseline)];
+  return withStore((first) => withStore((second) => measure([first, second]), { env, start: startBaseline }), {
+    env,
+    start: startCurrent,
+  });
+}
+
+async function startStoreOf(checkout: string): Promise<typeof startStore> {
+  const lab = (await import(pathToFileURL(labLibraryOf(checkout)).href)) as { startStore: typeof startStore };
+  return lab.startStore;
+}

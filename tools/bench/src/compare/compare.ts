@@ -1,0 +1,34 @@
+import type { Schedule } from '../interleaved-rounds.js';
+import type { Measurement } from '../measurement.js';
+import { thisCheckout } from '../this-checkout.js';
+import { compareReport } from './compare-report.js';
+import type { Comparison } from './comparison.js';
+import { type MeasureName, measureNames, measures } from './measures.js';
+
+export interface CompareOptions extends Partial<Schedule> {
+  /** The root of another built checkout. */
+  readonly baseline: string;
+  readonly only?: readonly MeasureName[] | undefined;
+  readonly kills?: number | undefined;
+}
+
+/** Measures this checkout side by side with another one, and checks the ratios against the performance budgets. */
+export async function benchCompare({
+  baseline,
+  only = measureNames,
+  // An even number lets each side go first equally often.
+  rounds = 6,
+  seconds = 2,
+  warmUpSeconds = 20,
+  kills = 3 * rounds,
+}: CompareOptions): Promise<readonly Measurement[]> {
+  const comparisons: Comparison[] = [];
+  const conditions = [`Node.js ${process.versions.node}.`];
+  for (const name of only) {
+    process.stderr.write(`Comparing ${name} …\n`);
+    const compared = await measures[name]([thisCheckout, baseline], { rounds, seconds, warmUpSeconds, kills });
+    comparisons.push(...compared.comparisons);
+    conditions.push(`Measure "${name}": ${compared.conditions}.`);
+  }
+  return compareReport(comparisons, conditions.join(' '));
+}
