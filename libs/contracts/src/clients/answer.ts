@@ -2,7 +2,7 @@ import type { ProblemCode } from '../problem/problem-types.js';
 import { problemCodeOf } from '../problem/problem-types.js';
 import type { TransportAnswer } from '../transport/http-transport.js';
 import { type CallTarget, UnexpectedAnswerError } from '../transport/transport-error.js';
-import { parseDto } from '../validation/parse-dto.js';
+import { parseResponse } from '../validation/parse-dto.js';
 import type { MessageClass } from '../validation/property-spec.js';
 
 /** The peer said that it cannot serve now. Nothing was changed. */
@@ -25,9 +25,9 @@ export interface ProblemAnswer {
 
 const wholeSeconds = /^[0-9]{1,6}$/;
 
-/** Reads a successful answer's body as a message, or throws `UnexpectedAnswerError`: a peer is not trusted blindly. */
+/** Parses the body of a successful response and drops unknown fields. Throws `UnexpectedAnswerError` if it is invalid. */
 export function readMessage<T extends object>(type: MessageClass<T>, answer: TransportAnswer, target: CallTarget): T {
-  const parsed = parseDto(type, parseBody(answer, target));
+  const parsed = parseResponse(type, parseBody(answer, target));
   if (parsed.ok) return parsed.value;
   const reason = parsed.problems.map(({ pointer, detail }) => `${pointer || 'the body'} ${detail}`).join('; ');
   throw new UnexpectedAnswerError(target, { status: answer.status, reason, definite: false });

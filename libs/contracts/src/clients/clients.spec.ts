@@ -83,7 +83,6 @@ describe('CatalogClient', () => {
     ['results of other intents', json({ results: [{ intent: 4, outcome: 'sold', costCents: 5 }] })],
     ['an unknown outcome', json({ results: [{ intent: 3, outcome: 'eaten', costCents: 5 }] })],
     ['no JSON', { kind: 'answer', status: 200, body: Buffer.from('<html>') }],
-    ['a foreign property', json({ results: [{ intent: 3, outcome: 'sold', costCents: 5, x: 1 }] })],
     ['a 500', problem('internal')],
   ])('trusts no answer with %s, and is not sure what happened', async (_label, answer) => {
     await expect(new CatalogClient(playing(answer)).debit(batch)).rejects.toMatchObject({

@@ -3,6 +3,9 @@ import { parseProductName } from './product-name.js';
 import { obeysScalarRule } from './property-rules.js';
 import { type MessageClass, type PropertySpec, propertySpecsOf } from './property-spec.js';
 
+/** What a parser does with a property that the message class does not declare, at any depth. */
+export type UnknownProperties = 'reject' | 'ignore';
+
 interface MessageShape {
   readonly type: MessageClass;
   readonly byName: ReadonlyMap<string, PropertySpec>;
@@ -16,9 +19,13 @@ const shapes = new WeakMap<MessageClass, MessageShape>();
  * `undefined` when anything is wrong (or when the class has no property decorators): then class-validator says what.
  * Accepts nothing that class-validator would refuse; a differential test compares the two.
  */
-export function buildMessage<T extends object>(type: MessageClass<T>, value: unknown): T | undefined {
+export function buildMessage<T extends object>(
+  type: MessageClass<T>,
+  value: unknown,
+  unknownProperties: UnknownProperties = 'reject',
+): T | undefined {
   const shape = shapeOf(type);
-  return shape.byName.size === 0 ? undefined : (build(shape, value) as T | undefined);
+  return shape.byName.size === 0 ? undefined : (build(shape, value, unknownProperties) as T | undefined);
 }
 
 /** Whether a value is what `JSON.parse` makes of `{…}`. */
@@ -42,14 +49,17 @@ function shapeOf(type: MessageClass): MessageShape {
   return shape;
 }
 
-function build(shape: MessageShape, value: unknown): object | undefined {
+function build(shape: MessageShape, value: unknown, unknownProperties: UnknownProperties): object | undefined {
   if (!isPlainObject(value)) return undefined;
   const message = new shape.type() as Record<string, unknown>;
   let requiredFound = 0;
   for (const name of Object.keys(value)) {
     const spec = shape.byName.get(name);
-    if (spec === undefined) return undefined;
-    const built = buildProperty(spec, value[name]);
+    if (spec === undefined) {
+      if (unknownProperties === 'reject') return undefined;
+      continue;
+    }
+    const built = buildProperty(spec, value[name], unknownProperties);
     if (built === undefined) return undefined;
     message[name] = built;
     if (spec.docs.optional !== true) requiredFound += 1;
@@ -58,20 +68,20 @@ function build(shape: MessageShape, value: unknown): object | undefined {
 }
 
 // Every rule refuses `undefined` itself, so `undefined` can stand for "not valid".
-function buildProperty(spec: PropertySpec, value: unknown): unknown {
+function buildProperty(spec: PropertySpec, value: unknown, unknownProperties: UnknownProperties): unknown {
   const { rule } = spec;
   if (value === null) return spec.docs.nullable === true ? null : undefined;
   switch (rule.kind) {
     case 'product-name':
       return parseProductName(value);
     case 'message':
-      return build(shapeOf(rule.of), value);
+      return build(shapeOf(rule.of), value, unknownProperties);
     case 'list': {
       if (!Array.isArray(value) || value.length > rule.countMax) return undefined;
       const shape = shapeOf(rule.of);
       const messages: object[] = [];
       for (const item of value) {
-        const message = build(shape, item);
+        const message = build(shape, item, unknownProperties);
         if (message === undefined) return undefined;
         messages.push(message);
       }

@@ -5,7 +5,7 @@ import { validateSync, type ValidationError } from 'class-validator';
 
 import type { FieldProblem } from './field-problem.js';
 
-import { buildMessage, isPlainObject } from './build-message.js';
+import { buildMessage, isPlainObject, type UnknownProperties } from './build-message.js';
 import { escapePointer, findHostileStructure } from './hostile-structure.js';
 import type { MessageClass } from './property-spec.js';
 
@@ -28,13 +28,27 @@ export function parseDto<T extends object>(type: MessageClass<T>, value: unknown
   return built === undefined ? parseWithClassValidator(type, value) : { ok: true, value: built };
 }
 
+/**
+ * Parses a response like `parseDto`, but drops unknown properties instead of rejecting them, so that a later release
+ * can add fields to its responses.
+ */
+export function parseResponse<T extends object>(type: MessageClass<T>, value: unknown): ParsedDto<T> {
+  const built = buildMessage(type, value, 'ignore');
+  return built === undefined ? parseWithClassValidator(type, value, 'ignore') : { ok: true, value: built };
+}
+
 /** The thorough way of `parseDto`: slower, and able to say what is wrong. */
-export function parseWithClassValidator<T extends object>(type: MessageClass<T>, value: unknown): ParsedDto<T> {
+export function parseWithClassValidator<T extends object>(
+  type: MessageClass<T>,
+  value: unknown,
+  unknownProperties: UnknownProperties = 'reject',
+): ParsedDto<T> {
   if (!isPlainObject(value)) return refuse([{ pointer: '', detail: 'must be a JSON object' }]);
   const hostile = findHostileStructure(value);
   if (hostile !== undefined) return refuse([hostile]);
   const message = plainToInstance(type, value, { enableImplicitConversion: false, exposeDefaultValues: false });
-  const errors = validateSync(message, { whitelist: true, forbidNonWhitelisted: true, forbidUnknownValues: true });
+  const forbidNonWhitelisted = unknownProperties === 'reject';
+  const errors = validateSync(message, { whitelist: true, forbidNonWhitelisted, forbidUnknownValues: true });
   return errors.length === 0 ? { ok: true, value: message } : refuse(fieldProblemsOf(errors));
 }
 

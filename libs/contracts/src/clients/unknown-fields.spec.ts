@@ -1,0 +1,43 @@
+import { describe, expect, it } from '@jest/globals';
+
+import { MemoryTransport } from '../testing/memory-transport.js';
+
+import { CatalogClient } from './catalog-client.js';
+import { OrderClient } from './order-client.js';
+import { StoreClient } from './store-client.js';
+
+const responding = (json: unknown): MemoryTransport =>
+  new MemoryTransport(() => ({ kind: 'answer', status: 200, json }));
+const order = { number: 7, name: 'tux', quantity: 3 };
+const later = { currency: 'EUR', taxes: [{ rate: 19 }] };
+
+describe('a response with fields of a later release', () => {
+  it('is read by StoreClient without them, at every level', async () => {
+    const client = new StoreClient(responding({ data: { ...order, ...later }, ...later }));
+
+    expect(await client.order(7)).toEqual({ kind: 'order', order });
+  });
+
+  it('is read by OrderClient without them, in lists too', async () => {
+    const page = { orders: [order], commitIndex: 1, appliedIndex: 1, more: false };
+    const client = new OrderClient(responding({ ...page, orders: [{ ...order, ...later }] }));
+
+    expect(await client.ordersAfter(-1)).toEqual({ kind: 'page', page });
+  });
+
+  it('is read by CatalogClient without them', async () => {
+    const stock = { name: 'tux', priceCents: 2_599, quantity: 2, epoch: 3, sequence: 4 };
+
+    expect(await new CatalogClient(responding({ ...stock, ...later })).getProduct('tux')).toEqual({
+      kind: 'stock',
+      stock,
+    });
+  });
+
+  it('is still rejected for an invalid known field, and the error names only that field', async () => {
+    const client = new StoreClient(responding({ data: { ...order, ...later, quantity: '3' } }));
+
+    await expect(client.order(7)).rejects.toThrow('/data/quantity must be a whole number');
+    await expect(client.order(7)).rejects.not.toThrow('currency');
+  });
+});
