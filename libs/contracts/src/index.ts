@@ -106,10 +106,25 @@ export {
   optionalFields,
   versionNeededBy,
 } from './orders/order-content.js';
-export { logVersionMax, logVersionMin, LogVersionRequest } from './orders/log-version.js';
+export { logVersionMax, logVersionMin, LogVersionRequest, logVersionWithCosts } from './orders/log-version.js';
+export { OrderQuery } from './orders/order-cost.js';
 export { type OrderNumber, parseOrderNumber } from './orders/order-number.js';
-export { OrderAnswer, OrdersPage, ordersPerPageMax, OrderView } from './orders/order-view.js';
-export { InternalOrderBody, OrderPlacedAnswer, OrderPlacedView, PlaceOrderBody } from './orders/place-order.js';
+export {
+  internalOrderView,
+  OrderAnswer,
+  OrdersPage,
+  ordersPerPageMax,
+  OrderView,
+  publicOrderView,
+} from './orders/order-view.js';
+export {
+  InternalOrderBody,
+  internalPlacedView,
+  OrderPlacedAnswer,
+  OrderPlacedView,
+  PlaceOrderBody,
+  publicPlacedView,
+} from './orders/place-order.js';
 export {
   type NotLeader,
   type OrderOutcome,
@@ -161,6 +176,7 @@ export {
   publicRoutes,
 } from './routes.js';
 export {
+  internalSaleViews,
   OpenSale,
   openSalesMax,
   OrderForSale,
@@ -174,6 +190,7 @@ export {
   SessionRequest as TillRequest,
   SessionView,
   SessionView as TillView,
+  withoutCost,
 } from './sales/sale.js';
 export { AxiosTransport, type AxiosTransportOptions } from './transport/axios-transport.js';
 export type {

@@ -1,3 +1,5 @@
+import { logVersionMax } from '../orders/log-version.js';
+import { headerNames } from '../routes.js';
 import type { HttpTransport, TransportAnswer } from '../transport/http-transport.js';
 import type { CallTarget } from '../transport/transport-error.js';
 
@@ -15,6 +17,11 @@ export interface CallOptions {
 export interface Exchanged {
   readonly answer: TransportAnswer;
   readonly target: CallTarget;
+}
+
+/** Adds the `Log-Version` header, without which a service omits the response fields that earlier releases reject. */
+export function withAllFields(options: CallOptions): CallOptions {
+  return { ...options, headers: { [headerNames.logVersion]: String(logVersionMax), ...options.headers } };
 }
 
 const jsonHeaders = { 'content-type': 'application/json' } as const;

@@ -17,7 +17,7 @@ import {
   unavailable,
   unexpected,
 } from './answer.js';
-import { type CallOptions, CallSender } from './call-sender.js';
+import { type CallOptions, CallSender, withAllFields } from './call-sender.js';
 
 export type StockResult =
   | { readonly kind: 'stock'; readonly stock: StockView }
@@ -160,7 +160,7 @@ export class CatalogClient {
 
   /** Opens the session of a new leader. May always be repeated: the last session counts. */
   async openSession(term: number, options: CallOptions = {}): Promise<SessionResult> {
-    const { answer, target } = await this.sender.post(catalogRoutes.sessions, { term }, options);
+    const { answer, target } = await this.sender.post(catalogRoutes.sessions, { term }, withAllFields(options));
     if (answer.status === 200) {
       const version = catalogVersionOf(answer.headers[headerNames.minCatalogSeq]);
       return { kind: 'till', till: readMessage(SessionView, answer, target), version };
@@ -190,7 +190,7 @@ export class CatalogClient {
 
   /** Sells to orders that the order log does not have yet, or looks up what became of them. */
   async sell(batch: SalesBatch, options: CallOptions = {}): Promise<SalesBatchResult> {
-    const { answer, target } = await this.sender.post(catalogRoutes.sales, batch, options);
+    const { answer, target } = await this.sender.post(catalogRoutes.sales, batch, withAllFields(options));
     if (answer.status === 200) {
       const { results } = readMessage(SaleResults, answer, target);
       const version = catalogVersionOf(answer.headers[headerNames.minCatalogSeq]);

@@ -1,5 +1,4 @@
 import { OrderAudit } from '../audit/order-audit.js';
-import { logVersionMax } from '../orders/log-version.js';
 import { contentOf, type OrderRequest } from '../orders/order-content.js';
 import { OrdersPage, OrderView } from '../orders/order-view.js';
 import { OrderPlacedView } from '../orders/place-order.js';
@@ -8,7 +7,7 @@ import { headerNames, orderPath, orderRoutes, ordersAfterPath } from '../routes.
 import type { HttpTransport } from '../transport/http-transport.js';
 
 import { readMessage, readProblem, type Unavailable, unavailable, unexpected } from './answer.js';
-import { type CallOptions, CallSender } from './call-sender.js';
+import { type CallOptions, CallSender, withAllFields } from './call-sender.js';
 
 /** What an order is placed with. */
 export interface OrderToPlace extends OrderRequest {
@@ -41,13 +40,13 @@ export class OrderClient {
       [headerNames.idempotencyKey]: key,
       [headerNames.deadlineMs]: String(Math.max(0, Math.floor(deadlineMs))),
     };
-    const { answer, target } = await this.sender.post(orderRoutes.orders, contentOf(order), {
-      headers,
-      deadlineMs,
-      signal,
-    });
+    const { answer, target } = await this.sender.post(
+      orderRoutes.orders,
+      contentOf(order),
+      withAllFields({ headers, deadlineMs, signal }),
+    );
     if (answer.status === 200) {
-      return readPlaced(readMessage(OrderPlacedView, answer, target).order_number, answer.headers);
+      return readPlaced(readMessage(OrderPlacedView, answer, target), answer.headers);
     }
     const problem = readProblem(answer);
     if (problem.status === 421) return readNotLeader(problem);
@@ -84,9 +83,4 @@ export class OrderClient {
     if (problem.status === 503) return unavailable(problem);
     throw unexpected(problem, target);
   }
-}
-
-/** Messages refuse properties that they do not know, so a replica shows a caller only the fields of the caller's version. */
-function withAllFields(options: CallOptions): CallOptions {
-  return { ...options, headers: { [headerNames.logVersion]: String(logVersionMax), ...options.headers } };
 }

@@ -1,4 +1,5 @@
 import { integerMember, type ProblemAnswer, textMember } from './answer.js';
+import type { OrderPlacedView } from '../orders/place-order.js';
 import type { ProblemExtensions } from '../problem/problem-details.js';
 import type { ProblemCode } from '../problem/problem-types.js';
 import { catalogVersionOf, headerNames } from '../routes.js';
@@ -12,6 +13,8 @@ export interface OrderPlaced {
   readonly replayed: boolean;
   /** The catalog's version after the sale: a read that sends it along (`Min-Catalog-Seq`) shows the sale. */
   readonly version?: string | undefined;
+  /** Price × quantity at the time of sale. Absent if it was not requested, or if the store did not record it. */
+  readonly cost?: number | undefined;
 }
 
 /** Every way in which an order is answered without being placed. Only `outcome_unknown` may have placed it. */
@@ -130,13 +133,17 @@ export function writePlacedHeaders({ replayed, version }: OrderPlaced): Record<s
   };
 }
 
-/** Reads a placed order out of the number in an answer's body and the answer's headers. */
-export function readPlaced(orderNumber: number, headers: Readonly<Record<string, unknown>>): OrderPlaced {
+/** Reads a placed order from the body and the headers of a response. */
+export function readPlaced(
+  { order_number: orderNumber, cost }: OrderPlacedView,
+  headers: Readonly<Record<string, unknown>>,
+): OrderPlaced {
   return {
     kind: 'placed',
     orderNumber,
     replayed: headers[headerNames.idempotencyReplayed] === 'true',
     version: catalogVersionOf(headers[headerNames.minCatalogSeq]),
+    ...(cost !== undefined && { cost }),
   };
 }
 

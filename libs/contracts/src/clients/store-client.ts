@@ -1,4 +1,5 @@
 import { contentOf } from '../orders/order-content.js';
+import type { OrderQuery } from '../orders/order-cost.js';
 import { OrderAnswer, type OrderView } from '../orders/order-view.js';
 import { OrderPlacedAnswer } from '../orders/place-order.js';
 import { type OrderOutcome, readPlaced, readRefusal } from './place-order-result.js';
@@ -79,16 +80,17 @@ export class StoreClient {
     throw unexpected(problem, target);
   }
 
-  async placeOrder(order: OrderToPlace): Promise<OrderOutcome> {
+  /** With `include: 'cost'`, a placed order has its cost, provided that the store recorded one. */
+  async placeOrder(order: OrderToPlace & OrderQuery): Promise<OrderOutcome> {
     const { key, deadlineMs, signal } = order;
     const headers = { [headerNames.idempotencyKey]: key };
-    const { answer, target } = await this.sender.post(publicRoutes.orders, contentOf(order), {
+    const { answer, target } = await this.sender.post(withQuery(publicRoutes.orders, order), contentOf(order), {
       headers,
       deadlineMs,
       signal,
     });
     if (answer.status === 200) {
-      return readPlaced(readMessage(OrderPlacedAnswer, answer, target).data.order_number, answer.headers);
+      return readPlaced(readMessage(OrderPlacedAnswer, answer, target).data, answer.headers);
     }
     const problem = readProblem(answer);
     const refusal = readRefusal(problem);
@@ -96,12 +98,17 @@ export class StoreClient {
     throw unexpected(problem, target);
   }
 
-  async order(number: number, options: CallOptions = {}): Promise<StoreOrderResult> {
-    const { answer, target } = await this.sender.get(orderPath(number), options);
+  /** With `include: 'cost'`, the order has its cost, provided that the store recorded one. */
+  async order(number: number, options: CallOptions & OrderQuery = {}): Promise<StoreOrderResult> {
+    const { answer, target } = await this.sender.get(withQuery(orderPath(number), options), options);
     if (answer.status === 200) return { kind: 'order', order: readMessage(OrderAnswer, answer, target).data };
     const problem = readProblem(answer);
     if (problem.status === 404) return { kind: 'absent', detail: problem.detail };
     if (problem.status === 503) return unavailable(problem);
     throw unexpected(problem, target);
   }
+}
+
+function withQuery(path: string, { include }: OrderQuery): string {
+  return include === undefined ? path : `${path}?include=${include}`;
 }

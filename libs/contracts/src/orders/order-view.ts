@@ -1,6 +1,8 @@
 import { FlagProperty, IntegerProperty, ListProperty, MessageProperty } from '../validation/property.js';
 
-import { OrderContent } from './order-content.js';
+import { acceptsCosts } from './log-version.js';
+import { contentOf, OrderContent } from './order-content.js';
+import { CostProperty, type OrderQuery } from './order-cost.js';
 
 /** Most orders in one page of `GET /orders?after=N`. */
 export const ordersPerPageMax = 1000;
@@ -9,6 +11,22 @@ export const ordersPerPageMax = 1000;
 export class OrderView extends OrderContent {
   @IntegerProperty({ example: 0 })
   number!: number;
+
+  @CostProperty()
+  cost?: number;
+}
+
+/** The order as the public API returns it: with its cost only if the query requests it. */
+export function publicOrderView(order: OrderView, { include }: OrderQuery): OrderView {
+  const { number, cost } = order;
+  return { number, ...contentOf(order), ...(include === 'cost' && cost !== undefined && { cost }) };
+}
+
+/** The order as a replica returns it: with only the fields that the caller's `Log-Version` header covers. */
+export function internalOrderView(order: OrderView, logVersionHeader: string | undefined): OrderView {
+  const { number, cost } = order;
+  const content = contentOf(order, { version: Number(logVersionHeader ?? 0) });
+  return { number, ...content, ...(acceptsCosts(logVersionHeader) && cost !== undefined && { cost }) };
 }
 
 /** `GET /orders/:number` on the public port. */

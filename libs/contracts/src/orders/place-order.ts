@@ -1,6 +1,8 @@
 import { IntegerProperty, MessageProperty } from '../validation/property.js';
 
+import { acceptsCosts } from './log-version.js';
 import { OrderContent } from './order-content.js';
+import { CostProperty, type OrderQuery } from './order-cost.js';
 
 /** `POST /orders` on the public port. */
 export class PlaceOrderBody extends OrderContent {}
@@ -12,6 +14,31 @@ export class InternalOrderBody extends PlaceOrderBody {}
 export class OrderPlacedView {
   @IntegerProperty({ description: 'numbers start at 0 and have no gaps', example: 0 })
   order_number!: number;
+
+  @CostProperty()
+  cost?: number;
+}
+
+interface Placed {
+  readonly orderNumber: number;
+  readonly cost?: number | undefined;
+}
+
+/** A placed order as the public API returns it: with its cost only if the query requests it. */
+export function publicPlacedView({ orderNumber, cost }: Placed, { include }: OrderQuery): OrderPlacedView {
+  return placedView(orderNumber, include === 'cost' ? cost : undefined);
+}
+
+/** A placed order as the leader returns it: with its cost only if the caller's `Log-Version` header covers it. */
+export function internalPlacedView(
+  { orderNumber, cost }: Placed,
+  logVersionHeader: string | undefined,
+): OrderPlacedView {
+  return placedView(orderNumber, acceptsCosts(logVersionHeader) ? cost : undefined);
+}
+
+function placedView(orderNumber: number, cost: number | undefined): OrderPlacedView {
+  return cost === undefined ? { order_number: orderNumber } : { order_number: orderNumber, cost };
 }
 
 /** `POST /orders` on the public port, answered. */

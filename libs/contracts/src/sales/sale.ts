@@ -1,3 +1,4 @@
+import { acceptsCosts } from '../orders/log-version.js';
 import { KeyedOrder } from '../orders/order-content.js';
 import { IntegerProperty, ListProperty, OneOfProperty } from '../validation/property.js';
 
@@ -10,6 +11,9 @@ export const openSalesMax = 8192;
 /** What became of an order at the catalog. */
 export const saleOutcomes = ['sold', 'insufficient_stock', 'unknown_product'] as const;
 export type SaleOutcome = (typeof saleOutcomes)[number];
+
+const CostCentsProperty = (): PropertyDecorator =>
+  IntegerProperty({ optional: true, description: 'price × quantity at the time of sale; absent unless sold' });
 
 /** `POST /tills`: the leader of this term opens its session, which closes every earlier one. A lower term than one that was seen is refused with 412. */
 export class SessionRequest {
@@ -24,6 +28,9 @@ export class OrderForSale extends KeyedOrder {}
 export class OpenSale extends OrderForSale {
   @OneOfProperty(saleOutcomes)
   outcome!: SaleOutcome;
+
+  @CostCentsProperty()
+  costCents?: number;
 }
 
 /** The session, and what the order log may still lack of the sales of earlier ones. Messages and logs call a session `till`. */
@@ -59,10 +66,27 @@ export class SalesBatch {
 export class SaleResult {
   @OneOfProperty(saleOutcomes)
   outcome!: SaleOutcome;
+
+  @CostCentsProperty()
+  costCents?: number;
 }
 
 /** The answer to a batch, one result an order. */
 export class SaleResults {
   @ListProperty(SaleResult, { countMax: salesPerBatchMax })
   results!: SaleResult[];
+}
+
+/** Open sales or sale results as the catalog returns them: with costs only if the caller's `Log-Version` header covers them. */
+export function internalSaleViews<T extends SaleResult>(
+  sales: readonly T[],
+  logVersionHeader: string | undefined,
+): T[] {
+  return acceptsCosts(logVersionHeader) ? [...sales] : sales.map(withoutCost);
+}
+
+/** A copy of the sale in the form that earlier releases use. */
+export function withoutCost<T extends SaleResult>(sale: T): T {
+  const { costCents: _costCents, ...rest } = sale;
+  return rest as T;
 }

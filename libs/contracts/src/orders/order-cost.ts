@@ -1,0 +1,16 @@
+import { OneOfProperty, PriceProperty } from '../validation/property.js';
+
+/** The query of `POST /orders` and `GET /orders/:number` on the public port. */
+export class OrderQuery {
+  @OneOfProperty(['cost'], { optional: true, description: '`cost` adds the cost of the order to the response' })
+  readonly include?: 'cost';
+}
+
+/** Declares the `cost` of a response. */
+export const CostProperty = (): PropertyDecorator =>
+  PriceProperty({
+    optional: true,
+    description:
+      'price × quantity at the time of sale; present only with `include=cost`, and only if the store recorded it',
+    example: 77.97,
+  });
