@@ -18,7 +18,7 @@ const askAgainMs = 500;
 
 /**
  * Which kinds of entries a group's log may hold. The version is raised when something new is first used, not when it is
- * installed: until then the store can go back to the release before.
+ * installed: until then the store can be rolled back.
  *
  * A member that is silent counts with what it said last, so that one dead member holds nothing up. Should it come back as an
  * earlier release, it stops at the entry that raised the version.
@@ -27,6 +27,7 @@ export class LogVersion implements OnApplicationBootstrap, OnModuleDestroy {
   private readonly logger = new Logger(LogVersion.name);
   /** What each of the other members said last; undefined: nothing since this process started. */
   private heard = new Map<string, number | undefined>();
+  private hasAsked = false;
   private refusal: string | undefined;
   private timer: NodeJS.Timeout | undefined;
   private isStopped = false;
@@ -65,6 +66,16 @@ export class LogVersion implements OnApplicationBootstrap, OnModuleDestroy {
     return lacking.length === 0 ? undefined : lacking.join(', ');
   }
 
+  /**
+   * Whether the other members know `version`, according to their latest responses. `unknown` means that no member
+   * reported an older version, but that at least one has not responded since this process started.
+   */
+  supportFor(version: number): 'all' | 'not_all' | 'unknown' {
+    const versions = [...this.heard.values()];
+    if (versions.some((known) => known !== undefined && known < version)) return 'not_all';
+    return this.hasAsked && !versions.includes(undefined) ? 'all' : 'unknown';
+  }
+
   /** For a leader that has found no obstacle. @throws what `ReplicatedLog.propose` throws */
   async raiseTo(version: number): Promise<void> {
     if (version > this.current) await this.group.log.propose({ kind: 'version', version }, { needs: version });
@@ -85,9 +96,11 @@ export class LogVersion implements OnApplicationBootstrap, OnModuleDestroy {
     this.timer = setTimeout(() => void this.watchMembers(), askAgainMs).unref();
   }
 
-  private async askMembers(): Promise<void> {
+  /** Queries the versions of the other members. Never rejects. */
+  async askMembers(): Promise<void> {
     const answers = await this.group.commandsOfOthers();
     this.heard = new Map(answers.map(({ id, commands }) => [id, commands ?? this.heard.get(id)]));
+    this.hasAsked = true;
     const old = answers.filter(({ commands = Infinity }) => commands < logVersionMin).map(({ id }) => id);
     const refusal = old.length === 0 ? undefined : describeTooOld(old.join(' and '));
     if (refusal !== undefined && refusal !== this.refusal) this.logger.error(`An upgrade cannot go on: ${refusal}.`);
@@ -111,7 +124,7 @@ export function logVersionProvider(name: string): Provider {
 /** The end of a sentence about a process that may not run beside this release. */
 export function describeTooOld(who: string): string {
   return (
-    `the release of ${who} is too old. During an upgrade, processes of the release before (5c0d30e) run beside new ones. ` +
-    'Older stores go through that release, or are stopped first (docs/upgrading.md)'
+    `the release of ${who} is too old. A rolling upgrade starts from the previous release (0bb942a). ` +
+    'Older stores go through each release in turn, or are stopped first (docs/upgrading.md)'
   );
 }

@@ -120,6 +120,6 @@ describe('a session', () => {
 
     expect(snapshot.version).toBe(2);
     expect(restored.machine.digest()).toBe(catalog.machine.digest());
-    expect((await openSession(restored)).opened.open).toEqual([{ ...order('a'), outcome: 'sold' }]);
+    expect((await openSession(restored)).opened.open).toEqual([{ ...order('a'), outcome: 'sold', costCents: 200 }]);
   });
 });

@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import { type CacheKey, CachePublisher, type Version } from '@quorumkit/cache';
 import { InjectReplicatedLog, type ReplicatedLog } from '@quorumkit/leader';
-import { logVersionMin } from '@toystore/contracts';
+import { logVersionMin, type SaleResult } from '@toystore/contracts';
 import { LogVersion } from '../../upgrade/log-version.js';
 import { productKey } from '../../products/product-key.js';
 import type { OpenSale, RecordedOutcome, SalesCommand, StockCommand, StockResult } from '../stock/stock-command.js';
@@ -19,7 +19,13 @@ export type OpenedSession =
   | { readonly kind: 'fenced'; readonly term: number };
 
 export type TakenSales =
-  | { readonly kind: 'sold'; readonly outcomes: readonly RecordedOutcome[]; readonly version: Version }
+  | {
+      readonly kind: 'sold';
+      readonly outcomes: readonly RecordedOutcome[];
+      /** The same outcomes, each with its cost. */
+      readonly results: readonly SaleResult[];
+      readonly version: Version;
+    }
   | { readonly kind: 'closed' }
   | { readonly kind: 'fenced'; readonly term: number };
 

@@ -1,11 +1,16 @@
+import { type SaleResult, withoutCost } from '@toystore/contracts';
 import type { OpenSale, RecordedOutcome } from './stock-command.js';
 
 /** The session as a snapshot keeps it. Logs and messages call its number `till`. */
 export interface SessionContents {
   readonly till: number;
   readonly recordedThrough: number;
+  /** Without costs: earlier releases restore these sales verbatim and send them to leaders that reject unknown fields. */
   readonly open: readonly OpenSale[];
 }
+
+/** The cost of each open sale in cents, or null for a sale without one. */
+export type OpenCosts = readonly (number | null)[];
 
 /**
  * The sessions in which the leader of the order group sells to orders that its log does not have yet. Sales are numbered
@@ -47,6 +52,14 @@ export class SalesSessions {
     return this.sales[number - this.recordedThrough - 1]?.outcome;
   }
 
+  /** The result that a repeated batch receives for this sale. Undefined: not sold yet. */
+  resultOf(number: number): SaleResult | undefined {
+    const outcome = this.outcomeOf(number);
+    if (outcome === undefined) return undefined;
+    const costCents = this.sales[number - this.recordedThrough - 1]?.costCents;
+    return costCents === undefined ? { outcome } : { outcome, costCents };
+  }
+
   /** The next sale. */
   record(sale: OpenSale): void {
     this.sales.push(sale);
@@ -61,12 +74,23 @@ export class SalesSessions {
 
   contents(): SessionContents | undefined {
     if (!this.wasOpened) return undefined;
-    return { till: this.session, recordedThrough: this.recordedThrough, open: [...this.sales] };
+    return { till: this.session, recordedThrough: this.recordedThrough, open: this.sales.map(withoutCost) };
   }
 
-  restore({ till, recordedThrough, open }: SessionContents = { till: 0, recordedThrough: 0, open: [] }): void {
+  /** What `contents` leaves out. */
+  openCosts(): OpenCosts {
+    return this.sales.map(({ costCents }) => costCents ?? null);
+  }
+
+  restore(
+    { till, recordedThrough, open }: SessionContents = { till: 0, recordedThrough: 0, open: [] },
+    costs: OpenCosts = [],
+  ): void {
     this.session = till;
     this.recordedThrough = recordedThrough;
-    this.sales = [...open];
+    this.sales = open.map((sale, offset) => {
+      const costCents = costs[offset] ?? undefined;
+      return costCents === undefined ? sale : { ...sale, costCents };
+    });
   }
 }

@@ -1,4 +1,4 @@
-import type { KeyedOrder } from '@toystore/contracts';
+import type { KeyedOrder, SaleResult } from '@toystore/contracts';
 import type { VersionCommand } from '../../upgrade/log-version.js';
 import type { ImportPlan } from './plan-import.js';
 
@@ -62,6 +62,8 @@ export interface SalesCommand {
 /** An order that the catalog answered, and what became of it. */
 export interface OpenSale extends KeyedOrder {
   readonly outcome: RecordedOutcome;
+  /** Price × quantity at the time of sale. Absent unless sold, and after a restore from an earlier release's snapshot. */
+  readonly costCents?: number;
 }
 
 /** Fills each of these products up to `level`, if it is out of stock when the command is applied. */
@@ -99,7 +101,8 @@ export type StockResult =
   | { readonly kind: 'debited'; readonly answers: readonly DebitAnswer[] }
   /** `open`: what the order log may lack, numbered from `first`. */
   | { readonly kind: 'till'; readonly till: number; readonly first: number; readonly open: readonly OpenSale[] }
-  | { readonly kind: 'sold'; readonly outcomes: readonly RecordedOutcome[] }
+  /** `results` has the same outcomes, each with its cost. */
+  | { readonly kind: 'sold'; readonly outcomes: readonly RecordedOutcome[]; readonly results: readonly SaleResult[] }
   /** A later session was opened: nothing was executed. */
   | { readonly kind: 'closed' }
   /** A leader of the later `term` has been here: nothing was executed. */

@@ -1,4 +1,4 @@
-import { addToSoldDigest, emptySoldDigest } from '@toystore/contracts';
+import { addToSoldDigest, emptySoldDigest, type SaleResult } from '@toystore/contracts';
 import { type ImportPlan, planImport } from './plan-import.js';
 import { SimilarNames } from './similar-names.js';
 import { DebitMemory, type DebitRecord } from './debit-memory.js';
@@ -9,7 +9,6 @@ import type {
   DebitCommand,
   ImportCommand,
   InitialProduct,
-  RecordedOutcome,
   RestockCommand,
   SalesCommand,
   StockDebit,
@@ -17,7 +16,7 @@ import type {
   StockResult,
   SessionCommand,
 } from './stock-command.js';
-import { SalesSessions, type SessionContents } from './sales-sessions.js';
+import { type OpenCosts, SalesSessions, type SessionContents } from './sales-sessions.js';
 
 type ImportResult =
   { readonly kind: 'imported'; readonly plan: ImportPlan } | { readonly kind: 'too_many'; readonly count: number };
@@ -37,6 +36,8 @@ export interface StockSnapshot {
   /** Missing until it is recorded, and in snapshots from before it was. */
   readonly longestLeaseMs?: number;
   readonly till?: SessionContents;
+  /** The costs of `till.open`, in a field that earlier releases ignore. */
+  readonly openCosts?: OpenCosts;
 }
 
 /**
@@ -168,7 +169,7 @@ export class StockLedger {
       products: this.list(),
       debits: this.debits.values(),
       ...(this.longestLease !== undefined && { longestLeaseMs: this.longestLease }),
-      ...(till && { till }),
+      ...(till && { till, openCosts: this.sessions.openCosts() }),
     };
   }
 
@@ -187,7 +188,7 @@ export class StockLedger {
     this.similarNames.clear();
     for (const product of stored.products) this.add(checked(product));
     this.debits.restore(stored.settledThrough, stored.debits);
-    this.sessions.restore(stored.till);
+    this.sessions.restore(stored.till, stored.openCosts);
   }
 
   private load(products: readonly InitialProduct[]): boolean {
@@ -231,16 +232,17 @@ export class StockLedger {
     if (term < this.highestTerm) return { kind: 'fenced', term: this.highestTerm };
     if (!this.sessions.takes({ till, first })) return { kind: 'closed' };
     this.sessions.forgetThrough(recordedThrough);
-    const outcomes = orders.map((order, offset): RecordedOutcome => {
+    const results = orders.map((order, offset): SaleResult => {
       const number = first + offset;
-      const known = this.sessions.outcomeOf(number);
+      const known = this.sessions.resultOf(number);
       if (known !== undefined) return known;
       // Minus the number: no intent has such an id.
-      const { outcome } = this.execute({ intent: -number, name: order.name, quantity: order.quantity });
-      this.sessions.record({ ...order, outcome });
-      return outcome;
+      const { outcome, costCents } = this.execute({ intent: -number, name: order.name, quantity: order.quantity });
+      const result = outcome === 'sold' ? { outcome, costCents } : { outcome };
+      this.sessions.record({ ...order, ...result });
+      return result;
     });
-    return { kind: 'sold', outcomes };
+    return { kind: 'sold', outcomes: results.map(({ outcome }) => outcome), results };
   }
 
   private executeOnce(debit: StockDebit): DebitAnswer {

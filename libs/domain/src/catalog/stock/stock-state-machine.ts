@@ -32,8 +32,12 @@ export class StockStateMachine implements StateMachine<StockCommand, StockResult
     this.changes.next();
   }
 
-  /** A digest of the whole state, which is small and asked for rarely. */
+  /**
+   * A digest of the state, which is small and rarely requested. It excludes costs, because catalogs of earlier releases
+   * compare their digests with this one.
+   */
   digest(): string {
-    return createHash('sha256').update(JSON.stringify(this.ledger.snapshot())).digest('hex').slice(0, 16);
+    const { openCosts: _openCosts, ...state } = this.ledger.snapshot();
+    return createHash('sha256').update(JSON.stringify(state)).digest('hex').slice(0, 16);
   }
 }

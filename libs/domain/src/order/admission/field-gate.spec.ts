@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { orderQuantityMax, priceCentsMax } from '@toystore/contracts';
 import { FakeCatalog } from '../testing/fake-catalog.js';
 import { ScriptedGroup, type ScriptedReplica } from '../testing/scripted-group.js';
 import { shop, until } from '../testing/shopper.js';
@@ -97,10 +98,13 @@ describe('an order with a note', () => {
   });
 
   it('fits into the log among a thousand of the longest', async () => {
+    catalog.stock.set('🧸'.repeat(64), 1_024 * orderQuantityMax);
+    catalog.prices.set('🧸'.repeat(64), priceCentsMax);
     await group.elect(one);
     const longest = (count: number) => ({
       ...noted(`"${count}${'\\"'.repeat(251)}"`, '🎁'.repeat(200)),
       name: '🧸'.repeat(64),
+      quantity: orderQuantityMax,
     });
 
     await Promise.all(Array.from({ length: 1_024 }, (_, count) => place(longest(count))));

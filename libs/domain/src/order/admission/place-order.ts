@@ -77,7 +77,7 @@ export class PlaceOrder {
     const { order, known } = this.lookUp(asked);
     switch (known.kind) {
       case 'finished':
-        return resultOf(known.settlement, order, { replayed: true });
+        return this.resultOf(known.settlement, order, { replayed: true });
       case 'conflict':
         return keyReused;
       case 'open':
@@ -129,7 +129,7 @@ export class PlaceOrder {
     const taken = sales.take(order);
     if (taken === undefined) return keyReused;
     const settlement = await waiters.waitForNew({ ...order, deadline });
-    if (settlement !== undefined) return resultOf(settlement, order, { replayed: false });
+    if (settlement !== undefined) return this.resultOf(settlement, order, { replayed: false });
     if (!sales.withdraw(taken)) return outcomeUnknown('the order may have been sold, and is not in the log yet');
     if (!leadership.isServing) return leadership.notLeader();
     return unavailable(
@@ -151,12 +151,14 @@ export class PlaceOrder {
     const settlement = await this.ports.waiters.wait({ ...order, deadline });
     return settlement === undefined
       ? outcomeUnknown('the order is recorded, and the catalog has not been heard on it in time')
-      : resultOf(settlement, order, { replayed: false });
+      : this.resultOf(settlement, order, { replayed: false });
   }
-}
 
-function resultOf(settlement: Settlement, order: OrderContent, { replayed }: { replayed: boolean }): PlaceOrderResult {
-  return settlement.kind === 'placed'
-    ? { kind: 'placed', orderNumber: settlement.number, replayed, version: settlement.version }
-    : notSold(settlement.reason, order);
+  /** The cost comes from the ledger, so the first response and every replay have the same one. */
+  private resultOf(settlement: Settlement, order: OrderContent, { replayed }: { replayed: boolean }): PlaceOrderResult {
+    if (settlement.kind !== 'placed') return notSold(settlement.reason, order);
+    const { number, version } = settlement;
+    const cost = this.ports.machine.ledger.findOrder(number)?.cost;
+    return { kind: 'placed', orderNumber: number, replayed, version, ...(cost !== undefined && { cost }) };
+  }
 }

@@ -19,7 +19,7 @@ describe('orders pending', () => {
     const asked = orders.batch(2);
     orders.add(order('d'));
     const again = orders.batch(9);
-    orders.answered(['sold', 'insufficient_stock']);
+    orders.answered([{ outcome: 'sold' }, { outcome: 'insufficient_stock' }]);
 
     expect([asked.first, keysOf(asked)]).toEqual([1, ['a', 'b']]);
     expect([again.first, keysOf(again)]).toEqual([1, ['a', 'b']]);
@@ -30,7 +30,7 @@ describe('orders pending', () => {
   it('stay sold until the log has them', () => {
     const orders = pending('a', 'b', 'c');
     orders.batch(9);
-    orders.answered(['sold', 'sold', 'sold']);
+    orders.answered([{ outcome: 'sold' }, { outcome: 'sold' }, { outcome: 'sold' }]);
 
     orders.recordedThrough(2);
     orders.recordedThrough(1);

@@ -1,5 +1,5 @@
-import { type KeyedOrder, keyedOrderOf } from '@toystore/contracts';
-import type { DebitOutcome, RecordedSale } from '../ledger/order-command.js';
+import { type KeyedOrder, keyedOrderOf, type SaleResult } from '@toystore/contracts';
+import type { RecordedSale } from '../ledger/order-command.js';
 
 /** An order between its arrival and its place in the log. */
 export interface PendingOrder extends KeyedOrder {
@@ -125,12 +125,13 @@ export class PendingOrders {
   }
 
   /** The catalog has answered the batch. */
-  answered(outcomes: readonly DebitOutcome[]): void {
+  answered(results: readonly SaleResult[]): void {
     this.asked.forEach((order, offset) => {
-      const outcome = outcomes[offset];
-      if (outcome === undefined) throw new RangeError(`the catalog gave no outcome for order ${offset} of a batch`);
+      const result = results[offset];
+      if (result === undefined) throw new RangeError(`the catalog gave no outcome for order ${offset} of a batch`);
       order.stage = 'sold';
-      this.sold.push({ ...keyedOrderOf(order), outcome });
+      const { outcome, costCents } = result;
+      this.sold.push({ ...keyedOrderOf(order), outcome, ...(costCents !== undefined && { costCents }) });
     });
     this.next += this.asked.length;
     this.asked = [];

@@ -7,12 +7,14 @@ import {
   type SessionView,
   UnexpectedAnswerError,
   unreachable,
+  withoutCost,
 } from '@toystore/contracts';
 import { BatchSpans } from '../../tracing/batch-spans.js';
 import { describeTooOld, type LogVersion } from '../../upgrade/log-version.js';
 import { pause } from './pause.js';
 import type { CatalogCall, LeaderTerm } from './leader-term.js';
 import { Condition } from './condition.js';
+import { CostGate } from './cost-gate.js';
 import { type PendingOrder, PendingOrders } from './pending-orders.js';
 import { SalesHold } from './sales-hold.js';
 
@@ -48,6 +50,7 @@ export class SalesBatcher {
   /** The session is open, or will not be soon. */
   private readonly opening = new Condition();
   private readonly salesHold = new SalesHold(() => this.work.notify());
+  private readonly costs: CostGate;
   private session: number | undefined;
   /** The catalog's version after the last sale. */
   private version: string | undefined;
@@ -58,6 +61,7 @@ export class SalesBatcher {
     private readonly term: LeaderTerm,
     private readonly ports: SalesBatcherPorts,
   ) {
+    this.costs = new CostGate(term.ports.ledger, ports.logVersion);
     term.signal.addEventListener('abort', () => this.end(), { once: true });
   }
 
@@ -221,7 +225,7 @@ export class SalesBatcher {
     switch (reply.kind) {
       case 'results':
         this.version = reply.version;
-        this.pending.answered(reply.results.map(({ outcome }) => outcome));
+        this.pending.answered(reply.results);
         void this.record();
         return true;
       case 'till_closed':
@@ -265,8 +269,10 @@ export class SalesBatcher {
     this.isRecording = true;
     while (this.pending.soldCount > 0 && !this.term.isOver) {
       const { first, items } = this.pending.unrecorded(this.term.ports.options.batchMax);
+      const hasCosts = this.costs.isOpen || (await this.costs.tryToOpen());
+      const sales = hasCosts ? items : items.map(withoutCost);
       await this.spans.around('record', items, () =>
-        this.term.commit({ kind: 'sales', first, sales: items, version: this.version }, `${items.length} sales`),
+        this.term.commit({ kind: 'sales', first, sales, version: this.version }, `${items.length} sales`),
       );
       this.pending.recordedThrough(this.term.ports.ledger.salesThrough ?? 0);
       this.work.notify();

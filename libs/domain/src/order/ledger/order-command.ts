@@ -38,6 +38,8 @@ export interface SalesCommand {
 
 export interface RecordedSale extends KeyedOrder {
   readonly outcome: DebitOutcome;
+  /** Price × quantity at the time of sale. Earlier releases ignore it, so it does not raise the log version. */
+  readonly costCents?: number;
 }
 
 export type RefusalReason = 'insufficient_stock' | 'unknown_product';

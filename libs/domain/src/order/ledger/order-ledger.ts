@@ -12,6 +12,7 @@ import type {
   OrderCommand,
   OrderCommandResult,
   OrderEntry,
+  RecordedSale,
   SalesCommand,
   Settlement,
 } from './order-command.js';
@@ -42,6 +43,9 @@ interface Answered {
   readonly time: number;
   readonly version: string | undefined;
 }
+
+/** An order whose outcome is being applied. Only a recorded sale can have a cost. */
+type EndingOrder = OpenIntent & Pick<RecordedSale, 'costCents'>;
 
 /** One order that ended with this entry. */
 export interface SettledIntent {
@@ -147,6 +151,11 @@ export class OrderLedger {
     return this.orders.hasOptionalContent;
   }
 
+  /** Whether any placed order has a cost. */
+  get hasCosts(): boolean {
+    return this.orders.hasCosts;
+  }
+
   /** Of orders that ended, for as long as they are remembered. */
   get keyCount(): number {
     return this.keys.size;
@@ -174,7 +183,7 @@ export class OrderLedger {
     return this.soldDigestValue;
   }
 
-  /** Over everything that was applied: equal states have equal hashes. */
+  /** Over everything that was applied except costs, which earlier releases ignore. Equal states have equal hashes. */
   get hash(): string {
     return this.stateHash.hex;
   }
@@ -262,7 +271,7 @@ export class OrderLedger {
     return settled;
   }
 
-  private end(order: OpenIntent, outcome: DebitOutcome, { time, version }: Answered): SettledIntent {
+  private end(order: EndingOrder, outcome: DebitOutcome, { time, version }: Answered): SettledIntent {
     const { intent, key, fingerprint } = order;
     const settlement = this.settlementOf(order, outcome, version);
     const record = { key, fingerprint, settlement, finishedAt: time };
@@ -271,7 +280,7 @@ export class OrderLedger {
     return { intent, key, settlement };
   }
 
-  private settlementOf(order: OpenIntent, result: DebitOutcome, version: string | undefined): Settlement {
+  private settlementOf(order: EndingOrder, result: DebitOutcome, version: string | undefined): Settlement {
     switch (result) {
       case 'sold': {
         const number = this.orders.place(order);

@@ -1,11 +1,14 @@
-import { optionalContentOf, type OrderContent } from '@toystore/contracts';
+import { optionalContentOf, type OrderContent, toDecimal } from '@toystore/contracts';
 import { OptionalContents } from './optional-contents.js';
 import { OrderBlock, ordersPerBlock } from './order-block.js';
 import type { BlockBytes } from './stored-block.js';
+import { type StoredPrices, UnitPrices } from './unit-prices.js';
 
 /** An order as every replica knows it. */
 export interface PlacedOrder extends OrderContent {
   readonly number: number;
+  /** Price × quantity at the time of sale, as a decimal number. Absent if it was not recorded. Not part of the hash. */
+  readonly cost?: number;
 }
 
 /** Everything that makes up `PlacedOrders`. */
@@ -15,6 +18,8 @@ export interface PlacedContents<Block> {
   readonly blocks: readonly Block[];
   /** Missing while no order has an optional field. */
   readonly optional?: readonly Block[] | undefined;
+  /** Missing while no order has a cost. Earlier releases ignore this field, and drop it with their next snapshot. */
+  readonly prices?: StoredPrices;
 }
 
 /** All placed orders by number, from 0, without gaps: the number is the position. */
@@ -26,6 +31,11 @@ export class PlacedOrders {
   /** Units sold of the product at each position in `names`. */
   private sold: number[] = [];
   private optional = new OptionalContents();
+  private prices = new UnitPrices();
+
+  get hasCosts(): boolean {
+    return !this.prices.isEmpty;
+  }
 
   get hasOptionalContent(): boolean {
     return !this.optional.isEmpty;
@@ -37,14 +47,17 @@ export class PlacedOrders {
   }
 
   /** Appends an order and returns its number. */
-  place(order: OrderContent): number {
-    const { name, quantity } = order;
+  place(order: OrderContent & { readonly costCents?: number }): number {
+    const { name, quantity, costCents } = order;
     const number = this.count;
     const position = this.positionOf(name);
     this.blockWithRoom().append({ name: position, quantity });
     this.sold[position] = (this.sold[position] ?? 0) + quantity;
     const optional = optionalContentOf(order);
     if (optional !== undefined) this.optional.append(number, optional);
+    // A cost that no unit price reproduces exactly is dropped rather than rounded.
+    const hasUnitPrice = costCents !== undefined && costCents % quantity === 0;
+    this.prices.append(name, number, hasUnitPrice ? costCents / quantity : null);
     return number;
   }
 
@@ -52,8 +65,11 @@ export class PlacedOrders {
     const block = this.blocks[Math.floor(number / ordersPerBlock)];
     const position = number % ordersPerBlock;
     if (block === undefined || position >= block.count || !Number.isInteger(number)) return undefined;
-    const { name, quantity } = block.at(position);
-    return { number, name: this.names[name] as string, quantity, ...this.optional.find(number) };
+    const { name: product, quantity } = block.at(position);
+    const name = this.names[product] as string;
+    const order = { number, name, quantity, ...this.optional.find(number) };
+    const priceCents = this.prices.find(name, number);
+    return priceCents === undefined ? order : { ...order, cost: toDecimal(priceCents * quantity) };
   }
 
   /** The orders from `first` on, at most `countMax` of them. */
@@ -80,6 +96,7 @@ export class PlacedOrders {
       sold: this.sold,
       blocks: this.blocks.map((block) => block.written()),
       ...(this.hasOptionalContent && { optional: this.optional.written() }),
+      ...(this.hasCosts && { prices: this.prices.stored() }),
     };
   }
 
@@ -87,7 +104,8 @@ export class PlacedOrders {
     this.replaceBy({ names: [], sold: [], blocks: [] });
   }
 
-  replaceBy({ names, sold, blocks, optional }: PlacedContents<Buffer>): void {
+  replaceBy({ names, sold, blocks, optional, prices }: PlacedContents<Buffer>): void {
+    this.prices = new UnitPrices(prices);
     this.optional = new OptionalContents(optional);
     this.names = [...names];
     this.positions = new Map(names.map((name, position) => [name, position]));

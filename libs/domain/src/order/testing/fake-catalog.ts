@@ -54,6 +54,8 @@ export class FakeCatalog {
   at: (point: CatalogPoint, batch: Batch) => CatalogFate | Promise<CatalogFate> = () => 'go on';
 
   readonly stock = new Map<string, number>();
+  /** Unit prices in cents. A product without one is sold without a cost, as a catalog of an earlier release sells it. */
+  readonly prices = new Map<string, number>();
   /** Executions for each intent: more than one is the error that everything here is about. */
   readonly executions = new Map<number, number>();
   soldDigest = emptySoldDigest;
@@ -109,11 +111,13 @@ export class FakeCatalog {
       return { kind: 'answer', status: 409, json: { type: 'urn:toystore:problem:conflict' } };
     this.sessions.forgetThrough(recordedThrough);
     const results = orders.map((order, offset) => {
-      const known = this.sessions.outcomeOf(first + offset);
-      if (known !== undefined) return { outcome: known };
+      const known = this.sessions.resultOf(first + offset);
+      if (known !== undefined) return known;
       const outcome = this.execute({ intent: -(first + offset), name: order.name, quantity: order.quantity });
-      this.sessions.record({ ...order, outcome });
-      return { outcome };
+      const priceCents = outcome === 'sold' ? this.prices.get(order.name) : undefined;
+      const result = priceCents === undefined ? { outcome } : { outcome, costCents: priceCents * order.quantity };
+      this.sessions.record({ ...order, ...result });
+      return result;
     });
     return { kind: 'answer', status: 200, json: { results } };
   }

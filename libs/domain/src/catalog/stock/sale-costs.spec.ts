@@ -1,0 +1,66 @@
+import { createHash } from 'node:crypto';
+import { describe, expect, it } from '@jest/globals';
+import type { StockCommand, StockResult } from './stock-command.js';
+import { StockStateMachine } from './stock-state-machine.js';
+
+const sold = { key: 'a', fingerprint: '0', name: 'tux', quantity: 3 };
+const rejected = { key: 'b', fingerprint: '1', name: 'tux', quantity: 99 };
+const batch: StockCommand = { kind: 'sales', term: 1, till: 2, first: 1, recordedThrough: 0, orders: [rejected, sold] };
+
+function apply(machine: StockStateMachine, command: StockCommand): StockResult {
+  return machine.apply({ index: machine.ledger.sequence + 1, term: 1, time: 0, command });
+}
+
+/** A catalog with two open sales, after which the price has changed. */
+function catalogWithOpenSales(): StockStateMachine {
+  const machine = new StockStateMachine();
+  apply(machine, { kind: 'load', products: [{ name: 'tux', quantity: 10, priceCents: 2_599 }] });
+  apply(machine, { kind: 'till', term: 1 });
+  apply(machine, batch);
+  apply(machine, { kind: 'import', products: [{ name: 'tux', quantity: 10, priceCents: 1 }], productsMax: 9 });
+  return machine;
+}
+
+function restored(snapshot: string): StockStateMachine {
+  const machine = new StockStateMachine();
+  machine.restore(JSON.parse(snapshot));
+  return machine;
+}
+
+/** The snapshot as a release without costs writes it. */
+const earlierSnapshotOf = (machine: StockStateMachine): string =>
+  JSON.stringify({ ...machine.ledger.snapshot(), openCosts: undefined });
+
+describe('the cost of an open sale', () => {
+  it('is the same for a repeated batch after a price change', () => {
+    expect(apply(catalogWithOpenSales(), batch)).toEqual({
+      kind: 'sold',
+      outcomes: ['insufficient_stock', 'sold'],
+      results: [{ outcome: 'insufficient_stock' }, { outcome: 'sold', costCents: 7_797 }],
+    });
+  });
+
+  it('reaches the next leader through a snapshot', () => {
+    const machine = restored(JSON.stringify(catalogWithOpenSales().snapshot()));
+
+    expect(apply(machine, { kind: 'till', term: 2 })).toHaveProperty('open', [
+      { ...rejected, outcome: 'insufficient_stock' },
+      { ...sold, outcome: 'sold', costCents: 7_797 },
+    ]);
+  });
+
+  it('is absent, and not computed from the new price, after a snapshot of an earlier release', () => {
+    const machine = restored(earlierSnapshotOf(catalogWithOpenSales()));
+
+    expect(apply(machine, batch)).toHaveProperty('results', [{ outcome: 'insufficient_stock' }, { outcome: 'sold' }]);
+  });
+
+  it('is in neither the digest nor any part of the snapshot that earlier releases read', () => {
+    const machine = catalogWithOpenSales();
+
+    const earlier = earlierSnapshotOf(machine);
+
+    expect(earlier).not.toMatch(/cost/i);
+    expect(machine.digest()).toBe(createHash('sha256').update(earlier).digest('hex').slice(0, 16));
+  });
+});

@@ -1,0 +1,117 @@
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { logVersionMin, type OrderRequest } from '@toystore/contracts';
+import { FakeCatalog } from '../testing/fake-catalog.js';
+import { ScriptedGroup, type ScriptedReplica } from '../testing/scripted-group.js';
+import { shop } from '../testing/shopper.js';
+
+const previousVersion = 3;
+
+let catalog: FakeCatalog;
+let group: ScriptedGroup;
+let one: ScriptedReplica;
+let two: ScriptedReplica;
+
+beforeEach(() => {
+  catalog = new FakeCatalog({ tux: 5_000 });
+  catalog.prices.set('tux', 2_599);
+  group = new ScriptedGroup(catalog);
+  [one, two] = [group.addReplica('order-1'), group.addReplica('order-2')];
+});
+afterEach(() => group.end());
+
+const order = (key: string): OrderRequest => ({ key, name: 'tux', quantity: 3 });
+
+async function costOf(key: string): Promise<number | undefined> {
+  const result = await shop(group, order(key));
+  if (result.kind !== 'placed') throw new Error(result.detail);
+  return result.cost;
+}
+
+describe('the cost of an order', () => {
+  it('is recorded from the first order of a new store, without raising the log version', async () => {
+    await group.elect(one);
+
+    expect(await costOf('a')).toBe(77.97);
+
+    expect([group.commandsNeeded, catalog.logVersion]).toEqual([logVersionMin, logVersionMin]);
+  });
+
+  it('is the same on a replay after a price change, at a leader that was restored from a snapshot', async () => {
+    await group.elect(one);
+    await costOf('a');
+    catalog.prices.set('tux', 10);
+    await costOf('b');
+
+    two.installSnapshotOf(one);
+    await group.elect(two);
+
+    expect(await shop(group, order('a'))).toMatchObject({ replayed: true, cost: 77.97 });
+    expect(await shop(group, order('b'))).toMatchObject({ replayed: true, cost: 0.3 });
+  });
+
+  it('has the price of the sale when the leader dies before it records the sale', async () => {
+    await group.elect(one);
+    catalog.at = async (point, batch) => {
+      if (point !== 'debit.recorded' || !('orders' in batch) || !one.isAlive) return 'go on';
+      catalog.prices.set('tux', 10);
+      group.crash(one);
+      await group.elect(two);
+      return 'break';
+    };
+
+    expect(await costOf('a')).toBe(77.97);
+
+    expect([one.isAlive, two.machine.ledger.orderCount]).toEqual([false, 1]);
+  });
+});
+
+describe('the leader', () => {
+  it('records no costs while a member runs the previous release', async () => {
+    two.knownVersion = previousVersion;
+    await group.elect(one);
+
+    expect([await costOf('a'), await costOf('b')]).toEqual([undefined, undefined]);
+
+    expect(JSON.stringify(group.entries)).not.toContain('cost');
+  });
+
+  it('records costs from the first order after the last member was upgraded, and none for earlier orders', async () => {
+    two.knownVersion = previousVersion;
+    await group.elect(one);
+    await costOf('old');
+    await group.elect(one);
+
+    two.knownVersion = one.knownVersion;
+
+    expect([await costOf('new'), await costOf('old')]).toEqual([77.97, undefined]);
+  });
+
+  it('records costs in a new store whose other member has never responded', async () => {
+    group.crash(two);
+    await group.elect(one);
+
+    expect([await costOf('a'), await costOf('b')]).toEqual([77.97, 77.97]);
+  });
+
+  it('records no costs in a store with old orders while a member has never responded', async () => {
+    group.crash(two);
+    catalog.prices.clear();
+    await group.elect(one);
+    await costOf('old');
+
+    catalog.prices.set('tux', 2_599);
+
+    expect(await costOf('new')).toBeUndefined();
+  });
+
+  it('does not wait for the version of a member that never responds', async () => {
+    two.knownVersion = previousVersion;
+    await group.elect(one);
+    await shop(group, order('a'));
+    await group.elect(one);
+
+    one.logVersion.askMembers = () => new Promise(() => undefined);
+
+    expect(await shop(group, order('b'))).toMatchObject({ kind: 'placed', orderNumber: 1 });
+  });
+});

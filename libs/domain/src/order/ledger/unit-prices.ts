@@ -1,0 +1,45 @@
+/** From order `first` until the next run, a product sold for `priceCents` each. Null: the price was not recorded. */
+type PriceRun = readonly [first: number, priceCents: number | null];
+
+/** The runs of each product that has any, as a snapshot stores them. */
+export type StoredPrices = readonly (readonly [name: string, runs: readonly PriceRun[]])[];
+
+/**
+ * The unit price of every order, run-length encoded per product. Memory grows with the number of price changes, not
+ * with the number of orders.
+ */
+export class UnitPrices {
+  private readonly runsByProduct: Map<string, PriceRun[]>;
+
+  constructor(stored: StoredPrices = []) {
+    this.runsByProduct = new Map(stored.map(([name, runs]) => [name, [...runs]]));
+  }
+
+  get isEmpty(): boolean {
+    return this.runsByProduct.size === 0;
+  }
+
+  /** Must be called for every order in ascending order. An order without a price ends the product's current run. */
+  append(name: string, number: number, priceCents: number | null): void {
+    const runs = this.runsByProduct.get(name);
+    if (priceCents === (runs?.at(-1)?.[1] ?? null)) return;
+    if (runs === undefined) this.runsByProduct.set(name, [[number, priceCents]]);
+    else runs.push([number, priceCents]);
+  }
+
+  /** The unit price of order `number`, which must be an order of the product `name`. */
+  find(name: string, number: number): number | undefined {
+    const runs = this.runsByProduct.get(name) ?? [];
+    let [low, high] = [0, runs.length];
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if ((runs[middle] as PriceRun)[0] <= number) low = middle + 1;
+      else high = middle;
+    }
+    return runs[low - 1]?.[1] ?? undefined;
+  }
+
+  stored(): StoredPrices {
+    return [...this.runsByProduct].map(([name, runs]) => [name, [...runs]]);
+  }
+}
