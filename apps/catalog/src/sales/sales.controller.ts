@@ -1,8 +1,9 @@
-import { Body, Controller, HttpCode, Post, Res } from '@nestjs/common';
+import { Body, Controller, Headers, HttpCode, Post, Res } from '@nestjs/common';
 import { formatMinimumVersion } from '@quorumkit/cache';
 import {
   catalogRoutes,
   headerNames,
+  internalSaleViews,
   LogVersionRequest,
   type SaleResults,
   SalesBatch,
@@ -19,18 +20,26 @@ export class SalesController {
 
   @Post(catalogRoutes.sessions)
   @HttpCode(200)
-  async open(@Body() { term }: SessionRequest, @Res({ passthrough: true }) reply: FastifyReply): Promise<SessionView> {
+  async open(
+    @Body() { term }: SessionRequest,
+    @Headers(headerNames.logVersion) rawVersion: string | undefined,
+    @Res({ passthrough: true }) reply: FastifyReply,
+  ): Promise<SessionView> {
     const { till, first, open, version } = await this.sales.openSession(term);
     void reply.header(headerNames.minCatalogSeq, formatMinimumVersion(version));
-    return { till, first, open: [...open] };
+    return { till, first, open: internalSaleViews(open, rawVersion) };
   }
 
   @Post(catalogRoutes.sales)
   @HttpCode(200)
-  async sell(@Body() batch: SalesBatch, @Res({ passthrough: true }) reply: FastifyReply): Promise<SaleResults> {
-    const { outcomes, version } = await this.sales.sell(batch);
+  async sell(
+    @Body() batch: SalesBatch,
+    @Headers(headerNames.logVersion) rawVersion: string | undefined,
+    @Res({ passthrough: true }) reply: FastifyReply,
+  ): Promise<SaleResults> {
+    const { results, version } = await this.sales.sell(batch);
     void reply.header(headerNames.minCatalogSeq, formatMinimumVersion(version));
-    return { results: outcomes.map((outcome) => ({ outcome })) };
+    return { results: internalSaleViews(results, rawVersion) };
   }
 
   /** Called before the first order with a field that earlier releases do not know. */

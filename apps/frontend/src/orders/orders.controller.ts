@@ -1,16 +1,18 @@
 import { randomUUID } from 'node:crypto';
-import { Body, Controller, Get, Headers, HttpCode, Param, Post, Req, Res } from '@nestjs/common';
+import { Body, Controller, Get, Headers, HttpCode, Param, Post, Query, Req, Res } from '@nestjs/common';
 import { ApiHeader, ApiOkResponse, ApiOperation, ApiParam, ApiTags } from '@nestjs/swagger';
 import {
-  contentOf,
   describeKeyProblem,
   headerNames,
   idempotencyKeySchema,
   OrderAnswer,
   type OrderNumber,
   OrderPlacedAnswer,
+  OrderQuery,
   parseIdempotencyKey,
   PlaceOrderBody,
+  publicOrderView,
+  publicPlacedView,
   writePlacedHeaders,
 } from '@toystore/contracts';
 import { annotateRequest, ProblemError } from '@toystore/service';
@@ -57,6 +59,7 @@ export class OrdersController {
   async place(
     @Body() order: PlaceOrderBody,
     @Headers(headerNames.idempotencyKey) rawKey: string | undefined,
+    @Query() query: OrderQuery,
     @Req() request: FastifyRequest,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<OrderPlacedAnswer> {
@@ -65,7 +68,7 @@ export class OrdersController {
       throw new ProblemError('invalid-idempotency-key', `${describeKeyProblem(rawKey)} Nothing was placed.`);
     const placed = await this.orders.place({ ...order, key }, (facts) => annotateRequest(request, facts));
     void reply.headers({ [headerNames.idempotencyKey]: key, ...writePlacedHeaders(placed) });
-    return { data: { order_number: placed.orderNumber } };
+    return { data: publicPlacedView(placed, query) };
   }
 
   @Get(':number')
@@ -77,9 +80,13 @@ export class OrdersController {
   })
   @ApiOkResponse({ type: OrderAnswer })
   @ApiProblems('order-not-found', 'overloaded', 'bad-gateway', 'no-leader')
-  async find(@Param() params: OrderParams, @Req() request: FastifyRequest): Promise<OrderAnswer> {
+  async find(
+    @Param() params: OrderParams,
+    @Query() query: OrderQuery,
+    @Req() request: FastifyRequest,
+  ): Promise<OrderAnswer> {
     const number = Number(params.number) as OrderNumber;
     const order = await this.orders.find(number, (facts) => annotateRequest(request, facts));
-    return { data: { number: order.number, ...contentOf(order) } };
+    return { data: publicOrderView(order, query) };
   }
 }

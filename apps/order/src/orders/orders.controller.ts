@@ -1,9 +1,10 @@
 import { Body, Controller, Get, Headers, HttpCode, Param, Post, Query, Res } from '@nestjs/common';
 import {
-  contentOf,
   describeKeyProblem,
   headerNames,
   InternalOrderBody,
+  internalOrderView,
+  internalPlacedView,
   type OrderPlacedView,
   orderRoutes,
   OrdersPage,
@@ -32,6 +33,7 @@ export class OrdersController {
     @Body() order: InternalOrderBody,
     @Headers(headerNames.idempotencyKey) rawKey: string | undefined,
     @Headers(headerNames.deadlineMs) rawDeadline: string | undefined,
+    @Headers(headerNames.logVersion) rawVersion: string | undefined,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<OrderPlacedView> {
     const key = parseIdempotencyKey(rawKey);
@@ -42,7 +44,7 @@ export class OrdersController {
       throw new ProblemError('bad-request', 'The Deadline-Ms header must be a whole number of milliseconds.');
     const placed = await this.orders.place({ ...order, key }, deadlineMs);
     void reply.headers(writePlacedHeaders(placed));
-    return { order_number: placed.orderNumber };
+    return internalPlacedView(placed, rawVersion);
   }
 
   @Get()
@@ -56,7 +58,7 @@ export class OrdersController {
     if (after === undefined) throw badQuery('after', 'an order number, or -1 for all');
     if (limit === undefined || limit < 1) throw badQuery('limit', `a whole number from 1 to ${ordersPerPageMax}`);
     const page = this.orders.page(after, limit);
-    return { ...page, orders: page.orders.map((order) => viewOf(order, rawVersion)) };
+    return { ...page, orders: page.orders.map((order) => internalOrderView(order, rawVersion)) };
   }
 
   @Get(':number')
@@ -68,13 +70,8 @@ export class OrdersController {
     const number = parseOrderNumber(rawNumber);
     if (number === undefined)
       throw new ProblemError('bad-request', 'An order number is written in plain decimal digits, such as 0 or 17.');
-    return viewOf(await this.orders.find(number, parseDeadlineMs(rawDeadline)), rawVersion);
+    return internalOrderView(await this.orders.find(number, parseDeadlineMs(rawDeadline)), rawVersion);
   }
-}
-
-/** A frontend of an earlier release rejects fields that it does not know. */
-function viewOf(order: OrderView, rawVersion = '0'): OrderView {
-  return { number: order.number, ...contentOf(order, { version: Number(rawVersion) }) };
 }
 
 function badQuery(parameter: string, wanted: string): ProblemError {
