@@ -6,9 +6,17 @@ export type Columns = readonly (keyof PlacedOrder)[];
 
 const required: Columns = ['number', 'name', 'quantity'];
 const all: Columns = [...required, ...optionalFields.map(({ field }) => field)];
+const allWithCost: Columns = [...all, 'cost'];
 
-/** Optional fields have the last columns, once an order has one: until then the file is that of earlier releases. */
-export function columnsOf({ hasOptionalContent }: Pick<OrderLedger, 'hasOptionalContent'>): Columns {
+/**
+ * The optional columns appear once an order needs one. Until then, the file is the one that earlier releases write.
+ * `cost` always follows all other columns, so that these keep their positions.
+ */
+export function columnsOf({
+  hasOptionalContent,
+  hasCosts,
+}: Pick<OrderLedger, 'hasOptionalContent' | 'hasCosts'>): Columns {
+  if (hasCosts) return allWithCost;
   return hasOptionalContent ? all : required;
 }
 
@@ -18,6 +26,8 @@ export function csvHeader(columns: Columns): string {
 
 /** The rows of some orders, for a spreadsheet to open: texts are text there, whatever they look like. */
 export function csvRows(orders: readonly PlacedOrder[], columns: Columns): string {
-  const rows = orders.map((order) => columns.map((column) => order[column]));
+  const rows = orders.map((order) =>
+    columns.map((column) => (column === 'cost' ? order.cost?.toFixed(2) : order[column])),
+  );
   return stringify(rows, { cast: { string: toSpreadsheetText }, quoted_match: /[\r\t]/ });
 }

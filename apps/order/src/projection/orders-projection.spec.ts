@@ -65,6 +65,25 @@ describe('OrdersProjection', () => {
     ]);
   });
 
+  it('adds the cost column with the first cost, and leaves it empty for earlier orders', async () => {
+    await writeFile(path, 'number,name,quantity\n0,tux,1\n');
+    const { machine, projection, order } = replica();
+    order('tux');
+    projection.onApplicationBootstrap();
+    const sale = { fingerprint: 'f', name: 'fox', quantity: 3, outcome: 'sold' } as const;
+    const sales = [
+      { ...sale, key: 'a', costCents: 30 },
+      { ...sale, key: 'b', costCents: 0, note: 'free' },
+    ];
+
+    machine.apply({ term: 1, time: 1_000, index: 3, command: { kind: 'sales', first: 1, sales } });
+    await projection.onApplicationShutdown();
+
+    expect(await readFile(path, 'utf8')).toBe(
+      'number,name,quantity,note,cost\n0,tux,1,,\n1,fox,3,,0.30\n2,fox,3,free,0.00\n',
+    );
+  });
+
   it('has orders that came in a snapshot', async () => {
     const ahead = replica();
     ahead.order('tux');
