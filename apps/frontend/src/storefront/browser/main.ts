@@ -14,7 +14,7 @@ function listOrder(state: PurchaseState): void {
   if (state.kind !== 'placed') return;
   const item = document.createElement('li');
   const what = document.createElement('span');
-  what.textContent = orderWords(state.purchase);
+  what.textContent = orderWords(state.purchase, state.cost);
   const number = document.createElement('span');
   number.className = 'number';
   number.textContent = `order ${state.orderNumber}`;

@@ -28,7 +28,7 @@ export function startLookup({ form, input, answer }: LookupElements): void {
 function lookupWords(number: string, found: LookupAnswer): { readonly tone: string; readonly text: string } {
   switch (found.kind) {
     case 'found':
-      return { tone: 'good', text: `Order ${found.order.number}: ${orderWords(found.order)}.` };
+      return { tone: 'good', text: `Order ${found.order.number}: ${orderWords(found.order, found.order.cost)}.` };
     case 'absent':
       return { tone: 'bad', text: `There is no order ${number}.` };
     case 'unreachable':

@@ -5,7 +5,7 @@ export type Purchase = OrderRequest;
 
 /** What the store said to one attempt. */
 export type PurchaseAnswer =
-  | { readonly kind: 'placed'; readonly orderNumber: number }
+  | { readonly kind: 'placed'; readonly orderNumber: number; readonly cost?: number | undefined }
   | { readonly kind: 'refused'; readonly reason: RefusalReason; readonly detail: string }
   /** Nothing was placed by this attempt; it may be sent again after a while. */
   | { readonly kind: 'not_placed'; readonly why: NotPlacedReason; readonly retryAfterMs: number }
@@ -29,7 +29,12 @@ export type PurchaseState =
       readonly retryAfterMs: number;
     }
   | { readonly kind: 'unanswered'; readonly purchase: Purchase; readonly mayBePlaced: boolean }
-  | { readonly kind: 'placed'; readonly purchase: Purchase; readonly orderNumber: number }
+  | {
+      readonly kind: 'placed';
+      readonly purchase: Purchase;
+      readonly orderNumber: number;
+      readonly cost?: number | undefined;
+    }
   | { readonly kind: 'refused'; readonly purchase: Purchase; readonly reason: RefusalReason; readonly detail: string };
 
 export type PurchaseEvent =
@@ -84,7 +89,7 @@ function afterAnswer(state: Extract<PurchaseState, { kind: 'sending' }>, answer:
   const { purchase, attempt } = state;
   switch (answer.kind) {
     case 'placed':
-      return { kind: 'placed', purchase, orderNumber: answer.orderNumber };
+      return { kind: 'placed', purchase, orderNumber: answer.orderNumber, cost: answer.cost };
     case 'refused':
       return { kind: 'refused', purchase, reason: answer.reason, detail: answer.detail };
     case 'not_placed':

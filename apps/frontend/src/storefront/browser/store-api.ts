@@ -1,4 +1,4 @@
-import type { OrderView, ProblemDetails, ProductView } from '@toystore/contracts';
+import type { OrderPlacedAnswer, OrderView, ProblemDetails, ProductView } from '@toystore/contracts';
 import type { Purchase, PurchaseAnswer } from './purchase.js';
 
 export type ShelfAnswer =
@@ -35,7 +35,7 @@ export async function fetchShelf(pages: number): Promise<ShelfAnswer> {
 }
 
 export async function findOrder(number: string): Promise<LookupAnswer> {
-  const response = await send(`orders/${encodeURIComponent(number)}`, {}, orderTimeoutMs);
+  const response = await send(`orders/${encodeURIComponent(number)}?include=cost`, {}, orderTimeoutMs);
   if (response?.status === 404) return { kind: 'absent' };
   if (response?.status !== 200) return { kind: 'unreachable' };
   const body = await jsonOf<{ data: OrderView }>(response);
@@ -44,7 +44,7 @@ export async function findOrder(number: string): Promise<LookupAnswer> {
 
 export async function placeOrder({ key, ...order }: Purchase): Promise<PurchaseAnswer> {
   const response = await send(
-    'orders',
+    'orders?include=cost',
     {
       method: 'POST',
       headers: { 'content-type': 'application/json', 'idempotency-key': key },
@@ -54,8 +54,8 @@ export async function placeOrder({ key, ...order }: Purchase): Promise<PurchaseA
   );
   if (!response) return { kind: 'unknown' };
   if (response.status === 200) {
-    const body = await jsonOf<{ data: { order_number: number } }>(response);
-    return body ? { kind: 'placed', orderNumber: body.data.order_number } : { kind: 'unknown' };
+    const body = await jsonOf<OrderPlacedAnswer>(response);
+    return body ? { kind: 'placed', orderNumber: body.data.order_number, cost: body.data.cost } : { kind: 'unknown' };
   }
   const problem = await jsonOf<ProblemDetails>(response);
   const type = problem?.type ?? '';

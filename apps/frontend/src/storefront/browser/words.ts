@@ -43,7 +43,7 @@ export function wordsFor(state: PurchaseState): Notice | undefined {
     case 'placed':
       return {
         tone: 'good',
-        text: `Order ${state.orderNumber} is placed: ${orderWords(state.purchase)}.`,
+        text: `Order ${state.orderNumber} is placed: ${orderWords(state.purchase, state.cost)}.`,
       };
     case 'refused':
       return { tone: 'bad', text: refusal(state) };
@@ -62,8 +62,10 @@ function refusal(state: Extract<PurchaseState, { kind: 'refused' }>): string {
   }
 }
 
-export function orderWords({ name, quantity, note }: OrderContent): string {
-  return note === undefined ? `${quantity} × ${name}` : `${quantity} × ${name}, “${note}”`;
+/** `cost` is undefined for an order whose cost the store did not record. */
+export function orderWords({ name, quantity, note }: OrderContent, cost: number | undefined): string {
+  const item = cost === undefined ? `${quantity} × ${name}` : `${quantity} × ${name} for ${priceWords(cost)}`;
+  return note === undefined ? item : `${item}, “${note}”`;
 }
 
 export function stockWords(quantity: number): { readonly level: 'none' | 'few' | 'plenty'; readonly text: string } {
