@@ -1,7 +1,7 @@
-import { mkdir, open, readFile, type FileHandle } from 'node:fs/promises';
-import { join } from 'node:path';
+import { mkdir, open, readFile, rename, writeFile, type FileHandle } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import { formatJournalLine, pendingOrders, type JournalLine } from './journal.js';
-import { formatOrderRow, orderCsvHeader, parseOrderRows } from './order-csv.js';
+import { addCostColumn, formatOrderRow, orderCsvHeader, parseOrderRows } from './order-csv.js';
 import type { AcknowledgedOrder, IntendedOrder, OrderRecords } from './order-records.js';
 import { RecordsError } from './records-error.js';
 
@@ -43,7 +43,7 @@ export class FileOrderRecords implements OrderRecords {
   private static async openFiles(files: OrderFiles): Promise<FileOrderRecords> {
     const { folder, client, store } = files;
     await mkdir(folder, { recursive: true });
-    const csv = await openForAppending(join(folder, `${client}.csv`));
+    const csv = await openOrderCsv(join(folder, `${client}.csv`));
     const journal = await openForAppending(join(folder, `${client}.journal`));
     if (csv.text === '') await appendDurably(csv.handle, orderCsvHeader);
     const acknowledged = [...parseOrderRows(csv.text)];
@@ -102,6 +102,26 @@ async function explained<T>(
     if (cause instanceof RecordsError) throw cause;
     throw new RecordsError(files, { definite, cause });
   }
+}
+
+/** Opens the order file. The file of an earlier release is first replaced, atomically, by one with a `cost` column. */
+async function openOrderCsv(path: string): Promise<{ handle: FileHandle; text: string }> {
+  const csv = await openForAppending(path);
+  const upgraded = addCostColumn(csv.text);
+  if (upgraded === undefined) return csv;
+  await csv.handle.close();
+  await writeFile(`${path}.tmp`, upgraded, { flush: true });
+  await rename(`${path}.tmp`, path);
+  await syncFolder(dirname(path));
+  return openForAppending(path);
+}
+
+/** Makes a rename durable. Otherwise, a power failure could restore the old file and lose the rows appended since. */
+async function syncFolder(path: string): Promise<void> {
+  // Windows cannot open a folder as a file.
+  if (process.platform === 'win32') return;
+  const folder = await open(path, 'r');
+  await folder.sync().finally(() => folder.close());
 }
 
 /** Opens a file of lines and cuts off a last line that a crash left incomplete, so that the next one starts on its own. */

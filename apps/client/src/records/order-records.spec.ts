@@ -46,9 +46,9 @@ describe('FileOrderRecords', () => {
     const records = await openFiles();
     await records.intend(first);
 
-    await records.acknowledge({ ...first, number: 7 });
+    await records.acknowledge({ ...first, number: 7, cost: 77.9 });
 
-    expect(csv()).toBe('number,name,quantity,key\n7,tux,3,k1\n');
+    expect(csv()).toBe('number,name,quantity,key,cost\n7,tux,3,k1,77.90\n');
     await records.close();
   });
 
@@ -63,7 +63,7 @@ describe('FileOrderRecords', () => {
 
     const again = await openFiles();
 
-    expect(csv()).toBe(`number,name,quantity,key\n7,${cell},3,k1\n`);
+    expect(csv()).toBe(`number,name,quantity,key,cost\n7,${cell},3,k1,\n`);
     expect(again.acknowledged()).toEqual([{ ...first, name, number: 7 }]);
     await again.close();
   });
@@ -95,6 +95,22 @@ describe('FileOrderRecords', () => {
     await records.close();
   });
 
+  it('adds the cost column to the file of an earlier release, and keeps its orders', async () => {
+    writeFileSync(join(folder, 'client-1.csv'), 'number,name,quantity,key\n0,"car, red",1,k0\n');
+    const upgraded = await openFiles();
+    await upgraded.acknowledge({ ...first, number: 1, cost: 0 });
+    await upgraded.close();
+
+    const records = await openFiles();
+
+    expect(csv()).toBe('number,name,quantity,key,cost\n0,"car, red",1,k0,\n1,tux,3,k1,0.00\n');
+    expect(records.acknowledged()).toStrictEqual([
+      { number: 0, name: 'car, red', quantity: 1, key: 'k0' },
+      { ...first, number: 1, cost: 0 },
+    ]);
+    await records.close();
+  });
+
   it('cuts off lines that a crash left incomplete', async () => {
     writeFileSync(join(folder, 'client-1.csv'), 'number,name,quantity,key\n0,tux,1,k0\n1,le');
     writeFileSync(
@@ -106,7 +122,7 @@ describe('FileOrderRecords', () => {
     await records.acknowledge({ ...first, number: 1 });
 
     expect(records.pending()).toEqual([]);
-    expect(csv()).toBe('number,name,quantity,key\n0,tux,1,k0\n1,tux,3,k1\n');
+    expect(csv()).toBe('number,name,quantity,key,cost\n0,tux,1,k0,\n1,tux,3,k1,\n');
     await records.close();
   });
 

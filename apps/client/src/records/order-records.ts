@@ -6,6 +6,8 @@ export type IntendedOrder = Pick<OrderRequest, 'key' | 'name' | 'quantity'>;
 /** An order that the store acknowledged. */
 export interface AcknowledgedOrder extends IntendedOrder {
   readonly number: number;
+  /** Price × quantity as the store acknowledged it. Absent if the store reported no cost. */
+  readonly cost?: number | undefined;
 }
 
 /**

@@ -16,7 +16,7 @@ export interface Retryable {
 
 /** How one try to place an order ended. */
 export type OrderAttempt =
-  | { readonly kind: 'placed'; readonly orderNumber: number }
+  | { readonly kind: 'placed'; readonly orderNumber: number; readonly cost?: number | undefined }
   /** The store decided against the order; its answer to this key will stay the same. */
   | { readonly kind: 'refused'; readonly reason: 'insufficient_stock' | 'unknown_product'; readonly detail: string }
   /** An answer that a correct store would not give to this client. */
@@ -27,7 +27,7 @@ export type OrderAttempt =
 export function readOrderAnswer(answer: OrderOutcome): OrderAttempt {
   switch (answer.kind) {
     case 'placed':
-      return { kind: 'placed', orderNumber: answer.orderNumber };
+      return { kind: 'placed', orderNumber: answer.orderNumber, cost: answer.cost };
     case 'insufficient_stock':
     case 'unknown_product':
       return { kind: 'refused', reason: answer.kind, detail: answer.detail };

@@ -7,7 +7,7 @@ export function compareWithRecord(record: AcknowledgedOrder, answer: StoreOrderR
   switch (answer.kind) {
     case 'order': {
       const { order } = answer;
-      if (order.number === number && isSameContent(order, record)) return undefined;
+      if (order.number === number && isSameContent(order, record)) return compareCosts(record, order.cost);
       return `order ${number} was acknowledged as ${quantity} ${name}, the store answers ${order.quantity} ${order.name} as order ${order.number}`;
     }
     case 'absent':
@@ -15,4 +15,10 @@ export function compareWithRecord(record: AcknowledgedOrder, answer: StoreOrderR
     case 'unavailable':
       return `order ${number} could not be checked: ${answer.detail}`;
   }
+}
+
+/** A missing cost is not a mismatch: a frontend of an earlier release omits costs, and a rollback discards them. */
+function compareCosts({ number, cost }: AcknowledgedOrder, reported: number | undefined): string | undefined {
+  if (cost === undefined || reported === undefined || cost === reported) return undefined;
+  return `order ${number} was acknowledged with a cost of ${cost.toFixed(2)}, but the store reports ${reported.toFixed(2)}`;
 }

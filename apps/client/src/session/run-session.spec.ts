@@ -77,6 +77,25 @@ describe('runSession', () => {
     expect(latencies).toEqual({ query: [0, 0, 0], order: [0, 0], visits: 3 });
   });
 
+  it.each([
+    [77.97, []],
+    [undefined, []],
+    [77.98, ['order 0 was acknowledged with a cost of 77.97, but the store reports 77.98']],
+  ])('records the acknowledged cost and checks it against a stored cost of %s', async (stored, details) => {
+    const store = new FakeStore();
+    store.priceCents = 2_599;
+    const answer: FakeStore['answer'] = (call) => {
+      if (stored === undefined) store.costs.delete(0);
+      else store.costs.set(0, stored);
+      return store.answer(call);
+    };
+
+    const { report, records } = await shop({ answer }, [buy('tux', 3)]);
+
+    expect(records.acknowledged()).toMatchObject([{ number: 0, cost: 77.97 }]);
+    expect(report.mismatches.map(({ detail }) => detail)).toEqual(details);
+  });
+
   it('orders nothing after a 404', async () => {
     const store = new FakeStore();
 

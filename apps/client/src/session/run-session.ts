@@ -219,7 +219,11 @@ class Session {
   private async tryToPlace(order: IntendedOrder): Promise<OrderAttempt> {
     try {
       return readOrderAnswer(
-        await this.ports.store.placeOrder({ ...order, ...this.callOptions(this.interruption?.giveUp) }),
+        await this.ports.store.placeOrder({
+          ...order,
+          include: 'cost',
+          ...this.callOptions(this.interruption?.giveUp),
+        }),
       );
     } catch (error) {
       return readFailure(error);
@@ -230,7 +234,7 @@ class Session {
     const { records } = this.ports;
     switch (outcome.kind) {
       case 'placed': {
-        const acknowledged = { ...order, number: outcome.orderNumber };
+        const acknowledged = { ...order, number: outcome.orderNumber, cost: outcome.cost };
         await records.acknowledge(acknowledged);
         this.placed.push(acknowledged);
         this.counts.placed += 1;
@@ -255,7 +259,10 @@ class Session {
   private async check(order: AcknowledgedOrder): Promise<void> {
     const answer = this.isGivenUp
       ? undefined
-      : await this.query((options) => this.ports.store.order(order.number, options), this.interruption?.giveUp);
+      : await this.query(
+          (options) => this.ports.store.order(order.number, { ...options, include: 'cost' }),
+          this.interruption?.giveUp,
+        );
     if (answer === undefined || (answer.kind === 'unavailable' && this.isGivenUp)) {
       this.counts.unverified += 1;
       return;

@@ -15,20 +15,29 @@ export class FakeStore {
   readonly orders: { number: number; name: string; quantity: number }[] = [];
   readonly keysSeen: string[] = [];
   readonly faults: PeerAnswer[] = [];
+  /** The cost of each order, by number. */
+  readonly costs = new Map<number, number>();
   stock = 100;
+  /** Undefined: the store records no costs, like an earlier release. */
+  priceCents: number | undefined;
   private readonly byKey = new Map<string, PeerAnswer>();
 
-  readonly answer: ScriptedPeer = ({ method, path, headers, body }) => {
+  readonly answer: ScriptedPeer = ({ method, path: url, headers, body }) => {
+    const [path = '', query] = url.split('?');
+    const withCost = query === 'include=cost';
     if (method === 'POST')
       return this.place(
         String(headers['idempotency-key']),
         JSON.parse(String(body)) as { name: string; quantity: number },
+        withCost,
       );
     const [, collection, id] = path.split('/');
     if (id === undefined) return ok(products.map((name) => this.product(name)));
     if (collection === 'orders') {
       const order = this.orders[Number(id)];
-      return order === undefined ? problem(404, 'order-not-found') : ok(order);
+      return order === undefined
+        ? problem(404, 'order-not-found')
+        : ok({ ...order, ...(withCost && { cost: this.costs.get(order.number) }) });
     }
     return id === 'ghost' ? problem(404, 'unknown-product') : ok(this.product(decodeURIComponent(id)));
   };
@@ -37,20 +46,21 @@ export class FakeStore {
     return { name, price: 25.99, quantity: this.stock };
   }
 
-  private place(key: string, { name, quantity }: { name: string; quantity: number }): PeerAnswer {
+  private place(key: string, { name, quantity }: { name: string; quantity: number }, withCost: boolean): PeerAnswer {
     this.keysSeen.push(key);
     const fault = this.faults.shift();
     // A connection that breaks has carried the order to the store all the same.
     if (fault !== undefined && fault.kind !== 'break_connection') return fault;
-    const answer = this.byKey.get(key) ?? this.decide({ name, quantity });
+    const answer = this.byKey.get(key) ?? this.decide({ name, quantity }, withCost);
     this.byKey.set(key, answer);
     return fault ?? answer;
   }
 
-  private decide({ name, quantity }: { name: string; quantity: number }): PeerAnswer {
+  private decide({ name, quantity }: { name: string; quantity: number }, withCost: boolean): PeerAnswer {
     if (this.stock < quantity) return problem(400, 'insufficient-stock');
     this.stock -= quantity;
     const number = this.orders.push({ number: this.orders.length, name, quantity }) - 1;
-    return ok({ order_number: number });
+    if (this.priceCents !== undefined) this.costs.set(number, (this.priceCents * quantity) / 100);
+    return ok({ order_number: number, ...(withCost && { cost: this.costs.get(number) }) });
   }
 }
