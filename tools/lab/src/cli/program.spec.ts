@@ -215,8 +215,9 @@ describe('lab command line', () => {
   });
 
   it.each([
-    [3, 'Cannot go back without a backup: the logs have version 3'],
-    [2, 'Can go back to the release before, not to older ones'],
+    [5, 'Cannot go back without a backup: the logs have version 5'],
+    [3, 'Can go back to 0bb942a, not to older releases. A rollback discards costs'],
+    [2, 'Can go back to 0bb942a or 5c0d30e, not to older releases. A rollback discards costs'],
     [0, 'Can go back to every earlier release.'],
   ])(
     'says with status which releases can still read the store (its logs have version %s)',

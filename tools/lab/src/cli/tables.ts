@@ -4,6 +4,9 @@ import type { CutReport } from '../network/fault-network.js';
 import { entriesBehind, type StatusReport } from '../observation/status-report.js';
 import type { VerifyReport } from '../verification/verify-report.js';
 
+/** The newest log version that the previous release (0bb942a) can apply. */
+const previousReleaseLogVersion = 3;
+
 const hashDigitsShown = 12;
 
 const cell = (value: string | number | null): string => (value === null ? '–' : String(value));
@@ -57,9 +60,10 @@ function releasesBefore(services: StatusReport['services']): readonly string[] {
   if (known.length === 0) return [];
   const version = Math.max(...known);
   if (version < logVersionMin) return ['Can go back to every earlier release.'];
-  return version === logVersionMin
-    ? ['Can go back to the release before, not to older ones (docs/upgrading.md).']
-    : [`Cannot go back without a backup: the logs have version ${version} (docs/upgrading.md).`];
+  if (version > previousReleaseLogVersion)
+    return [`Cannot go back without a backup: the logs have version ${version} (docs/upgrading.md).`];
+  const releases = version === logVersionMin ? '0bb942a or 5c0d30e' : '0bb942a';
+  return [`Can go back to ${releases}, not to older releases. A rollback discards costs (docs/upgrading.md).`];
 }
 
 /** One line for each, with all that it keeps from taking writes. */

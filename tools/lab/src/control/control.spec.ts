@@ -279,7 +279,7 @@ describe('parseLabCommand', () => {
   });
 
   it('takes a command with everything that it needs', () => {
-    const acknowledged = [{ number: 1, name: 'tux', quantity: 2, source: 'c.csv', key: 'k' }];
+    const acknowledged = [{ number: 1, name: 'tux', quantity: 2, note: 'n', cost: 51.98, source: 'c.csv', key: 'k' }];
 
     expect(parseLabCommand({ kind: 'verify', restWaitMs: 500, acknowledged })).toEqual({
       kind: 'verify',

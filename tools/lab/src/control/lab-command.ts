@@ -154,13 +154,21 @@ function restWaitMs(value: unknown): number {
 function acknowledgedOrders(value: unknown): readonly AcknowledgedOrder[] {
   if (!Array.isArray(value)) throw refusal("The command's 'acknowledged' must be a list.");
   return value.map((entry: unknown) => {
-    const { number, name, quantity, key, source } = (entry ?? {}) as Readonly<Record<string, unknown>>;
+    const { number, name, quantity, note, cost, key, source } = (entry ?? {}) as Readonly<Record<string, unknown>>;
     const known =
       typeof number === 'number' &&
       typeof name === 'string' &&
       typeof quantity === 'number' &&
       typeof source === 'string';
     if (!known) throw refusal('An acknowledged order needs number, name, quantity and source.');
-    return { number, name, quantity, source, key: typeof key === 'string' ? key : undefined };
+    return {
+      number,
+      name,
+      quantity,
+      ...(typeof note === 'string' && { note }),
+      ...(typeof cost === 'number' && { cost }),
+      source,
+      key: typeof key === 'string' ? key : undefined,
+    };
   });
 }

@@ -4,6 +4,7 @@ import {
   optionalFields,
   type OrderContent,
   type OrderView,
+  toCents,
 } from '@toystore/contracts';
 import { CsvError, parse } from 'csv-parse/sync';
 import { LabError } from '../lab-error.js';
@@ -15,6 +16,8 @@ export interface AcknowledgedOrder extends OrderContent {
   readonly number: number;
   /** The idempotency key it was placed under, where the client wrote it down. */
   readonly key?: string | undefined;
+  /** The acknowledged cost, if the client recorded one. */
+  readonly cost?: number | undefined;
   /** The file that says so. */
   readonly source: string;
 }
@@ -23,9 +26,9 @@ export interface AcknowledgedOrder extends OrderContent {
 export function parseOrderRecords(text: string, source: string): readonly AcknowledgedOrder[] {
   // Complete lines end in a line feed, and no cell of a record holds one: what follows the last is empty or torn.
   const [columns = [], ...rows] = readRows(text.slice(0, text.lastIndexOf('\n') + 1), source);
-  const [number, name, quantity, key] = ['number', 'name', 'quantity', 'key'].map((column) =>
+  const [number, name, quantity, key, cost] = ['number', 'name', 'quantity', 'key', 'cost'].map((column) =>
     columns.indexOf(column),
-  ) as [number, number, number, number];
+  ) as [number, number, number, number, number];
   if (number < 0 || name < 0 || quantity < 0) {
     throw new LabError(
       'invalid-command',
@@ -42,9 +45,16 @@ export function parseOrderRecords(text: string, source: string): readonly Acknow
         optional.map(({ field }) => [field, fromSpreadsheetText(cells[columns.indexOf(field)] ?? '')]),
       ),
       key: key < 0 ? undefined : cells[key],
+      ...(cells[cost] ? { cost: Number(cells[cost]) } : {}),
       source,
     };
-    if (!Number.isSafeInteger(order.number) || !Number.isSafeInteger(order.quantity) || order.name === '') {
+    const hasValidCost = toCents(order.cost ?? 0) !== undefined;
+    if (
+      !Number.isSafeInteger(order.number) ||
+      !Number.isSafeInteger(order.quantity) ||
+      order.name === '' ||
+      !hasValidCost
+    ) {
       throw new LabError('invalid-command', `${source}, line ${offset + 2} is not an order: '${cells.join(',')}'`);
     }
     return order;
@@ -69,7 +79,8 @@ export function acknowledgedViolations(
   return acknowledged.flatMap((record) => {
     const { number, name, quantity, source } = record;
     const order = held.get(number);
-    if (order !== undefined && isSameContent(order, record)) return [];
+    if (order !== undefined && isSameContent(order, record))
+      return costViolations(record, order, replica.audit.replica);
     const found = order === undefined ? 'it does not exist' : `it is ${order.quantity} ${order.name}`;
     return [
       {
@@ -79,6 +90,17 @@ export function acknowledgedViolations(
       },
     ];
   });
+}
+
+/** A cost that only one side has is not a violation: old orders have none, and a rollback discards costs. */
+function costViolations(
+  { number, cost, source }: AcknowledgedOrder,
+  order: OrderView,
+  subject: string,
+): readonly Violation[] {
+  if (cost === undefined || order.cost === undefined || cost === order.cost) return [];
+  const detail = `Order ${number} was acknowledged with a cost of ${cost.toFixed(2)} (${source}), but its cost is ${order.cost.toFixed(2)}.`;
+  return [{ invariant: 'acknowledged-orders', subject, detail }];
 }
 
 /** Finds numbers that were given to two different attempts, and attempts that were given two numbers. */

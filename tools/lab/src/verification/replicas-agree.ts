@@ -6,7 +6,7 @@ import type { Violation } from './violation.js';
 export function agreementViolations(replicas: readonly ReplicaSnapshot[]): readonly Violation[] {
   const [reference, ...others] = replicas;
   if (reference === undefined) return [];
-  return others.flatMap((replica) => {
+  return others.flatMap((replica, offset) => {
     const broken = (detail: string): Violation => ({
       invariant: 'replicas-agree',
       subject: replica.audit.replica,
@@ -32,8 +32,26 @@ export function agreementViolations(replicas: readonly ReplicaSnapshot[]): reado
       const [mine, theirs] = [describe(replica.orders[differing]), describe(reference.orders[differing])];
       violations.push(broken(`At place ${differing} it lists ${mine}, ${reference.audit.replica} lists ${theirs}.`));
     }
+    const costs = replicas
+      .slice(0, offset + 1)
+      .map((earlier) => firstCostDifference(replica, earlier))
+      .find((detail) => detail !== undefined);
+    if (costs !== undefined) violations.push(broken(costs));
     return violations;
   });
+}
+
+/**
+ * Compares the costs that both replicas have. A replica that ran an earlier release may lack some, so costs are not
+ * part of the hash, and every pair of replicas must be compared.
+ */
+function firstCostDifference(replica: ReplicaSnapshot, other: ReplicaSnapshot): string | undefined {
+  for (const [offset, { number, cost }] of replica.orders.entries()) {
+    const theirs = other.orders[offset]?.cost;
+    if (cost !== undefined && theirs !== undefined && cost !== theirs)
+      return `Its order ${number} has a cost of ${cost.toFixed(2)}, but ${other.audit.replica} lists ${theirs.toFixed(2)}.`;
+  }
+  return undefined;
 }
 
 function firstDifference(left: readonly OrderView[], right: readonly OrderView[]): number | undefined {

@@ -246,6 +246,41 @@ describe('judgeStore', () => {
   });
 });
 
+describe('the costs in judgeStore', () => {
+  /** A store whose replicas have these costs for order 0. */
+  const withCosts = (costs: readonly (number | undefined)[]): RestingStore => ({
+    ...sound,
+    replicas: costs.map((cost, offset) =>
+      replica(`order-${offset + 1}`, {
+        orders: placed.map((order) => (order.number === 0 ? { ...order, cost } : order)),
+      }),
+    ),
+  });
+
+  it.each([
+    [[77.97, undefined, 77.97], []],
+    [[77.97, 77.97, 0], ['Its order 0 has a cost of 0.00, but order-1 lists 77.97.']],
+    [[undefined, 77.97, 77.98], ['Its order 0 has a cost of 77.98, but order-2 lists 77.97.']],
+  ])('are compared between the replicas that have them: %j', (costs, details) => {
+    expect(judgeStore(withCosts(costs)).violations.map(({ detail }) => detail)).toEqual(details);
+  });
+
+  it.each([
+    ['number,name,quantity,key,cost', '0,tux,3,k,77.97', []],
+    ['number,name,quantity,key,cost', '0,tux,3,k,', []],
+    ['number,name,quantity,key,cost', '0,tux,3,k,77.98', ['order-1', 'order-3']],
+    ['number,name,quantity,note,cost', '0,tux,3,,0.00', ['order-1', 'order-3']],
+  ])('are compared with an order file where both have one: %s / %s', (header, row, subjects) => {
+    const { violations } = judgeStore(withCosts([77.97, undefined, 77.97]), records([row], header));
+
+    expect(violations.map(({ subject }) => subject)).toEqual(subjects);
+  });
+
+  it('must be amounts in an order file', () => {
+    expect(() => records(['0,tux,3,k,free'], 'number,name,quantity,key,cost')).toThrow('line 2 is not an order');
+  });
+});
+
 describe('parseOrderRecords', () => {
   it('takes names for text, as a client writes them for a spreadsheet', () => {
     const text = `number,name,quantity,key\n0,"Lego® car (red), 3+",1,a\n1,'=1+1,2,b\n`;
