@@ -50,6 +50,12 @@ describe('random schedules', () => {
     expect(faults['hand the catalog over']).toBeGreaterThan(refusingSchedules);
   });
 
+  it('keep every promise while prices change, too', async () => {
+    const { exitCode, complaints } = await runTool(['orders', '--prices', '--schedules', String(refusingSchedules)]);
+
+    expect({ exitCode, complaints }).toEqual({ exitCode: 0, complaints: '' });
+  });
+
   it('keep every promise with the groups inside the whole LeaderModule', async () => {
     const { exitCode, output, complaints } = await runTool([
       ...['orders', '--module', '--schedules', String(moduleSchedules)],

@@ -14,13 +14,14 @@ import { protocolPoints } from './store/protocol-points.js';
 import { storeEvents } from './store/store-events.js';
 
 export const simulation: Simulation<OrderPlan> = {
-  variants: { module: hostOption().description },
+  variants: { module: hostOption().description, prices: 'change all prices several times a second' },
   draw(seed, variant) {
     if (variant === 'elected again') return electedAgain(seed);
     const plan = drawOrderPlan(seed, variant === 'module' ? 'module' : 'bare');
     // Replicas of the release before take two rounds, and leave what is open to their successors.
     if (variant === 'intents')
       return { ...plan, releases: { earlier: replicaNames, upgradedByRestart: seed % 2 === 0 } };
+    if (variant === 'prices') return { ...plan, repriceEveryMs: 250 };
     if (variant === 'upgrade') return { ...plan, releases: { earlier: ['order-1'], upgradedByRestart: false } };
     return plan;
   },

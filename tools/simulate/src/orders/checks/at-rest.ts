@@ -1,6 +1,7 @@
 import { addToSoldDigest, emptySoldDigest, isSameContent } from '@toystore/contracts';
 import type { OrderRecord } from '../store/shoppers.js';
 import type { Store } from '../store/store.js';
+import { checkCost } from './order-cost.js';
 
 /** Whether there is a leader, no order is open, and every member has applied the same. */
 export function isAtRest(store: Store): boolean {
@@ -65,6 +66,9 @@ export function checkAtRest(store: Store, records: readonly OrderRecord[]): void
   }
   for (const intent of truth.intents.keys())
     if (!truth.settlements.has(intent)) world.violate('Adds Up', `intent ${intent} has no outcome`);
+
+  for (const { name, machine } of store.replicas)
+    for (const order of machine?.ledger.ordersFrom(0, Infinity) ?? []) checkCost(store, name, order);
 
   let digest = emptySoldDigest;
   for (const { intent, name, quantity } of truth.sales.values())

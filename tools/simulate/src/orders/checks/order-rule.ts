@@ -10,6 +10,8 @@ export const orderRules = {
   'Fresh Reads': 'no read that began after an acknowledged sale shows the stock from before it, nor what never was',
   'Nothing Placed': 'a shopper who is told that nothing was placed was sold nothing',
   'Acknowledged Stays': 'an acknowledged order is found, with what was ordered',
+  'Cost At Sale':
+    'the cost of an order is price times quantity at the time of sale, in every response and on every replica',
   'Known Answers': 'a shopper hears nothing that contradicts what has happened so far',
   'Adds Up': 'at rest stock, sales, orders, numbers and digests agree',
   'No Crash': 'no process ends or throws except as the faults explain',

@@ -24,6 +24,7 @@ export interface Intent extends OrderRequest {
 interface StockReading {
   readonly name: string;
   readonly current: number;
+  readonly priceCents: number;
 }
 
 /**
@@ -40,6 +41,13 @@ export class Truth {
   private readonly stockLog = new Map<number, string>();
   /** Quantity of each product after each entry that the catalog applied. */
   private readonly stockAt = new Map<number, ReadonlyMap<string, number>>();
+
+  /** The price of each product after the latest entry of the catalog's log, in cents. */
+  private prices: ReadonlyMap<string, number> = new Map();
+  /** What each sale cost when the catalog first executed it, in cents, by intent. */
+  private readonly costs = new Map<number, number>();
+  /** The same by order number. */
+  private readonly orderCosts = new Map<number, number | undefined>();
 
   /** The last entry that restocked each product. */
   private readonly restocks = new Map<string, number>();
@@ -86,6 +94,7 @@ export class Truth {
       return;
     }
     this.settlements.set(intent, settlement);
+    if (settlement.kind === 'placed') this.orderCosts.set(settlement.number, this.costs.get(intent));
     const sale = this.sales.get(intent);
     if (settlement.kind === 'placed' && sale === undefined)
       this.world.violate(
@@ -122,6 +131,7 @@ export class Truth {
     this.stockLog.set(index, fact);
     const before = this.stockAt.get(index - 1) ?? this.latestStock();
     this.stockAt.set(index, new Map(stock.map(({ name, current }) => [name, current])));
+    this.prices = new Map(stock.map(({ name, priceCents }) => [name, priceCents]));
     this.world.trace(`stock ${index} ${fact}`);
     if (result.kind === 'restocked') for (const name of result.names) this.restocks.set(name, index);
     const taken = new Map<string, number>();
@@ -208,6 +218,12 @@ export class Truth {
     return undefined;
   }
 
+  /** The true cost of a placed order, as a decimal number. */
+  costOf(number: number): number | undefined {
+    const cents = this.orderCosts.get(number);
+    return cents === undefined ? undefined : cents / 100;
+  }
+
   /** Entries applied by anybody. */
   get orderEntries(): number {
     return this.orderLog.size;
@@ -217,6 +233,7 @@ export class Truth {
     const known = this.sales.get(sale.intent);
     if (known === undefined) {
       this.sales.set(sale.intent, sale);
+      this.costs.set(sale.intent, (this.prices.get(sale.name) ?? NaN) * sale.quantity);
       taken.set(sale.name, (taken.get(sale.name) ?? 0) + sale.quantity);
       const ended = this.settlements.get(sale.intent);
       if (ended?.kind === 'refused')

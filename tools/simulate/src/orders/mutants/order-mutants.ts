@@ -252,7 +252,7 @@ export const orderMutants = mutantsIn('libs', { source, breaks: 'Liveness' }, [
     sentence: 'An order that may be placed is reported as not placed.',
     rule: 'An attempt in doubt is not answered with "nothing was placed".',
     breaks: 'Nothing Placed',
-    likelySeed: 12,
+    likelySeed: 31,
     edits: [
       [
         `${frontend}/orders/attempt-failure.js`,

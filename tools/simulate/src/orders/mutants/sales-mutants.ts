@@ -11,6 +11,7 @@ const noNewSession: Edit = [
 ];
 
 const source = 'docs/decisions.md#an-order-is-sold-first-recorded-once-and-only-rolls-forward';
+const costSource = 'docs/decisions.md#costs-never-raise-the-log-version';
 
 /** Bugs in the way of an order in a session of the catalog, in one consensus round. */
 export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Key' }, [
@@ -213,6 +214,32 @@ export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Ke
         'this.sales.push({ ...sale, note: undefined });',
       ],
     ],
+  },
+  {
+    name: 'repeated sale at the current price',
+    sentence: 'A repeated batch is charged at the price of the repetition.',
+    rule: 'The catalog keeps the cost of each sale that the order log may lack.',
+    source: costSource,
+    breaks: 'Cost At Sale',
+    likelySeed: 25,
+    where: 'prices',
+    edits: [
+      [
+        `${catalog}/stock/stock-ledger.js`,
+        'const known = this.sessions.resultOf(number);',
+        'const known = this.sessions.resultOf(number); if (known?.costCents) known.costCents = this.products.get(order.name).priceCents * order.quantity;',
+      ],
+    ],
+  },
+  {
+    name: 'price change not recorded',
+    sentence: 'The order ledger keeps the first price of each product for all of its orders.',
+    rule: 'An order at a new price begins a new run of prices.',
+    source: costSource,
+    breaks: 'Cost At Sale',
+    likelySeed: 1,
+    where: 'prices',
+    edits: [[`${order}/ledger/unit-prices.js`, 'runs.push([number, priceCents]);', ';']],
   },
   {
     name: 'asked order called not placed',

@@ -16,6 +16,8 @@ export interface OrderPlan {
   readonly releases?: ReleasePlan | undefined;
   /** Undefined: the catalog is alone. */
   readonly standBys?: StandByPlan | undefined;
+  /** The interval at which the leading catalog changes all prices, in ms. Undefined: prices never change. */
+  readonly repriceEveryMs?: number | undefined;
   readonly shoppers: {
     /** What each shopper orders, one after the other. */
     readonly wishes: readonly (readonly Omit<Wish, 'key'>[])[];
@@ -30,7 +32,7 @@ export interface OrderPlan {
   readonly faults: readonly TimedOrderFault[];
 }
 
-/** Which processes begin as ones of the release before. */
+/** Which processes begin as ones of an earlier release. */
 export interface ReleasePlan {
   readonly earlier: readonly string[];
   /** A process that starts again is of this release. */

@@ -20,8 +20,19 @@ export async function runOrderPlan(
   { record = false, recorder }: RunOptions = {},
 ): Promise<PlanOutcome> {
   Logger.overrideLogger(false);
-  const { seed, host, stock, group, keys, releases, standBys, shoppers: habits, faultsMs } = plan;
-  const store = new Store({ seed, keepTrace: record, recorder, host, stock, group, keys, releases, standBys });
+  const { seed, host, stock, group, keys, releases, standBys, repriceEveryMs, shoppers: habits, faultsMs } = plan;
+  const store = new Store({
+    seed,
+    keepTrace: record,
+    recorder,
+    host,
+    stock,
+    group,
+    keys,
+    releases,
+    standBys,
+    repriceEveryMs,
+  });
   const { world, truth } = store;
   return withVirtualGlobals(world, async () => {
     const shoppers = new Shoppers(store, new Freshness(world, truth));
@@ -33,6 +44,7 @@ export async function runOrderPlan(
     injector.schedule(plan.faults);
     await world.runUntil(beganAt + faultsMs);
     injector.heal();
+    store.hasHealed = true;
     await comeToRest(store, shoppers);
     for (const { afterMs, wishes } of keys.visits) {
       if (world.violations.length > 0) break;

@@ -28,6 +28,7 @@ import {
   CatalogEpoch,
   CatalogLeadership,
   CatalogOpening,
+  ImportToys,
   type InitialProduct,
   LoggedLeases,
   ReadStock,
@@ -75,6 +76,7 @@ interface Run {
   readonly epoch: CatalogEpoch;
   readonly leadership: CatalogLeadership;
   readonly opening: CatalogOpening;
+  readonly importToys: ImportToys;
   readonly readStock: ReadStock;
   readonly restock: Restock;
   readonly takeDebits: TakeDebits;
@@ -182,6 +184,7 @@ export class Catalog implements Service {
           epoch,
           leadership: new CatalogLeadership(epoch, hosted.election, store.hasStandBys),
           opening: new CatalogOpening(machine, log, publisher, leases, epoch, { read: () => this.initialStock() }),
+          importToys: new ImportToys(machine, log, publisher),
           readStock: new ReadStock(machine, epoch),
           restock: new Restock(machine, restockLog, publisher, epoch),
           takeDebits: new TakeDebits(machine, debitLog, publisher),
@@ -197,6 +200,7 @@ export class Catalog implements Service {
       process.after(timing.restockIntervalMs, restockAgain);
     };
     process.after(timing.restockIntervalMs, restockAgain);
+    if (store.options.repriceEveryMs !== undefined) this.repriceEvery(store.options.repriceEveryMs);
   }
 
   lose(): void {
@@ -252,7 +256,7 @@ export class Catalog implements Service {
       if (taken.kind === 'fenced') return { kind: 'stale_term', term: taken.term };
       if (taken.kind === 'closed') return { kind: 'till_closed' };
       const version = `${taken.version.epoch};${taken.version.sequence}`;
-      return { kind: 'results', results: taken.outcomes.map((outcome) => ({ outcome })), version };
+      return { kind: 'results', results: taken.results, version };
     });
   }
 
@@ -334,6 +338,20 @@ export class Catalog implements Service {
   /** The stock of the scenario; the catalog's process reads a file instead. */
   private async initialStock(): Promise<readonly InitialProduct[]> {
     return Object.entries(this.store.options.stock).map(([name, quantity]) => ({ name, quantity, priceCents: 100 }));
+  }
+
+  /** Raises every price by one cent while this catalog is open. Stops with the faults, so that the store comes to rest. */
+  private repriceEvery(intervalMs: number): void {
+    this.process.after(intervalMs, () => {
+      const { run, store } = this;
+      if (store.hasHealed) return;
+      this.repriceEvery(intervalMs);
+      if (run?.leadership.isServing !== true) return;
+      const products = run.machine.ledger
+        .list()
+        .map(({ name, priceCents }) => ({ name, quantity: 0, priceCents: priceCents + 1 }));
+      void this.orLater(() => run.importToys.import(products));
+    });
   }
 
   /** One round of the timer. */

@@ -1,5 +1,6 @@
 import { isSameContent, type OrderRequest } from '@toystore/contracts';
 import type { Freshness } from '../checks/freshness.js';
+import { checkCost } from '../checks/order-cost.js';
 import { carry } from '../network/calls.js';
 import type { VirtualProcess } from '../../world/virtual-process.js';
 import { type Prng } from '../../world/prng.js';
@@ -145,7 +146,11 @@ export class Shoppers {
       const frontend = this.random.pick(this.store.frontends);
       try {
         const outcome = await this.call(frontend, 'POST /orders', () => frontend.placeOrder(wish));
-        if (outcome.kind === 'placed') return this.hear(record, { kind: 'placed', number: outcome.orderNumber });
+        if (outcome.kind === 'placed') {
+          const { orderNumber: number, cost } = outcome;
+          this.hear(record, { kind: 'placed', number });
+          return checkCost(this.store, `the response to ${wish.key}`, { number, cost });
+        }
         if (outcome.kind === 'insufficient_stock' || outcome.kind === 'unknown_product')
           return this.hear(record, { kind: 'refused', why: outcome.kind });
         if (outcome.kind === 'key_reused' || outcome.kind === 'invalid')

@@ -34,6 +34,8 @@ export interface StoreOptions {
   readonly releases?: ReleasePlan | undefined;
   /** Default: the catalog is alone. */
   readonly standBys?: StandByPlan | undefined;
+  /** The interval at which the leading catalog changes all prices, in ms. Default: prices never change. */
+  readonly repriceEveryMs?: number | undefined;
   /** The network at the start; faults change it. */
   readonly links?: LinkConditions;
 }
@@ -59,6 +61,8 @@ export class Store {
   private readonly upgraded = new Set<string>();
   /** Replicas that may have been outside the group for a while, so that nobody asked for their release. */
   readonly mayHaveLeft = new Set<string>([spareName]);
+  /** Whether the period of faults is over. */
+  hasHealed = false;
   /** Leadership is being passed to a higher priority: to whom, in which term. */
   makingWay: { readonly successor: string; readonly term: number } | undefined;
   /** Everything that a leader has sent to the catalog: the network may still hold a copy of it. */
