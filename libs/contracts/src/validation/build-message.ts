@@ -1,7 +1,9 @@
+import { getMetadataStorage } from 'class-validator';
+
 import { parseProductName } from './product-name.js';
 
 import { obeysScalarRule } from './property-rules.js';
-import { type MessageClass, type PropertySpec, propertySpecsOf } from './property-spec.js';
+import { type MessageClass, type PropertySpec, propertySpecsOf, ruleContext } from './property-spec.js';
 
 /** What a parser does with a property that the message class does not declare, at any depth. */
 export type UnknownProperties = 'reject' | 'ignore';
@@ -10,13 +12,15 @@ interface MessageShape {
   readonly type: MessageClass;
   readonly byName: ReadonlyMap<string, PropertySpec>;
   readonly requiredCount: number;
+  /** False when the class has no property decorators of this library, or has other class-validator decorators too. */
+  readonly isCompilable: boolean;
 }
 
 const shapes = new WeakMap<MessageClass, MessageShape>();
 
 /**
  * Builds a message from a JSON value in one pass, without class-validator: the way of every valid message. Returns
- * `undefined` when anything is wrong (or when the class has no property decorators): then class-validator says what.
+ * `undefined` when anything is wrong or the class has rules of its own: class-validator decides then.
  * Accepts nothing that class-validator would refuse; a differential test compares the two.
  */
 export function buildMessage<T extends object>(
@@ -24,8 +28,7 @@ export function buildMessage<T extends object>(
   value: unknown,
   unknownProperties: UnknownProperties = 'reject',
 ): T | undefined {
-  const shape = shapeOf(type);
-  return shape.byName.size === 0 ? undefined : (build(shape, value, unknownProperties) as T | undefined);
+  return build(shapeOf(type), value, unknownProperties) as T | undefined;
 }
 
 /** Whether a value is what `JSON.parse` makes of `{…}`. */
@@ -39,10 +42,12 @@ function shapeOf(type: MessageClass): MessageShape {
   let shape = shapes.get(type);
   if (shape === undefined) {
     const specs = propertySpecsOf(type);
+    const rules = getMetadataStorage().getTargetValidationMetadatas(type, '', true, false);
     shape = {
       type,
       byName: new Map(specs.map((spec) => [spec.name, spec])),
       requiredCount: specs.filter(({ docs }) => docs.optional !== true).length,
+      isCompilable: specs.length > 0 && rules.every(({ context }) => context === ruleContext),
     };
     shapes.set(type, shape);
   }
@@ -50,7 +55,7 @@ function shapeOf(type: MessageClass): MessageShape {
 }
 
 function build(shape: MessageShape, value: unknown, unknownProperties: UnknownProperties): object | undefined {
-  if (!isPlainObject(value)) return undefined;
+  if (!shape.isCompilable || !isPlainObject(value)) return undefined;
   const message = new shape.type() as Record<string, unknown>;
   let requiredFound = 0;
   for (const name of Object.keys(value)) {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { IsString } from 'class-validator';
+import { IsDivisibleBy, IsString } from 'class-validator';
 import * as fc from 'fast-check';
 
 import { CatalogAudit } from '../audit/catalog-audit.js';
@@ -13,6 +13,7 @@ import { StockView } from '../products/stock-view.js';
 import { buildMessage } from './build-message.js';
 import { fieldProblemsMax, parseDto, parseWithClassValidator } from './parse-dto.js';
 import type { MessageClass } from './property-spec.js';
+import { IntegerProperty, ListProperty } from './property.js';
 
 const valid: readonly [MessageClass, object][] = [
   [PlaceOrderBody, { name: 'tux', quantity: 3 }],
@@ -259,3 +260,20 @@ function pathsOf(value: unknown, parent: readonly string[] = []): string[][] {
   if (typeof value !== 'object' || value === null) return [];
   return Object.entries(value).flatMap(([name, child]) => [[...parent, name], ...pathsOf(child, [...parent, name])]);
 }
+
+describe('a message with an ordinary class-validator decorator', () => {
+  class Item {
+    @IntegerProperty()
+    @IsDivisibleBy(2)
+    count!: number;
+  }
+  class Basket {
+    @ListProperty(Item, { countMax: 2 })
+    items!: Item[];
+  }
+
+  it('is checked by that decorator too, also inside another message', () => {
+    expect([2, 3].map((count) => parseDto(Item, { count }).ok)).toEqual([true, false]);
+    expect([2, 3].map((count) => parseDto(Basket, { items: [{ count }] }).ok)).toEqual([true, false]);
+  });
+});

@@ -30,6 +30,9 @@ export interface PropertySpec {
   readonly docs: PropertyDocs;
 }
 
+/** Marks the class-validator rules that a `PropertyRule` generates. */
+export const ruleContext: object = Object.freeze({});
+
 const specsOf = new Map<MessageClass, PropertySpec[]>();
 
 /** Notes a property of a message class; called by the property decorators as the class is defined. */

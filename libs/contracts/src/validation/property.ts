@@ -4,7 +4,13 @@ import { ArrayMaxSize, IsArray, IsObject, ValidateBy, ValidateIf, ValidateNested
 
 import { parseProductName } from './product-name.js';
 import { describeRule, obeysScalarRule } from './property-rules.js';
-import { addPropertySpec, type MessageClass, type PropertyDocs, type PropertyRule } from './property-spec.js';
+import {
+  addPropertySpec,
+  type MessageClass,
+  type PropertyDocs,
+  type PropertyRule,
+  ruleContext,
+} from './property-spec.js';
 
 /** A whole number, `min` (default 0) to `max` (default 2^53 − 1). `1.0` and `1e0` are 1; `-0`, `"1"` and `true` are refused. */
 export const IntegerProperty = (docs: PropertyDocs & { min?: number; max?: number } = {}): PropertyDecorator =>
@@ -44,13 +50,17 @@ export const MessageProperty = (of: MessageClass, docs: PropertyDocs = {}): Prop
 export const ListProperty = (of: MessageClass, docs: PropertyDocs & { countMax: number }): PropertyDecorator =>
   property({ kind: 'list', of, countMax: docs.countMax }, docs);
 
+const context = ruleContext;
+
 function property(rule: PropertyRule, docs: PropertyDocs): PropertyDecorator {
   return applyDecorators(
     (target: object, key: string | symbol) => {
       addPropertySpec(target.constructor as MessageClass, { name: String(key), rule, docs });
     },
-    ...(docs.nullable === true ? [ValidateIf((_message: object, value: unknown) => value !== null)] : []),
-    ...(docs.optional === true ? [ValidateIf((_message: object, value: unknown) => value !== undefined)] : []),
+    ...(docs.nullable === true ? [ValidateIf((_message: object, value: unknown) => value !== null, { context })] : []),
+    ...(docs.optional === true
+      ? [ValidateIf((_message: object, value: unknown) => value !== undefined, { context })]
+      : []),
     ...(rule.kind === 'product-name' ? [Transform(({ value }) => parseProductName(value) ?? (value as unknown))] : []),
     ...validators(rule),
   ) as PropertyDecorator;
@@ -60,19 +70,19 @@ function validators(rule: PropertyRule): PropertyDecorator[] {
   const message = describeRule(rule);
   switch (rule.kind) {
     case 'message':
-      return [IsObject({ message }), ValidateNested({ message }), Type(() => rule.of)];
+      return [IsObject({ message, context }), ValidateNested({ message, context }), Type(() => rule.of)];
     case 'list':
       return [
-        IsArray({ message }),
-        ArrayMaxSize(rule.countMax, { message }),
-        ValidateNested({ each: true, message: 'must be an object' }),
+        IsArray({ message, context }),
+        ArrayMaxSize(rule.countMax, { message, context }),
+        ValidateNested({ each: true, message: 'must be an object', context }),
         Type(() => rule.of),
       ];
     default:
       return [
         ValidateBy(
           { name: rule.kind, validator: { validate: (value: unknown) => obeysScalarRule(rule, value) } },
-          { message },
+          { message, context },
         ),
       ];
   }
