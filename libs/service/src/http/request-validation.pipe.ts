@@ -1,6 +1,7 @@
-import { type ArgumentMetadata, type PipeTransform, type Type, ValidationPipe } from '@nestjs/common';
+import type { ArgumentMetadata, PipeTransform, Type } from '@nestjs/common';
 import { fieldProblemsOf, isMessageClass, type MessageClass } from '@toystore/contracts';
-import { getMetadataStorage, type ValidationError } from 'class-validator';
+import { plainToInstance } from 'class-transformer';
+import { getMetadataStorage, validate, type ValidationError, type ValidatorOptions } from 'class-validator';
 
 import type { ProblemError } from '../problem/problem-error.js';
 
@@ -10,30 +11,44 @@ import type { ListenerKind } from './service-adapter.js';
 /** How the values of one declared type are validated. */
 type Validator = 'none' | 'class-validator' | 'compiled';
 
+const strict: ValidatorOptions = { whitelist: true, forbidNonWhitelisted: true };
+const lenient: ValidatorOptions = { whitelist: true };
+
 /**
- * The global pipe. It runs Nest's `ValidationPipe`, and so class-validator, on every body, query and set of route
- * parameters that is declared as a class with validation decorators. Unknown properties are rejected in a body and
- * ignored elsewhere. On an internal listener, the messages of @toystore/contracts use their compiled validator.
+ * The global pipe. It runs class-transformer and class-validator on every body, query and set of route parameters whose
+ * declared type is a class with validation decorators. Unknown properties are rejected in a body and removed elsewhere.
+ * On an internal listener, the messages of @toystore/contracts use the validator that is compiled from their decorators.
  *
  * A failure is a `validation-failed` problem, unless the failed decorator has the option
  * `context: { toProblem: (value) => new ProblemError(…) }`.
+ *
+ * Nest's `ValidationPipe` makes several more passes over each value, against input that `ServiceAdapter` has already
+ * rejected. It can be bound in addition.
  */
 export class RequestValidationPipe implements PipeTransform {
-  private readonly bodies = createValidationPipe({ forbidNonWhitelisted: true });
-  private readonly others = createValidationPipe({ forbidNonWhitelisted: false });
   private readonly validators = new Map<Type, Validator>();
+  /** The classes that have accepted an empty query. Most requests have none, and it is not validated again. */
+  private readonly acceptEmptyQuery = new Set<Type>();
 
   constructor(private readonly kind: ListenerKind) {}
 
-  transform(value: unknown, metadata: ArgumentMetadata): unknown {
-    const { type, metatype } = metadata;
-    const validator = metatype === undefined ? 'none' : this.validatorOf(metatype);
+  transform(value: unknown, { type, metatype, data }: ArgumentMetadata): unknown {
+    if (metatype === undefined || type === 'custom') return value;
+    const validator = this.validatorOf(metatype);
     if (validator === 'none') return value;
-    if (type !== 'body') return this.others.transform(value, metadata);
-    if (validator === 'compiled') return parseBody(metatype as MessageClass, value);
+    if (type === 'body' && validator === 'compiled') return parseBody(metatype as MessageClass, value);
     if (typeof value !== 'object' || value === null || Array.isArray(value) || Buffer.isBuffer(value))
-      throw validationFailed([{ pointer: '', detail: 'must be a JSON object' }]);
-    return this.bodies.transform(value, metadata);
+      throw validationFailed([{ pointer: data === undefined ? '' : `/${data}`, detail: 'must be a JSON object' }]);
+    if (type === 'query' && Object.keys(value).length === 0) return this.emptyQuery(metatype);
+    return validated(metatype, value, type === 'body' ? strict : lenient);
+  }
+
+  private emptyQuery(type: Type<object>): object | Promise<object> {
+    if (this.acceptEmptyQuery.has(type)) return plainToInstance(type, {});
+    return validated(type, {}, lenient).then((query) => {
+      this.acceptEmptyQuery.add(type);
+      return query;
+    });
   }
 
   private validatorOf(type: Type): Validator {
@@ -49,13 +64,11 @@ export class RequestValidationPipe implements PipeTransform {
   }
 }
 
-function createValidationPipe({ forbidNonWhitelisted }: { readonly forbidNonWhitelisted: boolean }): ValidationPipe {
-  return new ValidationPipe({
-    transform: true,
-    whitelist: true,
-    forbidNonWhitelisted,
-    exceptionFactory: problemFor,
-  });
+async function validated(type: Type<object>, value: object, options: ValidatorOptions): Promise<object> {
+  const instance = plainToInstance(type, value);
+  const errors = await validate(instance, options);
+  if (errors.length > 0) throw problemFor(errors);
+  return instance;
 }
 
 function problemFor(errors: readonly ValidationError[]): ProblemError {
