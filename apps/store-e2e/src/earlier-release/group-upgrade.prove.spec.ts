@@ -1,9 +1,7 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { hasEtcd, hasPostgres, startEtcd, startPostgres, type TestServer } from '@quorumkit/leader/testing';
+import { previousRelease } from './earlier-release.js';
 import { type Member, UpgradedGroup } from './upgraded-group.js';
-
-/** Whose processes run beside those of this one while a group is upgraded. */
-const releaseBefore = 2;
 
 const engines: readonly [string, boolean, (() => Promise<TestServer>) | undefined][] = [
   ['the folders of its members', true, undefined],
@@ -12,7 +10,7 @@ const engines: readonly [string, boolean, (() => Promise<TestServer>) | undefine
 ];
 
 for (const [place, isInstalled, startServer] of engines) {
-  (isInstalled ? describe : describe.skip)(`a group of the release before, with its log on ${place}`, () => {
+  (isInstalled ? describe : describe.skip)(`a group of the previous release, with its log on ${place}`, () => {
     let server: TestServer | undefined;
     let group: UpgradedGroup | undefined;
     afterEach(async () => {
@@ -22,7 +20,7 @@ for (const [place, isInstalled, startServer] of engines) {
 
     it('is upgraded member by member and goes back: nothing is lost or done twice, and all agree', async () => {
       server = await startServer?.();
-      group = await UpgradedGroup.start(releaseBefore, server?.url);
+      group = await UpgradedGroup.start(previousRelease, server?.url);
       await group.progress();
       const [first, second, third] = group.members as [Member, Member, Member];
 

@@ -2,7 +2,7 @@ import 'reflect-metadata';
 import { once } from 'node:events';
 import { Controller, Module, Param, Post } from '@nestjs/common';
 import { ModuleRef, NestFactory } from '@nestjs/core';
-// As a whole, because the release before lacks some of the names.
+// As a whole, because 5c0d30e lacks some of the names.
 import * as leader from '@quorumkit/leader';
 import { etcd } from '@quorumkit/leader/etcd';
 import { postgres } from '@quorumkit/leader/postgres';
@@ -62,7 +62,7 @@ const options: leader.GroupOptions = {
   dataDir: DATA_DIR,
   auth: leader.sharedSecret('a-secret-for-tests'),
   engine: ENGINE === '' ? leader.raft() : (ENGINE.startsWith('etcd') ? etcd : postgres)(ENGINE),
-  // Who goes back to the release before begins with a snapshot that has jobs in it.
+  // A member that is rolled back to 5c0d30e begins with a snapshot that has jobs in it.
   limits: { snapshotEveryEntries: 'LeaderJobs' in leader ? 4 : 0 },
 };
 

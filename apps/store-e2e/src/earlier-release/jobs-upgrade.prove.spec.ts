@@ -10,7 +10,8 @@ import { until } from '../store-under-test.js';
 import { EarlierRelease } from './earlier-release.js';
 import { Member } from './upgraded-group.js';
 
-const releaseBefore = 2;
+/** 5c0d30e, the last release that does not record jobs. */
+const releaseWithoutJobRecords = 2;
 const program = fileURLToPath(new URL('../../dist/earlier-release/job-member-process.js', import.meta.url));
 const names = ['member-1', 'member-2', 'member-3'];
 
@@ -39,7 +40,7 @@ afterEach(async () => {
 
 async function startEarlierGroup(): Promise<[Member, Member, Member]> {
   folder = await mkdtemp(join(tmpdir(), 'upgraded-jobs-'));
-  earlier = await EarlierRelease.install(releaseBefore, names);
+  earlier = await EarlierRelease.install(releaseWithoutJobRecords, names);
   const urls = portBlock(await findFreeBasePort(), {}).orders.map((port) => `http://127.0.0.1:${port}`);
   const env = { ...earlier.env, MEMBERS: urls.join(), ENGINE: server?.url ?? '' };
   members = names.map((name, place) => new Member(name, urls[place] ?? '', join(folder, name), env));
@@ -90,7 +91,7 @@ async function runsTheJob(member: Member): Promise<void> {
 
 for (const [place, isInstalled, startServer] of engines) {
   (isInstalled ? describe : describe.skip)(`jobs of a group with its log on ${place}`, () => {
-    it('are recorded beside members of the release before, survive a kill, and go on after a roll-back', async () => {
+    it('are recorded alongside members that do not record them, survive a kill, and go on after a roll-back', async () => {
       server = await startServer?.();
       const [first, second, old] = await startEarlierGroup();
       await runsTheJob(old);

@@ -1,5 +1,6 @@
-// Packs the build of this checkout as an earlier release for the tests of upgrades, without what no process loads:
-// `npm run build && node apps/store-e2e/src/earlier-release/pack.mjs 2` writes `fixtures/release-2.tar.gz`.
+// Packs a built checkout as an earlier release for the upgrade tests, without the files that no process loads:
+// `node apps/store-e2e/src/earlier-release/pack.mjs 3 [checkout]` writes `fixtures/release-3.tar.gz`.
+// The default is this checkout. Release 1 is ee1dd80, release 2 is 5c0d30e, and release 3 is 0bb942a.
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -7,7 +8,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath, URL } from 'node:url';
 import { minifySync } from '@swc/core';
 
-const checkout = fileURLToPath(new URL('../../../..', import.meta.url));
+const checkout = process.argv[3] ?? fileURLToPath(new URL('../../../..', import.meta.url));
 const archive = fileURLToPath(new URL(`../../fixtures/release-${process.argv[2]}.tar.gz`, import.meta.url));
 const packages = {
   apps: ['catalog', 'frontend', 'order'],

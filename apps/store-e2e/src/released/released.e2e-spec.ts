@@ -38,7 +38,7 @@ function run(tool: string, args: readonly string[], nodeArguments: readonly stri
   });
 }
 
-describe('what the first release offered', () => {
+describe('what earlier releases offered', () => {
   it.each(Object.entries(listed<string[]>('exports.json')))('is still exported by %s', (entry, names) => {
     expect(valuesOf(entrySource(entry))).toEqual(expect.arrayContaining(names));
   });
