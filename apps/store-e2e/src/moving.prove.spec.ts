@@ -25,7 +25,7 @@ function ends<T extends TestServer>(server: T): T {
 
 async function placeOrder(store: LocalStore, key: string) {
   const transport = new UndiciTransport({ baseUrl: store.url, receiver: 'store', connections: 1 });
-  const order = { name: 'tux', quantity: 1, key, deadlineMs: 60_000 };
+  const order = { name: 'tux', quantity: 1, key, include: 'cost', deadlineMs: 60_000 } as const;
   return new PatientShop(transport).placeOrder(order).finally(() => transport.close());
 }
 
@@ -52,6 +52,7 @@ describe('a store that moves', () => {
 
       expect(await placeOrder(store, 'fixture-0')).toMatchObject({ kind: 'placed', orderNumber: 0, replayed: true });
       expect(await placeOrder(store, `new-${place}`)).toMatchObject({ kind: 'placed', orderNumber: orders });
+      expect(await placeOrder(store, 'new-0')).toMatchObject({ orderNumber: 32, replayed: true, cost: 25.99 });
       expect(await store.verify()).toMatchObject({ ok: true, orders: (orders += 1) });
       importFrom = join(folder, `${place}.toystore`);
       expect(await store.export(importFrom, { withoutOrders: true })).toMatchObject({ orders });

@@ -76,9 +76,10 @@ const patienceMs = 60_000;
       await placed.or(again).first().waitFor();
     }
     await toy.getByText('98').first().waitFor();
+    await page.locator('#orders').getByText('2 × tux for $51.98').waitFor();
     await page.getByLabel('Order number').fill('0');
     await page.getByRole('button', { name: 'Look up' }).click();
-    await page.getByText('Order 0: 2 × tux, “<b>for Ada</b>”.').waitFor();
+    await page.getByText('Order 0: 2 × tux for $51.98, “<b>for Ada</b>”.').waitFor();
     expect(await (await fetch(`${under.store.url}/orders/0`)).text()).toBe(
       '{"data":{"number":0,"name":"tux","quantity":2,"note":"<b>for Ada</b>"}}',
     );

@@ -68,7 +68,7 @@ export class Shoppers {
       const sentAtMs = performance.now();
       const answer = await this.ask(wish);
       if (answer.kind === 'placed') {
-        this.acknowledged.push({ ...wish, number: answer.orderNumber, source: 'shopper' });
+        this.acknowledged.push({ ...wish, number: answer.orderNumber, cost: answer.cost, source: 'shopper' });
         return answer.orderNumber;
       }
       this.fail(sentAtMs, `POST of order ${wish.key}: ${JSON.stringify(answer)}`);
@@ -97,9 +97,9 @@ export class Shoppers {
     if (!metStall(sentAtMs)) this.failed.push(how);
   }
 
-  private async ask(wish: OrderRequest): Promise<{ kind: string; orderNumber: number }> {
+  private async ask(wish: OrderRequest): Promise<{ kind: string; orderNumber: number; cost?: number | undefined }> {
     try {
-      const answer = await this.store.placeOrder({ ...wish, deadlineMs: patienceMs });
+      const answer = await this.store.placeOrder({ ...wish, include: 'cost', deadlineMs: patienceMs });
       return answer.kind === 'placed' ? answer : { ...answer, orderNumber: -1 };
     } catch (error) {
       // The frontend is never a victim here, but an answer may take longer than a shopper waits.

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterEach, describe, expect, it } from '@jest/globals';
-import { StoreClient, UndiciTransport } from '@toystore/contracts';
+import { type OrderPlaced, type ProductResult, StoreClient, UndiciTransport } from '@toystore/contracts';
 import { type LocalStore, type VerifyReport, startStore } from '@toystore/lab';
 import { readBack } from './read-back.js';
 
@@ -38,6 +38,8 @@ const formats = [
   { format: 4, about: 'orders were sold in sessions, and snapshots say so', key: 'fixture-0' },
   { format: 5, about: 'all that was sold in sessions is in the log', key: 'rel-1' },
   { format: 6, about: 'orders have notes, in the snapshot and in the log', key: 'fixture-0' },
+  { format: 7, about: 'as 0bb942a left it, without costs', key: 'stored-0' },
+  { format: 8, about: 'orders have costs, in the snapshot and in the log', key: 'fixture-0' },
 ];
 
 describe('data that an earlier release has stored', () => {
@@ -51,8 +53,15 @@ describe('data that an earlier release has stored', () => {
       const csv = await readFile(join(dataDir, 'order-1', 'orders.csv'), 'utf8');
       const rows = csv.trim().split('\n').slice(1);
       const orders = rows.map((row) => {
-        const [number, name = '', quantity, note] = row.split(',');
-        return { number: Number(number), name, quantity: Number(quantity), note, source: 'orders.csv' };
+        const [number, name = '', quantity, note, cost] = row.split(',');
+        return {
+          number: Number(number),
+          name,
+          quantity: Number(quantity),
+          note,
+          cost: cost ? Number(cost) : undefined,
+          source: 'orders.csv',
+        };
       });
       const start = async (): Promise<{ store: LocalStore; shop: StoreClient; close: () => Promise<void> }> => {
         const store = await startStore({ port: 'free', dataDir, env: { RESTOCK_INTERVAL_MS: '3600000' } });
@@ -65,11 +74,13 @@ describe('data that an earlier release has stored', () => {
       expect(atRest(await first.store.verify())).toEqual(atRest(stored));
       expect(orders).toHaveLength(stored.orders);
       await readBack(first.shop, orders);
-      const [{ name, quantity }] = orders as [(typeof orders)[0]];
-      const again = await first.shop.placeOrder({ name, quantity, key, deadlineMs: 30_000 });
+      const [{ name, quantity, cost }] = orders as [(typeof orders)[0]];
+      const again = await first.shop.placeOrder({ name, quantity, key, include: 'cost', deadlineMs: 30_000 });
       expect(again).toMatchObject({ kind: 'placed', orderNumber: 0, replayed: true });
+      expect((again as OrderPlaced).cost).toBe(cost);
       const next = await first.shop.placeOrder({ name: 'tux', quantity: 1, key: 'next', deadlineMs: 30_000 });
       expect(next).toMatchObject({ kind: 'placed', orderNumber: orders.length, replayed: false });
+      const { price } = ((await first.shop.product('tux')) as Extract<ProductResult, { kind: 'product' }>).product;
       await first.close();
       await first.store.stop();
       stores.length = 0;
@@ -77,7 +88,7 @@ describe('data that an earlier release has stored', () => {
       const second = await start();
       await readBack(second.shop, [
         ...orders,
-        { number: orders.length, name: 'tux', quantity: 1, source: 'this test' },
+        { number: orders.length, name: 'tux', quantity: 1, cost: price, source: 'this test' },
       ]);
       expect(await second.store.verify()).toMatchObject({ ok: true, orders: orders.length + 1 });
       await second.close();

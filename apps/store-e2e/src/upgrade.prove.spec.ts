@@ -1,11 +1,11 @@
 import { randomUUID } from 'node:crypto';
-import { readFile } from 'node:fs/promises';
+import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { hasPostgres, startPostgres, type TestServer } from '@quorumkit/leader/testing';
-import type { OrderRequest } from '@toystore/contracts';
+import type { OrderPlaced, OrderRequest } from '@toystore/contracts';
 import type { AcknowledgedOrder } from '@toystore/lab';
-import { EarlierRelease } from './earlier-release/earlier-release.js';
+import { EarlierRelease, previousRelease } from './earlier-release/earlier-release.js';
 import { readBack } from './read-back.js';
 import { Shoppers } from './shoppers.js';
 import { startStoreUnderTest, toys, until, type StoreUnderTest } from './store-under-test.js';
@@ -21,9 +21,12 @@ afterEach(async () => {
   under = earlier = server = undefined;
 }, 60_000);
 
+const allProcesses = ['frontend', 'catalog', 'order-3', 'order-1', 'order-2'];
+const replicas = ['order-1', 'order-2', 'order-3'];
+
 /** A store with processes of an earlier release, which are replaced while shoppers buy. */
 class UpgradedStore {
-  private readonly acknowledged: AcknowledgedOrder[] = [];
+  readonly acknowledged: AcknowledgedOrder[] = [];
   private singleOrders = 0;
 
   private constructor(
@@ -78,27 +81,62 @@ class UpgradedStore {
     return Math.max(...services.map(({ logVersion }) => logVersion ?? 0));
   }
 
-  /** Stops these processes, and then starts them with the release that is tested. */
-  async replaceAtOnce(names: readonly string[]): Promise<void> {
+  /** Stops these processes, and then starts them with the release that is tested, or with the earlier one again. */
+  async replaceAtOnce(names: readonly string[], release: 'tested' | 'earlier' = 'tested'): Promise<void> {
     const { store } = this.under;
     for (const name of names) await store.kill(name, 'SIGKILL');
-    for (const name of names) await this.earlier.upgrade(name);
+    for (const name of names) await (release === 'tested' ? this.earlier.upgrade(name) : this.earlier.goBack(name));
     for (const name of names) store.start(name);
   }
 
   async place(order: OrderRequest): Promise<number> {
-    const answer = await this.under.shop.placeOrder({ ...order, deadlineMs: 30_000 });
-    if (answer.kind !== 'placed') throw new Error(answer.detail);
-    this.acknowledged.push({ ...order, number: answer.orderNumber, source: 'this test' });
-    return answer.orderNumber;
+    const { orderNumber, cost } = await this.send(order);
+    this.acknowledged.push({ ...order, number: orderNumber, cost, source: 'this test' });
+    return orderNumber;
   }
 
-  async expectEveryOrderOnce(): Promise<void> {
+  /** Places or replays an order without recording it. */
+  async send(order: OrderRequest): Promise<OrderPlaced> {
+    const answer = await this.under.shop.placeOrder({ ...order, include: 'cost', deadlineMs: 30_000 });
+    if (answer.kind !== 'placed') throw new Error(answer.detail);
+    return answer;
+  }
+
+  async setPrices(names: readonly string[], price: string): Promise<void> {
+    const list = ['name,quantity,price', ...names.map((name) => `${name},0,${price}`)].join('\n');
+    await this.under.store.importToys({ list: Buffer.from(list), apply: true });
+  }
+
+  /** Whether the process has a snapshot that contains the text. */
+  async hasSnapshot(name: string, text: string): Promise<boolean> {
+    const folder = join(this.under.dataDir, name);
+    const files = (await readdir(folder)).filter((file) => file.endsWith('.snapshot'));
+    // A snapshot can be replaced by a newer one between the listing and the read.
+    const contents = await Promise.all(files.map((file) => readFile(join(folder, file), 'latin1').catch(() => '')));
+    return contents.some((content) => content.includes(text));
+  }
+
+  /** Places large orders, which fill the log quickly, until these replicas have a snapshot that contains the text. */
+  async orderUntilSnapshots(names: readonly string[], text: string): Promise<void> {
+    const large = (): Promise<number> =>
+      this.place({ name: 'fox', quantity: 1, key: randomUUID(), note: '🎁'.repeat(200) });
+    const hasSnapshots = async (): Promise<boolean> => {
+      await Promise.all(Array.from({ length: 200 }, large));
+      return (await Promise.all(names.map((name) => this.hasSnapshot(name, text)))).every(Boolean);
+    };
+    await until('the replicas have taken snapshots', hasSnapshots, 240_000);
+  }
+
+  /** After a rollback, an order may have lost its cost. A cost that a replica still has must be the acknowledged one. */
+  async expectEveryOrderOnce({ wasRolledBack = false } = {}): Promise<void> {
     const { store, shop, exits } = this.under;
     const report = await store.verify({ acknowledged: this.acknowledged });
     expect(report.violations).toEqual([]);
     expect(report.orders).toBe(this.acknowledged.length + this.singleOrders);
-    await readBack(shop, this.acknowledged);
+    await readBack(
+      shop,
+      wasRolledBack ? this.acknowledged.map((order) => ({ ...order, cost: undefined })) : this.acknowledged,
+    );
     expect(exits).toEqual([]);
   }
 
@@ -153,18 +191,33 @@ describe('a store of the first release', () => {
   }, 360_000);
 });
 
-describe('a store of the release before', () => {
+describe.each([
+  ['the previous release', previousRelease],
+  ['5c0d30e', 2],
+])('a store of %s', (_, release) => {
   it('is upgraded process by process, the frontend first, and goes back: no order is lost or doubled', async () => {
-    const processes = ['frontend', 'catalog', 'order-3', 'order-1', 'order-2'];
-    const store = await UpgradedStore.start(2, processes);
+    const store = await UpgradedStore.start(release, allProcesses);
 
-    await store.replaceUnderLoad(processes);
-    expect(await store.logVersion()).toBe(2);
-    await store.replaceUnderLoad(processes.toReversed(), 'earlier');
-
+    await store.replaceUnderLoad(allProcesses.slice(0, -1));
+    expect(store.acknowledged.filter(({ cost }) => cost !== undefined)).toEqual([]);
+    await store.replaceUnderLoad(allProcesses.slice(-1));
+    await until('orders have costs', async () => {
+      await store.place({ name: 'tux', quantity: 3, key: randomUUID() });
+      return store.acknowledged.at(-1)?.cost === 29.97;
+    });
     await store.expectEveryOrderOnce();
-  }, 600_000);
+    expect(await store.logVersion()).toBe(2);
+    await store.replaceUnderLoad(allProcesses.toReversed(), 'earlier');
 
+    await store.expectEveryOrderOnce({ wasRolledBack: true });
+    const wrong = store.acknowledged.filter(
+      ({ cost, quantity }) => cost !== undefined && cost !== (999 * quantity) / 100,
+    );
+    expect(wrong).toEqual([]);
+  }, 600_000);
+});
+
+describe('a store of 5c0d30e', () => {
   it('takes notes when its replicas and its catalog are upgraded, and an old frontend still finds those orders', async () => {
     const store = await UpgradedStore.start(2, ['order-1', 'catalog']);
     const { hastyShop, shop } = store.under;
@@ -188,13 +241,90 @@ describe('a store of the release before', () => {
     await store.replaceUnderLoad(['frontend'], 'earlier');
     expect(await shop.order(number)).toEqual({ kind: 'order', order: { number, name: 'tux', quantity: 1 } });
   }, 600_000);
+});
 
+describe('a store with costs', () => {
+  it('works with a catalog, then a frontend, then a leader of the previous release', async () => {
+    const store = await UpgradedStore.start(previousRelease, []);
+    const first = { name: 'tux', quantity: 3, key: 'first' };
+    await store.place(first);
+
+    await store.replaceUnderLoad(['catalog'], 'earlier');
+    await store.setPrices(toys, '1.10');
+    await store.place({ ...first, key: 'sold-by-the-old-catalog' });
+    expect(store.acknowledged.at(-1)).toMatchObject({ cost: undefined });
+    await store.replaceUnderLoad(['catalog']);
+    await store.place({ ...first, key: 'sold-by-the-new-catalog' });
+    expect(store.acknowledged.at(-1)).toMatchObject({ cost: 3.3 });
+    expect(await store.send(first)).toMatchObject({ replayed: true, cost: 29.97 });
+    await store.expectEveryOrderOnce();
+    await store.replaceUnderLoad(['frontend', ...replicas], 'earlier');
+
+    expect(await store.send(first)).not.toHaveProperty('cost');
+    await store.expectEveryOrderOnce({ wasRolledBack: true });
+  }, 600_000);
+
+  it('is rolled back through snapshots with open sales, and is upgraded again', async () => {
+    const store = await UpgradedStore.start(previousRelease, []);
+    const { store: lab } = store.under;
+    const [first, open, old, last] = ['first', 'still-open', 'old', 'last'].map((key) => ({
+      name: 'tux',
+      quantity: 3,
+      key,
+    })) as [OrderRequest, OrderRequest, OrderRequest, OrderRequest];
+    await store.place(first);
+    await store.orderUntilSnapshots(replicas, '"prices"');
+    // The catalog keeps the last sale open until the next batch. Price changes of other toys fill its log meanwhile.
+    await store.place(open);
+    const others = Array.from({ length: 4_000 }, (_, count) => `${'toy '.repeat(12)}${count}`);
+    let price = 0;
+    await until('the catalog has a snapshot with the open sale', async () => {
+      await store.setPrices(others, String(++price));
+      return store.hasSnapshot('catalog', open.key);
+    });
+
+    await store.replaceAtOnce(allProcesses, 'earlier');
+    await lab.waitUntilReady({ limitMs: 60_000 });
+    await store.setPrices(['tux'], '1.10');
+    await store.place(old);
+    expect(await store.send(open)).toMatchObject({ replayed: true });
+    await store.expectEveryOrderOnce({ wasRolledBack: true });
+    await store.replaceAtOnce(allProcesses);
+    await lab.waitUntilReady({ limitMs: 60_000 });
+    await store.place(last);
+
+    const replays = await Promise.all([first, open, old, last].map((order) => store.send(order)));
+    const costs = replays.map(({ cost }) => cost);
+    // An earlier cost is gone if the previous release has taken a snapshot since. It never follows the new price.
+    for (const cost of costs.slice(0, 2)) expect([29.97, undefined]).toContain(cost);
+    expect(costs.slice(2)).toEqual([undefined, 3.3]);
+    await store.expectEveryOrderOnce({ wasRolledBack: true });
+  }, 600_000);
+
+  it('verifies after one replica has lost its costs in a snapshot of the previous release', async () => {
+    const store = await UpgradedStore.start(previousRelease, []);
+    const csv = (name: string): Promise<string> => readFile(join(store.under.dataDir, name, 'orders.csv'), 'utf8');
+    await store.place({ name: 'tux', quantity: 3, key: 'first' });
+    await store.replaceUnderLoad(['order-1'], 'earlier');
+    await store.orderUntilSnapshots(['order-1'], '"salesThrough"');
+
+    await store.replaceUnderLoad(['order-1']);
+
+    await store.expectEveryOrderOnce({ wasRolledBack: true });
+    await until('only the other replicas have the first cost', async () => {
+      const [lost, kept] = [await csv('order-1'), await csv('order-2')];
+      return lost.includes('\n0,tux,3,,\n') && kept.includes('\n0,tux,3,,29.97\n');
+    });
+  }, 600_000);
+});
+
+describe('a store of the previous release', () => {
   (hasPostgres ? it : it.skip)(
     'is upgraded process by process, the frontend last, with its log on PostgreSQL: no order is lost or doubled',
     async () => {
       const processes = ['order-2', 'catalog', 'order-3', 'order-1', 'frontend'];
       server = await startPostgres();
-      const store = await UpgradedStore.start(2, processes, { ENGINE: server.url });
+      const store = await UpgradedStore.start(previousRelease, processes, { ENGINE: server.url });
 
       await store.replaceUnderLoad(processes);
 
