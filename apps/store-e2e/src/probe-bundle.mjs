@@ -1,5 +1,7 @@
 // Starts a service from its bundle, and prints what a test cannot see from outside.
 import { createRequire } from 'node:module';
+import { connect } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { areInputsUnchanged, loadBundle } from '@toystore/service/launch';
 
 const [, , project] = process.argv;
@@ -13,6 +15,7 @@ process.env = {
   },
 };
 await program.main();
+while (!(await isListening(Number(process.env.PORT)))) await sleep(10);
 
 const seen = {
   isCurrent: areInputsUnchanged(project),
@@ -21,3 +24,10 @@ const seen = {
   stack,
 };
 process.stdout.write(`${JSON.stringify(seen)}\n`, () => process.exit(0));
+
+function isListening(port) {
+  return new Promise((resolve) => {
+    const socket = connect(port, '127.0.0.1', () => resolve(socket.destroy().destroyed));
+    socket.on('error', () => resolve(false));
+  });
+}

@@ -15,7 +15,7 @@ export async function loadingCpuSeconds(rounds: number): Promise<Readonly<Record
   const seconds = { catalog: [] as number[], order: [] as number[], frontend: [] as number[] };
   for (let round = 0; round < rounds; round++) {
     for (const [service, samples] of Object.entries(seconds)) {
-      const command = ['-c', 'PORT=none "$0" "$1"; times', process.execPath, `apps/${service}/dist/main.js`];
+      const command = ['-c', 'PORT=none "$0" "$1"; times', process.execPath, `apps/${service}/bundle/main.js`];
       const { stdout, stderr } = await promisify(execFile)('sh', command, { cwd: thisCheckout });
       if (!stderr.includes('PORT=none'))
         throw new Error(`${service} ended before it read its configuration: ${stderr}`);

@@ -101,10 +101,7 @@ export const clientsAndOrders: readonly KnownBug[] = [
         'libs/leader/src/group/runtime/backlog.spec.ts',
         'refuses proposals by name instead of piling up what it cannot write',
       ),
-      test(
-        'apps/order/src/order.module.spec.ts',
-        'refuses what is beyond its limits at once and completes what it took',
-      ),
+      test('apps/order/src/app.module.spec.ts', 'refuses what is beyond its limits at once and completes what it took'),
     ],
   },
   {
