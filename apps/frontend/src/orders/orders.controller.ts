@@ -66,7 +66,7 @@ export class OrdersController {
     const key = rawKey === undefined ? randomUUID() : parseIdempotencyKey(rawKey);
     if (key === undefined)
       throw new ProblemError('invalid-idempotency-key', `${describeKeyProblem(rawKey)} Nothing was placed.`);
-    const placed = await this.orders.place({ ...order, key }, (facts) => annotateRequest(request, facts));
+    const placed = await this.orders.place({ key, ...order }, (facts) => annotateRequest(request, facts));
     void reply.headers({ [headerNames.idempotencyKey]: key, ...writePlacedHeaders(placed) });
     return { data: publicPlacedView(placed, query) };
   }

@@ -42,7 +42,7 @@ export class OrdersController {
     const deadlineMs = rawDeadline === undefined ? deadlineMsDefault : parseDeadlineMs(rawDeadline);
     if (deadlineMs === undefined)
       throw new ProblemError('bad-request', 'The Deadline-Ms header must be a whole number of milliseconds.');
-    const placed = await this.orders.place({ ...order, key }, deadlineMs);
+    const placed = await this.orders.place({ key, ...order }, deadlineMs);
     void reply.headers(writePlacedHeaders(placed));
     return internalPlacedView(placed, rawVersion);
   }

@@ -23,7 +23,7 @@ export class OrdersService {
 
   /** Resolves when the order is committed. Only the leader accepts orders. */
   async place(order: OrderRequest, deadlineMs: number): Promise<OrderPlaced> {
-    const result = await this.placeOrder.place({ ...order, deadline: performance.now() + deadlineMs });
+    const result = await this.placeOrder.place({ deadline: performance.now() + deadlineMs, ...order });
     if (result.kind !== 'placed') throw ProblemError.of(writeRefusal(result));
     return result;
   }

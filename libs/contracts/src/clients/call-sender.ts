@@ -20,8 +20,8 @@ export interface Exchanged {
 }
 
 /** Adds the `Log-Version` header, without which a service omits the response fields that earlier releases reject. */
-export function withAllFields(options: CallOptions): CallOptions {
-  return { ...options, headers: { [headerNames.logVersion]: String(logVersionMax), ...options.headers } };
+export function withAllFields({ deadlineMs, signal, headers }: CallOptions): CallOptions {
+  return { deadlineMs, signal, headers: { [headerNames.logVersion]: String(logVersionMax), ...headers } };
 }
 
 const jsonHeaders = { 'content-type': 'application/json' } as const;

@@ -82,7 +82,7 @@ export class SubmitOrder {
   ): Promise<OrderOutcome> {
     const answer = await this.group
       .replica(leader)
-      .placeOrder({ ...request, deadlineMs: deadline - performance.now(), signal });
+      .placeOrder({ deadlineMs: deadline - performance.now(), signal, ...request });
     const verdict = judgeAnswer(answer, indeterminateBefore);
     if (verdict.kind === 'final') return verdict.outcome;
     throw answer.kind === 'not_leader'

@@ -67,7 +67,7 @@ export class PlaceOrder {
     }
     this.inFlight += 1;
     try {
-      return await this.placeAdmitted(keyedOrderOf({ ...wish, fingerprint: fingerprintOf(wish) }), wish.deadline);
+      return await this.placeAdmitted(keyedOrderOf({ fingerprint: fingerprintOf(wish), ...wish }), wish.deadline);
     } finally {
       this.inFlight -= 1;
     }
@@ -128,7 +128,7 @@ export class PlaceOrder {
     if (overload !== undefined) return overload;
     const taken = sales.take(order);
     if (taken === undefined) return keyReused;
-    const settlement = await waiters.waitForNew({ ...order, deadline });
+    const settlement = await waiters.waitForNew({ deadline, ...order });
     if (settlement !== undefined) return this.resultOf(settlement, order, { replayed: false });
     if (!sales.withdraw(taken)) return outcomeUnknown('the order may have been sold, and is not in the log yet');
     if (!leadership.isServing) return leadership.notLeader();

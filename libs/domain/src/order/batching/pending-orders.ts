@@ -61,7 +61,7 @@ export class PendingOrders {
   }
 
   add(order: KeyedOrder): PendingOrder {
-    const taken: PendingOrder = { ...order, stage: 'waiting', requests: 0 };
+    const taken: PendingOrder = { stage: 'waiting', requests: 0, ...order };
     this.byKey.set(order.key, taken);
     this.waiting.set(order.key, taken);
     return taken;

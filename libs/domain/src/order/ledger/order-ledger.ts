@@ -266,7 +266,7 @@ export class OrderLedger {
     const next = this.lastSale === undefined ? first : Math.max(first, this.lastSale + 1);
     const settled = sales
       .slice(next - first)
-      .map((sale, offset) => this.end({ ...sale, intent: -(next + offset) }, sale.outcome, { time, version }));
+      .map((sale, offset) => this.end({ intent: -(next + offset), ...sale }, sale.outcome, { time, version }));
     this.lastSale = next + settled.length - 1;
     return settled;
   }
@@ -284,7 +284,7 @@ export class OrderLedger {
     switch (result) {
       case 'sold': {
         const number = this.orders.place(order);
-        this.stateHash.add(factOfOrder({ ...order, number }));
+        this.stateHash.add(factOfOrder({ number, ...order }));
         this.soldDigestValue = addToSoldDigest(this.soldDigestValue, order);
         return version === undefined ? { kind: 'placed', number } : { kind: 'placed', number, version };
       }
