@@ -81,6 +81,7 @@ export async function runService(
   process.onSignal('SIGTERM', () => run.onSignal('SIGTERM'));
   process.onSignal('SIGINT', () => run.onSignal('SIGINT'));
   try {
+    process.starting?.();
     await bootstrap(run);
     process.started?.();
   } catch (error) {
