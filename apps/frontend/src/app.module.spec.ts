@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import { HttpService } from '@nestjs/axios';
-import { Body, Controller, Get, type INestApplication, Post, Query, UseGuards } from '@nestjs/common';
+import { Body, Controller, Get, HttpException, type INestApplication, Post, Query, UseGuards } from '@nestjs/common';
 import { FastifyAdapter, type NestFastifyApplication } from '@nestjs/platform-fastify';
 import { Test } from '@nestjs/testing';
 import { PipelineProbe } from '@toystore/cluster/testing';
@@ -97,9 +97,35 @@ describe('class-validator', () => {
     const subscribe = (payload: object) => application.inject({ method: 'POST', url: '/newsletter', payload });
 
     expect((await subscribe({ email: 'tux@example.org' })).statusCode).toBe(201);
-    expect((await subscribe({ email: 'tux' })).json()).toMatchObject({ status: 400, errors: [{ pointer: '/email' }] });
+    expect((await subscribe({ email: 'tux' })).json()).toMatchObject({
+      status: 400,
+      detail: 'email must be an email.',
+      errors: [{ pointer: '/email' }],
+    });
     expect((await application.inject('/newsletter?limit=3&other=1')).json()).toEqual({ limit: 3 });
   });
+});
+
+it.each([
+  [402, 'Payment Required'],
+  [410, 'Gone'],
+  [412, 'Precondition Failed'],
+  [422, 'Unprocessable Entity'],
+  [503, 'The service is not available'],
+  [504, 'The outcome is not known'],
+])('keeps the status %i and the message of an exception from a new route', async (status, title) => {
+  @Controller('failing')
+  class FailingController {
+    @Get() fail() {
+      throw new HttpException('My message.', status);
+    }
+  }
+  const builder = Test.createTestingModule({ imports: [AppModule], controllers: [FailingController] });
+  application = await publicApp({ builder });
+
+  const response = await application.inject('/failing');
+
+  expect([response.statusCode, response.json()]).toMatchObject([status, { status, title, detail: 'My message.' }]);
 });
 
 it('boots with only its configuration replaced, on a plain adapter, and calls the catalog through HttpService', async () => {

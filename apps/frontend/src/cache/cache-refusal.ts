@@ -1,14 +1,14 @@
 import { HttpException } from '@nestjs/common';
+import { CacheOverloadedError, FillTimeoutError } from '@quorumkit/cache';
 import { ProblemError } from '@toystore/service';
 
-const temporary: ReadonlySet<number> = new Set([503, 504]);
-
 /**
- * The cache refuses what it cannot load now (too many loads, one that takes too long) with Nest's HTTP exceptions, in
- * its own words. A read that did not come about has no unknown outcome: both are a 503, and worth another try.
+ * The cache throws an HTTP exception when it has too many loads in flight (503) or a load times out (504). A failed read
+ * has no unknown outcome, so the store responds with 503 in both cases.
  */
 export function cacheRefusal(error: unknown): ProblemError | undefined {
-  if (!(error instanceof HttpException) || !temporary.has(error.getStatus())) return undefined;
+  const cause = error instanceof HttpException ? error.cause : undefined;
+  if (!(cause instanceof CacheOverloadedError || cause instanceof FillTimeoutError)) return undefined;
   return new ProblemError('unavailable', 'The stock cannot be read at the moment. Try again shortly.', {
     retryAfterMs: 1000,
     cause: error,

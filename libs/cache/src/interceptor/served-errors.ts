@@ -12,7 +12,8 @@ export function isServerFault(error: unknown): boolean {
 
 export function rejectAsHttp(error: unknown): never {
   if (error instanceof CacheOverloadedError)
-    throw new CacheProblem(503, 'Service Unavailable', error.message, { retryAfterSeconds: 1 });
-  if (error instanceof FillTimeoutError) throw new CacheProblem(504, 'Gateway Timeout', error.message);
+    throw new CacheProblem(503, 'Service Unavailable', error.message, { retryAfterSeconds: 1, cause: error });
+  if (error instanceof FillTimeoutError)
+    throw new CacheProblem(504, 'Gateway Timeout', error.message, { cause: error });
   throw error;
 }

@@ -14,9 +14,10 @@ export class CacheProblem extends HttpException {
       readonly retryAfterSeconds?: number;
       /** How to authenticate, on a 401 (RFC 9110, section 11.6.1). */
       readonly wwwAuthenticate?: string | undefined;
+      readonly cause?: Error;
     } = {},
   ) {
-    const { errors } = extra;
+    const { errors, cause } = extra;
     const body = {
       type: 'about:blank',
       title,
@@ -25,7 +26,7 @@ export class CacheProblem extends HttpException {
       ...(errors && { errors }),
       error: { code: status, message: detail },
     };
-    super(body, status);
+    super(body, status, { cause });
   }
 }
 

@@ -24,8 +24,11 @@ export function parseBody<T extends object>(type: MessageClass<T>, value: unknow
 
 /** The 400 response that lists every problem of a request. */
 export function validationFailed(problems: readonly FieldProblem[]): ProblemError {
-  const list = problems.map(({ pointer, detail }) =>
-    pointer === '' ? `The body ${detail}` : `${pointer.slice(1)} ${detail}`,
-  );
+  const list = problems.map(({ pointer, detail }) => {
+    if (pointer === '') return `The body ${detail}`;
+    // class-validator's own messages begin with the name of the property.
+    const name = `${pointer.slice(pointer.lastIndexOf('/') + 1)} `;
+    return `${pointer.slice(1)} ${detail.startsWith(name) ? detail.slice(name.length) : detail}`;
+  });
   return new ProblemError('validation-failed', `${list.join('; ')}.`, { errors: problems });
 }

@@ -10,6 +10,9 @@ export interface ProblemExtra {
   readonly extensions?: Readonly<Record<string, unknown>>;
   /** More headers of the answer. */
   readonly headers?: Readonly<Record<string, string>>;
+  /** Replace the status and title of the problem type, for an HTTP error that has no type of its own. */
+  readonly status?: number;
+  readonly title?: string;
   readonly cause?: unknown;
 }
 
@@ -27,7 +30,7 @@ export class ProblemError extends Error {
     super(detail, extra.cause === undefined ? undefined : { cause: extra.cause });
     this.name = 'ProblemError';
     this.code = code;
-    this.status = problemTypes[code].status;
+    this.status = extra.status ?? problemTypes[code].status;
     this.extra = extra;
   }
 

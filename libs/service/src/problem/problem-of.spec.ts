@@ -48,8 +48,11 @@ describe('problemOf', () => {
     ],
     ['a 404 of Nest', new NotFoundException(), 'not-found', 404],
     ['a 421 of a library', new HttpException({ leader: 'order-3', term: 7 }, 421), 'not-leader', 421],
-    ['a 412 of a library', new HttpException('deposed', 412), 'stale-fence', 412],
-    ['a 418', new HttpException('teapot', 418), 'bad-request', 400],
+    ['a 412 of a library', new HttpException({ type: 'about:blank', title: 'x' }, 412), 'stale-fence', 412],
+    ['a 412 of an application', new HttpException('changed', 412), 'bad-request', 412],
+    ['a 418', new HttpException('teapot', 418), 'bad-request', 418],
+    ['a 507', new HttpException('full', 507), 'internal', 507],
+    ['a 402 of a plugin', { statusCode: 402, message: 'secret' }, 'bad-request', 402],
     [
       'a body limit of Fastify',
       { code: 'FST_ERR_CTP_BODY_TOO_LARGE', statusCode: 413, message: 'secret' },
@@ -70,7 +73,6 @@ describe('problemOf', () => {
     ['nothing', undefined],
     ['a failure of a plugin', { statusCode: 500 }],
     ['a 500 of Nest', new HttpException('secret', 500)],
-    ['a foreign server status', new HttpException('secret', 599)],
   ])('has nothing to tell about %s', (_label, error) => {
     expect(problemOf(error)).toBeUndefined();
   });

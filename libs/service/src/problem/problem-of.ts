@@ -1,3 +1,5 @@
+import { STATUS_CODES } from 'node:http';
+
 import { HttpException } from '@nestjs/common';
 import {
   CallAbortedError,
@@ -10,7 +12,7 @@ import {
 
 import { UnauthenticatedCallError } from '../auth/unauthenticated-call-error.js';
 
-import { ProblemError } from './problem-error.js';
+import { ProblemError, type ProblemExtra } from './problem-error.js';
 
 /** An app's own translation of its errors; `undefined` leaves an error to the general one. */
 export type ProblemTranslation = (error: unknown) => ProblemError | undefined;
@@ -23,13 +25,11 @@ const codeOfStatus: ReadonlyMap<number, ProblemCode> = new Map<number, ProblemCo
   [405, 'method-not-allowed'],
   [408, 'request-timeout'],
   [409, 'conflict'],
-  [412, 'stale-fence'],
   [413, 'payload-too-large'],
   [414, 'uri-too-long'],
   [415, 'unsupported-media-type'],
   [417, 'expectation-failed'],
   [421, 'not-leader'],
-  [422, 'key-reused'],
   [429, 'overloaded'],
   [431, 'headers-too-large'],
   [501, 'not-implemented'],
@@ -37,6 +37,12 @@ const codeOfStatus: ReadonlyMap<number, ProblemCode> = new Map<number, ProblemCo
   [503, 'unavailable'],
   [504, 'outcome-unknown'],
   [505, 'http-version-not-supported'],
+]);
+
+/** These statuses have a narrower meaning when @quorumkit/leader throws them, which it does with a problem document. */
+const codeOfLibraryStatus: ReadonlyMap<number, ProblemCode> = new Map<number, ProblemCode>([
+  [412, 'stale-fence'],
+  [422, 'key-reused'],
 ]);
 
 const unavailableRetryMs = 1000;
@@ -89,20 +95,34 @@ export function problemOf(error: unknown): ProblemError | undefined {
   return ofFrameworkError(error);
 }
 
+/** Keeps the exception's status and message. Only the message of a 500 is withheld, because it may be internal. */
 function ofHttpException(error: HttpException): ProblemError | undefined {
   const status = error.getStatus();
-  const code = codeOfStatus.get(status);
-  if (code === undefined)
-    return status >= 500 ? undefined : new ProblemError('bad-request', error.message, { cause: error });
-  return new ProblemError(code, detailOf(error, code), { extensions: extensionsOf(error.getResponse()), cause: error });
+  if (status === 500) return undefined;
+  const response = error.getResponse();
+  const isDocument = typeof response === 'object' && 'type' in response && 'title' in response;
+  const code = codeOfStatus.get(status) ?? (isDocument ? codeOfLibraryStatus.get(status) : undefined);
+  const extra = { extensions: extensionsOf(response), cause: error };
+  return code === undefined
+    ? ofOtherStatus(status, detailOf(error), extra)
+    : new ProblemError(code, detailOf(error) ?? problemTypes[code].title, extra);
 }
 
-function detailOf(error: HttpException, code: ProblemCode): string {
+/** A status that has no problem type of its own shares the general type of its class, under its standard title. */
+function ofOtherStatus(status: number, detail: string | undefined, extra: ProblemExtra): ProblemError {
+  const title = STATUS_CODES[status] ?? `Status ${status}`;
+  return new ProblemError(status >= 500 ? 'internal' : 'bad-request', detail ?? title, { ...extra, status, title });
+}
+
+function detailOf(error: HttpException): string | undefined {
   const response = error.getResponse();
-  const message = typeof response === 'object' ? (response as { message?: unknown }).message : response;
-  if (typeof message === 'string' && message !== '') return message;
-  if (Array.isArray(message)) return message.join('; ');
-  return error.message === '' ? problemTypes[code].title : error.message;
+  const { message, detail } = (typeof response === 'object' ? response : { message: response }) as Record<
+    string,
+    unknown
+  >;
+  const text = Array.isArray(message) ? message.join('; ') : (message ?? detail);
+  if (typeof text === 'string' && text !== '') return text;
+  return error.message === '' ? undefined : error.message;
 }
 
 const standardMembers = new Set(['statusCode', 'message', 'error', 'type', 'title', 'status', 'detail', 'instance']);
@@ -134,6 +154,7 @@ function ofFrameworkError(error: unknown): ProblemError | undefined {
   const known = typeof code === 'string' && code.startsWith('FST_') ? frameworkDetails[code] : undefined;
   if (known !== undefined) return new ProblemError(known.code, known.detail, { cause: error });
   if (typeof statusCode !== 'number' || statusCode < 400 || statusCode >= 500) return undefined;
-  const problem = codeOfStatus.get(statusCode) ?? 'bad-request';
+  const problem = codeOfStatus.get(statusCode);
+  if (problem === undefined) return ofOtherStatus(statusCode, undefined, { cause: error });
   return new ProblemError(problem, `${problemTypes[problem].title}.`, { cause: error });
 }

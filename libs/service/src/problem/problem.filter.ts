@@ -60,8 +60,10 @@ export class ProblemFilter implements ExceptionFilter {
   /** The answer to an error, wherever it goes: over HTTP or on a stream between two processes. */
   answerTo(error: unknown, request: AnsweredRequest): ProblemAnswer {
     const problem = this.translate(error) ?? problemOf(error) ?? this.failure(error, request);
-    const { retryAfterMs, errors, extensions, headers } = problem.extra;
+    const { retryAfterMs, errors, extensions, headers, title } = problem.extra;
     const details = problemDetails(problem.code, problem.message, {
+      status: problem.status,
+      ...(title !== undefined && { title }),
       instance: request.path.split('?', 1)[0] ?? '/',
       extensions: { ...extensions, ...(errors === undefined ? {} : { errors }) },
     });
