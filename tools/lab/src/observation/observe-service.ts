@@ -40,6 +40,7 @@ export async function probeReadiness({ transport }: ServicePeer): Promise<Readin
     }
     return {
       ready: false,
+      ...((status === 401 || status === 403) && { isDenied: true }),
       reason: `GET ${publicRoutes.ready} was answered with ${status} ${body.toString('utf8').slice(0, 500)}`,
     };
   } catch (error) {

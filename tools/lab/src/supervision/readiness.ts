@@ -6,7 +6,12 @@ export type Readiness =
       /** An order leader without a session with the catalog: it refuses orders, or lets them wait. */
       readonly awaitsCatalog?: boolean;
     }
-  | { readonly ready: false; readonly reason: string };
+  | {
+      readonly ready: false;
+      readonly reason: string;
+      /** The process denies access to its health route, so waiting cannot help. */
+      readonly isDenied?: boolean;
+    };
 
 /** Asks a process once whether it can serve; never throws. */
 export type ReadinessProbe = (spec: ServiceSpec) => Promise<Readiness>;

@@ -5,6 +5,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { probeReadiness } from '../observation/observe-service.js';
 import type { ServiceKind, ServiceSpec } from '../topology/store-topology.js';
 import { continueAtEndOfInput } from './pause-watch.js';
 import type { ReadinessProbe } from './readiness.js';
@@ -188,6 +189,16 @@ describe('Supervisor', () => {
       code: 'not-ready',
       message: expect.stringMatching(/no ready line yet[^]*still loading/),
     });
+  });
+
+  it('does not wait for a process whose guard denies the readiness check', async () => {
+    const transport = { request: async () => ({ status: 401, headers: {}, body: Buffer.from('No API key') }) };
+    const probe = () => probeReadiness({ transport } as unknown as Parameters<typeof probeReadiness>[0]);
+    const supervisor = new Supervisor({ specs: [fakeService('frontend', staysUp, 'frontend')], probe });
+    started.push(supervisor);
+    supervisor.start('frontend');
+
+    await expect(supervisor.waitUntilReady({ limitMs: 3_600_000 })).rejects.toThrow(/401 No API key\. A global guard/);
   });
 
   it('tells about an end that nobody asked for, and not about a kill', async () => {

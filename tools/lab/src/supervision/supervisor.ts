@@ -164,6 +164,12 @@ export class Supervisor {
       const answer = await this.probe(managed.spec);
       if (answer.ready) return;
       reason = answer.reason;
+      if (answer.isDenied === true) {
+        const advice = 'A global guard has to let requests for HealthController pass.';
+        throw new LabError('not-ready', `${name} cannot report its readiness: ${reason}. ${advice}`, {
+          definite: false,
+        });
+      }
       await new Promise((resolve) => setTimeout(resolve, readyPollMs));
     }
     throw new LabError(
@@ -192,6 +198,6 @@ export function howItEnded(exit: ProcessExit | undefined): string {
 
 function withLog(message: string, managed: ManagedProcess): string {
   const lines = managed.lastLines(logLinesShown);
-  if (lines.length === 0) return `${message} It wrote nothing to its log.`;
+  if (lines.length === 0) return `${message} It wrote nothing to its log, apart from any readiness checks.`;
   return `${message} Its last log lines:\n${lines.map((line) => `  ${line}`).join('\n')}`;
 }
