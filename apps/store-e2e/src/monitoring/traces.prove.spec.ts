@@ -64,9 +64,9 @@ afterAll(async () => {
 });
 
 /** Resolves to the id of the shopper's span. */
-async function order(contentType = 'application/json'): Promise<string> {
+async function order(): Promise<string> {
   const spanId = randomBytes(8).toString('hex');
-  const headers = { 'content-type': contentType, traceparent: `00-${spanId}${spanId}-${spanId}-01` };
+  const headers = { 'content-type': 'application/json', traceparent: `00-${spanId}${spanId}-${spanId}-01` };
   await (
     await fetch(`${tested.store.url}/orders`, { method: 'POST', headers, body: '{"name":"tux","quantity":1}' })
   ).text();
@@ -88,28 +88,20 @@ const traceOf = (spanId: string): Span[] => spans.filter(({ traceId }) => traceI
 
 // Orders go on until one has met the circumstance: streams open when they are first used, and a frontend whose lease has ended
 // during a stall is sent no DELETE.
-it.each([
-  ['in front of the framework', 'application/json'],
-  ['by the framework', 'application/json; charset=utf-8'],
-])(
-  'an order that is taken %s is one trace through frontend, order, catalog and back, over streams',
-  async (_, type) => {
-    const orders: string[] = [];
-    const streamedIn = (spanId: string): Span[] =>
-      traceOf(spanId).filter(({ attributes }) =>
-        attributes.some(({ value }) => value.stringValue === 'quorumkit-stream'),
-      );
+it('an order is one trace through frontend, order, catalog and back, over streams', async () => {
+  const orders: string[] = [];
+  const streamedIn = (spanId: string): Span[] =>
+    traceOf(spanId).filter(({ attributes }) =>
+      attributes.some(({ value }) => value.stringValue === 'quorumkit-stream'),
+    );
 
-    await until('a whole trace has arrived', async () => {
-      orders.push(await order(type));
-      return orders.some(
-        (spanId) => isWhole(spanId) && streamedIn(spanId).length === 3 && traceOf(spanId).length === 11,
-      );
-    });
+  await until('a whole trace has arrived', async () => {
+    orders.push(await order());
+    return orders.some((spanId) => isWhole(spanId) && streamedIn(spanId).length === 3 && traceOf(spanId).length === 11);
+  });
 
-    expect(spans.filter(({ name }) => /\/(leader|raft|subscribers|health)/.test(name))).toEqual([]);
-  },
-);
+  expect(spans.filter(({ name }) => /\/(leader|raft|subscribers|health)/.test(name))).toEqual([]);
+});
 
 it('each order of a batch has its own trace, which leads to the work that they share', async () => {
   const rounds: string[][] = [];

@@ -1,3 +1,6 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { portBlock, portOwners } from './port-block.js';
 import { storeTopology } from './store-topology.js';
@@ -19,6 +22,20 @@ describe('storeTopology', () => {
       ['order-3', 'http://127.0.0.1:9013'],
       ['frontend', 'http://127.0.0.1:9000'],
     ]);
+  });
+
+  it.each([
+    ['', 'bundle'],
+    ['--import ./tracing.mjs', 'dist'],
+  ])('with NODE_OPTIONS=%p starts a service from its folder %s', (NODE_OPTIONS, folder) => {
+    const repoRoot = mkdtempSync(join(tmpdir(), 'topology-'));
+    mkdirSync(join(repoRoot, 'apps/catalog/bundle'), { recursive: true });
+    writeFileSync(join(repoRoot, 'apps/catalog/bundle/main.js'), '');
+
+    const [catalog] = storeTopology({ basePort: 9000, dataDir: '/var/store', repoRoot, env: { NODE_OPTIONS } });
+    rmSync(repoRoot, { recursive: true });
+
+    expect(catalog?.entry).toBe(join(repoRoot, 'apps/catalog', folder, 'main.js'));
   });
 
   it('tells every replica and the frontend about the same members, the last with the highest priority', () => {

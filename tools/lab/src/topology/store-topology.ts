@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { listenerUrl } from '@toystore/service';
+import { areModulesWanted } from '@toystore/service/launch';
 import { portBlock, type CatalogPort, type FrontendPorts } from './port-block.js';
 import type { StoreLink } from './store-links.js';
 
@@ -91,10 +92,12 @@ export function storeTopology({
         return `${name}=${urlFor(from, name, port)};${offset + 1}`;
       })
       .join(',');
-  // `nx build` compiles a service without bundling it.
+  // A preloaded hook, such as a tracing agent, needs the modules and may identify a service by its dist/main.js.
+  const isUnbundled = areModulesWanted({ execArgv: [], env: { ...process.env, ...env } });
   const entryOf = (app: string): string => {
     const launcher = join(repoRoot, 'apps', app, 'bundle', 'main.js');
-    return existsSync(launcher) ? launcher : join(repoRoot, 'apps', app, 'dist', 'main.js');
+    // `nx build` compiles a service without bundling it.
+    return !isUnbundled && existsSync(launcher) ? launcher : join(repoRoot, 'apps', app, 'dist', 'main.js');
   };
   const commonEnv = (name: string, nodeId: string, port: number): Record<string, string> => ({
     NODE_ID: nodeId,
