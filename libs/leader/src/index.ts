@@ -32,7 +32,16 @@ export type { LeaderCronOptions } from './nest/schedule/leader-cron.decorator.js
 export { LeaderInterval } from './nest/schedule/leader-interval.decorator.js';
 export type { LeaderIntervalOptions } from './nest/schedule/leader-interval.decorator.js';
 export { LeaderJobs } from './nest/schedule/leader-jobs.js';
-export type { JobOutcome, JobRow, JobRun, JobStatus, MissedReason, RequestedRun } from './group/jobs/job-views.js';
+export { OnJobEnded } from './nest/schedule/on-job-ended.decorator.js';
+export type {
+  JobEnded,
+  JobOutcome,
+  JobRow,
+  JobRun,
+  JobStatus,
+  MissedReason,
+  RequestedRun,
+} from './group/jobs/job-views.js';
 export { LeaderJobsModule } from './nest/jobs-page/leader-jobs.module.js';
 export type { LeaderJobsModuleOptions } from './nest/jobs-page/leader-jobs.module.js';
 export { ForwardToLeader } from './nest/http/forward-to-leader.decorator.js';

@@ -4,7 +4,7 @@ import type { GroupReplica } from '../runtime/group-replica.js';
 import type { JobsEntry, StoredRow } from './core/job-record.js';
 import type { JobAnswer, JobReceipt, JobRequest } from './core/job-request.js';
 import { JobScheduler, type RunnableJob } from './job-scheduler.js';
-import type { JobRow, JobRun, JobStatus } from './job-views.js';
+import type { JobEnded, JobRow, JobRun, JobStatus } from './job-views.js';
 import { encodeJobsEntry } from './jobs-entry.js';
 import { showHistory, showJob, showRow } from './show-job.js';
 
@@ -17,6 +17,8 @@ export interface ObservedRun extends JobRun {
 export interface JobObserver {
   /** Wraps each call of a job's method, and makes `call` at once. */
   around?(run: ObservedRun, call: () => Promise<unknown>): Promise<unknown>;
+  /** An attempt has ended in this process. */
+  ended?(ended: JobEnded): void;
   /** A final row is committed. Only the leader that wrote it is told, and nobody when the log is replayed. */
   recorded?(job: string, row: JobRow): void;
 }
@@ -75,6 +77,11 @@ export class GroupJobs {
   /** Calls a job's method within the observers. */
   observed(run: ObservedRun, call: () => Promise<unknown>): Promise<unknown> {
     return this.observers.reduce((inner, observer) => () => observer.around?.(run, inner) ?? inner(), call)();
+  }
+
+  /** Notifies the observers that an attempt has ended in this process. */
+  attemptEnded(ended: Omit<JobEnded, 'group'>): void {
+    for (const observer of this.observers) observer.ended?.({ group: this.group, ...ended });
   }
 
   /** This replica leads in `term`, with current state. To be called again when a job has changed. */

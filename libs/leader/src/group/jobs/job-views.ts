@@ -21,6 +21,16 @@ export interface JobRun {
   readonly attempt: number;
 }
 
+/** The end of one attempt, as `@OnJobEnded` methods receive it. */
+export interface JobEnded extends JobRun {
+  readonly group: string;
+  /** The job's name. */
+  readonly name: string;
+  readonly outcome: Exclude<JobOutcome, 'missed'>;
+  /** What the method threw, or the `TimeoutError` of `timeoutMs`. Undefined when the method returned. */
+  readonly error: unknown;
+}
+
 /** One due time of a job. `attempt`, times, instance and error are those of its last attempt. */
 export interface JobRow {
   readonly dueAt: Date;
@@ -71,4 +81,8 @@ export interface RequestedRun {
   readonly dueAt: Date;
   /** The key was known: no further run was added. */
   readonly replayed: boolean;
+  /** The present outcome of the key's run. Null when its row is no longer in the history. */
+  readonly outcome: JobRow['outcome'] | null;
+  /** Why the run was missed: `paused` when a pause cancelled it. Use a new key to run the job again. */
+  readonly reason: MissedReason | null;
 }

@@ -1,4 +1,4 @@
-import { SetMetadata } from '@nestjs/common';
+import { markMethod } from './method-marks.js';
 
 export const fitToLeadMetadata = Symbol.for('@quorumkit/leader:fit-to-lead');
 
@@ -23,5 +23,5 @@ export function FitToLead(
   property: string | symbol,
   descriptor: TypedPropertyDescriptor<M>,
 ) => void {
-  return SetMetadata(fitToLeadMetadata, { group });
+  return markMethod(fitToLeadMetadata, { group });
 }

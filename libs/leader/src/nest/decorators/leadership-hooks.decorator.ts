@@ -1,4 +1,4 @@
-import { SetMetadata } from '@nestjs/common';
+import { markMethod } from './method-marks.js';
 import type { Fence } from '../../group/election/election.js';
 
 export const onElectedMetadata = Symbol.for('@quorumkit/leader:on-elected');
@@ -22,7 +22,7 @@ type HookDecorator<Method> = <M extends Method>(
  * A method that throws or outlasts `limits.hookTimeoutMs` makes the replica resign. Start long work, don't await it.
  */
 export function OnElected(group?: string): HookDecorator<ElectedMethod> {
-  return SetMetadata(onElectedMetadata, { group } satisfies LeadershipHookMetadata) as HookDecorator<ElectedMethod>;
+  return markMethod(onElectedMetadata, { group } satisfies LeadershipHookMetadata);
 }
 
 /**
@@ -30,5 +30,5 @@ export function OnElected(group?: string): HookDecorator<ElectedMethod> {
  * (transfer, resignation, shutdown) it is awaited before leadership is released.
  */
 export function OnDeposed(group?: string): HookDecorator<DeposedMethod> {
-  return SetMetadata(onDeposedMetadata, { group } satisfies LeadershipHookMetadata) as HookDecorator<DeposedMethod>;
+  return markMethod(onDeposedMetadata, { group } satisfies LeadershipHookMetadata);
 }

@@ -13,6 +13,7 @@ import { take } from 'rxjs';
 import { InvalidOptionsError } from '../../primitives/errors/leader-errors.js';
 import type { CallAuthenticator } from '../../wire/signing/call-authenticator.js';
 import { completeGroup } from '../../group/options/group-settings.js';
+import type { JobEnded } from '../../group/jobs/job-views.js';
 import { pathBeforeRoutes } from '../http/path-of-routes.js';
 import type { LeaderModuleOptions } from '../leader-module-options.js';
 import { jobSpans } from '../monitoring/job-spans.js';
@@ -46,6 +47,8 @@ export class LeaderGroups
     () => this.all,
     (error) => this.report('a message of another member failed', error),
   );
+  /** Set by a `LeaderJobsModule` that has guards. */
+  hasGuardedJobsPage = false;
   private readonly knownProviders = new WeakSet<object>();
   /** Of each group that has begun to start. */
   private readonly work = new Map<string, LeaderWork>();
@@ -82,6 +85,11 @@ export class LeaderGroups
   /** Without a name: the only, or else the first configured group. */
   find(name?: string): HostedGroup | undefined {
     return name === undefined ? this.all[0] : this.groups.get(name);
+  }
+
+  /** Without a secret, a job request from another member looks like one from a stranger who avoids the page's guards. */
+  acceptsJobRequests({ config }: HostedGroup): boolean {
+    return !(this.hasGuardedJobsPage && this.openByDefault.includes(config.name));
   }
 
   /** What this application puts before the routes of its controllers. */
@@ -179,7 +187,12 @@ export class LeaderGroups
       .catch((error: unknown) => this.report(`[${name}] leadership could not be given up`, error));
   }
 
-  private workOf(group: HostedGroup, { hooks, fitness, jobs }: GroupUserCode): WorkOfProviders {
+  private workOf(group: HostedGroup, { hooks, fitness, jobs, jobListeners }: GroupUserCode): WorkOfProviders {
+    for (const listener of jobListeners) {
+      const notify = async (ended: JobEnded): Promise<unknown> => listener(ended);
+      const failed = (error: unknown): void => this.report('an @OnJobEnded method failed', error);
+      group.jobs.observe({ ended: (ended) => void notify(ended).catch(failed) });
+    }
     const registry = findSchedulerRegistry(this.discovery);
     return { hooks, fitness, jobs: new ScheduledJobs(jobs, group, registry, this.logger) };
   }

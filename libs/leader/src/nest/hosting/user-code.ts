@@ -3,7 +3,11 @@ import type { DiscoveryService, MetadataScanner } from '@nestjs/core';
 import { STATIC_CONTEXT } from '@nestjs/core/injector/constants.js';
 import { fitToLeadMetadata } from '../decorators/fit-to-lead.decorator.js';
 import type { FitnessCheck } from '../../group/election/fitness.js';
-import { onDeposedMetadata, onElectedMetadata } from '../decorators/leadership-hooks.decorator.js';
+import {
+  type LeadershipHookMetadata,
+  onDeposedMetadata,
+  onElectedMetadata,
+} from '../decorators/leadership-hooks.decorator.js';
 import type { LeadershipHooks } from '../../group/election/leadership.js';
 import { InvalidOptionsError } from '../../primitives/errors/leader-errors.js';
 import { NoStateMachine } from '../../group/replicated-log/no-state-machine.js';
@@ -14,11 +18,16 @@ import { type LeaderIntervalMetadata, leaderIntervalMetadata } from '../schedule
 import { cronJobOf } from '../schedule/cron-job.js';
 import { jobOptionProblems } from '../schedule/job-options.js';
 import type { JobsOfGroup } from '../schedule/scheduled-method.js';
+import { marksOf, parameterCountOf } from '../decorators/method-marks.js';
+import { type JobEndedMethod, onJobEndedMetadata } from '../schedule/on-job-ended.decorator.js';
+import { CronCalendar } from '../../group/jobs/calendar/cron-calendar.js';
+import { duplicatedProviders } from './duplicated-providers.js';
 import { logUserMetadata } from '../tokens.js';
 import { uselessForwarding } from '../http/forwarding-without-route.js';
 import { uselessLeaderOnly } from './guards-that-never-run.js';
 
-const leadershipMetadata = [onElectedMetadata, onDeposedMetadata, leaderIntervalMetadata, leaderCronMetadata];
+const jobMetadata = [leaderIntervalMetadata, leaderCronMetadata];
+const leadershipMetadata = [onElectedMetadata, onDeposedMetadata, onJobEndedMetadata, ...jobMetadata];
 
 /** What a request-scoped provider cannot have: nobody calls it without a request. */
 const calledWithoutRequest: readonly (readonly [metadata: symbol, decorator: string])[] = [
@@ -27,6 +36,7 @@ const calledWithoutRequest: readonly (readonly [metadata: symbol, decorator: str
   [fitToLeadMetadata, '@FitToLead'],
   [leaderIntervalMetadata, '@LeaderInterval'],
   [leaderCronMetadata, '@LeaderCron'],
+  [onJobEndedMetadata, '@OnJobEnded'],
 ];
 
 type Method = (...args: unknown[]) => unknown;
@@ -37,6 +47,7 @@ export interface GroupUserCode {
   readonly hooks: LeadershipHooks;
   readonly fitness: readonly FitnessCheck[];
   readonly jobs: JobsOfGroup;
+  readonly jobListeners: readonly JobEndedMethod[];
 }
 
 interface Found<T> {
@@ -55,6 +66,9 @@ export class UserCode {
   private readonly fitness: Found<FitnessCheck>[] = [];
   private readonly intervals: Found<JobsOfGroup['intervals'][number]>[] = [];
   private readonly crons: Found<JobsOfGroup['crons'][number]>[] = [];
+  private readonly jobListeners: Found<JobEndedMethod>[] = [];
+  /** `Class.method` of each job, by provider. */
+  private readonly jobsOf = new Map<object, string[]>();
   private readonly problems: string[] = [];
   /** What is decorated and will never be called; the application works without it. */
   readonly warnings: string[] = [];
@@ -74,6 +88,7 @@ export class UserCode {
       if (isStatic) this.collect(instance, scanner);
       else this.warnOfRequestScope(instance, scanner);
     }
+    this.problems.push(...duplicatedProviders(discovery, this.jobsOf));
   }
 
   /** @throws InvalidOptionsError that lists everything that does not fit the configured groups */
@@ -105,7 +120,8 @@ export class UserCode {
   ): ReadonlyMap<string, GroupUserCode> {
     const problems = [...this.problems, ...stateMachineProblems];
     const everything = [this.stateMachines, this.elected, this.deposed, this.fitness, this.intervals, this.crons];
-    for (const { where, group } of everything.flat() as readonly Found<unknown>[]) {
+    const listenersOfOneGroup = this.jobListeners.filter(({ group }) => group !== undefined);
+    for (const { where, group } of [...everything.flat(), ...listenersOfOneGroup] as readonly Found<unknown>[]) {
       if (group === undefined && names.length !== 1)
         problems.push(`${where} names no group, but there are ${names.length}: ${names.join(', ')}`);
       if (group !== undefined && !names.includes(group))
@@ -155,6 +171,7 @@ export class UserCode {
       },
       fitness: valuesOf(this.fitness),
       jobs: { intervals: valuesOf(this.intervals), crons: valuesOf(this.crons) },
+      jobListeners: ofGroup(this.jobListeners, name, true).map(({ value }) => value),
     };
   }
 
@@ -172,16 +189,22 @@ export class UserCode {
 
     const methods = methodsOf(instance, scanner);
     this.refuseUseless(type, methods);
-    for (const [name, method] of methods) {
+    for (const name of methods.keys()) {
       // A test's spy takes the method's place on the instance, before the start or after it, and carries no metadata.
       const bound: Method = (...args) => (instance as Record<string, Method>)[name]?.(...args);
-      if (leadershipMetadata.some((kind) => Reflect.hasMetadata(kind, method))) this.leaderProviders.add(instance);
       const where = `${type.name}.${name}`;
-      this.collectHook(onElectedMetadata, this.elected, method, `@OnElected on ${where}`, bound);
-      this.collectHook(onDeposedMetadata, this.deposed, method, `@OnDeposed on ${where}`, bound);
+      const isMarked = (kind: symbol): boolean => marksOf(kind, instance, name).length > 0;
+      const collectHook = <T>(kind: symbol, decorator: string, into: Found<T>[], value: T): void => {
+        for (const { group } of marksOf<LeadershipHookMetadata>(kind, instance, name))
+          into.push({ where: `${decorator} on ${where}`, group, value });
+      };
+      if (leadershipMetadata.some(isMarked)) this.leaderProviders.add(instance);
+      collectHook(onElectedMetadata, '@OnElected', this.elected, bound);
+      collectHook(onDeposedMetadata, '@OnDeposed', this.deposed, bound);
+      collectHook(onJobEndedMetadata, '@OnJobEnded', this.jobListeners, bound);
       const check: FitnessCheck = { name: where, run: async () => (await bound()) === true };
-      this.collectHook(fitToLeadMetadata, this.fitness, method, `@FitToLead on ${where}`, check);
-      this.collectJobs(method, where, bound);
+      collectHook(fitToLeadMetadata, '@FitToLead', this.fitness, check);
+      if (jobMetadata.some(isMarked)) this.collectJobs(instance, name, where, bound);
     }
   }
 
@@ -195,30 +218,21 @@ export class UserCode {
     this.warnings.push(...warnings);
   }
 
-  private collectJobs(method: object, where: string, run: Method): void {
-    const interval = Reflect.getMetadata(leaderIntervalMetadata, method) as LeaderIntervalMetadata | undefined;
-    if (interval !== undefined) {
-      const { group, intervalMs, options } = interval;
+  private collectJobs(instance: object, name: string, where: string, run: Method): void {
+    this.jobsOf.set(instance, [...(this.jobsOf.get(instance) ?? []), where]);
+    const method = { name: where, run, takesSignal: parameterCountOf(instance, name) >= 2 };
+    for (const { group, ...timing } of marksOf<LeaderIntervalMetadata>(leaderIntervalMetadata, instance, name))
       this.intervals.push({
         where: `@LeaderInterval on ${where}`,
         group,
-        value: { name: where, registeredAs: options.name, intervalMs, options, run },
+        value: { ...method, ...timing, registeredAs: timing.options.name },
       });
-    }
-    const cron = Reflect.getMetadata(leaderCronMetadata, method) as LeaderCronMetadata | undefined;
-    if (cron !== undefined) {
-      const { group, expression, options } = cron;
+    for (const { group, ...timing } of marksOf<LeaderCronMetadata>(leaderCronMetadata, instance, name))
       this.crons.push({
         where: `@LeaderCron on ${where}`,
         group,
-        value: { name: where, registeredAs: options.name, expression, options, run },
+        value: { ...method, ...timing, registeredAs: timing.options.name },
       });
-    }
-  }
-
-  private collectHook<T>(metadata: symbol, into: Found<T>[], method: object, where: string, value: T): void {
-    const found = Reflect.getMetadata(metadata, method) as { readonly group?: string } | undefined;
-    if (found !== undefined) into.push({ where, group: found.group, value });
   }
 
   private collectLogUser(type: { readonly name: string }): void {
@@ -236,9 +250,9 @@ export class UserCode {
       );
     const methods = methodsOf(prototype, scanner);
     this.refuseUseless(type, methods);
-    for (const [name, method] of methods) {
+    for (const name of methods.keys()) {
       for (const [metadata, decorator] of calledWithoutRequest)
-        if (Reflect.hasMetadata(metadata, method))
+        if (marksOf(metadata, prototype, name).length > 0)
           this.warnings.push(
             `${decorator} on ${type.name}.${name} is never called, because it is defined in a non static provider: ${type.name} is request-scoped, or depends on a provider that is`,
           );
@@ -260,7 +274,9 @@ function ofGroup<T>(found: readonly Found<T>[], name: string, isOnly: boolean): 
 function cronProblem(cron: JobsOfGroup['crons'][number]): string | undefined {
   try {
     cronJobOf(cron, () => undefined);
-    return undefined;
+    const isNeverDue = typeof cron.expression === 'string' && new CronCalendar(cron.expression, 0).next(0) === Infinity;
+    if (!isNeverDue || cron.options.disabled === true) return undefined;
+    return `${inspect(cron.expression)} names a date that does not exist. For a job that runs only on request, set disabled: true`;
   } catch (error) {
     return `${inspect(cron.expression)}: ${(error as Error).message}`;
   }

@@ -1,6 +1,6 @@
 import { HttpException, NotFoundException } from '@nestjs/common';
 import { fieldsOf } from '../../primitives/errors/leader-error-from.js';
-import { GroupStoppedError, LeaderError } from '../../primitives/errors/leader-errors.js';
+import { GroupStoppedError, JobRefusedError, LeaderError } from '../../primitives/errors/leader-errors.js';
 import type { HostedGroup } from '../hosting/hosted-group.js';
 import type { ReplicaStatus } from '../hosting/replica-status.js';
 import { LeaderGroups } from '../hosting/leader-groups.js';
@@ -56,6 +56,7 @@ export class ObserverAnswers {
     const { group: name, timeoutMs, ...request } = parseJobCall(body);
     return answering(() => {
       const group = this.find(name);
+      if (!this.groups.acceptsJobRequests(group)) throw new JobRefusedError(request.job, 'noSecret');
       return group.jobs.take(openReplicaOf(group), request, timeoutMs);
     });
   }

@@ -25,6 +25,8 @@ type Query = Readonly<Partial<Record<'name' | 'group' | 'key' | 'limit' | 'show'
  */
 @Injectable()
 export class JobsController implements OnModuleInit {
+  protected readonly isGuarded: boolean = false;
+
   constructor(
     private readonly providers: ModuleRef,
     private readonly modules: ModulesContainer,
@@ -35,6 +37,7 @@ export class JobsController implements OnModuleInit {
       throw new InvalidOptionsError('LeaderJobsModule', [
         'the application has no LeaderModule: import LeaderModule.forRoot() too',
       ]);
+    if (this.isGuarded) this.providers.get(LeaderGroups, { strict: false }).hasGuardedJobsPage = true;
   }
 
   @Get()

@@ -1,23 +1,26 @@
 import type { IncomingMessage } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
 import {
   type ExecutionContext,
   type INestApplication,
   Inject,
   Injectable,
   Module,
+  SetMetadata,
   VersioningType,
 } from '@nestjs/common';
-import { NestFactory } from '@nestjs/core';
+import { NestFactory, Reflector } from '@nestjs/core';
 import { ExpressAdapter } from '@nestjs/platform-express';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
 import { map } from 'rxjs';
+import { MemoryLogStore } from '../../log-store/memory-log-store.js';
+import { LeaderModule } from '../leader.module.js';
 import { LeaderTestingModule } from '../../testing/leader-testing.module.js';
 import { LeaderCron } from '../schedule/leader-cron.decorator.js';
 import { LeaderJobs } from '../schedule/leader-jobs.js';
 import { listView } from './job-tables.js';
-import { LeaderJobsModule } from './leader-jobs.module.js';
+import { LeaderJobsModule, type LeaderJobsModuleOptions } from './leader-jobs.module.js';
 
 const oddName = `../"><i>?&#%${'ü'.repeat(150)}`;
 
@@ -54,6 +57,7 @@ it.each([
   [{ guards: AdminGuard }, 'a list is needed'],
   [{ guards: [undefined] }, 'Invalid guard'],
   [{ guards: [AdminGuard], public: true }, 'contradict'],
+  [{ public: true, decorators: [undefined] }, 'decorators:'],
   [{ path: 'jobs/*', public: true }, 'path:'],
 ])('refuses the options %p', (options, problem) => {
   expect(() => LeaderJobsModule.forRoot(options as never)).toThrow(problem);
@@ -63,6 +67,52 @@ it('refuses to start without LeaderModule', async () => {
   const started = NestFactory.createApplicationContext(LeaderJobsModule.forRoot({ public: true }), { logger: false });
 
   await expect(started).rejects.toThrow('has no LeaderModule');
+});
+
+describe('in an application without a secret', () => {
+  let app: INestApplication;
+  afterEach(() => app.close());
+
+  async function serve(page: LeaderJobsModuleOptions): Promise<string> {
+    class Nightly {
+      @LeaderCron('0 3 29 2 *', { name: 'report' })
+      write(): void {}
+    }
+    const members = [{ id: 'a', url: 'http://127.0.0.1:1' }];
+    const group = { name: 'main', nodeId: 'a', members, logStore: new MemoryLogStore({ name: 'main' }) };
+    const imports = [LeaderModule.forRoot({ groups: [group], metrics: false }), LeaderJobsModule.forRoot(page)];
+    const root = { module: class AppModule {}, imports, providers: [Nightly] };
+    app = await NestFactory.create(root, { logger: false, abortOnError: false, forceCloseConnections: true });
+    const reflector = app.get(Reflector);
+    app.useGlobalGuards({
+      canActivate: (context) =>
+        !context.switchToHttp().getRequest<IncomingMessage>().url?.startsWith('/jobs') ||
+        reflector.getAllAndOverride('isPublic', [context.getHandler(), context.getClass()]) === true,
+    });
+    await app.listen(0, '127.0.0.1');
+    while ((await app.get(LeaderJobs).list()).length === 0) await sleep(2);
+    return app.getUrl();
+  }
+
+  it('lets a global guard see the metadata of decorators', async () => {
+    const origin = await serve({ public: true, decorators: [SetMetadata('isPublic', true)] });
+
+    expect((await fetch(`${origin}/jobs/list`)).status).toBe(200);
+  });
+
+  it.each([
+    [{ guards: [{ canActivate: () => false }] }, 409, 0],
+    [{ public: true }, 200, 1],
+  ])('with the page %p, responds to an anonymous job request with %i', async (page, status, runs) => {
+    const response = await fetch(`${await serve(page)}/leader/job-requests`, {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: JSON.stringify({ group: 'main', timeoutMs: 30_000, kind: 'run', job: 'report', key: 'k' }),
+    });
+
+    expect([response.status, (await app.get(LeaderJobs).history('report')).length]).toEqual([status, runs]);
+    await expect(app.get(LeaderJobs).run('report')).resolves.toMatchObject({ replayed: false });
+  });
 });
 
 it.each([

@@ -17,6 +17,8 @@ export interface LeaderJobsModuleOptions {
   readonly guards?: readonly (CanActivate | Type<CanActivate>)[];
   /** Whoever passes the application's global guards may see and control the jobs. Default false. */
   readonly public?: boolean;
+  /** Applied to the page's controller, for global guards to read: `[Public(), SkipThrottle()]`. */
+  readonly decorators?: readonly ClassDecorator[];
   /** Modules that export what the guards inject. */
   readonly imports?: DynamicModule['imports'];
 }
@@ -31,18 +33,21 @@ export class LeaderJobsModule {
   static forRoot(options: LeaderJobsModuleOptions = {}): DynamicModule {
     const problems = problemsOf(options);
     if (problems.length > 0) throw new InvalidOptionsError('LeaderJobsModule', problems);
-    const { path = 'jobs', guards = [], imports = [] } = options;
+    const { path = 'jobs', guards = [], imports = [], decorators = [] } = options;
 
     // Path and guards are metadata of a class, so each page needs a class of its own.
     @Controller({ path, version: VERSION_NEUTRAL })
     @UseGuards(...guards)
-    class LeaderJobsController extends JobsController {}
+    class LeaderJobsController extends JobsController {
+      protected override readonly isGuarded = guards.length > 0;
+    }
+    for (const decorator of decorators) decorator(LeaderJobsController);
 
     return { module: LeaderJobsModule, imports, controllers: [LeaderJobsController] };
   }
 }
 
-function problemsOf({ path = '', guards = [], public: isPublic }: LeaderJobsModuleOptions): string[] {
+function problemsOf({ path = '', guards = [], public: isPublic, decorators = [] }: LeaderJobsModuleOptions): string[] {
   const problems: string[] = [];
   if (typeof path !== 'string' || !/^[\w./~-]*$/.test(path))
     problems.push(`path: letters, digits and - _ . ~ / are allowed, got ${JSON.stringify(path)}`);
@@ -53,5 +58,7 @@ function problemsOf({ path = '', guards = [], public: isPublic }: LeaderJobsModu
     );
   else if (guards.length > 0 && isPublic === true)
     problems.push('guards and public: true contradict each other: keep one');
+  if (!Array.isArray(decorators) || decorators.some((decorator) => typeof decorator !== 'function'))
+    problems.push('decorators: a list of decorators is needed, such as [Public()]');
   return problems;
 }

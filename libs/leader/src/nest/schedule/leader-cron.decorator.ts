@@ -1,4 +1,4 @@
-import { SetMetadata } from '@nestjs/common';
+import { markMethod } from '../decorators/method-marks.js';
 import type { JobDecorator } from './job-method.js';
 import type { JobOptions } from './job-options.js';
 
@@ -41,5 +41,5 @@ export function LeaderCron(
     string,
     LeaderCronOptions?,
   ];
-  return SetMetadata(leaderCronMetadata, { group, expression, options } satisfies LeaderCronMetadata) as JobDecorator;
+  return markMethod(leaderCronMetadata, { group, expression, options } satisfies LeaderCronMetadata);
 }

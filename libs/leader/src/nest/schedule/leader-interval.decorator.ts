@@ -1,4 +1,4 @@
-import { SetMetadata } from '@nestjs/common';
+import { markMethod } from '../decorators/method-marks.js';
 import type { JobDecorator } from './job-method.js';
 import type { JobOptions } from './job-options.js';
 
@@ -31,9 +31,9 @@ export function LeaderInterval(
     number,
     LeaderIntervalOptions?,
   ];
-  return SetMetadata(leaderIntervalMetadata, {
+  return markMethod(leaderIntervalMetadata, {
     group,
     intervalMs,
     options: options ?? {},
-  } satisfies LeaderIntervalMetadata) as JobDecorator;
+  } satisfies LeaderIntervalMetadata);
 }

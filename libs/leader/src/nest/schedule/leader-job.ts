@@ -1,14 +1,12 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { inspect } from 'node:util';
 import type { LoggerService } from '@nestjs/common';
 import type { Fence } from '../../group/election/election.js';
 import type { AttemptEnd } from '../../group/jobs/core/job-draft.js';
 import type { StoredRow } from '../../group/jobs/core/job-record.js';
 import type { GroupJobs, ObservedRun } from '../../group/jobs/group-jobs.js';
 import type { Clock } from '../../primitives/clock.js';
+import { errorText } from './error-text.js';
 import type { ScheduledMethod } from './scheduled-method.js';
-
-const errorLengthMax = 500;
 
 /** Which job's run the present code belongs to. */
 const presentRun = new AsyncLocalStorage<object>();
@@ -28,10 +26,18 @@ interface Leadership {
 
 type End = Omit<AttemptEnd, 'endedAt'>;
 
+/** One call of the method. */
+interface Call {
+  readonly run: ObservedRun;
+  ended?: Promise<End>;
+  /** An attempt that has timed out is reported then, and not again when the method settles. */
+  isReported?: boolean;
+}
+
 /** A method that runs only on a serving leader, and never twice at once. What it throws is logged. */
 export class LeaderJob {
   private leadership: Leadership | undefined;
-  private running: { ended?: Promise<End> } | undefined;
+  private running: Call | undefined;
   /** Of the recorded attempt that goes on. */
   private attemptAbort: AbortController | undefined;
   /** Not that of whichever request woke the scheduler last: its user or transaction must not reach a job. */
@@ -77,24 +83,26 @@ export class LeaderJob {
     if (serving === undefined) return;
     if (this.isBusy) return this.leftOut();
     const dueAt = new Date(this.host.clock.epochMs());
-    await this.call(serving, serving.signal, { job: this.publicName, dueAt, attempt: 1, recorded: false });
+    await this.call(serving, serving.signal, { run: { job: this.publicName, dueAt, attempt: 1, recorded: false } });
   }
 
   /** An attempt whose start is recorded. Returns what aborts its signal at the timeout. */
   attempt({ dueAt, attempt, trace }: StoredRow, settled: (end: End) => void): (why: string) => void {
     const { serving } = this;
     const abort = new AbortController();
+    const call: Call = { run: { job: this.publicName, dueAt: new Date(dueAt), attempt, recorded: true, trace } };
     if (serving === undefined || this.isBusy)
       settled({ outcome: 'interrupted', error: 'The method was not called: fireOnTick() had just called it.' });
     else {
       this.attemptAbort = abort;
-      const run = { job: this.publicName, dueAt: new Date(dueAt), attempt, recorded: true, trace };
       const signal = this.method.options.timeoutMs === undefined ? serving.signal : abort.signal;
-      void this.inOwnContext(() => this.call(serving, signal, run)).then(settled);
+      void this.inOwnContext(() => this.call(serving, signal, call)).then(settled);
     }
     return (why) => {
       this.logger.error(`${this.name} failed: ${why}`);
-      abort.abort(new DOMException(why, 'TimeoutError'));
+      const error = new DOMException(why, 'TimeoutError');
+      this.inOwnContext(() => this.report(call, 'failed', error));
+      abort.abort(error);
     };
   }
 
@@ -106,32 +114,47 @@ export class LeaderJob {
     return this.leadership?.signal.aborted === false ? this.leadership : undefined;
   }
 
-  private call(leadership: Leadership, signal: AbortSignal, run: ObservedRun): Promise<End> {
-    const { dueAt, attempt } = run;
+  private call(leadership: Leadership, signal: AbortSignal, call: Call): Promise<End> {
+    const { dueAt, attempt } = call.run;
     const method = async (): Promise<unknown> => this.method.run(leadership.fence, signal, { dueAt, attempt });
-    const running: { ended?: Promise<End> } = {};
-    const end = (how: End): End => {
+    const end = (how: End, error?: unknown): End => {
       this.running = undefined;
+      this.report(call, how.outcome, error);
       return how;
     };
-    this.running = running;
-    running.ended = presentRun
-      .run(running, () => this.host.jobs.observed(run, method))
+    this.running = call;
+    call.ended = presentRun
+      .run(call, () => this.host.jobs.observed(call.run, method))
       .then(
-        () => end({ outcome: 'done' }),
-        (error: unknown) => end(this.threw(error, leadership, signal)),
+        () => end(this.returned(leadership)),
+        (error: unknown) => end(this.threw(error, leadership, signal), error),
       );
-    return running.ended;
+    return call.ended;
+  }
+
+  /** A method that takes the signal and returns after the abort may have left work undone. */
+  private returned(leadership: Leadership): End {
+    if (!(leadership.signal.aborted && this.method.takesSignal)) return { outcome: 'done' };
+    return {
+      outcome: 'interrupted',
+      error: 'The method returned after leadership had ended and its signal was aborted.',
+    };
   }
 
   private threw(thrown: unknown, leadership: Leadership, signal: AbortSignal): End {
-    const { name, message, stack } = (thrown ?? {}) as Partial<Error>;
-    const text = [message, thrown].find((each) => typeof each === 'string') ?? inspect(thrown);
+    const { name, stack } = (thrown ?? {}) as Partial<Error>;
+    const error = errorText(thrown);
     const isDeposed = leadership.signal.aborted;
     const isAbort = signal.aborted && (name === 'AbortError' || thrown === signal.reason);
-    if (!isAbort) this.logger.error(`${this.name} failed: ${text}`, stack);
+    if (!isAbort) this.logger.error(`${this.name} failed: ${error}`, stack);
     else if (isDeposed) this.logger.log(`${this.name} has ended its run, because leadership is over`);
-    const error = text.slice(0, errorLengthMax).replace(/[\ud800-\udbff]$/, '');
     return { outcome: isDeposed ? 'interrupted' : 'failed', error };
+  }
+
+  private report(call: Call, outcome: End['outcome'], error: unknown): void {
+    if (call.isReported === true) return;
+    call.isReported = true;
+    const { job, dueAt, attempt } = call.run;
+    this.host.jobs.attemptEnded({ name: job, dueAt, attempt, outcome, error });
   }
 }

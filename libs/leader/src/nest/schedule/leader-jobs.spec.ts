@@ -1,6 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import type { Type } from '@nestjs/common';
+import { type DynamicModule, Injectable, type Type } from '@nestjs/common';
 import { ScheduleModule, SchedulerRegistry } from '@nestjs/schedule';
 import { Test, type TestingModule } from '@nestjs/testing';
 import { CronTime } from 'cron';
@@ -9,11 +9,14 @@ import { FileLogStore } from '../../log-store/file-log-store.js';
 import { InMemoryNetwork } from '../../testing/in-memory-network.js';
 import { ManualClock } from '../../testing/manual-clock.js';
 import { OnElected } from '../decorators/leadership-hooks.decorator.js';
+import type { Fence } from '../../group/election/election.js';
+import type { JobEnded } from '../../group/jobs/job-views.js';
 import { LeaderModule } from '../leader.module.js';
 import type { JobDecorator, JobMethod } from './job-method.js';
 import { LeaderCron, type LeaderCronOptions } from './leader-cron.decorator.js';
 import { LeaderInterval } from './leader-interval.decorator.js';
 import { LeaderJobs } from './leader-jobs.js';
+import { OnJobEnded } from './on-job-ended.decorator.js';
 
 let clock: ManualClock;
 let disk: SimulatedDisk;
@@ -56,7 +59,7 @@ async function finished<T>(work: Promise<T>): Promise<T> {
 }
 
 /** A group of one on the same disk each time. Snapshots come often, so a start reads one. */
-async function start(providers: Type[], names = ['main']): Promise<void> {
+async function start(providers: Type[], names = ['main'], modules: DynamicModule[] = []): Promise<void> {
   const groups = names.map((name) => ({
     ...{ name, nodeId: 'a', members: [{ id: 'a', url: 'http://a.invalid' }], auth: 'none' as const, clock },
     logStore: new FileLogStore({
@@ -71,7 +74,7 @@ async function start(providers: Type[], names = ['main']): Promise<void> {
   }));
   const logger = { log: nothing, warn: nothing, error: nothing };
   const imports = [ScheduleModule.forRoot(), LeaderModule.forRoot({ groups, logger, metrics: false })];
-  const module = await Test.createTestingModule({ imports, providers }).compile();
+  const module = await Test.createTestingModule({ imports: [...imports, ...modules], providers }).compile();
   jobs = module.get(LeaderJobs);
   app = await finished(module.init());
   await finished(jobs.list());
@@ -249,6 +252,177 @@ describe('a recorded job', () => {
   });
 });
 
+const tenSeconds = '*/10 * * * * *';
+
+/** Like a tracing or transaction decorator that does not copy metadata to its wrapper. */
+const Wrapped: MethodDecorator = (_prototype, _name, descriptor: PropertyDescriptor) => {
+  const method = descriptor.value as (...args: unknown[]) => unknown;
+  descriptor.value = function (this: unknown, ...args: unknown[]) {
+    return method.apply(this, args);
+  };
+};
+
+describe('a method that returns early when its signal is aborted', () => {
+  async function work(signal: AbortSignal): Promise<void> {
+    for (let step = 0; step < 10 && !signal.aborted; step++) await sleep(300);
+  }
+  class Plain {
+    @LeaderCron(tenSeconds, { name: 'report', retries: 1 })
+    write(_: Fence, signal: AbortSignal) {
+      return work(signal);
+    }
+  }
+  class BelowAWrapper {
+    @LeaderCron(tenSeconds, { name: 'report', retries: 1 })
+    @Wrapped
+    write(_: Fence, signal: AbortSignal) {
+      return work(signal);
+    }
+  }
+
+  it.each([Plain, BelowAWrapper])('is interrupted and retried: %p', async (reports) => {
+    await start([reports]);
+    await clock.advance(11_000);
+
+    await stop();
+    await start([reports]);
+    await clock.advance(5000);
+
+    expect(await history()).toEqual(['00:00:10 done #2']);
+  });
+});
+
+describe('@OnJobEnded', () => {
+  let ended: JobEnded[];
+  class Listener {
+    @OnJobEnded()
+    fail() {
+      throw new Error('The listener is broken.');
+    }
+
+    @OnJobEnded()
+    report(event: JobEnded) {
+      ended.push(event);
+    }
+  }
+  beforeEach(() => void (ended = []));
+
+  it.each([true, false])('receives each attempt with the original error (record: %p)', async (record) => {
+    const error = new Error('no report', { cause: new Error('no paper') });
+    await start([
+      Listener,
+      everyTenSeconds({ record }, () => (calls.length === 1 ? Promise.reject(error) : undefined)),
+    ]);
+
+    await clock.advance(10_500);
+    const cron = (app as TestingModule).get(SchedulerRegistry).getCronJob('report');
+    // The timer of a job without a record is real.
+    while (calls.length < 2) await finished(Promise.resolve(cron.fireOnTick()).then(() => sleep(1)));
+
+    const event = { group: 'main', name: 'report', attempt: 1, dueAt: expect.any(Date) };
+    expect(ended.slice(0, 2)).toEqual([
+      { ...event, outcome: 'failed', error },
+      { ...event, outcome: 'done', error: undefined },
+    ]);
+    expect(ended[0]?.error).toBe(error);
+  });
+
+  it('receives a timeout when it occurs, and only once', async () => {
+    await start([Listener, everyTenSeconds({ timeoutMs: 1000 }, () => sleep(5000))]);
+
+    await clock.advance(11_500);
+    const atTimeout = ended.length;
+    await clock.advance(5000);
+
+    expect([atTimeout, ended]).toMatchObject([1, [{ outcome: 'failed', error: { name: 'TimeoutError' } }]]);
+  });
+});
+
+describe('job decorators', () => {
+  const names = async () => (await finished(jobs.list())).map(({ name, schedule }) => `${name}: ${schedule}`);
+
+  it('schedule a method once for each decorator', async () => {
+    class Reports {
+      @LeaderCron('0 3 * * *')
+      @LeaderCron('0 15 * * *')
+      write() {}
+    }
+    await start([Reports]);
+
+    expect(await names()).toEqual(['Reports.write: 0 3 * * *', 'Reports.write 2: 0 15 * * *']);
+  });
+
+  it('work below a decorator that wraps the method, as hooks do', async () => {
+    class Reports {
+      @Wrapped
+      @OnElected()
+      elected() {
+        calls.push('elected');
+      }
+
+      @Wrapped
+      @LeaderCron(tenSeconds)
+      write() {
+        calls.push('write');
+      }
+    }
+    await start([Reports]);
+    await clock.advance(10_500);
+
+    expect(calls).toEqual(['elected', 'write']);
+  });
+
+  it('are inherited, except by a method that overrides the decorated one', async () => {
+    class Base {
+      @LeaderCron('0 3 * * *') kept() {}
+      @LeaderCron('0 4 * * *') replaced() {}
+    }
+    class Reports extends Base {
+      override replaced() {}
+    }
+    await start([Reports]);
+
+    expect(await names()).toEqual(['Reports.kept: 0 3 * * *']);
+  });
+
+  it('fail the start when two modules list the provider', async () => {
+    const providers = [provider(LeaderCron('0 3 * * *'))];
+    const modules = [class MailModule {}, class BillingModule {}].map((module) => ({ module, providers }));
+
+    await expect(start([], ['main'], modules)).rejects.toThrow(
+      'Reports.write would run 2 times, because MailModule and BillingModule each list Reports',
+    );
+  });
+
+  it('fail the start for a date that does not exist, unless the job is disabled', async () => {
+    await expect(start([provider(LeaderCron('0 0 31 2 *'))])).rejects.toThrow(/Reports\.write .* does not exist/);
+
+    await start([provider(LeaderCron('0 0 31 2 *', { disabled: true }))]);
+    await finished(jobs.run('Reports.write'));
+
+    expect(calls).toHaveLength(1);
+  });
+});
+
+it.each([
+  ['stop', false, '00:00:10 stopped'],
+  ['start', true, '00:00:10 done #1'],
+] as const)('respects %s() of the SchedulerRegistry that is called before leadership', async (call, disabled, row) => {
+  @Injectable()
+  class Settings {
+    constructor(private readonly registry: SchedulerRegistry) {}
+
+    onApplicationBootstrap() {
+      void this.registry.getCronJob('report')[call]();
+    }
+  }
+  await start([everyTenSeconds({ disabled }), Settings]);
+
+  await clock.advance(10_500);
+
+  expect(await history()).toEqual([row]);
+});
+
 describe('LeaderJobs', () => {
   it('runs once for a key, also when asked at the same moment and after a restart', async () => {
     await start([everyTenSeconds()]);
@@ -259,8 +433,22 @@ describe('LeaderJobs', () => {
     await start([everyTenSeconds()]);
     const third = await finished(ask());
 
-    expect([first.replayed, second, third]).toEqual([false, { ...first, replayed: true }, second]);
+    const replay = { key: 'ticket-4711', dueAt: first.dueAt, replayed: true };
+    expect([first.replayed, second, third]).toMatchObject([false, replay, { ...replay, outcome: 'done' }]);
     expect(calls).toHaveLength(1);
+  });
+
+  it('reports that a pause cancelled the run of a key', async () => {
+    await start([everyTenSeconds({}, () => sleep(1000))]);
+    await finished(jobs.run('report'));
+    const queued = await finished(jobs.run('report', { key: 'k' }));
+    await finished(jobs.pause('report'));
+    await finished(jobs.resume('report'));
+
+    expect([queued, await finished(jobs.run('report', { key: 'k' }))]).toMatchObject([
+      { replayed: false, outcome: 'waiting', reason: null },
+      { replayed: true, outcome: 'missed', reason: 'paused' },
+    ]);
   });
 
   it('lets 16 runs wait for each other, and refuses more', async () => {

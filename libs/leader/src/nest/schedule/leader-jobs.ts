@@ -58,7 +58,9 @@ export class LeaderJobs {
     if (typeof key !== 'string' || !isIdempotencyKey(key))
       throw new InvalidJobRequestError('A key must have 1–255 visible ASCII characters');
     const { dueAt, replayed } = await this.request({ kind: 'run', job: name, key, trace: traceToKeep() }, group);
-    return { key, dueAt: new Date(dueAt), replayed };
+    const rows = this.groupsCalled(group).flatMap(({ jobs }) => jobs.history(name));
+    const { outcome = null, reason = null } = rows.find((row) => row.key === key) ?? {};
+    return { key, dueAt: new Date(dueAt), replayed, outcome, reason };
   }
 
   /** Once it resolves, no attempt starts until `resume`. A run that goes on may finish; what waits is ended. */

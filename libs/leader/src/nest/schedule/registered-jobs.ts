@@ -20,13 +20,9 @@ export class RegisteredJobs {
     return () => !isCleared(handle) && registry.doesExist('interval', name) && registry.getInterval(name) === handle;
   }
 
-  /** Returns whether the job is still wanted: `deleteCronJob` ends it on this replica. */
-  addCronJob(job: { readonly name: string; readonly registeredAs: string | undefined }, cron: CronJob): () => boolean {
-    const { registry } = this;
-    if (registry === undefined) return () => true;
-    const name = this.nameOf('cron', job);
-    registry.addCronJob(name, cron);
-    return () => registry.doesExist('cron', name) && registry.getCronJob(name) === cron;
+  /** `deleteCronJob` stops the job on this replica. */
+  addCronJob(job: { readonly name: string; readonly registeredAs: string | undefined }, cron: CronJob): void {
+    this.registry?.addCronJob(this.nameOf('cron', job), cron);
   }
 
   // A given name that is taken is refused by the registry. Two providers of one class have a name each.

@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { SchedulerRegistry } from '@nestjs/schedule';
 import { GroupJobs } from '../../group/jobs/group-jobs.js';
 import { SystemClock } from '../../primitives/clock.js';
 import type { LeaderCronOptions } from './leader-cron.decorator.js';
@@ -21,17 +22,23 @@ afterEach(() => {
   jest.useRealTimers();
 });
 
-function jobsOf(expression: string, run: JobMethod, options: LeaderCronOptions = {}): ScheduledJobs {
+function jobsOf(
+  expression: string,
+  run: JobMethod,
+  options: LeaderCronOptions = {},
+  registry?: SchedulerRegistry,
+): ScheduledJobs {
   const method = {
     name: 'Jobs.report',
     registeredAs: undefined,
     expression,
     options: { ...options, record: false },
     run,
+    takesSignal: run.length >= 2,
   };
   const logger = { log: note('log'), warn: note('warn'), error: note('error') };
   const jobs = new GroupJobs(() => undefined, 'jobs', { isLeader: () => true });
-  return new ScheduledJobs({ intervals: [], crons: [method] }, { clock: new SystemClock(), jobs }, undefined, logger);
+  return new ScheduledJobs({ intervals: [], crons: [method] }, { clock: new SystemClock(), jobs }, registry, logger);
 }
 
 const minutes = (count: number): Promise<void> => jest.advanceTimersByTimeAsync(count * 60_000);
@@ -51,6 +58,28 @@ describe('jobs without a record', () => {
     await minutes(60);
 
     expect(runs).toEqual(['02:20 3', '02:30 3']);
+  });
+
+  it('stays stopped or started across leadership changes, as the application has set it', async () => {
+    let runs = 0;
+    const registry = new SchedulerRegistry();
+    const jobs = jobsOf('* * * * *', () => (runs += 1), {}, registry);
+    const runsInOneTerm = async (): Promise<number> => {
+      const leadership = new AbortController();
+      runs = 0;
+      jobs.begin(fence, leadership.signal);
+      await minutes(1);
+      leadership.abort();
+      await minutes(1);
+      return runs;
+    };
+
+    void registry.getCronJob('Jobs.report').stop();
+    const stopped = [await runsInOneTerm(), await runsInOneTerm()];
+    registry.getCronJob('Jobs.report').start();
+    const timersOfAFollower = jest.getTimerCount();
+
+    expect([stopped, timersOfAFollower, await runsInOneTerm(), await runsInOneTerm()]).toEqual([[0, 0], 0, 1, 1]);
   });
 
   it('counts the hours of the time zone that is named', async () => {

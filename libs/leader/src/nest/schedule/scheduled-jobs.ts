@@ -1,5 +1,4 @@
 import type { LoggerService } from '@nestjs/common';
-import type { CronJob } from 'cron';
 import type { Fence } from '../../group/election/election.js';
 import type { JobRow } from '../../group/jobs/job-views.js';
 import { InvalidOptionsError } from '../../primitives/errors/leader-errors.js';
@@ -12,6 +11,7 @@ import { RecordedMethod } from './recorded-method.js';
 import { RegisteredJobs } from './registered-jobs.js';
 import type { JobsOfGroup, ScheduledCron, ScheduledInterval } from './scheduled-method.js';
 import type { SchedulerRegistry } from './scheduler-registry.js';
+import { UnrecordedCronJob } from './unrecorded-cron-job.js';
 
 /** Everything of some providers that runs by itself while this replica serves as leader of one group. */
 export class ScheduledJobs {
@@ -19,7 +19,7 @@ export class ScheduledJobs {
   private readonly recorded = new Map<string, LeaderJob>();
   private readonly registered: RegisteredJobs;
   private readonly intervals: LeaderIntervals;
-  private readonly crons: readonly { readonly cron: CronJob; readonly isWanted: () => boolean }[];
+  private readonly crons: readonly UnrecordedCronJob[];
 
   /** @throws InvalidOptionsError when the group has a recorded job of one of these names already */
   constructor(
@@ -35,7 +35,7 @@ export class ScheduledJobs {
       host.clock,
       (name, error) => logger.error(`${name} failed: ${String(error)}`),
     );
-    this.crons = methods.crons.map((method) => this.addCron(method));
+    this.crons = methods.crons.flatMap((method) => this.addCron(method) ?? []);
     if (this.recorded.size > 0) host.jobs.observe({ recorded: (name, row) => this.logMissed(name, row) });
   }
 
@@ -49,7 +49,7 @@ export class ScheduledJobs {
     if (signal.aborted) return;
     for (const job of this.jobs) job.enter(fence, signal);
     this.intervals.setServing(true);
-    for (const { cron, isWanted } of this.crons) if (isWanted()) cron.start();
+    for (const cron of this.crons) cron.setServing(true);
     this.host.jobs.lead(fence.term);
     signal.addEventListener('abort', () => this.stop(), { once: true });
   }
@@ -79,7 +79,7 @@ export class ScheduledJobs {
 
   private stop(): void {
     this.intervals.setServing(false);
-    for (const { cron } of this.crons) void cron.stop();
+    for (const cron of this.crons) cron.setServing(false);
     for (const job of this.jobs) job.leave();
   }
 
@@ -99,14 +99,18 @@ export class ScheduledJobs {
     return undefined;
   }
 
-  private addCron(method: ScheduledCron): { readonly cron: CronJob; readonly isWanted: () => boolean } {
+  /** Returns what needs a timer of its own. */
+  private addCron(method: ScheduledCron): UnrecordedCronJob | undefined {
     const job = this.add(method);
-    const plain = cronJobOf(method, () => job.run());
-    const cron = isRecorded(method) ? new RecordedCronJob(plain, () => job.run()) : plain;
-    const isRegistered = this.registered.addCronJob(method, cron);
-    if (cron instanceof RecordedCronJob)
-      this.host.jobs.declare(job.publicName, new RecordedMethod(job, policyOf(method), cron));
-    return { cron, isWanted: () => method.options.disabled !== true && isRegistered() };
+    const fire = (): Promise<void> => job.run();
+    const like = cronJobOf(method, fire);
+    const cron = isRecorded(method) ? new RecordedCronJob(like, fire) : new UnrecordedCronJob(like, fire);
+    this.registered.addCronJob(method, cron);
+    // As with @Cron, only the application starts or stops it from now on.
+    if (method.options.disabled !== true) cron.start();
+    if (cron instanceof UnrecordedCronJob) return cron;
+    this.host.jobs.declare(job.publicName, new RecordedMethod(job, policyOf(method), cron));
+    return undefined;
   }
 
   private add(method: ScheduledCron | ScheduledInterval): LeaderJob {

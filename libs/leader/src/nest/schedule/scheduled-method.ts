@@ -10,6 +10,8 @@ export interface ScheduledMethod {
   readonly registeredAs: string | undefined;
   readonly options: JobOptions;
   readonly run: JobMethod;
+  /** Whether the method declares the signal as a parameter, and so may return early when it is aborted. */
+  readonly takesSignal: boolean;
 }
 
 export interface ScheduledInterval extends ScheduledMethod {

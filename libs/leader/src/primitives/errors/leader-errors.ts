@@ -329,7 +329,7 @@ export class UnknownJobError extends LeaderError {
   }
 }
 
-export type JobRefusal = 'paused' | 'tooManyWaiting' | 'earlierRelease' | 'leaderUnreachable';
+export type JobRefusal = 'paused' | 'tooManyWaiting' | 'earlierRelease' | 'leaderUnreachable' | 'noSecret';
 
 /** A job cannot be run, paused or resumed at present. HTTP 409. */
 export class JobRefusedError extends LeaderError {
@@ -348,6 +348,8 @@ export class JobRefusedError extends LeaderError {
       earlierRelease: 'has a leader whose release does not record jobs: ask again after the upgrade',
       leaderUnreachable:
         'has a leader that cannot be reached at its address: check its LEADER_URL, and give an application without HTTP the option listen',
+      noSecret:
+        'has a leader that accepts no requests from other processes, because the jobs page has guards and the group has no secret: set LEADER_SECRET on all members',
     }[reason];
     super(`Job ${JSON.stringify(job)} ${why}. Nothing was changed.`, options);
   }

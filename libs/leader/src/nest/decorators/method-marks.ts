@@ -1,0 +1,32 @@
+/**
+ * A method decorator that appends `value` to a list. The list is stored under the method's name and on the function,
+ * so it survives both a decorator that replaces the function and a mixin that copies it to another class.
+ */
+export function markMethod<T>(key: symbol, value: T): MethodDecorator {
+  return (prototype, name, descriptor) => {
+    // Decorators are applied from the bottom up. The list has the order of the source.
+    const marks = [value, ...((Reflect.getOwnMetadata(key, prototype, name) ?? []) as readonly T[])];
+    Reflect.defineMetadata(key, marks, prototype, name);
+    Reflect.defineMetadata(key, marks, descriptor.value as object);
+  };
+}
+
+/** The values with which a method of `instance` was marked. A method that overrides another does not inherit them. */
+export function marksOf<T>(key: symbol, instance: object, name: string): readonly T[] {
+  const declaring = declarerOf(instance, name);
+  const method = (declaring as Readonly<Record<string, object>>)[name] as object;
+  return (Reflect.getOwnMetadata(key, declaring, name) ?? Reflect.getMetadata(key, method) ?? []) as readonly T[];
+}
+
+/** How many parameters the method declares. TypeScript's metadata also counts optional ones, and sees through wrappers. */
+export function parameterCountOf(instance: object, name: string): number {
+  const declaring = declarerOf(instance, name);
+  const types = Reflect.getOwnMetadata('design:paramtypes', declaring, name) as readonly unknown[] | undefined;
+  const method = (declaring as Readonly<Record<string, () => unknown>>)[name];
+  return Math.max(types?.length ?? 0, method?.length ?? 0);
+}
+
+function declarerOf(instance: object, name: string): object {
+  const prototype = Object.getPrototypeOf(instance) as object;
+  return Object.hasOwn(prototype, name) ? prototype : declarerOf(prototype, name);
+}

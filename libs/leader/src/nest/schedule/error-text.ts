@@ -1,0 +1,29 @@
+import { inspect } from 'node:util';
+
+const lengthMax = 500;
+/** Bounds the work, also when causes form a cycle. */
+const depthMax = 4;
+const membersMax = 5;
+
+/** Describes a thrown value for the job's record, including its causes and the members of an `AggregateError`. */
+export function errorText(thrown: unknown): string {
+  return describe(thrown, 0)
+    .slice(0, lengthMax)
+    .replace(/[\ud800-\udbff]$/, '');
+}
+
+function describe(thrown: unknown, depth: number): string {
+  if (typeof thrown === 'string') return thrown;
+  const { name, message, cause, errors } = (thrown ?? {}) as Partial<AggregateError>;
+  if (typeof message !== 'string') return inspect(thrown);
+  let text = message === '' ? String(name ?? 'Error') : message;
+  if (depth === depthMax) return text;
+  if (Array.isArray(errors) && errors.length > 0) {
+    const members = errors.slice(0, membersMax).map((member) => describe(member, depth + 1));
+    if (errors.length > membersMax) members.push(`${errors.length - membersMax} more`);
+    text += ` [${members.join('; ')}]`;
+  }
+  const reason = cause === undefined || cause === null ? '' : describe(cause, depth + 1);
+  // Many wrappers quote the message of their cause.
+  return text.includes(reason) ? text : `${text}; caused by: ${reason}`;
+}

@@ -1,0 +1,22 @@
+import type { JobEnded } from '../../group/jobs/job-views.js';
+import { markMethod } from '../decorators/method-marks.js';
+
+export const onJobEndedMetadata = Symbol.for('@quorumkit/leader:on-job-ended');
+
+export type JobEndedMethod = (ended: JobEnded) => unknown;
+
+/**
+ * Calls a provider's method after each attempt of a job, on the instance that made the attempt. The method receives the
+ * outcome and the original error. It is not awaited, and an error that it throws is logged.
+ *
+ * @param group default: all groups
+ */
+export function OnJobEnded(
+  group?: string,
+): <M extends JobEndedMethod>(
+  target: object,
+  property: string | symbol,
+  descriptor: TypedPropertyDescriptor<M>,
+) => void {
+  return markMethod(onJobEndedMetadata, { group });
+}

@@ -1,0 +1,50 @@
+import { CronJob, type CronTime } from 'cron';
+
+/**
+ * Represents a job without a record in the `SchedulerRegistry`. `start` and `stop` express what the application wants,
+ * which outlasts leadership changes. The timer runs only while the job is started and this replica serves as leader.
+ */
+export class UnrecordedCronJob extends CronJob {
+  private isStarted = false;
+  private isServing = false;
+
+  /** @param like supplies the time, name and threshold */
+  constructor(like: CronJob, fire: () => Promise<void>) {
+    super(like.cronTime.source, fire, null, false, 'UTC');
+    this.cronTime = like.cronTime;
+    this.threshold = like.threshold;
+    if (like.name !== undefined) this.name = like.name;
+  }
+
+  override get isActive(): boolean {
+    return this.isStarted;
+  }
+
+  override start(): void {
+    this.isStarted = true;
+    if (this.isServing) super.start();
+  }
+
+  override stop(): Promise<void> | undefined {
+    this.isStarted = false;
+    return super.stop();
+  }
+
+  override setTime(time: CronTime): void {
+    const { isStarted } = this;
+    super.setTime(time);
+    this.isStarted = isStarted;
+  }
+
+  setServing(isServing: boolean): void {
+    this.isServing = isServing;
+    if (!isServing) void super.stop();
+    else if (this.isStarted && !this.hasPassed) super.start();
+  }
+
+  /** `CronJob` throws when it is started with a single date that lies in the past. */
+  private get hasPassed(): boolean {
+    const { source } = this.cronTime;
+    return typeof source !== 'string' && source.toMillis() <= Date.now();
+  }
+}
