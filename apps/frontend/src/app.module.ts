@@ -1,7 +1,6 @@
-import { Module } from '@nestjs/common';
-import { ConditionalModule, ConfigModule } from '@nestjs/config';
+import { type DynamicModule, Module } from '@nestjs/common';
+import { ConfigModule } from '@nestjs/config';
 import { ScheduleModule } from '@nestjs/schedule';
-import { LabPageModule } from '@toystore/demo/lab-page';
 import { HttpPipelineModule, isFlagOn, ServiceModule } from '@toystore/service';
 import { cacheFacts } from './cache/cache-facts.js';
 import { cacheRefusal } from './cache/cache-refusal.js';
@@ -26,7 +25,14 @@ import { StorefrontModule } from './storefront/storefront.module.js';
     StorefrontModule,
     DocsModule,
     ObservationModule,
-    ConditionalModule.registerWhen(LabPageModule, isFlagOn(schema.hasLabPage), { debug: false }),
+    labPage(),
   ],
 })
 export class AppModule {}
+
+/** Imported only when it is switched on, so that the service also runs without the demonstration installed. */
+async function labPage(): Promise<DynamicModule> {
+  await ConfigModule.envVariablesLoaded;
+  if (!isFlagOn(schema.hasLabPage)(process.env)) return { module: class Absent {} };
+  return { module: (await import('@toystore/demo/lab-page')).LabPageModule };
+}

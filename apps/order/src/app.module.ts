@@ -1,8 +1,7 @@
-import { Module } from '@nestjs/common';
+import { type DynamicModule, Module } from '@nestjs/common';
 import { ConditionalModule, ConfigModule } from '@nestjs/config';
 import { nodeFileOps } from '@quorumkit/leader';
 import { IncomingCallsModule } from '@toystore/cluster';
-import { MessageTraceModule } from '@toystore/demo/message-trace';
 import { HttpPipelineModule, isFlagOn, openDataFolder, ServiceModule } from '@toystore/service';
 import { AuditModule } from './audit/audit.module.js';
 import { envFilePath, type OrderConfig, orderConfig, schema } from './config/order.config.js';
@@ -28,8 +27,15 @@ import { ReplicationModule } from './replication/replication.module.js';
     OrdersModule,
     AuditModule,
     ProjectionModule,
-    ConditionalModule.registerWhen(MessageTraceModule, isFlagOn(schema.hasMessageTrace), { debug: false }),
+    messageTrace(),
     ConditionalModule.registerWhen(FaultInjectionModule, isFlagOn(schema.faultInjection), { debug: false }),
   ],
 })
 export class AppModule {}
+
+/** Imported only when it is switched on, so that the service also runs without the demonstration installed. */
+async function messageTrace(): Promise<DynamicModule> {
+  await ConfigModule.envVariablesLoaded;
+  if (!isFlagOn(schema.hasMessageTrace)(process.env)) return { module: class Absent {} };
+  return { module: (await import('@toystore/demo/message-trace')).MessageTraceModule };
+}
