@@ -59,7 +59,7 @@ describe('the documentation', () => {
       expect.stringContaining('"order_number":0'),
       expect.any(String),
       expect.stringContaining('"order_number":1'),
-      expect.stringMatching(/"order_number":0.*"cost":/),
+      expect.stringContaining('"quantity":3,"cost":77.97'),
       expect.any(String),
       expect.stringContaining('Every invariant holds: 2 orders on 3 replicas'),
     ]);
