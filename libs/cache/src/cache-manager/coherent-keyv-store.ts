@@ -3,7 +3,7 @@ import { forget, offer, serveHeld } from '../core/coherent-cache.js';
 import { UnusableCacheKeyError } from '../protocol/unusable-key-error.js';
 import { UnversionedValueError } from '../serving/cache-errors.js';
 import type { CoherentCache } from '../serving/coherent-cache.service.js';
-import { currentWrite } from '../serving/call-context.js';
+import { currentLoad, currentWrite } from '../serving/call-context.js';
 import { UncopyableError } from '../serving/kept/copy.js';
 import { toResult } from '../serving/load-result.js';
 import { loadedFrom } from '../serving/loaded.js';
@@ -116,7 +116,10 @@ export class CoherentKeyvStore {
   }
 
   private envelopeOf(key: CacheKey): KeyvEnvelope | undefined {
-    const { held, freshForMs, wouldServe } = this.cache.explain(key);
+    const { held, freshForMs, wouldServe } = this.cache.explain(
+      key,
+      currentLoad()?.minimumFor(this.cache.runtime, undefined),
+    );
     if (held !== 'value' || wouldServe !== 'hit') return undefined;
     return { value: this.cache.get(key), expires: Date.now() + (freshForMs ?? 0) };
   }

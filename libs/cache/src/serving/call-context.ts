@@ -3,14 +3,45 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { setTimeout } from 'node:timers';
 
 import { nameOf, type CacheKey } from '../core/cache-key.js';
+import { compareVersions, newerOf, type Version } from '../core/version.js';
 
 /** What a load learns about its value while it runs. */
 export class LoadScope {
   readonly groups: string[] = [];
+  private oldest: Version | undefined;
+
+  /**
+   * @param cache The cache that the value is loaded for. Versions of different caches are not comparable.
+   * @param minimum The version below which the value is of no use.
+   */
+  constructor(
+    private readonly cache: object,
+    private readonly minimum: Version | undefined,
+  ) {}
 
   /** A value that is built from another entry belongs to that entry's groups. */
   add(groups: readonly CacheKey[]): void {
     for (const group of groups) this.groups.push(nameOf(group));
+  }
+
+  /** Records that the load has read an entry. */
+  read(cache: object, { groups, version }: { readonly groups: readonly CacheKey[]; readonly version: Version }): void {
+    this.add(groups);
+    if (cache === this.cache) this.oldest = this.versionOf(version);
+  }
+
+  /**
+   * A value is as old as the oldest entry that it was built from. The owner sends one DELETE per key, so that entry may be
+   * outdated by the same write as the value, although its DELETE has not arrived yet.
+   */
+  versionOf(reported: Version): Version {
+    return this.oldest !== undefined && compareVersions(this.oldest, reported) < 0 ? this.oldest : reported;
+  }
+
+  /** The minimum for an entry that the load reads. An older entry would make the value too old to be stored. */
+  minimumFor(cache: object, requested: Version | undefined): Version | undefined {
+    if (cache !== this.cache || this.minimum === undefined) return requested;
+    return requested === undefined ? this.minimum : newerOf(requested, this.minimum);
   }
 }
 

@@ -109,10 +109,13 @@ export class CoherentCache {
   get<T>(key: CacheKey): T | undefined {
     const { state, scheduler } = this.runtime;
     if (currentWrite(this.runtime) !== undefined) return undefined;
-    if (forecast(state, key, scheduler.now()).wouldServe !== 'hit') return undefined;
+    const load = currentLoad();
+    if (forecast(state, key, scheduler.now(), load?.minimumFor(this.runtime, undefined)).wouldServe !== 'hit')
+      return undefined;
     const entry = heldUnder(state, key);
-    currentLoad()?.add(entry?.groups ?? []);
-    return entry === undefined ? undefined : valueOf<T>(entry);
+    if (entry === undefined) return undefined;
+    load?.read(this.runtime, entry);
+    return valueOf<T>(entry);
   }
 
   /**

@@ -22,7 +22,7 @@ import type { FillTicket } from '../core/fill-ticket.js';
 import { invariant, unreachable } from '../core/invariant.js';
 import { leaseInForce } from '../core/lease.js';
 import type { Miss } from '../core/look-up.js';
-import type { Version } from '../core/version.js';
+import { beforeAnyVersion, newerOf, type Version } from '../core/version.js';
 import { arrive } from './arrival.js';
 import { CacheOverloadedError, FillTimeoutError } from './cache-errors.js';
 import type { CacheRuntime } from './cache-runtime.js';
@@ -89,6 +89,8 @@ interface Asked {
   readonly since: number;
   /** How often it has waited for a load that turned out to be too old for it. */
   readonly letDowns: number;
+  /** The groups that the previous attempt of a repeated load turned out to have. */
+  readonly knownGroups?: readonly CacheKey[] | undefined;
 }
 
 interface Way {
@@ -119,10 +121,11 @@ export class ReadThrough {
     const { runtime } = this;
     const since = (runtime.state.rules.countsFromArrival() ? how.since : undefined) ?? arrive(runtime);
     const outer = currentLoad();
-    const served = this.answer({ key, load, how, round: 1, since, letDowns: 0 });
+    const terms = outer === undefined ? how : { ...how, minimum: outer.minimumFor(runtime, how.minimum) };
+    const served = this.answer({ key, load, how: terms, round: 1, since, letDowns: 0 });
     if (served instanceof Promise) return this.noted(key, served, outer);
     this.note(key, fateOf(served.as));
-    outer?.add(served.entry.groups);
+    outer?.read(runtime, served.entry);
     return served;
   }
 
@@ -130,7 +133,7 @@ export class ReadThrough {
     try {
       const served = await pending;
       this.note(key, fateOf(served.as));
-      outer?.add(served.entry.groups);
+      outer?.read(this.runtime, served.entry);
       return served;
     } catch (error) {
       this.note(key, fateOfError(error));
@@ -282,7 +285,7 @@ export class ReadThrough {
       const result = await this.loadInTime(ticket, asked);
       // From here to the end of `fill` nothing else runs: what is checked is what is stored.
       const decision = fill(this.runtime.state, ticket, result, this.runtime.scheduler.now());
-      return await this.conclude(decision, ticket, asked);
+      return await this.conclude(decision, ticket, { ...asked, knownGroups: result.groups });
     } finally {
       this.outcomes.delete(ticket.id);
       const next = settleLane(this.runtime.state, ticket);
@@ -339,13 +342,16 @@ export class ReadThrough {
     }
   }
 
-  private async load({ key, load, how }: Asked, signal: AbortSignal): Promise<LoadResult<Payload>> {
-    const { config, advice } = this.runtime;
-    const scope = new LoadScope();
+  private async load({ key, load, how, knownGroups }: Asked, signal: AbortSignal): Promise<LoadResult<Payload>> {
+    const { config, advice, state } = this.runtime;
+    const floor = state.rules.floorOf(state.floors, key, knownGroups ?? []);
+    const minimum = config.subscription && newerOf(floor, how.minimum ?? beforeAnyVersion);
+    const scope = new LoadScope(this.runtime, minimum);
     const loaded = await runLoad(scope, () => load(signal));
     const groups = [...(how.groups ?? []), ...scope.groups];
     try {
-      return toResult(config, key, loaded, { ...how, groups });
+      const result = toResult(config, key, loaded, { ...how, groups });
+      return { ...result, version: scope.versionOf(result.version) };
     } catch (error) {
       if (!(error instanceof UncopyableError)) throw error;
       advice.uncopyable(key, error);
