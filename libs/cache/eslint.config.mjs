@@ -6,7 +6,7 @@ export default [
   layers(import.meta.dirname, [
     ['trials'], // model checks and examples; not published
     ['testing'], // fakes and the simulator
-    ['module', 'cache-manager', 'publishing', 'leader'], // what an application imports: to cache, or as the owner of the data
+    ['module', 'cache-manager', 'publishing', 'leader', 'postgres'], // what an application imports: to cache, or as the owner of the data
     ['fast-path'], // hits from ready bytes, in front of Nest
     ['interceptor', 'invalidation', 'lease', 'metrics'], // all other requests; the owner's DELETEs; heartbeats
     ['instances'], // leases and changes among equal instances
@@ -17,11 +17,15 @@ export default [
     ['core'], // the pure rules
   ]),
   {
-    // Architecture invariant: the package works without @quorumkit/leader, which only `@quorumkit/cache/leader` loads.
+    // Architecture invariant: the package works without @quorumkit/leader, which only `@quorumkit/cache/leader` loads,
+    // and without pg, which only `@quorumkit/cache/postgres` loads.
     files: ['src/**/*.ts'],
     ignores: ['src/leader/**', '**/*.spec.ts'],
     rules: {
-      '@typescript-eslint/no-restricted-imports': ['error', { patterns: ['@quorumkit/leader', '**/leader/*'] }],
+      '@typescript-eslint/no-restricted-imports': [
+        'error',
+        { patterns: ['@quorumkit/leader', '**/leader/*', '**/postgres/*'] },
+      ],
     },
   },
 ];

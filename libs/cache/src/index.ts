@@ -36,7 +36,7 @@ export type {
   KeepingOptions,
   OwnDataCacheOptions,
 } from './serving/cache-options.js';
-export type { CacheExplanation, CacheStats } from './serving/cache-report.js';
+export type { CacheExplanation, CacheStats, DatabaseExplanation } from './serving/cache-report.js';
 export { FastPathRefusedError, UnknownFastRouteError } from './fast-path/fast-path-errors.js';
 export { formatMinimumVersion, parseMinimumVersion } from './interceptor/minimum-version.js';
 export type { PastOutcome } from './serving/past-requests.js';

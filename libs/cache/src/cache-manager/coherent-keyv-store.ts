@@ -116,11 +116,11 @@ export class CoherentKeyvStore {
   }
 
   private envelopeOf(key: CacheKey): KeyvEnvelope | undefined {
-    const { held, freshForMs, wouldServe } = this.cache.explain(
+    const { held, freshForMs, wouldServe, database } = this.cache.explain(
       key,
       currentLoad()?.minimumFor(this.cache.runtime, undefined),
     );
-    if (held !== 'value' || wouldServe !== 'hit') return undefined;
+    if (held !== 'value' || wouldServe !== 'hit' || (database?.tables.length ?? 0) > 0) return undefined;
     return { value: this.cache.get(key), expires: Date.now() + (freshForMs ?? 0) };
   }
 }

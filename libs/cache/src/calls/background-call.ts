@@ -27,13 +27,23 @@ const setter = { set: (headers: Headers, name: string, value: string): void => v
  * not sampled, so the receiver's default sampler drops its span too.
  */
 export function callInBackground(callee: HttpCaller, call: HttpCall): Promise<HttpAnswer> {
-  const { context, propagation } = (globalThis as { [registryKey]?: Registered })[registryKey] ?? {};
+  const { context, propagation } = registered();
   if (context === undefined) return callee.call(call);
   const traceId = randomUUID().replaceAll('-', '');
   const unsampled = { spanContext: () => ({ traceId, spanId: traceId.slice(16), traceFlags: 0 }) };
   const headers = { ...call.headers };
   propagation?.inject(contextOf(new Map([[spanKey, unsampled]])), headers, setter);
-  return context.with(contextOf(new Map([[suppressionKey, true]])), () => callee.call({ ...call, headers }));
+  return withoutTracing(() => callee.call({ ...call, headers }));
+}
+
+/** Suppresses the instrumentation of this process for `work`. */
+export function withoutTracing<T>(work: () => T): T {
+  const { context } = registered();
+  return context === undefined ? work() : context.with(contextOf(new Map([[suppressionKey, true]])), work);
+}
+
+function registered(): Registered {
+  return (globalThis as { [registryKey]?: Registered })[registryKey] ?? {};
 }
 
 function contextOf(values: ReadonlyMap<symbol, unknown>): Context {

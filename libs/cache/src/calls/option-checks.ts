@@ -29,6 +29,15 @@ export class OptionChecks {
     return found ?? fallback;
   }
 
+  /** A frozen copy of a list of names, or undefined if the option is absent or unusable. */
+  names(name: string, value: unknown): readonly string[] | undefined {
+    if (value === undefined) return undefined;
+    const isName = (item: unknown): item is string => typeof item === 'string' && item !== '' && !item.includes('\0');
+    if (Array.isArray(value) && value.every(isName)) return Object.freeze([...value]);
+    this.problems.push(`${name} must be a list of names, got ${describe(value)}`);
+    return undefined;
+  }
+
   must(condition: boolean, problem: string): void {
     if (!condition) this.problems.push(problem);
   }

@@ -243,6 +243,8 @@ export interface KeepTerms {
 interface LoadFacts {
   readonly version: Version;
   readonly groups?: readonly CacheKey[] | undefined;
+  /** For groups whose data is known to have been read at a certain tick. The others count from the ticket's `since`. */
+  readonly groupsReadAt?: ReadonlyMap<CacheKey, number> | undefined;
   readonly keep?: KeepTerms | undefined;
   /** What the entry counts towards `maxBytes`. Infinity: it must not be stored. */
   readonly bytes?: number | undefined;
@@ -279,7 +281,7 @@ export function fill<V>(
   result: LoadResult<V>,
   now: number,
 ): FillDecision<V> {
-  if (isInChangedGroup(cache, ticket, result.groups)) ticket.fate = 'void';
+  if (isInChangedGroup(cache, ticket, result.groups, result.groupsReadAt)) ticket.fate = 'void';
   const facts = fillFacts(cache, ticket, result, cache.flights.has(ticket.key));
   settleTicket(cache, ticket);
 
@@ -303,8 +305,15 @@ export function fill<V>(
 }
 
 /** Whether one of the groups of a load was invalidated without a version after its request had arrived. */
-export function isInChangedGroup<V>(cache: CoherentCacheState<V>, { since }: FillTicket, groups = noGroups): boolean {
-  return since !== undefined && cache.rules.judgesByGroups() && groupChangedSince(cache.changes, since, groups);
+export function isInChangedGroup<V>(
+  cache: CoherentCacheState<V>,
+  { since }: FillTicket,
+  groups = noGroups,
+  readAt?: ReadonlyMap<CacheKey, number>,
+): boolean {
+  if (since === undefined || !cache.rules.judgesByGroups()) return false;
+  if (readAt === undefined) return groupChangedSince(cache.changes, since, groups);
+  return groups.some((group) => groupChangedSince(cache.changes, readAt.get(group) ?? since, [group]));
 }
 
 function hasRoom<V>(cache: CoherentCacheState<V>, entry: Entry<V>): boolean {

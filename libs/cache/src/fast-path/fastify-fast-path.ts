@@ -1,8 +1,11 @@
 import { Injectable, type OnModuleInit } from '@nestjs/common';
 import { HttpAdapterHost } from '@nestjs/core';
 
+import type { CacheKey } from '../core/cache-key.js';
 import { cachedRouteConfigKey, type CachedOptions } from '../interceptor/cached.decorator.js';
+import { nodeRequestOf } from '../interceptor/node-request.js';
 import { isForUser, requestKey } from '../interceptor/request-key.js';
+import { arrivalOf, arrive } from '../serving/arrival.js';
 import type { CacheRuntime } from '../serving/cache-runtime.js';
 import { CoherentCache } from '../serving/coherent-cache.service.js';
 import { isForJson } from './declared-answer.js';
@@ -83,17 +86,35 @@ function hookFor(runtime: CacheRuntime, routes: ReadonlyMap<CachedOptions, Cache
     const route = options === undefined ? undefined : routes.get(options);
     if (route === undefined || request.method !== 'GET') return done();
     const found = requestKey(runtime, route.options, request);
-    const hit = found.kind === 'key' ? findHit(runtime, request, found.key) : undefined;
-    if (hit === undefined) return done();
-    if (route.guards.length === 0) return answerHit(runtime, reply, hit, route);
+    if (found.kind === 'bypass') return done();
+    const { database } = runtime;
+    if (database === undefined) return serve(runtime, route, found.key, [request, reply, done]);
 
-    const afterGuards = (isAdmitted: boolean): void => {
-      const current = isAdmitted && !isForUser(request, route.options) ? findHit(runtime, request, hit.key) : undefined;
-      if (current === undefined) done();
-      else answerHit(runtime, reply, current, route);
-    };
-    const admission = admit(route, { request, reply });
-    if (typeof admission === 'boolean') afterGuards(admission);
-    else void admission.then(afterGuards, () => afterGuards(false));
+    const since = arrivalOf(runtime, nodeRequestOf(request)) ?? arrive(runtime);
+    const proceed = (isConfirmed: boolean): void =>
+      isConfirmed ? serve(runtime, route, found.key, [request, reply, done]) : done();
+    const barrier = database.barrier(since, route.options.maxStalenessMs);
+    if (typeof barrier === 'boolean') proceed(barrier);
+    else barrier.then(proceed).catch(done);
   };
+}
+
+function serve(
+  runtime: CacheRuntime,
+  route: CachedRoute & Guarded,
+  key: CacheKey,
+  [request, reply, done]: Parameters<FastifyHook>,
+): void {
+  const hit = findHit(runtime, request, key);
+  if (hit === undefined) return done();
+  if (route.guards.length === 0) return answerHit(runtime, reply, hit, route);
+
+  const afterGuards = (isAdmitted: boolean): void => {
+    const current = isAdmitted && !isForUser(request, route.options) ? findHit(runtime, request, key) : undefined;
+    if (current === undefined) done();
+    else answerHit(runtime, reply, current, route);
+  };
+  const admission = admit(route, { request, reply });
+  if (typeof admission === 'boolean') afterGuards(admission);
+  else void admission.then(afterGuards, () => afterGuards(false));
 }

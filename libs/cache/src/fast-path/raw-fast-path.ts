@@ -35,6 +35,7 @@ export interface RawFastRoute {
  * Answers hits in front of the framework, in the `request` handler of the HTTP server (a `serverFactory`): the shortest
  * way there is. Returns whether it answered; everything else is for the framework.
  * Skips all of it: routing, hooks, guards, the request log. Use it for routes that are open to everybody.
+ * It serves nothing from a cache that follows a database, because it cannot wait for a poll.
  * @throws FastPathRefusedError, UnknownFastRouteError when nothing may be answered there
  */
 export function createRawFastPath(
@@ -44,6 +45,7 @@ export function createRawFastPath(
   const { prefix, key: keyOf, answered } = route;
   if (route.before !== 'unchecked') refuseWhatIsGuarded(route.before, prefix);
   const { runtime } = cache;
+  if (runtime.database !== undefined) return () => false;
   return (request, response) => {
     const { method, url, headers } = request;
     if (method !== 'GET' || url === undefined || !url.startsWith(prefix)) return false;

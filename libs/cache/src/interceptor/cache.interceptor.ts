@@ -44,6 +44,9 @@ const inHand = new WeakSet<object>();
  */
 @Injectable()
 export class CacheInterceptor implements NestInterceptor {
+  /** The options of the only routes to serve. For the module's own binding; not for applications. */
+  onlyRoutes?: ReadonlySet<object>;
+
   constructor(
     readonly cache: CoherentCache,
     private readonly adapterHost: HttpAdapterHost,
@@ -53,6 +56,7 @@ export class CacheInterceptor implements NestInterceptor {
   intercept(context: ExecutionContext, next: CallHandler): Observable<unknown> {
     const options = this.reflector.get<CachedOptions | undefined>(cachedMetadata, context.getHandler());
     if (options === undefined || context.getType() !== 'http') return next.handle();
+    if (this.onlyRoutes?.has(options) === false) return next.handle();
     const http = context.switchToHttp();
     const request = http.getRequest<IncomingRequest>();
     if (inHand.has(request)) return next.handle();
@@ -74,7 +78,8 @@ export class CacheInterceptor implements NestInterceptor {
     if (found.kind === 'bypass') return this.uncached(exchange, next, found.because);
     const { key } = found;
     this.cache.runtime.advice.unknownRoutes.delete(options);
-    const how = this.lookUpFor(exchange);
+    const terms = this.lookUpFor(exchange);
+    const how = this.cache.runtime.database === undefined ? terms : { ...terms, ...databaseTermsOf(options, context) };
     logDecision(this.cache.runtime, key, how.minimum);
     const served = this.cache.lookUp(key, () => runHandler(this.cache.runtime, exchange, next), how);
     if (!(served instanceof Promise)) {
@@ -178,6 +183,10 @@ export class CacheInterceptor implements NestInterceptor {
       httpAdapter.setHeader(response, name, others === undefined ? value : mergedVary(others, value));
     }
   }
+}
+
+function databaseTermsOf({ tables, ignoreTables, maxStalenessMs }: CachedOptions, context: ExecutionContext): LookUp {
+  return { tables, ignoreTables, maxStalenessMs, route: `${context.getClass().name}.${context.getHandler().name}` };
 }
 
 const keepTerms = new WeakMap<CachedOptions, KeepTerms>();

@@ -4,6 +4,7 @@ import type { IncomingRequest } from '../calls/call-auth.guard.js';
 import { OptionChecks } from '../calls/option-checks.js';
 import { CacheOptionsError } from '../calls/options-error.js';
 import type { CacheKey } from '../core/cache-key.js';
+import type { DatabaseTerms } from '../serving/followed-database.js';
 import { rememberHandler } from './path-key.js';
 import { unwrappingHandler } from './unwrapped-handler.js';
 
@@ -20,7 +21,7 @@ export interface CachedRequest extends IncomingRequest {
 }
 
 /** How one route is cached. Durations are milliseconds. */
-export interface CachedOptions<R extends object = CachedRequest> {
+export interface CachedOptions<R extends object = CachedRequest> extends DatabaseTerms {
   /**
    * The key of the answer, from the decoded parameters. Default: the path of the route with its parameters (`toys/tux`,
    * and `toys/index` for `/toys`), with an entry for each URL under it. Pipes run after interceptors, so validate and normalise here,
@@ -74,7 +75,7 @@ type CachedHandler = (...parameters: never[]) => unknown;
 
 /**
  * Caches a GET route under the rules of the coherent cache; needs `CacheInterceptor` on the route, its controller or
- * the application. Where another service owns the data, the handler returns `versioned(body, version)` or
+ * the application, unless the cache follows a database. Where another service owns the data, the handler returns `versioned(body, version)` or
  * `absent(version)`, and anything else is answered with an error; in the process that owns it, whatever it likes.
  * @throws CacheOptionsError, when the class is defined
  */
@@ -126,6 +127,8 @@ function checked(options: CachedOptions, where: string): CachedOptions {
     check.integer(name, options[name], { min: 1, max: dayMs, fallback: dayMs });
   for (const name of ['staleWhileRevalidateMs', 'staleIfErrorMs'] as const)
     check.integer(name, options[name], { min: 0, max: dayMs, fallback: 0 });
+  for (const name of ['tables', 'ignoreTables'] as const) check.names(name, options[name]);
+  check.integer('maxStalenessMs', options.maxStalenessMs, { min: 0, max: 60_000, fallback: 0 });
   if (check.problems.length > 0) throw new CacheOptionsError(where, check.problems);
   return Object.freeze(vary === undefined ? { ...options } : { ...options, vary: Object.freeze(vary) });
 }

@@ -21,11 +21,12 @@ const requestResults = {
   error: 'loadErrors',
 } as const satisfies Record<string, keyof CacheCounters>;
 
-/** What emptied the cache: its first registration, a new life of the owner, a session that was lost, `clear`. */
+/** What emptied the cache: its first registration, a new life of the owner, a lost session or connection, DDL, `clear`. */
 const flushReasons = {
   start: 'flushesAtStart',
   epoch: 'flushesForEpoch',
   session: 'flushesForSession',
+  schema: 'flushesForSchema',
   cleared: 'flushesByHand',
 } as const satisfies Record<string, keyof CacheCounters>;
 

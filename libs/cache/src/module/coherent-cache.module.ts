@@ -1,4 +1,12 @@
-import { Module, type DynamicModule, type FactoryProvider, type ModuleMetadata } from '@nestjs/common';
+import {
+  Inject,
+  Module,
+  Optional,
+  type DynamicModule,
+  type FactoryProvider,
+  type ModuleMetadata,
+  type NestModule,
+} from '@nestjs/common';
 import { DiscoveryModule, ModuleRef, ModulesContainer } from '@nestjs/core';
 
 import { MovingCaller } from '../calls/moving-caller.js';
@@ -12,6 +20,7 @@ import { createRuntime, type CacheRuntime } from '../serving/cache-runtime.js';
 import { CoherentCache } from '../serving/coherent-cache.service.js';
 import { leaseToItself } from '../serving/own-data.js';
 import { parseCacheOptions } from '../serving/parse-cache-options.js';
+import { AutomaticBinding } from './automatic-binding.js';
 import { cacheServing } from './cache-serving.js';
 import { refuseSecondCache } from './one-cache.js';
 
@@ -38,7 +47,14 @@ const modules = new WeakMap<object, DynamicModule>();
  * Several feature modules may import it with the same options object, or all with none: they share one cache.
  */
 @Module({})
-export class CoherentCacheModule {
+export class CoherentCacheModule implements NestModule {
+  @Optional() @Inject(AutomaticBinding) private readonly binding?: AutomaticBinding;
+
+  /** Nest calls this after the application has added its global interceptors, and before it registers the routes. */
+  configure(): void {
+    this.binding?.bind();
+  }
+
   /** Without `origin`, `subscriberId`, `callbackUrl` and `auth` the process owns the data itself. */
   static forRoot(options: GivenOptions & { readonly isGlobal?: boolean } = nothingSaid): DynamicModule {
     let module = modules.get(options);
@@ -61,7 +77,7 @@ export class CoherentCacheModule {
           useFactory: options.useFactory as FactoryProvider['useFactory'],
         },
         { provide: RUNTIME, inject: [OPTIONS, ModulesContainer], useFactory: createCacheRuntime },
-        { provide: INSTANCE, inject: [RUNTIME, ModuleRef], useFactory: joinInstances },
+        { provide: INSTANCE, inject: [RUNTIME, ModuleRef], useFactory: connectSource },
         // After `INSTANCE`, so that nobody gets a cache that does not tell the others yet.
         {
           provide: CoherentCache,
@@ -74,6 +90,7 @@ export class CoherentCacheModule {
           inject: [CoherentCache],
           useFactory: (cache: CoherentCache) => new CacheMetrics(cache.runtime),
         },
+        AutomaticBinding,
         ...cacheServing,
       ],
       exports: [CoherentCache, CacheInterceptor, LeaseRenewer],
@@ -89,8 +106,11 @@ function createCacheRuntime(given: GivenOptions, application: ModulesContainer):
   return runtime;
 }
 
-function joinInstances(runtime: CacheRuntime, application: ModuleRef): object | null {
-  return runtime.config.instances?.join(runtime, application) ?? null;
+/** Returns the provider of the database or of the other instances, so that Nest calls its lifecycle hooks. */
+function connectSource(runtime: CacheRuntime, application: ModuleRef): object | null {
+  const { database, instances } = runtime.config;
+  if (database !== undefined) return (runtime.database = database.follow(runtime));
+  return instances?.join(runtime, application) ?? null;
 }
 
 /** Nobody grants a lease to who owns the data. */

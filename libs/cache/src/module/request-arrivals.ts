@@ -30,8 +30,12 @@ export class RequestArrivals implements OnModuleInit {
     // A testing module gets its adapter after the providers were created.
     if (this.adapterHost.httpAdapter?.getType() === 'fastify') this.mountInFramework();
     const server: unknown = this.adapterHost.httpAdapter?.getHttpServer();
-    if (server instanceof EventEmitter)
-      server.prependListener('request', (request: object) => noteArrival(this.cache.runtime, request));
+    if (!(server instanceof EventEmitter)) return;
+    const { runtime } = this.cache;
+    server.prependListener('request', (request: object) => {
+      noteArrival(runtime, request);
+      runtime.database?.enterRequest(request);
+    });
   }
 
   private mountInFramework(): void {
@@ -39,8 +43,10 @@ export class RequestArrivals implements OnModuleInit {
     if (!httpAdapter || this.isInFramework) return;
     this.isInFramework = true;
     const cacheArrival = (request: object, _response: unknown, next: () => void): void => {
-      noteArrival(this.cache.runtime, nodeRequestOf(request));
-      next();
+      const { runtime } = this.cache;
+      noteArrival(runtime, nodeRequestOf(request));
+      if (runtime.database === undefined) next();
+      else runtime.database.enterRequest(nodeRequestOf(request), next);
     };
     Object.assign(cacheArrival, { [notForHits]: true });
     if (httpAdapter.getType() === 'fastify') httpAdapter.getInstance<FastifyLike>().addHook('onRequest', cacheArrival);

@@ -28,6 +28,11 @@ export class RouteAdvice implements OnModuleInit {
       if (this.survey.isCachedAlone(route) && sentByDecorator(route.handler).length === 0)
         routesCachedAlone.add(route.options);
     }
+    for (const { name, options, caches } of all)
+      if (options.tables !== undefined && caches.includes(this.cache) && this.cache.runtime.database === undefined)
+        new Logger('CoherentCache').warn(
+          `The option tables of ${name} has no effect, because the cache follows no database. Set the module's option database`,
+        );
     // Two controllers can inherit one handler, and have different interceptors.
     for (const route of all) if (!this.survey.isCachedAlone(route)) routesCachedAlone.delete(route.options);
     for (const name of this.methodsWithoutRoute())

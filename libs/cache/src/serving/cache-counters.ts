@@ -20,6 +20,7 @@ export interface CacheCounters {
   flushesAtStart: number;
   flushesForEpoch: number;
   flushesForSession: number;
+  flushesForSchema: number;
   flushesByHand: number;
   heartbeatsFailed: number;
   unversionedSetsRefused: number;
@@ -49,6 +50,7 @@ export function zeroCounters(): CacheCounters {
     flushesAtStart: 0,
     flushesForEpoch: 0,
     flushesForSession: 0,
+    flushesForSchema: 0,
     flushesByHand: 0,
     heartbeatsFailed: 0,
     unversionedSetsRefused: 0,

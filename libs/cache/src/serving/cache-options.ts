@@ -4,6 +4,7 @@ import type { CallAuthentication } from '../calls/call-authenticator.js';
 import type { ServiceAddress } from '../calls/moving-caller.js';
 import type { EvictionPolicyName } from '../core/slots/eviction.js';
 import type { EvictionPolicy } from '../core/slots/slots.js';
+import type { DatabaseSource } from './followed-database.js';
 import type { AcrossInstances } from './other-instances.js';
 
 /** A cached value that differs from a fresh load, although nothing was invalidated. */
@@ -58,6 +59,8 @@ export interface KeepingOptions {
 export interface OwnDataCacheOptions extends KeepingOptions {
   /** `acrossInstances()` of `@quorumkit/cache/leader`, where several instances of the application change the same data. */
   readonly instances?: AcrossInstances | undefined;
+  /** `followPostgres()` of `@quorumkit/cache/postgres`. Every write to the database then invalidates the cache by itself. */
+  readonly database?: DatabaseSource | undefined;
   readonly subscriberId?: undefined;
   readonly origin?: undefined;
   readonly callbackUrl?: undefined;
@@ -115,6 +118,7 @@ export interface CacheConfig {
   /** Undefined when the data is this process's own. */
   readonly subscription: SubscriptionConfig | undefined;
   readonly instances?: AcrossInstances | undefined;
+  readonly database?: DatabaseSource | undefined;
 }
 
 /** How this process hears of what the owner of the data changes. */

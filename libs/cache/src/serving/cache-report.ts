@@ -69,4 +69,18 @@ export interface CacheExplanation {
   readonly because: string;
   /** What became of the requests for the key so far, also of those that went past the cache; the latest way first. */
   readonly pastRequests: readonly PastOutcome[];
+  /** Present when the cache follows a database. */
+  readonly database?: DatabaseExplanation;
+}
+
+/** How a key relates to the tables of the followed database. Table names include their schema. */
+export interface DatabaseExplanation {
+  /** `Controller.method` or `wrap(collection)`. Undefined if the key was not loaded recently. */
+  readonly route: string | undefined;
+  /** The tables that the cached entry depends on. `*` stands for all watched tables. Empty if nothing is cached. */
+  readonly tables: readonly string[];
+  /** How many entries of the route each table has invalidated, the most frequent first. */
+  readonly invalidatedBy: readonly { readonly table: string; readonly count: number }[];
+  /** Why the last load of the key could not be cached. */
+  readonly notCachedBecause: string | undefined;
 }

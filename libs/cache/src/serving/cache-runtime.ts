@@ -7,6 +7,7 @@ import { CacheAdvice } from './cache-advice.js';
 import type { AwaitedSets } from './awaited-sets.js';
 import { zeroCounters, type CacheCounters } from './cache-counters.js';
 import type { CacheConfig } from './cache-options.js';
+import type { FollowedDatabase } from './followed-database.js';
 import { InvalidationTally } from './invalidation-tally.js';
 import type { Payload } from './kept/payload.js';
 import type { OtherInstances } from './other-instances.js';
@@ -38,6 +39,8 @@ export interface CacheRuntime {
   onEpochAhead: () => void;
   /** Where equal instances share the data. */
   instances?: OtherInstances;
+  /** Where the cache follows a database. */
+  database?: FollowedDatabase;
   /** Where cache-manager stores the application's own data. Must be notified of every invalidation. */
   awaitedSets?: AwaitedSets;
 }

@@ -39,7 +39,7 @@ export class CoherentCache {
   /**
    * The value under the key, from the cache or from `load`; `undefined` when the owner has none. Concurrent calls share
    * one load. `load` may run up to four times when it is overtaken by invalidations. Everybody gets a copy.
-   * Inside `mutate`, it only calls `load`: the result may be uncommitted, so it is neither stored nor shared.
+   * Inside `mutate`, or inside a transaction that has written to a followed database, it only calls `load`: the result may be uncommitted, so it is neither stored nor shared.
    * @throws what `load` throws (never cached), FillTimeoutError, CacheOverloadedError, UnversionedValueError, UnusableGroupsError
    */
   async fetch<T>(name: string, load: Load<T>, how: LookUp = {}): Promise<T | undefined> {
@@ -105,7 +105,10 @@ export class CoherentCache {
     return this.readThrough.lookUp(key, load, how);
   }
 
-  /** The value under the key if a request would be served it from the cache now. Loads nothing, leaves the recency alone. */
+  /**
+   * The value under the key if a request would be served it from the cache now. Loads nothing, leaves the recency alone.
+   * It never returns an entry that depends on a followed database, because it cannot wait for a poll. Use `wrap` for those.
+   */
   get<T>(key: CacheKey): T | undefined {
     const { state, scheduler } = this.runtime;
     if (currentWrite(this.runtime) !== undefined) return undefined;
@@ -113,7 +116,7 @@ export class CoherentCache {
     if (forecast(state, key, scheduler.now(), load?.minimumFor(this.runtime, undefined)).wouldServe !== 'hit')
       return undefined;
     const entry = heldUnder(state, key);
-    if (entry === undefined) return undefined;
+    if (entry === undefined || this.runtime.database?.follows(entry) === true) return undefined;
     load?.read(this.runtime, entry);
     return valueOf<T>(entry);
   }

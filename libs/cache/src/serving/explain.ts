@@ -14,7 +14,7 @@ const heldOff = {
 
 /** For a key under which only variants are held (one for each URL, or language), the explanation is that of one of them. */
 export function explain(
-  { state, scheduler, past, instances }: CacheRuntime,
+  { state, scheduler, past, instances, database }: CacheRuntime,
   key: CacheKey,
   minimum?: Version,
 ): CacheExplanation {
@@ -23,6 +23,7 @@ export function explain(
   const held = heldUnder(state, about);
   const outlook = forecast(state, about, now, minimum);
   const isHeldOff = instances?.holdOffs.covers(key) === true;
+  const tables = database?.explain(key, held);
   return {
     key,
     held: held?.kind ?? 'nothing',
@@ -38,6 +39,8 @@ export function explain(
         ? `${instances.status().because}, so every request is loaded anew.`
         : reason(state, { key, held, outlook, minimum }),
     ...(isHeldOff && heldOff),
+    ...(tables && { database: tables }),
+    ...(tables?.notCachedBecause && { because: `It is not cached, because ${tables.notCachedBecause}.` }),
     pastRequests: past.of(key, now),
   };
 }

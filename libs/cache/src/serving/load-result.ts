@@ -8,7 +8,7 @@ import type { KeptResponse } from './kept/kept-response.js';
 import { Payload } from './kept/payload.js';
 import type { Loaded } from './loaded.js';
 import { ownVersion } from './own-data.js';
-import type { LookUp } from './read-through.js';
+import type { LookUp } from './look-up-terms.js';
 
 /** What a handler brings back: the body, and what else it has set on its response. */
 export type LoadedAnswer = Loaded<unknown> & { readonly response?: KeptResponse | undefined };

@@ -44,6 +44,7 @@ export function parseCacheOptions(options: CoherentCacheOptions | OwnDataCacheOp
     name,
     subscription,
     instances: instancesOf(check, options),
+    database: databaseOf(check, options),
     capacity: check.integer('capacity', options.capacity, { min: 0, max: 100_000, fallback: 1_000 }),
     maxBytes: check.integer('maxBytes', options.maxBytes, { min: 0, max: 2 ** 40, fallback: 64 * 2 ** 20 }),
     perHost,
@@ -101,6 +102,20 @@ function instancesOf(check: OptionChecks, options: CoherentCacheOptions | OwnDat
   );
   check.must(!isForSubscriber(options), "instances is for the application's own data: leave it out, or origin");
   return instances;
+}
+
+function databaseOf(check: OptionChecks, options: CoherentCacheOptions | OwnDataCacheOptions): CacheConfig['database'] {
+  const { database, instances } = options as OwnDataCacheOptions;
+  if (database === undefined) return undefined;
+  check.must(
+    typeof database?.follow === 'function',
+    'database must be what followPostgres() of @quorumkit/cache/postgres returns',
+  );
+  check.must(
+    instances === undefined && !isForSubscriber(options),
+    'database cannot be combined with instances or origin. It covers all instances by itself',
+  );
+  return database;
 }
 
 function subscriptionOf(check: OptionChecks, options: CoherentCacheOptions): SubscriptionConfig {

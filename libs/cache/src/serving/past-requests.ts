@@ -16,6 +16,8 @@ const fates = {
   overtaken: { outcome: 'miss', because: 'It was invalidated while it was loaded, and so not kept.' },
   changing: { outcome: 'miss', because: 'Another instance was changing it, so what was loaded was not kept.' },
   write: { outcome: 'bypass', because: 'It was read inside a write, which may not have been committed yet.' },
+  database: { outcome: 'bypass', because: 'The change log of the database could not be read.' },
+  uncacheable: { outcome: 'bypass', because: 'It depends on data whose changes the cache cannot follow.' },
   'no-lease': { outcome: 'bypass', because: 'No lease was in force.' },
   method: { outcome: 'bypass', because: 'Only GET and HEAD are answered from the cache.' },
   authorization: {

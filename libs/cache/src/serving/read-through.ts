@@ -13,29 +13,28 @@ import {
   serveOnError,
   settleLane,
   type FillDecision,
-  type KeepTerms,
-  type LoadResult,
   type MissReason,
   type ServeDecision,
 } from '../core/coherent-cache.js';
 import type { FillTicket } from '../core/fill-ticket.js';
 import { invariant, unreachable } from '../core/invariant.js';
 import { leaseInForce } from '../core/lease.js';
-import type { Miss } from '../core/look-up.js';
-import { beforeAnyVersion, newerOf, type Version } from '../core/version.js';
 import { arrive } from './arrival.js';
 import { CacheOverloadedError, FillTimeoutError } from './cache-errors.js';
 import type { CacheRuntime } from './cache-runtime.js';
-import { currentLoad, currentWrite, LoadScope, runLoad } from './call-context.js';
+import { currentLoad, currentWrite, type LoadScope } from './call-context.js';
+import type { FollowedDatabase } from './followed-database.js';
 import { groupKeys } from './group-keys.js';
 import { AnswerForOne } from './kept/answer-for-one.js';
-import { UncopyableError } from './kept/copy.js';
 import type { Payload } from './kept/payload.js';
-import { toResult } from './load-result.js';
 import type { Loaded } from './loaded.js';
+import type { LookUp } from './look-up-terms.js';
 import { fateOf, type Fate } from './past-requests.js';
+import { performLoad, type PerformedLoad } from './perform-load.js';
 import type { ServedAs } from './served-as.js';
 import { isSampled, verify } from './verification.js';
+
+export type { LookUp };
 
 export type Load<T> = (signal: AbortSignal) => Promise<Loaded<T>>;
 
@@ -45,39 +44,21 @@ export interface Served {
   readonly as: ServedAs;
 }
 
-/** How a key is asked for. */
-export interface LookUp {
-  /** Nothing older will do: see `serveHeld`. */
-  readonly minimum?: Version | undefined;
-  /** How long what is loaded is kept. */
-  readonly keep?: KeepTerms | undefined;
-  /** Names of groups, beside those that the load names. */
-  readonly groups?: readonly string[] | undefined;
-  /** May an entry that has outlived its time be served in place of this error? Default: no error. */
-  readonly mayHide?: ((error: unknown) => boolean) | undefined;
-  /** What the fast path found for this request. Set by the interceptor; not for applications. */
-  readonly miss?: Miss | undefined;
-  /** The load never looks at its signal, which is costly to make. Set by the interceptor; not for applications. */
-  readonly ignoresSignal?: boolean | undefined;
-  /** Node's request, where the load answers one. Set by the interceptor; not for applications. */
-  readonly request?: object | undefined;
-  /** The tick at which the request arrived. Set by the interceptor; not for applications. */
-  readonly since?: number | undefined;
-  /** See `Payload`. Set by the interceptor; not for applications. */
-  readonly mayKeepJson?: boolean | undefined;
-}
-
 /** What everybody who waits for one load gets. */
 interface LoadOutcome {
   readonly entry: Entry<Payload>;
   readonly verdict: StoreVerdict;
   readonly overtaken: boolean;
-  /** The tick from which the load counts. */
+  /** The tick from which the load counts. No other caller has the same one. */
   readonly since: number;
+  /** Before `since` if the load has used a read that was already in flight. */
+  readonly firstReadAt: number;
   /** One of its groups was invalidated after that tick. */
   readonly isInChangedGroup: boolean;
   /** Even its last repetition brought less than had been acknowledged: it returns what a guard read earlier. */
   readonly isBehind: boolean;
+  /** No other caller may get the result. */
+  readonly isUncacheable: boolean;
 }
 
 /** One request for a key. */
@@ -91,12 +72,14 @@ interface Asked {
   readonly letDowns: number;
   /** The groups that the previous attempt of a repeated load turned out to have. */
   readonly knownGroups?: readonly CacheKey[] | undefined;
+  /** The followed database could not confirm that the cache is current. */
+  readonly isUnconfirmed?: boolean;
 }
 
 interface Way {
   readonly because: MissReason;
   readonly collapsed: boolean;
-  readonly detail?: 'lease' | 'changing' | 'overtaken' | 'write' | undefined;
+  readonly detail?: Extract<ServedAs, { kind: 'forward' }>['detail'];
 }
 
 /** Stored, or not to be stored whatever its age. */
@@ -122,10 +105,20 @@ export class ReadThrough {
     const since = (runtime.state.rules.countsFromArrival() ? how.since : undefined) ?? arrive(runtime);
     const outer = currentLoad();
     const terms = outer === undefined ? how : { ...how, minimum: outer.minimumFor(runtime, how.minimum) };
-    const served = this.answer({ key, load, how: terms, round: 1, since, letDowns: 0 });
+    const asked: Asked = { key, load, how: terms, round: 1, since, letDowns: 0 };
+    const served = runtime.database === undefined ? this.answer(asked) : this.afterBarrier(runtime.database, asked);
     if (served instanceof Promise) return this.noted(key, served, outer);
     this.note(key, fateOf(served.as));
     outer?.read(runtime, served.entry);
+    return served;
+  }
+
+  /** Misses wait for the barrier too: otherwise the next poll would report an earlier write and remove the new entry. */
+  private async afterBarrier(database: FollowedDatabase, given: Asked): Promise<Served> {
+    const isConfirmed = database.isInWrite || (await database.barrier(given.since, given.how.maxStalenessMs));
+    const tick = arrive(this.runtime);
+    const served = await this.answer({ ...given, isUnconfirmed: !isConfirmed });
+    if (given.how.request === undefined) database.readEntry(served.entry, tick);
     return served;
   }
 
@@ -162,7 +155,8 @@ export class ReadThrough {
           this.revalidate(decision.revalidation, asked);
         const served: Served = { entry, as: { kind: 'hit', negative, ttlMs: entry.freshUntil - now } };
         if (decision.kind !== 'hit' || !isSampled(this.runtime, how.request)) return served;
-        const load = (): Promise<LoadResult<Payload>> => this.load(asked, AbortSignal.timeout(config.fillTimeoutMs));
+        const load = (): Promise<PerformedLoad> =>
+          performLoad(this.runtime, asked, AbortSignal.timeout(config.fillTimeoutMs));
         return verify(this.runtime, { key, entry, load }).then(() => served);
       }
       case 'join':
@@ -178,7 +172,8 @@ export class ReadThrough {
         );
       case 'pass': {
         const { ticket, role, because } = decision;
-        counters[detail === 'lease' ? 'passes' : detail === 'write' ? 'bypasses' : 'misses'] += 1;
+        counters[detail === 'lease' || detail === 'database' ? 'passes' : detail === 'write' ? 'bypasses' : 'misses'] +=
+          1;
         if (role === 'joins') counters.collapsed += 1;
         if (asked.since > (this.latest.get(ticket.id)?.since ?? Infinity)) this.latest.set(ticket.id, asked);
         const outcome =
@@ -204,9 +199,10 @@ export class ReadThrough {
   /** `detail` is the reason for a decision to pass. */
   private decide(asked: Asked, now: number): { decision: ServeDecision<Payload>; detail: Way['detail'] } {
     const { key, how, since } = asked;
-    const { state, instances } = this.runtime;
-    if (currentWrite(this.runtime) !== undefined)
+    const { state, instances, database } = this.runtime;
+    if (currentWrite(this.runtime) !== undefined || database?.isInWrite === true)
       return { decision: loadAlone(state, key, now, 'miss'), detail: 'write' };
+    if (asked.isUnconfirmed === true) return { decision: loadAlone(state, key, now, 'miss'), detail: 'database' };
     if (asked.letDowns >= letDownsMax) return { decision: loadAlone(state, key, now, 'miss'), detail: 'overtaken' };
     if (instances?.holdOffs.covers(key) === true)
       return { decision: passThrough(state, key, now, 'miss'), detail: 'changing' };
@@ -235,16 +231,20 @@ export class ReadThrough {
     const { anyGroupAt } = changes;
     try {
       const { entry, verdict, overtaken, ...load } = await pending;
+      if (load.isUncacheable && load.since !== since) return await this.answer({ ...asked, letDowns: letDownsMax });
       // The groups of a load are known only now. One of them may have been invalidated before this caller arrived.
-      const isLate = load.isInChangedGroup && anyGroupAt > load.since && rules.lateJoinerAsksAgain();
+      const isLate = load.isInChangedGroup && anyGroupAt > load.firstReadAt && rules.lateJoinerAsksAgain();
       if (load.since < since && (isLate || load.isBehind))
         return await this.answer({ ...asked, letDowns: asked.letDowns + 1 });
-      const detail = way.detail ?? (overtaken ? 'overtaken' : undefined);
+      const isUncacheable = load.isUncacheable && way.detail !== 'write' && way.detail !== 'database';
+      const detail = isUncacheable ? 'uncacheable' : (way.detail ?? (overtaken ? 'overtaken' : undefined));
       return { entry, as: { kind: 'forward', because: way.because, verdict, collapsed: way.collapsed, detail } };
     } catch (error) {
       const { state, scheduler, counters } = this.runtime;
       const now = scheduler.now();
-      const held = how.mayHide?.(error) === true ? serveOnError(state, key, now, how.minimum) : undefined;
+      // An entry that the database has not confirmed may be stale even while it is fresh.
+      const isAllowed = asked.isUnconfirmed !== true || (how.keep?.staleIfErrorMs ?? 0) > 0;
+      const held = isAllowed && how.mayHide?.(error) === true ? serveOnError(state, key, now, how.minimum) : undefined;
       if (held === undefined) throw error;
       counters.staleOnError += 1;
       return { entry: held, as: { kind: 'stale-on-error', ttlMs: held.freshUntil - now } };
@@ -285,7 +285,7 @@ export class ReadThrough {
       const result = await this.loadInTime(ticket, asked);
       // From here to the end of `fill` nothing else runs: what is checked is what is stored.
       const decision = fill(this.runtime.state, ticket, result, this.runtime.scheduler.now());
-      return await this.conclude(decision, ticket, { ...asked, knownGroups: result.groups });
+      return await this.conclude(decision, ticket, asked, result);
     } finally {
       this.outcomes.delete(ticket.id);
       const next = settleLane(this.runtime.state, ticket);
@@ -297,12 +297,14 @@ export class ReadThrough {
     decision: FillDecision<Payload>,
     ticket: FillTicket,
     asked: Asked,
+    { groups, groupsReadAt, isUncacheable }: PerformedLoad,
   ): LoadOutcome | Promise<LoadOutcome> {
     const { counters } = this.runtime;
     if (decision.regressed) counters.regressions += 1;
     if (decision.kind === 'repeat') {
       counters.staleFillsPrevented += 1;
-      return decision.role === 'runs' ? this.start(decision.ticket, asked) : this.outcomeOf(decision.ticket);
+      if (decision.role === 'joins') return this.outcomeOf(decision.ticket);
+      return this.start(decision.ticket, { ...asked, knownGroups: groups });
     }
     if (decision.evicted !== undefined) counters.evictions += decision.evictions ?? 1;
     if (decision.overtaken) counters.overtaken += 1;
@@ -310,13 +312,14 @@ export class ReadThrough {
     if (decision.epochAhead) this.runtime.onEpochAhead();
     const { entry, verdict, overtaken, regressed } = decision;
     return {
-      ...{ entry, verdict, overtaken, since: asked.since },
-      isInChangedGroup: isInChangedGroup(this.runtime.state, ticket, entry.groups),
+      ...{ entry, verdict, overtaken, since: asked.since, isUncacheable: isUncacheable === true },
+      firstReadAt: Math.min(asked.since, ...(groupsReadAt?.values() ?? [])),
+      isInChangedGroup: isInChangedGroup(this.runtime.state, ticket, entry.groups, groupsReadAt),
       isBehind: regressed && verdict !== 'stored' && ticket.attempt > 1,
     };
   }
 
-  private async loadInTime(ticket: FillTicket, asked: Asked): Promise<LoadResult<Payload>> {
+  private async loadInTime(ticket: FillTicket, asked: Asked): Promise<PerformedLoad> {
     const { state, scheduler, config, counters } = this.runtime;
     const abort = new AbortController();
     let cancel = () => {};
@@ -329,7 +332,7 @@ export class ReadThrough {
     });
     let loading: Promise<unknown> | undefined;
     try {
-      const loaded = this.load(asked, asked.how.ignoresSignal === true ? neverAborted : abort.signal);
+      const loaded = performLoad(this.runtime, asked, asked.how.ignoresSignal === true ? neverAborted : abort.signal);
       loading = loaded;
       return await Promise.race([loaded, timeout]);
     } catch (error) {
@@ -339,24 +342,6 @@ export class ReadThrough {
       throw error;
     } finally {
       cancel();
-    }
-  }
-
-  private async load({ key, load, how, knownGroups }: Asked, signal: AbortSignal): Promise<LoadResult<Payload>> {
-    const { config, advice, state } = this.runtime;
-    const floor = state.rules.floorOf(state.floors, key, knownGroups ?? []);
-    const minimum = config.subscription && newerOf(floor, how.minimum ?? beforeAnyVersion);
-    const scope = new LoadScope(this.runtime, minimum);
-    const loaded = await runLoad(scope, () => load(signal));
-    const groups = [...(how.groups ?? []), ...scope.groups];
-    try {
-      const result = toResult(config, key, loaded, { ...how, groups });
-      return { ...result, version: scope.versionOf(result.version) };
-    } catch (error) {
-      if (!(error instanceof UncopyableError)) throw error;
-      advice.uncopyable(key, error);
-      currentLoad()?.add(groupKeys(key, groups, loaded.groups));
-      throw new AnswerForOne('uncopyable', how.request ?? load, (loaded as { readonly value: unknown }).value);
     }
   }
 

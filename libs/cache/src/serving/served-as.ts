@@ -10,7 +10,7 @@ export type ServedAs =
       readonly because: MissReason;
       readonly verdict: StoreVerdict | undefined;
       readonly collapsed: boolean;
-      readonly detail: 'lease' | 'changing' | 'overtaken' | 'write' | undefined;
+      readonly detail: 'lease' | 'changing' | 'overtaken' | 'write' | 'database' | 'uncacheable' | undefined;
     }
   /** Loading failed; an entry that has outlived its time was served. */
   | { readonly kind: 'stale-on-error'; readonly ttlMs: number };

@@ -50,7 +50,7 @@ export async function verify(runtime: CacheRuntime, { key, entry, load }: Hit): 
     );
     config.onMismatch?.({ key: baseOf(key), path });
   };
-  const isAlone = config.subscription === undefined && config.instances === undefined;
+  const isAlone = [config.subscription, config.instances, config.database].every((source) => source === undefined);
   if (isAlone && runtime.writesInFlight === 0) return report();
   const reportLater = (): void => {
     try {

@@ -1,0 +1,59 @@
+import { setImmediate } from 'node:timers/promises';
+
+/** When a poll started, on the cache's two clocks. */
+export interface Moment {
+  readonly tick: number;
+  readonly now: number;
+}
+
+/**
+ * Lets a request wait for a poll that started after it arrived. Waiting requests share one poll, as reads share a round
+ * of heartbeats in Raft's ReadIndex (Ongaro's dissertation, section 6.4).
+ */
+export class Barrier {
+  /** The last poll, if it succeeded. */
+  private confirmed: Moment | undefined;
+  private running: (Moment & { readonly done: Promise<boolean> }) | undefined;
+  private next: Promise<boolean> | undefined;
+
+  /** @param poll Applies all changes that were committed before it was called. Resolves with false if it failed. */
+  constructor(
+    private readonly poll: () => Promise<boolean>,
+    private readonly clock: { tick(): number; now(): number },
+  ) {}
+
+  get isUp(): boolean {
+    return this.confirmed !== undefined;
+  }
+
+  /** Whether the cache reflects every commit from before the tick. After a failed poll, it does not wait for another. */
+  pass(since: number, maxStalenessMs: number): boolean | Promise<boolean> {
+    const { confirmed, running } = this;
+    if (confirmed === undefined) return false;
+    if (confirmed.tick > since || this.clock.now() - confirmed.now < maxStalenessMs) return true;
+    // A poll that was already in flight when the request arrived may have taken its snapshot before the last commit.
+    if (running !== undefined && running.tick > since) return running.done;
+    return this.nextPoll();
+  }
+
+  /** A poll that has not started yet. */
+  nextPoll(): Promise<boolean> {
+    return (this.next ??= this.startWhenIdle());
+  }
+
+  private async startWhenIdle(): Promise<boolean> {
+    const hasFailed = (await this.running?.done) === false;
+    // Requests that arrive in the same turn of the event loop share the poll.
+    await setImmediate();
+    this.next = undefined;
+    if (hasFailed) return false;
+    const started = { tick: this.clock.tick(), now: this.clock.now() };
+    const done = this.poll().then((isUp) => {
+      this.confirmed = isUp ? started : undefined;
+      this.running = undefined;
+      return isUp;
+    });
+    this.running = { ...started, done };
+    return done;
+  }
+}

@@ -1,0 +1,186 @@
+import type { CatalogFacts, RelationFacts } from './sql/catalog-queries.js';
+import type { RelationName, Statement } from './sql/statement.js';
+
+/** Why a value must not be cached. `reason` is a metric label, and `because` completes "… is not cached, because". */
+export interface Doubt {
+  readonly reason: 'function' | 'unanalysed' | 'unwatched' | 'no_trigger' | 'write' | 'uncommitted' | 'other_server';
+  readonly because: string;
+}
+
+/** The watched tables behind some names, and what else the names lead to. */
+export interface Resolution {
+  readonly tables: Set<string>;
+  readonly doubts: Doubt[];
+}
+
+/** A table with all its parents and partitions. They count as one table, because a write to one can change the others. */
+interface Family {
+  readonly name: string;
+  readonly members: readonly RelationFacts[];
+}
+
+const declareTables = 'Name the tables that it reads in the option `tables` of the route or of wrap';
+const ignoreTable = 'If the result does not depend on that table, name it in `ignoreTables`';
+
+/** The database's relations and functions at one moment. It resolves names to watched tables, erring towards too many. */
+export class Catalog {
+  private readonly byId = new Map<string, RelationFacts>();
+  private readonly byName = new Map<string, RelationFacts[]>();
+  private readonly families = new Map<string, Family>();
+  private readonly opaqueCalls: ReadonlySet<string>;
+  private readonly opaqueAttributes: ReadonlySet<string>;
+  /** Tables that should be watched, and lack a working trigger. */
+  readonly withoutTrigger: readonly RelationFacts[];
+  /** The qualified names of the tables that should be watched. */
+  readonly wanted: readonly string[];
+
+  constructor(readonly facts: CatalogFacts) {
+    for (const relation of facts.relations) {
+      this.byId.set(relation.id, relation);
+      for (const name of [relation.name, qualifiedName(relation)]) append(this.byName, name, relation);
+    }
+    this.findFamilies();
+    this.opaqueCalls = new Set(facts.opaqueCalls);
+    this.opaqueAttributes = new Set(facts.opaqueAttributes);
+    const wanted = facts.relations.filter(({ isWanted, kind }) => isWanted && kind !== 'f');
+    this.withoutTrigger = wanted.filter(({ hasTrigger }) => !hasTrigger);
+    this.wanted = [...new Set(wanted.map(({ id }) => this.tableOf(id) ?? ''))];
+  }
+
+  /** The name under which a change of the relation is reported. Undefined if the relation is not watched. */
+  tableOf(id: string): string | undefined {
+    return this.byId.get(id)?.isWanted === true ? this.families.get(id)?.name : undefined;
+  }
+
+  isTable(name: string): boolean {
+    return this.byName.get(name)?.some(({ kind }) => kind === 'r' || kind === 'p') === true;
+  }
+
+  mayWrite(statement: Readonly<Statement>): boolean {
+    return statement.kind === 'write' || statement.kind === 'unknown' || this.opaqueCallOf(statement) !== undefined;
+  }
+
+  /** Resolves names as the options spell them. */
+  resolveNames(names: readonly string[], ignored: readonly string[]): Resolution {
+    const found: Resolution = { tables: new Set(), doubts: [] };
+    for (const name of names) {
+      const relations = this.byName.get(name);
+      if (relations === undefined)
+        found.doubts.push({
+          reason: 'unwatched',
+          because: `it declares ${JSON.stringify(name)}, which does not exist`,
+        });
+      else this.visit(relations, ignored, found);
+    }
+    return found;
+  }
+
+  /** Returns undefined if the statement is irrelevant: it accesses no data, or only ignored tables. */
+  resolve(statement: Readonly<Statement>, ignored: readonly string[]): Resolution | undefined {
+    if (statement.kind === 'neutral') return undefined;
+    const found: Resolution = { tables: new Set(), doubts: [] };
+    if (statement.kind === 'unknown')
+      found.doubts.push({
+        reason: 'unanalysed',
+        because: `it ran a statement that cannot be analysed. ${declareTables}`,
+      });
+    const call = this.opaqueCallOf(statement);
+    if (call !== undefined) found.doubts.push(callDoubt(call));
+    // Without a schema, the name may mean a relation in any schema: the search path is not known.
+    for (const name of statement.relations) {
+      const relations = this.byName.get(qualifiedName(name));
+      if (relations !== undefined) this.visit(relations, ignored, found);
+      else if (!statement.localNames.has(qualifiedName(name)) && !isIgnored(name, ignored))
+        found.doubts.push(unknownDoubt(qualifiedName(name)));
+    }
+    if (found.tables.size + found.doubts.length === 0) return undefined;
+    if (statement.kind === 'write') {
+      const because = `it writes to or locks rows of ${statement.relations.map(qualifiedName)[0]}. ${ignoreTable}`;
+      found.doubts.unshift({ reason: 'write', because });
+    }
+    return found;
+  }
+
+  private opaqueCallOf({ calls, attributes }: Readonly<Statement>): string | undefined {
+    return (
+      [...calls].find((name) => this.opaqueCalls.has(name)) ??
+      [...attributes].find((name) => this.opaqueAttributes.has(name))
+    );
+  }
+
+  /** Follows views and row-security policies to their base tables. */
+  private visit(start: readonly RelationFacts[], ignored: readonly string[], found: Resolution): void {
+    const reached = new Set(start);
+    for (const relation of reached) {
+      const family = this.families.get(relation.id) as Family;
+      if (isIgnored(relation, ignored) || ignored.includes(family.name)) continue;
+      if (relation.kind !== 'v') {
+        const doubt = family.members.map(doubtAbout).find((each) => each !== undefined);
+        if (doubt === undefined) found.tables.add(family.name);
+        else found.doubts.push(doubt);
+      }
+      found.doubts.push(...relation.calls.filter((name) => this.opaqueCalls.has(name)).map(callDoubt));
+      for (const id of relation.uses) {
+        const used = this.byId.get(id);
+        if (used === undefined) found.doubts.push(unknownDoubt(`a relation behind ${qualifiedName(relation)}`));
+        else reached.add(used);
+      }
+    }
+  }
+
+  private findFamilies(): void {
+    const relatives = new Map<string, string[]>();
+    for (const { id, parents } of this.facts.relations)
+      for (const parent of parents) {
+        append(relatives, id, parent);
+        append(relatives, parent, id);
+      }
+    for (const relation of this.facts.relations) {
+      if (this.families.has(relation.id)) continue;
+      const ids = new Set([relation.id]);
+      for (const id of ids) for (const relative of relatives.get(id) ?? []) ids.add(relative);
+      const members = [...ids].flatMap((id) => this.byId.get(id) ?? []);
+      const root = members.find(({ parents }) => parents.length === 0) ?? relation;
+      const family = { name: qualifiedName(root), members };
+      for (const id of ids) this.families.set(id, family);
+    }
+  }
+}
+
+export function qualifiedName({ schema, name }: RelationName): string {
+  return schema === undefined ? name : `${schema}.${name}`;
+}
+
+function isIgnored(relation: RelationName, ignored: readonly string[]): boolean {
+  return ignored.includes(relation.name) || ignored.includes(qualifiedName(relation));
+}
+
+function doubtAbout(relation: RelationFacts): Doubt | undefined {
+  const reads = `it reads ${qualifiedName(relation)}`;
+  const unwatchable = (what: string): Doubt => ({
+    reason: 'unwatched',
+    because: `${reads}, ${what}, whose changes fire no trigger. ${ignoreTable}`,
+  });
+  if (relation.kind === 'm') return unwatchable('a materialized view');
+  if (relation.kind === 'f') return unwatchable('a foreign table');
+  if (relation.isSubscribed) return unwatchable('a target of logical replication');
+  if (!relation.isWanted)
+    return { reason: 'unwatched', because: `${reads}, which is not watched. Add it to \`tables\` of followPostgres` };
+  if (relation.hasTrigger) return undefined;
+  return { reason: 'no_trigger', because: `${reads}, whose trigger is missing or disabled` };
+}
+
+function callDoubt(name: string): Doubt {
+  return { reason: 'function', because: `it calls ${name}, which may access any table. ${declareTables}` };
+}
+
+function unknownDoubt(name: string): Doubt {
+  const because = `it reads ${name}, which is a system or temporary relation, or was created less than a second ago`;
+  return { reason: 'unanalysed', because };
+}
+
+function append<T>(lists: Map<string, T[]>, key: string, item: T): void {
+  const list = lists.get(key);
+  if (list === undefined) lists.set(key, [item]);
+  else list.push(item);
+}

@@ -1,0 +1,121 @@
+import { Logger } from '@nestjs/common';
+
+import { Catalog, qualifiedName } from './catalog.js';
+import { messageOf, type Connection } from './connection.js';
+import { catalogFacts, catalogFingerprint, type CatalogFacts } from './sql/catalog-queries.js';
+import type { TableSelection } from './sql/table-selection.js';
+
+/** No hit is served on a check of the triggers and the schema that is older than this. */
+export const checkEveryMs = 1000;
+const pollTimeoutMs = 5000;
+const catalogTimeoutMs = 10_000;
+
+/** What `quorumkit_cache.poll` returns. */
+interface Poll {
+  readonly snapshot: string;
+  /** Differs after a restart, a failover, or a replacement of the log. */
+  readonly log: string;
+  readonly generation: number;
+  readonly relations: readonly string[];
+}
+
+export interface ChangeListener {
+  changed(tables: readonly string[]): void;
+  /** Anything may have changed. */
+  changedEverything(reason: 'start' | 'schema' | 'gap'): void;
+}
+
+const noFacts: CatalogFacts = { hasChangeLog: false, relations: [], opaqueCalls: [], opaqueAttributes: [] };
+
+/** Reads the change log and the catalog, and reports what has changed since the last time. */
+export class ChangeFeed {
+  catalog = new Catalog(noFacts);
+  polls = 0;
+  /** Why the last poll failed. */
+  failure: string | undefined;
+  private readonly logger = new Logger('CoherentCache');
+  private previous: (Poll & { readonly losses: number }) | undefined;
+  private fingerprint: string | undefined;
+  private checkedAt = -Infinity;
+  private warnings: readonly string[] = [];
+
+  constructor(
+    private readonly connection: Connection,
+    private readonly selection: TableSelection,
+    private readonly listener: ChangeListener,
+    private readonly now: () => number,
+  ) {}
+
+  /** Makes the next poll check the catalog. */
+  expireCheck(): void {
+    this.checkedAt = -Infinity;
+  }
+
+  /** Must not be called again before it has resolved. Resolves with false if it failed. */
+  async poll(): Promise<boolean> {
+    try {
+      if (this.now() - this.checkedAt >= checkEveryMs) await this.checkCatalog();
+      await this.readLog();
+      this.failure = undefined;
+      return true;
+    } catch (error) {
+      this.failure = messageOf(error);
+      this.previous = undefined;
+      this.fingerprint = undefined;
+      this.expireCheck();
+      return false;
+    }
+  }
+
+  /** Logs the problems with the watched tables that have arisen since the last call. */
+  warnOfTables(): void {
+    const { catalog, selection } = this;
+    const absent = selection.tables === 'all' ? [] : selection.tables.filter((name) => !catalog.isTable(name));
+    const bare = catalog.withoutTrigger.map(qualifiedName);
+    const warnings = [
+      absent.length > 0 && `followPostgres lists ${some(absent)}, but there is no such table. Names are case-sensitive`,
+      bare.length > 0 &&
+        `The trigger quorumkit_cache is missing or disabled on ${some(bare)}. Responses that read such a table are not cached until the trigger is installed, by install: true or by installSql()`,
+    ].filter((warning) => warning !== false);
+    for (const warning of warnings) if (!this.warnings.includes(warning)) this.logger.warn(warning);
+    this.warnings = warnings;
+  }
+
+  private async checkCatalog(): Promise<void> {
+    const startedAt = this.now();
+    const fingerprint = await this.connection.run<string>(catalogFingerprint, pollTimeoutMs);
+    if (fingerprint !== this.fingerprint) {
+      const sql = `set local jit = off; ${catalogFacts(this.selection)}`;
+      this.catalog = new Catalog(await this.connection.run<CatalogFacts>(sql, catalogTimeoutMs));
+      if (!this.catalog.facts.hasChangeLog)
+        throw new Error('the change log is not installed. Set install: true, or run installSql() in a migration');
+      await this.connection.run('select quorumkit_cache.probe()', pollTimeoutMs);
+      if (this.fingerprint !== undefined) this.listener.changedEverything('schema');
+      this.fingerprint = fingerprint;
+    }
+    this.checkedAt = startedAt;
+  }
+
+  private async readLog(): Promise<void> {
+    const { previous, connection } = this;
+    const snapshot = previous === undefined ? 'null' : `'${previous.snapshot.replace(/[^\d:,]/g, '')}'`;
+    const poll = await connection.run<Poll>(`select quorumkit_cache.poll(${snapshot})`, pollTimeoutMs);
+    this.previous = { ...poll, losses: connection.losses };
+    this.polls += 1;
+    if (previous === undefined || previous.losses !== connection.losses || hasGap(previous, poll))
+      return this.listener.changedEverything(this.polls === 1 ? 'start' : 'gap');
+    const tables = new Set(poll.relations.flatMap((id) => this.catalog.tableOf(id) ?? []));
+    if (tables.size > 0) this.listener.changed([...tables]);
+  }
+}
+
+/** Whether the log may lack a change that was committed between two polls, or the server has lost a commit. */
+function hasGap(previous: Poll, next: Poll): boolean {
+  const xmax = ({ snapshot }: Poll): bigint => BigInt(snapshot.split(':')[1] ?? 0);
+  const trims = next.generation - previous.generation;
+  return next.log !== previous.log || trims < 0 || trims > 1 || xmax(next) < xmax(previous);
+}
+
+function some(names: readonly string[]): string {
+  return names.length <= 10 ? names.join(', ') : `${names.slice(0, 10).join(', ')} and ${names.length - 10} more`;
+}

@@ -1,0 +1,61 @@
+import { OptionChecks } from '../calls/option-checks.js';
+import { CacheOptionsError } from '../calls/options-error.js';
+import type { TableSelection } from './sql/table-selection.js';
+
+/** The options of `followPostgres`. */
+export interface FollowPostgresOptions extends TableSelection {
+  /**
+   * Whether to install the change log and the triggers, at startup and whenever one is missing. The role must own the
+   * tables. Otherwise, run `installSql()` in a migration. Default false.
+   */
+  readonly install?: boolean | undefined;
+  /**
+   * Lets a request reuse a poll that started up to this many milliseconds ago, so that most hits need no query. A response
+   * may then lack the commits of that time. 0 to 60 000, default 0.
+   */
+  readonly maxStalenessMs?: number | undefined;
+}
+
+export interface FollowSettings extends TableSelection {
+  readonly connection: string | object;
+  readonly ignoreTables: readonly string[];
+  readonly install: boolean;
+  readonly maxStalenessMs: number;
+}
+
+/** @throws CacheOptionsError */
+export function parseFollowOptions(connection: unknown, options: FollowPostgresOptions | undefined): FollowSettings {
+  const check = new OptionChecks();
+  const isOptions = typeof connection === 'object' && connection !== null && !('query' in connection);
+  check.must(
+    isOptions || (typeof connection === 'string' && connection !== ''),
+    'connection must be a URL or the connection options of pg, not a client or a pool. If it comes from an environment variable, check that the variable is set',
+  );
+  const { install = false } = options ?? {};
+  check.must(typeof install === 'boolean', 'install must be true or false');
+  const settings = {
+    connection: connection as string | object,
+    ...selectionOf(check, options),
+    install,
+    maxStalenessMs: check.integer('maxStalenessMs', options?.maxStalenessMs, { min: 0, max: 60_000, fallback: 0 }),
+  };
+  if (check.problems.length > 0) throw new CacheOptionsError('followPostgres', check.problems);
+  return Object.freeze(settings);
+}
+
+/** @throws CacheOptionsError */
+export function parseSelection(options: TableSelection | undefined): TableSelection {
+  const check = new OptionChecks();
+  const selection = selectionOf(check, options);
+  if (check.problems.length > 0) throw new CacheOptionsError('installSql', check.problems);
+  return selection;
+}
+
+function selectionOf(
+  check: OptionChecks,
+  options: TableSelection | undefined,
+): Pick<FollowSettings, 'tables' | 'ignoreTables'> {
+  const tables = options?.tables === 'all' ? 'all' : (check.names('tables', options?.tables) ?? []);
+  check.must(tables.length > 0, `tables must be 'all' or a list of at least one table`);
+  return { tables, ignoreTables: check.names('ignoreTables', options?.ignoreTables) ?? [] };
+}

@@ -1,0 +1,106 @@
+import { Logger } from '@nestjs/common';
+
+import type { Cancel, Scheduler } from '../calls/scheduler.js';
+import { Barrier } from './barrier.js';
+import type { Catalog } from './catalog.js';
+import { ChangeFeed, checkEveryMs, type ChangeListener } from './change-feed.js';
+import { Connection } from './connection.js';
+import type { FollowSettings } from './follow-options.js';
+import { Maintenance } from './maintenance.js';
+
+const maintainEveryMs = 10_000;
+
+/** Keeps up with the change log from start to shutdown: polls while idle, reconnects, installs and trims. */
+export class LogFollower {
+  readonly connection: Connection;
+  readonly feed: ChangeFeed;
+  readonly barrier: Barrier;
+  private readonly maintenance: Maintenance;
+  private readonly logger = new Logger('CoherentCache');
+  private maintained: { readonly at: number; readonly catalog: Catalog } | undefined;
+  private maintaining: Promise<void> | undefined;
+  private cancelTimer: Cancel = () => undefined;
+  private isReportedDown = false;
+  private state: 'starting' | 'running' | 'stopped' = 'starting';
+
+  constructor(
+    private readonly settings: FollowSettings,
+    listener: ChangeListener,
+    private readonly clock: Scheduler & { tick(): number },
+  ) {
+    this.connection = new Connection(settings.connection);
+    this.feed = new ChangeFeed(this.connection, settings, listener, () => clock.now());
+    this.barrier = new Barrier(() => this.poll(), clock);
+    this.maintenance = new Maintenance(this.connection);
+  }
+
+  /** Never rejects: without the database, the application starts and caches nothing. */
+  async start(): Promise<void> {
+    const first = this.feed.catalog;
+    await this.barrier.nextPoll();
+    if (this.feed.catalog !== first) await this.maintain();
+    if (this.state === 'stopped') return;
+    this.state = 'running';
+    this.report();
+    this.scheduleCheck();
+  }
+
+  async stop(): Promise<void> {
+    if (this.state === 'stopped') return;
+    this.state = 'stopped';
+    this.cancelTimer();
+    this.maintenance.stop();
+    await this.barrier.nextPoll();
+    await this.connection.close();
+  }
+
+  private async poll(): Promise<boolean> {
+    if (this.state === 'stopped') return false;
+    const isUp = await this.feed.poll();
+    if (this.state === 'running') this.report();
+    return isUp;
+  }
+
+  private report(): void {
+    const { failure } = this.feed;
+    const { server } = this.connection;
+    if (failure !== undefined && !this.isReportedDown)
+      this.logger.warn(
+        `Cannot follow PostgreSQL at ${server}: ${failure}. Until that is resolved, every request runs its handler`,
+      );
+    if (failure === undefined && this.isReportedDown) this.logger.log(`Following PostgreSQL at ${server} again`);
+    this.isReportedDown = failure !== undefined;
+    if (failure === undefined) this.feed.warnOfTables();
+  }
+
+  private scheduleCheck(): void {
+    this.cancelTimer = this.clock.after(checkEveryMs, () => void this.check());
+  }
+
+  private async check(): Promise<void> {
+    const before = this.feed.catalog;
+    await this.barrier.nextPoll();
+    if (this.state === 'stopped') return;
+    this.scheduleCheck();
+    const { maintained, feed, barrier } = this;
+    const isReachable = barrier.isUp || feed.catalog !== before;
+    // While the log is missing, each check reads the catalog again, which is no reason to retry sooner.
+    const isNews =
+      maintained === undefined || (maintained.catalog !== feed.catalog && maintained.catalog.facts.hasChangeLog);
+    const isDue = isNews || this.clock.now() - maintained.at >= maintainEveryMs;
+    if (isReachable && isDue) this.maintaining ??= this.maintain().finally(() => (this.maintaining = undefined));
+  }
+
+  private async maintain(): Promise<void> {
+    const { feed, barrier, maintenance } = this;
+    if (this.settings.install && (await maintenance.install(feed.catalog))) {
+      feed.expireCheck();
+      await barrier.nextPoll();
+    }
+    this.maintained = { at: this.clock.now(), catalog: feed.catalog };
+    if (!barrier.isUp) return;
+    await maintenance.trim();
+    // The first trim after a server start empties the cache. At start-up, this lets it happen before the first request.
+    await barrier.nextPoll();
+  }
+}

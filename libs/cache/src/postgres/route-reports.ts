@@ -1,0 +1,53 @@
+import { Logger } from '@nestjs/common';
+
+import { baseOf, type CacheKey } from '../core/cache-key.js';
+import { LruSlots } from '../core/slots/lru-slots.js';
+import type { DatabaseExplanation } from '../serving/cache-report.js';
+import type { Doubt } from './catalog.js';
+
+/** Routes are few. Beyond this, their names are made from data, and they share one report. */
+const routesMax = 1000;
+const keysMax = 10_000;
+
+export interface RouteReport {
+  readonly route: string;
+  /** Every table that one of its entries has depended on, with the number of entries that the table has invalidated. */
+  readonly invalidations: Map<string, number>;
+  readonly uncached: Map<Doubt['reason'], number>;
+}
+
+/** What became of the loads of each route, for `explain`, the metrics and the log. */
+export class RouteReports {
+  readonly routes = new Map<string, RouteReport>();
+  private readonly logger = new Logger('CoherentCache');
+  private readonly lastLoads = new LruSlots<CacheKey, { report: RouteReport; doubt: Doubt | undefined }>(keysMax);
+
+  loaded(key: CacheKey, route: string, tables: Iterable<string>, doubt: Doubt | undefined): RouteReport {
+    const report = this.reportOf(this.routes.size < routesMax || this.routes.has(route) ? route : 'other');
+    this.lastLoads.set(baseOf(key), { report, doubt });
+    if (doubt === undefined) {
+      for (const table of tables) report.invalidations.set(table, report.invalidations.get(table) ?? 0);
+      return report;
+    }
+    const count = report.uncached.get(doubt.reason) ?? 0;
+    if (count === 0) this.logger.warn(`${route} is not cached, because ${doubt.because}`);
+    report.uncached.set(doubt.reason, count + 1);
+    return report;
+  }
+
+  explain(key: CacheKey): Omit<DatabaseExplanation, 'tables'> {
+    const { report, doubt } = this.lastLoads.peek(baseOf(key)) ?? {};
+    const invalidatedBy = [...(report?.invalidations ?? [])]
+      .filter(([, count]) => count > 0)
+      .map(([table, count]) => ({ table, count }))
+      .sort((a, b) => b.count - a.count);
+    return { route: report?.route, invalidatedBy, notCachedBecause: doubt?.because };
+  }
+
+  private reportOf(route: string): RouteReport {
+    let report = this.routes.get(route);
+    if (report === undefined)
+      this.routes.set(route, (report = { route, invalidations: new Map(), uncached: new Map() }));
+    return report;
+  }
+}

@@ -1,0 +1,101 @@
+import { hasChangeLog, hasTrigger } from './change-log.js';
+import { isUserRelation, wantedTables, type TableSelection } from './table-selection.js';
+
+export interface RelationFacts {
+  readonly id: string;
+  readonly schema: string;
+  readonly name: string;
+  /** `pg_class.relkind`: table, partitioned table, view, materialized view or foreign table. */
+  readonly kind: 'r' | 'p' | 'v' | 'm' | 'f';
+  readonly isWanted: boolean;
+  readonly hasTrigger: boolean;
+  /** Logical replication writes to it, which fires no statement triggers. */
+  readonly isSubscribed: boolean;
+  readonly parents: readonly string[];
+  /** The relations and the functions in its view definition or its row-security policies. */
+  readonly uses: readonly string[];
+  readonly calls: readonly string[];
+}
+
+export interface CatalogFacts {
+  readonly hasChangeLog: boolean;
+  readonly relations: readonly RelationFacts[];
+  /** Functions and operators that may read or write tables, or whose results change by themselves. */
+  readonly opaqueCalls: readonly string[];
+  /** Those that can be written like a column: `row.name`. */
+  readonly opaqueAttributes: readonly string[];
+}
+
+/** Objects with lower oids belong to PostgreSQL itself. */
+const firstUserOid = 16384;
+
+const versionsIn = (rows: string, version = 'xmin'): string =>
+  `(select count(*) || ':' || coalesce(sum(${version}::text::bigint), 0) from ${rows})`;
+
+const userRelations = `pg_class where oid >= ${firstUserOid} and relpersistence <> 't'`;
+
+/**
+ * Changes with every DDL statement that can affect a response. It sums row versions, so it also changes when a trigger
+ * was disabled and enabled again between two checks. Temporary tables and refreshes of materialized views do not count.
+ */
+export const catalogFingerprint = `select to_json(concat_ws(' ', ${[
+  versionsIn(`${userRelations} and relkind in ('r', 'p', 'v', 'f')`),
+  versionsIn(`${userRelations} and relkind = 'm'`, 'oid'),
+  versionsIn(
+    `pg_attribute where attnum > 0 and attrelid in (select oid from ${userRelations} and relkind in ('r', 'p', 'v'))`,
+  ),
+  versionsIn(`pg_rewrite where ev_class in (select oid from ${userRelations})`),
+  versionsIn(`pg_trigger where not tgisinternal`),
+  versionsIn(`pg_namespace where nspname !~ '^pg_'`),
+  versionsIn('pg_subscription_rel', 'srrelid'),
+  ...['pg_proc', 'pg_operator'].map((catalog) => versionsIn(`${catalog} where oid >= ${firstUserOid}`)),
+  ...['pg_policy', 'pg_inherits', 'pg_enum'].map((catalog) => versionsIn(catalog)),
+].join(', ')}))`;
+
+/**
+ * Functions of PostgreSQL and of extensions are trusted as far as their declared volatility goes, except those that
+ * report on the server or run a query. An application's own functions are never trusted, because they are often mislabelled.
+ */
+const isOpaqueFunction = `not case
+  when p.oid < ${firstUserOid} then p.provolatile = 'i'
+    or p.proname in ('set_config', 'clock_timestamp', 'pg_sleep', 'pg_typeof')
+    or (p.provolatile = 's' and p.proname !~ '^(pg_|txid_|has_)|_to_xml|_description$')
+  else exists (select from pg_depend where classid = 'pg_proc'::regclass and objid = p.oid and deptype in ('e', 'i'))
+    and (p.provolatile = 'i' or (p.provolatile = 's' and p.probin is not null and not p.proretset))
+end`;
+
+/** Takes no locks on the application's tables. `pg_depend` omits built-in objects, so those are read from the parse tree. */
+export function catalogFacts(selection: TableSelection): string {
+  return `with definition (relation, class, id, tree) as (
+  select ev_class, 'pg_rewrite'::regclass, oid, ev_action::text from pg_rewrite
+    where ev_type = '1' and ev_class >= ${firstUserOid}
+  union all
+  select polrelid, 'pg_policy'::regclass, oid, polqual::text from pg_policy
+    where polcmd in ('r', '*') and polrelid in (select oid from pg_class where relrowsecurity)
+), reference (relation, class, id) as (
+  select relation, refclassid, refobjid from definition join pg_depend on classid = class and objid = id
+  union
+  select relation, case found[1] when 'relid' then 'pg_class'::regclass else 'pg_proc'::regclass end::oid, found[2]::oid
+    from definition, regexp_matches(tree, ':(relid|funcid) ([1-9][0-9]*)', 'g') found
+), used as (
+  select relation, array_agg(id::text) filter (where class = 'pg_class'::regclass) as uses,
+    array_agg(coalesce(proname, oprname)) filter (where coalesce(proname, oprname) is not null) as calls
+  from reference left join pg_proc p on class = 'pg_proc'::regclass and p.oid = id
+    left join pg_operator o on class = 'pg_operator'::regclass and o.oid = id
+  group by relation
+), opaque as (select oid, proname, proargtypes from pg_proc p where ${isOpaqueFunction})
+select json_build_object(
+  'hasChangeLog', ${hasChangeLog},
+  'relations', array(select json_build_object(
+      'id', c.oid::text, 'schema', n.nspname, 'name', c.relname, 'kind', c.relkind,
+      'isWanted', c.oid in (${wantedTables(selection)}),
+      'hasTrigger', ${hasTrigger('c.oid')},
+      'isSubscribed', c.oid in (select srrelid from pg_subscription_rel),
+      'parents', array(select inhparent::text from pg_inherits where inhrelid = c.oid),
+      'uses', coalesce(uses, '{}'), 'calls', coalesce(calls, '{}'))
+    from pg_class c join pg_namespace n on n.oid = c.relnamespace left join used on relation = c.oid
+    where c.relkind in ('r', 'p', 'v', 'm', 'f') and ${isUserRelation} order by c.oid),
+  'opaqueCalls', array(select proname from opaque union select oprname from pg_operator
+    where oprcode in (select oid from opaque) and oprname not in (select oprname from pg_operator where oid < ${firstUserOid})),
+  'opaqueAttributes', array(select proname from opaque where proargtypes[0] in (select oid from pg_type where typtype = 'c')))`;
+}

@@ -1,0 +1,69 @@
+import type { Doubt } from '../catalog.js';
+import type { Statement } from '../sql/statement.js';
+
+/** Something that a value may have been built from. Times are ticks of the cache's `RecentChanges`. */
+export type Read = { readonly startedAt: number; endedAt: number } & (
+  | {
+      readonly kind: 'statement';
+      readonly statement: Readonly<Statement>;
+      readonly server: string;
+      /** It ran in a transaction that had written. */
+      readonly isUncommitted: boolean;
+    }
+  /** The result of `wrap`. */
+  | { readonly kind: 'entry'; readonly tables: readonly string[]; readonly doubts: readonly Doubt[] }
+);
+
+export interface Transaction {
+  readonly startedAt: number;
+  /** The scopes in which it has written. */
+  readonly writers: Set<ReadScope>;
+}
+
+/** Beyond this, the oldest read is forgotten, and a load that may depend on it is not cached. */
+export const readsMax = 2000;
+
+/** The reads of a request, of a load, or of all code that runs outside both. A scope includes those nested in it. */
+export class ReadScope {
+  /** The value says whether the read was made by another scope. */
+  readonly reads = new Map<Read, 'own' | 'borrowed'>();
+  /** Open transactions that have written. */
+  readonly transactions = new Set<Transaction>();
+  /** The tick at which the last forgotten read ended, or 0. */
+  forgottenThrough = 0;
+
+  /** @param since The tick at which its request arrived. */
+  constructor(
+    readonly since: number,
+    readonly outer?: ReadScope,
+  ) {}
+
+  get isInWrite(): boolean {
+    return this.transactions.size > 0 || this.outer?.isInWrite === true;
+  }
+
+  isWithin(scope: ReadScope): boolean {
+    return this === scope || this.outer?.isWithin(scope) === true;
+  }
+
+  add(read: Read, origin: 'own' | 'borrowed' = 'own'): void {
+    if (!this.reads.has(read)) this.reads.set(read, origin);
+    if (this.reads.size > readsMax) {
+      const [oldest] = this.reads.keys();
+      this.reads.delete(oldest as Read);
+      this.forget(Math.min((oldest as Read).endedAt, read.startedAt));
+    }
+    this.outer?.add(read, origin);
+  }
+
+  /** Takes over whatever the lender has read since this scope's request arrived. */
+  borrow(lender: ReadScope): void {
+    if (lender.isWithin(this)) return;
+    if (lender.forgottenThrough > this.since) this.forget(lender.forgottenThrough);
+    for (const read of lender.reads.keys()) if (read.endedAt > this.since) this.add(read, 'borrowed');
+  }
+
+  private forget(tick: number): void {
+    this.forgottenThrough = Math.max(this.forgottenThrough, tick);
+  }
+}

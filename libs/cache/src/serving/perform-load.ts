@@ -1,0 +1,48 @@
+import { nameOf, type CacheKey } from '../core/cache-key.js';
+import type { LoadResult } from '../core/coherent-cache.js';
+import { beforeAnyVersion, newerOf } from '../core/version.js';
+import type { CacheRuntime } from './cache-runtime.js';
+import { currentLoad, LoadScope, runLoad } from './call-context.js';
+import { groupKeys } from './group-keys.js';
+import { AnswerForOne } from './kept/answer-for-one.js';
+import { UncopyableError } from './kept/copy.js';
+import type { Payload } from './kept/payload.js';
+import { toResult } from './load-result.js';
+import type { Loaded } from './loaded.js';
+import type { LookUp } from './look-up-terms.js';
+
+export type PerformedLoad = LoadResult<Payload> & { readonly isUncacheable?: boolean };
+
+interface RequestedLoad {
+  readonly key: CacheKey;
+  readonly load: (signal: AbortSignal) => Promise<Loaded<unknown>>;
+  readonly how: LookUp;
+  readonly knownGroups?: readonly CacheKey[] | undefined;
+}
+
+/** Runs the application's load, and collects what its value depends on. @throws AnswerForOne, and what the load throws */
+export async function performLoad(
+  runtime: CacheRuntime,
+  { key, load, how, knownGroups }: RequestedLoad,
+  signal: AbortSignal,
+): Promise<PerformedLoad> {
+  const { config, advice, state, database } = runtime;
+  const floor = state.rules.floorOf(state.floors, key, knownGroups ?? []);
+  const scope = new LoadScope(runtime, config.subscription && newerOf(floor, how.minimum ?? beforeAnyVersion));
+  const run = (): Promise<Loaded<unknown>> => runLoad(scope, () => load(signal));
+  const tracked = database && (await database.track(key, how, run));
+  const loaded = tracked === undefined ? await run() : tracked.loaded;
+  const groups = [...(how.groups ?? []), ...scope.groups, ...[...(tracked?.readAt.keys() ?? [])].map(nameOf)];
+  try {
+    const result = toResult(config, key, loaded, { ...how, groups });
+    if (tracked === undefined) return { ...result, version: scope.versionOf(result.version) };
+    const { readAt, isUncacheable } = tracked;
+    tracked.storedAs(result.groups ?? []);
+    return { ...result, groupsReadAt: readAt, isUncacheable, ...(isUncacheable && { bytes: Infinity }) };
+  } catch (error) {
+    if (!(error instanceof UncopyableError)) throw error;
+    advice.uncopyable(key, error);
+    currentLoad()?.add(groupKeys(key, groups, loaded.groups));
+    throw new AnswerForOne('uncopyable', how.request ?? load, (loaded as { readonly value: unknown }).value);
+  }
+}
