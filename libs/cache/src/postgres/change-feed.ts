@@ -75,7 +75,7 @@ export class ChangeFeed {
     const warnings = [
       absent.length > 0 && `followPostgres lists ${some(absent)}, but there is no such table. Names are case-sensitive`,
       bare.length > 0 &&
-        `The trigger quorumkit_cache is missing or disabled on ${some(bare)}. Responses that read such a table are not cached until the trigger is installed, by install: true or by installSql()`,
+        `The trigger quorumkit_cache is missing or disabled on ${some(bare)}. Responses that read such a table are not cached until the table's owner installs it, with install: true or installSql()`,
     ].filter((warning) => warning !== false);
     for (const warning of warnings) if (!this.warnings.includes(warning)) this.logger.warn(warning);
     this.warnings = warnings;

@@ -202,6 +202,15 @@ const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgreli
       expect(await warm('price')).toBe(11);
     });
 
+    it("skips other roles' tables with one warning", async () => {
+      await bed.sql('create table theirs (id int); create table also_theirs (id int)', 'test');
+
+      const { warm } = await bed.start();
+
+      expect(await warm('price')).toBe(10);
+      expect(bed.logged(/theirs/)).toEqual([expect.stringContaining('on public.theirs, public.also_theirs.')]);
+    });
+
     it('installs again after the schema was dropped', async () => {
       const { get, warm } = await bed.start();
       await warm('price');

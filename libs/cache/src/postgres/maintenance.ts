@@ -24,7 +24,7 @@ export class Maintenance {
       return false;
     const installed: string[] = [];
     // One transaction per table: holding several table locks at once could deadlock with the application.
-    for (const table of withoutTrigger) {
+    for (const table of withoutTrigger.filter(({ isOwned }) => isOwned)) {
       const watch = `set local lock_timeout = '${tableLockTimeout}'; select quorumkit_cache.watch(${Number(table.id)}::oid)`;
       const name = qualifiedName(table);
       if (await this.attempt(`install the trigger on ${name}`, `${limitWait} ${lockForInstall} ${watch}`))

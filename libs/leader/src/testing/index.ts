@@ -25,6 +25,7 @@ export {
   startEtcdCluster,
   startPostgres,
   startPostgresPair,
+  startStandby,
 } from '../engines/testing/server-process.js';
 export type { TestServer } from '../engines/testing/server-process.js';
 export { TestAuthority } from '../engines/testing/certificates.js';

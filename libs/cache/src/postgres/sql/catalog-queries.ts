@@ -9,6 +9,8 @@ export interface RelationFacts {
   readonly kind: 'r' | 'p' | 'v' | 'm' | 'f';
   readonly isWanted: boolean;
   readonly hasTrigger: boolean;
+  /** The cache's role owns it, and so may install the trigger. */
+  readonly isOwned: boolean;
   /** Logical replication writes to it, which fires no statement triggers. */
   readonly isSubscribed: boolean;
   readonly parents: readonly string[];
@@ -90,6 +92,7 @@ select json_build_object(
       'id', c.oid::text, 'schema', n.nspname, 'name', c.relname, 'kind', c.relkind,
       'isWanted', c.oid in (${wantedTables(selection)}),
       'hasTrigger', ${hasTrigger('c.oid')},
+      'isOwned', pg_has_role(c.relowner, 'USAGE'),
       'isSubscribed', c.oid in (select srrelid from pg_subscription_rel),
       'parents', array(select inhparent::text from pg_inherits where inhrelid = c.oid),
       'uses', coalesce(uses, '{}'), 'calls', coalesce(calls, '{}'))

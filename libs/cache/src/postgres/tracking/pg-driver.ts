@@ -37,7 +37,7 @@ export function serverOf({ host, port, database }: Omit<PgClient, 'once'>): stri
 
 /** Records the statements that the application sends through `pg`, by wrapping `Client.query` and `Pool.connect`. */
 export class PgDriver {
-  private readonly transactions = new WeakMap<PgClient, { open: Transaction | undefined }>();
+  private readonly transactions = new WeakMap<PgClient, Transaction | undefined>();
   private readonly wrapped = new Map<object, () => void>();
 
   constructor(
@@ -126,25 +126,23 @@ export class PgDriver {
     }
     return this.bound(parameters, call, () => {
       read.endedAt = this.tick();
-      if (statement.leavesTransactionOpen === false) this.endTransaction(client, transaction);
+      if (statement.leavesTransactionOpen === false) release(transaction);
     });
   }
 
-  private transactionOf(client: PgClient, statement: Readonly<Statement>): Transaction | undefined {
-    let state = this.transactions.get(client);
-    if (statement.leavesTransactionOpen !== true) return state?.open;
-    if (state === undefined) {
-      const created: { open: Transaction | undefined } = { open: undefined };
-      this.transactions.set(client, (state = created));
-      client.once('end', () => this.endTransaction(client, created.open));
-    }
-    return (state.open ??= { startedAt: this.tick(), writers: new Set() });
+  /** The transaction that the statement runs in. A client runs statements in the order in which they were sent. */
+  private transactionOf(client: PgClient, { leavesTransactionOpen }: Readonly<Statement>): Transaction | undefined {
+    const { transactions } = this;
+    const open = transactions.get(client);
+    if (leavesTransactionOpen === false && open !== undefined) transactions.set(client, undefined);
+    if (leavesTransactionOpen !== true || open !== undefined) return open;
+    if (!transactions.has(client)) client.once('end', () => release(transactions.get(client)));
+    const begun: Transaction = { startedAt: this.tick(), writers: new Set() };
+    transactions.set(client, begun);
+    return begun;
   }
+}
 
-  private endTransaction(client: PgClient, transaction: Transaction | undefined): void {
-    const state = this.transactions.get(client);
-    if (state === undefined || transaction === undefined) return;
-    if (state.open === transaction) state.open = undefined;
-    for (const scope of transaction.writers) scope.transactions.delete(transaction);
-  }
+function release(transaction: Transaction | undefined): void {
+  for (const scope of transaction?.writers ?? []) scope.transactions.delete(transaction as Transaction);
 }

@@ -25,6 +25,7 @@ export interface Server {
   readonly url: string;
   crash(): Promise<void>;
   restart(): Promise<void>;
+  startStandby?(): Promise<{ readonly url: string; dispose(): Promise<void> }>;
 }
 
 export interface Route extends Cache.CachedOptions {
@@ -74,6 +75,8 @@ export function schemaWindow(): Promise<void> {
   return sleep(1050);
 }
 
+const originalQuery = Reflect.get(pg.Client.prototype, 'query');
+
 const schema = `
   create table toys (id int primary key, price int); insert into toys values (1, 10), (2, 20);
   create table users (id int primary key, name text); insert into users values (1, 'Ada');
@@ -119,6 +122,20 @@ export class TestBed {
   /** Runs a query through the application's pool, and returns the first value. */
   async read(text: string, pool: Pool | Client = this.pool): Promise<unknown> {
     return (await pool.query<unknown[]>({ text, rowMode: 'array' })).rows[0]?.[0];
+  }
+
+  /** Runs SQL in a way that the cache cannot see, as another driver would. */
+  async untracked(text: string): Promise<unknown> {
+    const client = Object.assign(new pg.Client({ connectionString: this.url }), { query: originalQuery });
+    await client.connect();
+    return this.read(text, client).finally(() => client.end());
+  }
+
+  async startStandby(): Promise<{ readonly url: string }> {
+    const standby = await this.server.startStandby?.();
+    if (standby === undefined) throw new Error('This server cannot start a standby.');
+    this.onClose(() => standby.dispose());
+    return standby;
   }
 
   newPool(config: PoolConfig = {}): Pool {
@@ -198,7 +215,7 @@ function clientOf(origin: string): Pick<Instance, 'get' | 'warm'> {
   const get = async (route: string): Promise<Reply> => {
     const response = await fetch(`${origin}/${route}`);
     const cacheStatus = response.headers.get('cache-status') ?? '';
-    const { value } = (await response.json()) as { readonly value?: unknown };
+    const { value } = JSON.parse(await response.text()) as { readonly value?: unknown };
     return { value, status: response.status, cacheStatus, isHit: cacheStatus.includes('; hit') };
   };
   const warm = async (route: string): Promise<unknown> => {

@@ -23,8 +23,10 @@ const postgresFolders = existsSync(debianFolder)
   ? readdirSync(debianFolder).map((version) => join(debianFolder, version, 'bin'))
   : [];
 
+/** The environment variable `POSTGRES_BIN` selects another installation of PostgreSQL. */
 export function program(name: string): string | undefined {
-  const folders = [...postgresFolders, ...(process.env['PATH'] ?? '').split(':')];
+  const { POSTGRES_BIN, PATH = '' } = process.env;
+  const folders = [...(POSTGRES_BIN ? [POSTGRES_BIN] : []), ...postgresFolders, ...PATH.split(':')];
   return folders.map((folder) => join(folder, name)).find((path) => existsSync(path));
 }
 

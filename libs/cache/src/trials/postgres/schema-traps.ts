@@ -1,0 +1,260 @@
+import { deepStrictEqual, doesNotReject } from 'node:assert';
+
+import { schemaWindow } from './test-bed.js';
+import { expectFreshAfter, expectUncached, type PlantedBug, type Trap } from './trap.js';
+
+const setPrice = 'update toys set price = 11';
+const catalog = 'postgres/catalog.js';
+const changeLog = 'postgres/sql/change-log.js';
+
+/** A query that must not be cached after the set-up. The superuser runs the set-up. */
+function uncached(title: string, setup: string, query: string, reason: RegExp, ...bugs: PlantedBug[]): Trap {
+  return {
+    title,
+    bugs,
+    async run(bed) {
+      await bed.sql(`${setup}; grant all on all tables in schema public to app`, 'test');
+      const instance = await bed.start({ tables: ['toys', 'users'], routes: { odd: query } });
+      await expectUncached(bed, instance, 'odd', reason);
+    },
+  };
+}
+
+const readsToys = `as 'select sum(price) from public.toys' language sql`;
+
+export const schemaTraps: readonly Trap[] = [
+  {
+    title: 'rows are written by COPY, a cascade, a view or a replica session',
+    async run(bed) {
+      await bed.sql(`create table tags (toy int references toys on delete cascade); create view labels as table tags`);
+      const instance = await bed.start({ routes: { tags: 'select count(*)::int from tags' } });
+      const writes = {
+        'insert into tags values (1), (2)': 2,
+        'insert into labels values (2)': 3,
+        [`copy tags from program 'echo 2'`]: 4,
+        'delete from toys where id = 1': 3,
+        'begin; savepoint a; delete from tags; rollback to a; insert into tags values (2); commit': 4,
+        'set session_replication_role = replica; insert into tags values (2)': 5,
+      };
+      for (const [write, count] of Object.entries({ ...writes, 'truncate tags': 0 }))
+        await expectFreshAfter(instance, 'tags', () => bed.sql(write, 'test'), count);
+    },
+    bugs: [
+      [
+        changeLog,
+        'values (pg_current_xact_id(), tg_relid)',
+        "select pg_current_xact_id(), tg_relid where tg_op <> 'DELETE'",
+      ],
+    ],
+  },
+  {
+    title: 'a view reads another view',
+    async run(bed) {
+      await bed.sql('create view cheap as select * from toys where id = 1; create view offers as table cheap');
+      const instance = await bed.start({ routes: { offers: 'select price from offers, users' } });
+      await expectFreshAfter(instance, 'offers', () => bed.sql(setPrice), 11);
+    },
+    bugs: [[catalog, 'of relation.uses', 'of []']],
+  },
+  {
+    title: 'a write names the parent and a read the partition, or the other way round',
+    async run(bed) {
+      await bed.sql(`create table sales (id int) partition by list (id);
+        create table first_sales partition of sales for values in (1); create table rare_toys () inherits (toys)`);
+      const count = (table: string): string => `select count(*)::int from ${table}`;
+      const routes = { all: count('sales'), first: count('first_sales'), toys: count('toys') };
+      const instance = await bed.start({ tables: ['sales', 'toys'], routes });
+      await expectFreshAfter(instance, 'all', () => bed.sql('insert into first_sales values (1)'), 1);
+      await expectFreshAfter(instance, 'first', () => bed.sql('insert into sales values (1)'), 2);
+      await expectFreshAfter(instance, 'toys', () => bed.sql('insert into rare_toys values (3, 30)'), 3);
+    },
+    bugs: [[catalog, 'of parents)', 'of [])']],
+  },
+  {
+    title: 'a new partition has no trigger yet',
+    async run(bed) {
+      await bed.sql(`create table sales (id int) partition by list (id); ${bed.build.installSql({ tables: 'all' })}`);
+      const instance = await bed.start({ install: false, routes: { sales: 'select count(*) from sales' } });
+      await bed.sql('create table first_sales partition of sales for values in (1)');
+      await schemaWindow();
+      await expectUncached(bed, instance, 'sales', /public.first_sales, whose trigger is missing/);
+    },
+    bugs: [[catalog, 'family.members.map(', '[relation].map(']],
+  },
+  {
+    title: 'a row-security policy reads another table',
+    async run(bed) {
+      await bed.sql(`alter table toys enable row level security, force row level security;
+        create policy visible on toys using (id in (select id from users))`);
+      const instance = await bed.start({ routes: { toys: 'select count(*)::int from toys' } });
+      await expectFreshAfter(instance, 'toys', () => bed.sql(`insert into users values (2, 'Bo')`), 2);
+    },
+    bugs: [['postgres/sql/catalog-queries.js', 'where relrowsecurity', 'where false']],
+  },
+  {
+    title: 'the search path decides between tables of one name',
+    async run(bed) {
+      await bed.sql('create schema tenant; create table tenant.toys as table toys');
+      const pool = bed.newPool({ options: '-c search_path=tenant' });
+      const instance = await bed.start({ routes: { price: () => bed.read('select max(price) from toys', pool) } });
+      await expectFreshAfter(instance, 'price', () => bed.sql('update tenant.toys set price = 11'), 11);
+    },
+    bugs: [[catalog, 'new Set(start)', 'new Set(start.slice(0, 1))']],
+  },
+  uncached(
+    'a function reads a table, although it is declared immutable',
+    `create function total() returns bigint immutable ${readsToys}`,
+    'select total() from users',
+    /calls total/,
+    [catalog, '[...calls].find(', '[].find('],
+  ),
+  uncached(
+    'a function is called like a column',
+    `create function total(users) returns bigint ${readsToys}`,
+    'select u.total from users u',
+    /calls total/,
+    [catalog, '[...attributes].find(', '[].find('],
+  ),
+  uncached(
+    'a view calls a built-in function that runs a query',
+    `create view dump as select query_to_xml('table toys', true, true, '') from users`,
+    'table dump',
+    /calls query_to_xml/,
+    [catalog, 'relation.calls.filter(', '[].filter('],
+    ['postgres/sql/catalog-queries.js', '(relid|funcid)', '(relid)'],
+  ),
+  uncached(
+    'a materialized view is read',
+    'create materialized view totals as table toys',
+    'table totals',
+    /materialized/,
+  ),
+  uncached(
+    'a foreign table is read',
+    `create extension file_fdw; create server files foreign data wrapper file_fdw;
+      create foreign table lines (line text) server files options (filename '/dev/null')`,
+    'table lines',
+    /foreign table/,
+  ),
+  uncached(
+    'a table is read that is not watched',
+    'select',
+    'select seen from sessions, toys',
+    /public.sessions, which is not watched/,
+    [catalog, 'if (!relation.isWanted)', 'if (false)'],
+  ),
+  uncached('a system view is read', 'select', 'select count(*) from pg_locks, toys', /pg_locks/, [
+    catalog,
+    '!statement.localNames.has(qualifiedName(name))',
+    'false',
+  ]),
+  uncached('a statement cannot be analysed', 'select', 'explain table toys', /cannot be analysed/, [
+    catalog,
+    "if (statement.kind === 'unknown')",
+    'if (false)',
+  ]),
+  uncached('the handler writes', 'select', 'update users set name = name', /writes to/, [
+    catalog,
+    "if (statement.kind === 'write')",
+    'if (false)',
+  ]),
+  {
+    title: 'a table is a target of logical replication',
+    async run(bed) {
+      await bed.sql('create publication prices for table toys');
+      const options = 'create_slot = false, enabled = false, slot_name = none, copy_data = false';
+      await bed.sql(
+        `create subscription prices connection '${bed.urlOf('test')}' publication prices with (${options})`,
+        'test',
+      );
+      await expectUncached(bed, await bed.start(), 'price', /logical replication/);
+    },
+    bugs: [[catalog, 'if (relation.isSubscribed)', 'if (false)']],
+  },
+  {
+    title: 'a trigger is no longer enabled ALWAYS, or is dropped',
+    async run(bed) {
+      await bed.sql(bed.build.installSql({ tables: 'all' }));
+      const instance = await bed.start({ install: false, routes: { name: 'select name from users' } });
+      await Promise.all([instance.warm('price'), instance.warm('name')]);
+
+      await bed.sql('alter table toys enable trigger quorumkit_cache; drop trigger quorumkit_cache on users');
+      await schemaWindow();
+
+      for (const route of ['price', 'name']) await expectUncached(bed, instance, route, /missing or disabled/);
+    },
+    bugs: [
+      [changeLog, "tgenabled = 'A'", "tgenabled <> 'D'"],
+      ['postgres/change-feed.js', 'this.now() - this.checkedAt >= checkEveryMs', 'this.checkedAt === -Infinity'],
+    ],
+  },
+  {
+    title: 'a trigger is disabled and enabled again between two checks',
+    async run(bed) {
+      const write = `alter table toys disable trigger quorumkit_cache; ${setPrice};
+        alter table toys enable always trigger quorumkit_cache`;
+      await expectFreshAfter(await bed.start(), 'price', () => bed.sql(write).then(schemaWindow), 11);
+    },
+    bugs: [['postgres/change-feed.js', 'if (this.fingerprint !== undefined)', 'if (false)']],
+  },
+  {
+    title: 'DDL changes a response without a write',
+    async run(bed) {
+      const instance = await bed.start({ routes: { user: 'select to_json(users) from users' } });
+      const rename = (): Promise<void> => bed.sql('alter table users rename name to login').then(schemaWindow);
+      await expectFreshAfter(instance, 'user', rename, { id: 1, login: 'Ada' });
+    },
+    bugs: [['postgres/sql/catalog-queries.js', 'attnum > 0', 'false']],
+  },
+  {
+    title: 'the writer has no privileges on the log, and a search path of its own',
+    async run(bed) {
+      await bed.sql(
+        `grant update on toys to writer; create schema own authorization writer;
+        create function own.pg_current_xact_id() returns xid8 language sql as $$select '3'::xid8$$`,
+        'test',
+      );
+      const write = `set search_path = own, pg_catalog, public; ${setPrice}`;
+      await expectFreshAfter(await bed.start(), 'price', () => bed.sql(write, 'writer'), 11);
+    },
+    bugs: [
+      [changeLog, 'security definer', ''],
+      [changeLog, 'set search_path = pg_catalog, pg_temp', ''],
+    ],
+  },
+  {
+    title: 'the log is damaged',
+    async run(bed) {
+      const { get, warm } = await bed.start();
+      await warm('price');
+      await bed.sql('alter table quorumkit_cache.changes add check (false) not valid');
+      await schemaWindow();
+      for (const _ of [1, 2]) await get('price');
+
+      await doesNotReject(bed.sql(setPrice));
+
+      deepStrictEqual([(await get('price')).value, bed.logged(/Cannot follow/).length], [11, 1]);
+    },
+    bugs: [
+      [changeLog, 'when others then', 'when division_by_zero then'],
+      ['postgres/change-feed.js', 'select quorumkit_cache.probe()', 'select'],
+    ],
+  },
+  {
+    title: 'serializable writers run alongside polls',
+    async run(bed) {
+      await bed.sql(
+        `alter database ${new URL(bed.url).pathname.slice(1)} set default_transaction_isolation = serializable`,
+      );
+      const { cache } = await bed.start();
+      const [first, second] = [await bed.session(), await bed.session()];
+
+      await first.query('begin; table users');
+      await second.query(`update users set name = 'Bo'`);
+      await cache.wrap('polls/1', () => 1);
+
+      await doesNotReject(first.query(`${setPrice}; commit`));
+    },
+    bugs: [['postgres/connection.js', 'read committed', 'serializable']],
+  },
+];
