@@ -20,7 +20,7 @@ export default [
     // Architecture invariant: the package works without @quorumkit/leader, which only `@quorumkit/cache/leader` loads,
     // and without pg, which only `@quorumkit/cache/postgres` loads.
     files: ['src/**/*.ts'],
-    ignores: ['src/leader/**', '**/*.spec.ts'],
+    ignores: ['src/leader/**', 'src/trials/postgres/**', '**/*.spec.ts'],
     rules: {
       '@typescript-eslint/no-restricted-imports': [
         'error',

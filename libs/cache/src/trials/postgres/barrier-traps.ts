@@ -7,6 +7,8 @@ import { expectFreshAfter, type Trap } from './trap.js';
 
 const setPrice = 'update toys set price = 11';
 const price = 'select price from toys where id = 1';
+/** Several writes, because the poll or the catalog check that runs every second can hide a bug for one of them. */
+const prices = [11, 12, 13, 14, 15, 16, 17, 18];
 const trimNow = `update quorumkit_cache.last_trim set trimmed_at = 'epoch'; select quorumkit_cache.trim_log()`;
 
 export const barrierTraps: readonly Trap[] = [
@@ -15,7 +17,7 @@ export const barrierTraps: readonly Trap[] = [
     async run(bed) {
       const instance = await bed.start();
       const wrap = (): Promise<unknown> => instance.cache.wrap('toys/1', () => bed.read(price));
-      for (const value of [11, 12, 13]) {
+      for (const value of prices) {
         await wrap();
         await bed.read(`update toys set price = ${value}`);
         deepStrictEqual(await wrap(), value);
@@ -28,7 +30,7 @@ export const barrierTraps: readonly Trap[] = [
     title: "a write precedes a hit on Fastify's fast path",
     async run(bed) {
       const instance = await bed.start({ platform: 'fastify' });
-      for (const value of [11, 12, 13])
+      for (const value of prices)
         await expectFreshAfter(instance, 'price', () => bed.read(`update toys set price = ${value}`), value);
     },
     bugs: [['fast-path/fastify-fast-path.js', 'database.barrier(since, route.options.maxStalenessMs)', 'true']],
@@ -132,7 +134,7 @@ export const barrierTraps: readonly Trap[] = [
     title: 'the log is truncated',
     async run(bed) {
       const instance = await bed.start();
-      for (const value of [11, 12, 13]) {
+      for (const value of prices) {
         const write = `update toys set price = ${value}; truncate quorumkit_cache.changes`;
         await expectFreshAfter(instance, 'price', () => bed.sql(write), value);
       }
@@ -160,6 +162,7 @@ export const barrierTraps: readonly Trap[] = [
       await Promise.all([warm('price'), warm('lenient')]);
 
       await bed.server.crash();
+      await until(() => bed.logged(/Cannot follow/).length > 0 && bed.pool.totalCount === 0);
       const [strict, lenient] = await Promise.all([get('price'), get('lenient')]).finally(() => bed.server.restart());
 
       deepStrictEqual([strict.status, lenient.value, lenient.cacheStatus.endsWith('detail=error')], [500, 10, true]);

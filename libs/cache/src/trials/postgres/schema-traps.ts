@@ -210,7 +210,7 @@ export const schemaTraps: readonly Trap[] = [
     title: 'the writer has no privileges on the log, and a search path of its own',
     async run(bed) {
       await bed.sql(
-        `grant update on toys to writer; create schema own authorization writer;
+        `grant update on toys to writer; create schema own authorization writer; grant usage on schema own to app;
         create function own.pg_current_xact_id() returns xid8 language sql as $$select '3'::xid8$$`,
         'test',
       );

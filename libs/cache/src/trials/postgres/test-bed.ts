@@ -14,11 +14,20 @@ import { FastifyAdapter } from '@nestjs/platform-fastify';
 import pg, { type Client, type Pool, type PoolConfig } from 'pg';
 import { Registry } from 'prom-client';
 
-import type * as Cache from '../../index.js';
-import type * as Postgres from '../../postgres/index.js';
+import type { Cached, CachedOptions } from '../../interceptor/cached.decorator.js';
+import type { CoherentCacheModule } from '../../module/coherent-cache.module.js';
+import type { FollowPostgresOptions } from '../../postgres/follow-options.js';
+import type { followPostgres, installSql } from '../../postgres/follow-postgres.js';
+import type { CoherentCache } from '../../serving/coherent-cache.service.js';
 
 /** The package's exports: the real ones, or those of a build with a planted bug. */
-export type Build = Pick<typeof Cache, 'Cached' | 'CoherentCache' | 'CoherentCacheModule'> & typeof Postgres;
+export interface Build {
+  readonly Cached: typeof Cached;
+  readonly CoherentCache: typeof CoherentCache;
+  readonly CoherentCacheModule: typeof CoherentCacheModule;
+  readonly followPostgres: typeof followPostgres;
+  readonly installSql: typeof installSql;
+}
 
 /** What the bed needs of a test server. */
 export interface Server {
@@ -28,7 +37,7 @@ export interface Server {
   startStandby?(): Promise<{ readonly url: string; dispose(): Promise<void> }>;
 }
 
-export interface Route extends Cache.CachedOptions {
+export interface Route extends CachedOptions {
   /** A function, or a query whose first value is the response. */
   readonly handler: string | ((request: Request) => unknown);
 }
@@ -38,13 +47,12 @@ export interface Request {
   row?: unknown;
 }
 
-export interface Setup extends Partial<Postgres.FollowPostgresOptions> {
+export interface Setup extends Partial<FollowPostgresOptions> {
   readonly routes?: Readonly<Record<string, Route | Route['handler']>>;
   readonly url?: string;
   readonly platform?: 'express' | 'fastify';
   readonly guard?: (request: Request) => Promise<unknown>;
   readonly prepare?: (app: INestApplication) => void;
-  readonly cache?: Cache.KeepingOptions;
 }
 
 export interface Reply {
@@ -55,7 +63,7 @@ export interface Reply {
 }
 
 export interface Instance {
-  readonly cache: Cache.CoherentCache;
+  readonly cache: CoherentCache;
   readonly metrics: Registry;
   get(route: string): Promise<Reply>;
   /** Requests the route until it is a hit, and returns the value. */
@@ -162,13 +170,13 @@ export class TestBed {
   }
 
   async start(setup: Setup = {}): Promise<Instance> {
-    const { routes = {}, url = this.url, platform = 'express', guard, prepare, cache, ...follow } = setup;
+    const { routes = {}, url = this.url, platform = 'express', guard, prepare, ...follow } = setup;
     const { CoherentCache, CoherentCacheModule, followPostgres } = this.build;
     const metrics = new Registry();
     const database = followPostgres(url, { tables: 'all', install: true, ...follow });
     class AppModule {}
     Module({
-      imports: [CoherentCacheModule.forRoot({ ...cache, metrics, database })],
+      imports: [CoherentCacheModule.forRoot({ metrics, database })],
       controllers: [this.controllerOf({ price: 'select price from toys where id = 1', ...routes })],
     })(AppModule);
     const note = (message: unknown): void => void this.log.push(String(message));

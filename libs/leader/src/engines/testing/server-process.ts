@@ -3,6 +3,7 @@ import { chownSync, existsSync, mkdtempSync, readdirSync, readFileSync, writeFil
 import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { freePort } from '../../testing/free-port.js';
 
 /** A server of its own for tests: on a free port of 127.0.0.1, with its data in a new folder. */
@@ -16,6 +17,7 @@ export interface TestServer {
   dispose(): Promise<void>;
 }
 
+const workersEndMsMax = 5000;
 const debianFolder = '/usr/lib/postgresql';
 
 /** Debian keeps the programs of PostgreSQL out of the PATH. */
@@ -159,9 +161,12 @@ export async function serve(program: Program, ready: RegExp): Promise<TestServer
   const crash = async (): Promise<void> => {
     if (child.exitCode !== null || child.signalCode !== null) return;
     const exited = new Promise((resolve) => child.once('exit', resolve));
+    const closed = new Promise((resolve) => child.once('close', resolve));
     // Also its workers, which would keep the port and the memory for a moment.
     process.kill(-(child.pid as number), 'SIGKILL');
     await exited;
+    // PostgreSQL's workers have process groups of their own. They share the server's output, and end by themselves.
+    await Promise.race([closed, sleep(workersEndMsMax, undefined, { ref: false })]);
   };
   return {
     url: program.url,
