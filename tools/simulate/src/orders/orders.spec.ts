@@ -1,69 +1,14 @@
 import { describe, expect, it } from '@jest/globals';
 import { drawOrderPlan } from './schedule/draw-order-plan.js';
-import { firstSeedWithRefusals } from './schedule/draw-refusals.js';
-import { firstSeedWithStandBys } from './schedule/draw-stand-bys.js';
 import { runOrderPlan } from './schedule/run-order-plan.js';
 import { runTool } from '../testing/run-tool.js';
 
-/**
- * Goal: an acknowledged order exists exactly once, its stock was taken exactly once, and nobody sees the stock from
- * before it, whatever dies, stops, is cut off or comes late, wherever.
- * Method: schedules and directed runs in virtual time; each failure is told with the command that replays it. They run
- * as compiled code in processes of their own: inside a test environment the same takes twice the time.
- */
-const schedules = Number(process.env['SIMULATE_ORDER_SCHEDULES'] ?? 60);
-const moduleSchedules = Math.ceil(schedules / 2);
-const refusingSchedules = Math.ceil(schedules / 6);
-/** Points whose name contains it. */
-const points = process.env['SIMULATE_ORDER_POINTS'] ?? 'outcome';
-
+// `orders.prove.spec.ts` runs hundreds of schedules of every variant, and the faults at named points.
 describe('random schedules', () => {
-  it('keep every promise with the groups as the package runs them', async () => {
-    const { exitCode, output, complaints } = await runTool(['orders', '--schedules', String(schedules)]);
+  it('keep every promise for the first 20 seeds', async () => {
+    const { exitCode, complaints } = await runTool(['orders', '--schedules', '20']);
 
     expect({ exitCode, complaints }).toEqual({ exitCode: 0, complaints: '' });
-    const { faults, points, happened } = JSON.parse(output) as Record<
-      'faults' | 'points' | 'happened',
-      Readonly<Record<string, number>>
-    >;
-    // What never happened was not tested.
-    expect(Object.entries({ ...faults, ...points, ...happened }).filter(([, count]) => count === 0)).toEqual([]);
-  });
-
-  it('keep every promise while connections are refused, too', async () => {
-    const { exitCode, output, complaints } = await runTool([
-      ...['orders', '--seed', String(firstSeedWithRefusals), '--schedules', String(refusingSchedules)],
-    ]);
-
-    expect({ exitCode, complaints }).toEqual({ exitCode: 0, complaints: '' });
-    const { faults } = JSON.parse(output) as { readonly faults: Readonly<Record<string, number>> };
-    expect(faults['refuse']).toBeGreaterThan(refusingSchedules);
-  });
-
-  it('keep every promise while three catalogs take turns, too', async () => {
-    const { exitCode, output, complaints } = await runTool([
-      ...['orders', '--seed', String(firstSeedWithStandBys), '--schedules', String(refusingSchedules)],
-    ]);
-
-    expect({ exitCode, complaints }).toEqual({ exitCode: 0, complaints: '' });
-    const { faults } = JSON.parse(output) as { readonly faults: Readonly<Record<string, number>> };
-    expect(faults['hand the catalog over']).toBeGreaterThan(refusingSchedules);
-  });
-
-  it('keep every promise while prices change, too', async () => {
-    const { exitCode, complaints } = await runTool(['orders', '--prices', '--schedules', String(refusingSchedules)]);
-
-    expect({ exitCode, complaints }).toEqual({ exitCode: 0, complaints: '' });
-  });
-
-  it('keep every promise with the groups inside the whole LeaderModule', async () => {
-    const { exitCode, output, complaints } = await runTool([
-      ...['orders', '--module', '--schedules', String(moduleSchedules)],
-    ]);
-
-    expect({ exitCode, complaints }).toEqual({ exitCode: 0, complaints: '' });
-    const { points } = JSON.parse(output) as { readonly points: Readonly<Record<string, number>> };
-    expect(points['record committed']).toBeGreaterThan(moduleSchedules);
   });
 
   it.each(['bare', 'module'] as const)('are the same in every run of a seed (%s)', async (host) => {
@@ -80,13 +25,5 @@ describe('random schedules', () => {
     for (const seed of [1, 2, 3, 4]) digests.add((await runOrderPlan(drawOrderPlan(seed))).report.traceDigest);
 
     expect(digests.size).toBe(4);
-  });
-});
-
-describe('faults at the named points of an order’s way', () => {
-  it('break no promise, and every point is reached', async () => {
-    const { exitCode, complaints } = await runTool(['order-points', '--only', points]);
-
-    expect({ exitCode, complaints }).toEqual({ exitCode: 0, complaints: '' });
   });
 });
