@@ -10,6 +10,8 @@ import { until } from '../store-under-test.js';
 const run = promisify(execFile);
 
 const outputBytesMax = 64 * 1024 * 1024;
+/** The service exits by itself after this time without a request. It receives none during the build and the first test. */
+const idleSecondsMax = 2400;
 /** What a container may have where the engine itself is in one. */
 const ulimits = { nofile: { soft: 1024, hard: 4096 }, nproc: { soft: 1024, hard: 4096 } };
 
@@ -52,7 +54,8 @@ export class ContainerEngine {
     // Podman finds out by itself how images can be stored here, but wants it written down.
     const { stdout: driver } = await run('podman', ['info', '--format', '{{.Store.GraphDriverName}}'], { env });
     await writeFile(join(folder, 'storage.conf'), `${storage}driver = "${driver.trim()}"\n`);
-    const service = network.spawn(machine, ['podman', 'system', 'service', '--time=600', socket], { cwd: folder, env });
+    const serve = ['podman', 'system', 'service', `--time=${idleSecondsMax}`, socket];
+    const service = network.spawn(machine, serve, { cwd: folder, env });
     const engine = new ContainerEngine(network, machine, folder, service, env);
     await until('the engine answers', () =>
       engine.compose([], 'ls').then(
