@@ -5,5 +5,6 @@ export default {
   preset: '../../jest.preset.js',
   testMatch: [proving ? '**/*.prove.spec.ts' : '**/*.e2e-spec.ts'],
   // Two stores side by side: while one waits for an election, the other starts its processes.
-  maxWorkers: proving ? 1 : 2,
+  maxWorkers: 2,
+  ...(proving && { runner: '<rootDir>/jest-runner.cjs' }),
 };
