@@ -159,7 +159,7 @@ function doubtAbout(relation: RelationFacts): Doubt | undefined {
   const reads = `it reads ${qualifiedName(relation)}`;
   const unwatchable = (what: string): Doubt => ({
     reason: 'unwatched',
-    because: `${reads}, ${what}, whose changes fire no trigger. ${ignoreTable}`,
+    because: `${reads}, ${what}, whose changes fire no trigger. If ttlMs is fresh enough for its data, name it in \`ignoreTables\``,
   });
   if (relation.kind === 'm') return unwatchable('a materialized view');
   if (relation.kind === 'f') return unwatchable('a foreign table');
@@ -167,7 +167,10 @@ function doubtAbout(relation: RelationFacts): Doubt | undefined {
   if (!relation.isWanted)
     return { reason: 'unwatched', because: `${reads}, which is not watched. Add it to \`tables\` of followPostgres` };
   if (relation.hasTrigger) return undefined;
-  return { reason: 'no_trigger', because: `${reads}, whose trigger is missing or disabled` };
+  return {
+    reason: 'no_trigger',
+    because: `${reads}, whose trigger is missing or disabled. Use install: true or installSql()`,
+  };
 }
 
 function callDoubt(name: string): Doubt {
@@ -175,7 +178,7 @@ function callDoubt(name: string): Doubt {
 }
 
 function unknownDoubt(name: string): Doubt {
-  const because = `it reads ${name}, which is a system or temporary relation, or was created less than a second ago`;
+  const because = `it reads ${name}, which is a system or temporary relation, or was created less than a second ago. ${declareTables}`;
   return { reason: 'unanalysed', because };
 }
 

@@ -2,8 +2,8 @@ import { Logger } from '@nestjs/common';
 
 import { Catalog, qualifiedName } from './catalog.js';
 import { messageOf, type Connection } from './connection.js';
+import type { FollowSettings } from './follow-options.js';
 import { catalogFacts, catalogFingerprint, type CatalogFacts } from './sql/catalog-queries.js';
-import type { TableSelection } from './sql/table-selection.js';
 
 /** No hit is served on a check of the triggers and the schema that is older than this. */
 export const checkEveryMs = 1000;
@@ -41,7 +41,7 @@ export class ChangeFeed {
 
   constructor(
     private readonly connection: Connection,
-    private readonly selection: TableSelection,
+    private readonly selection: FollowSettings,
     private readonly listener: ChangeListener,
     private readonly now: () => number,
   ) {}
@@ -71,7 +71,7 @@ export class ChangeFeed {
   warnOfTables(): void {
     const { catalog, selection } = this;
     const absent = selection.tables === 'all' ? [] : selection.tables.filter((name) => !catalog.isTable(name));
-    const bare = catalog.withoutTrigger.map(qualifiedName);
+    const bare = catalog.withoutTrigger.filter(({ isOwned }) => !selection.install || !isOwned).map(qualifiedName);
     const warnings = [
       absent.length > 0 && `followPostgres lists ${some(absent)}, but there is no such table. Names are case-sensitive`,
       bare.length > 0 &&
@@ -82,7 +82,7 @@ export class ChangeFeed {
   }
 
   private async checkCatalog(): Promise<void> {
-    const startedAt = this.now();
+    this.checkedAt = this.now();
     const fingerprint = await this.connection.run<string>(catalogFingerprint, pollTimeoutMs);
     if (fingerprint !== this.fingerprint) {
       const sql = `set local jit = off; ${catalogFacts(this.selection)}`;
@@ -93,7 +93,6 @@ export class ChangeFeed {
       if (this.fingerprint !== undefined) this.listener.changedEverything('schema');
       this.fingerprint = fingerprint;
     }
-    this.checkedAt = startedAt;
   }
 
   private async readLog(): Promise<void> {

@@ -10,6 +10,8 @@ export interface FinishedLoad {
   readonly scope: ReadScope;
   /** The reads of the handler or function alone. */
   readonly own: ReadScope;
+  /** The handler or function has waited for I/O, so it may have read through another driver. */
+  readonly hasWaited: boolean;
   /** The request's middleware or guards ran outside its scope. */
   readonly isScopeUncertain: boolean;
   /** The tick from which reads count that were not tracked. */
@@ -35,18 +37,24 @@ export function dependenciesOf(load: FinishedLoad, catalog: Catalog, server: str
     for (const table of found.tables) tables.set(table, Math.min(tick, tables.get(table) ?? Infinity));
     doubts.push(...found.doubts);
   };
-  let hasOwnRead = false;
+  let isTracked = false;
   for (const [read, origin] of load.scope.reads) {
     const found = resolveRead(read, load, catalog, server);
-    if (found === undefined) continue;
-    hasOwnRead ||= load.own.reads.get(read) === 'own';
-    add(origin === 'own' ? found : { ...found, doubts: found.doubts.map(ofOtherCode) }, read.startedAt);
+    const isOfLoad = load.own.reads.get(read) === 'own';
+    if (found === undefined) {
+      isTracked ||= isOfLoad && read.kind === 'statement' && read.statement.relations.length > 0;
+      continue;
+    }
+    isTracked ||= isOfLoad || (origin === 'own' && !load.hasWaited);
+    // A hit cannot skip a write of other code, so that is only a read here.
+    const borrowed = found.doubts.filter(({ reason }) => reason !== 'write').map(ofOtherCode);
+    add(origin === 'own' ? found : { ...found, doubts: borrowed }, read.startedAt);
   }
   if (load.scope.forgottenThrough > 0)
     doubts.push({ reason: 'unanalysed', because: `it ran more than ${readsMax} statements` });
 
   if (load.declared !== undefined) add(catalog.resolveNames(load.declared, load.ignored), load.since);
-  if ((load.declared === undefined && !hasOwnRead) || load.isScopeUncertain) {
+  if ((load.declared === undefined && !isTracked) || load.isScopeUncertain) {
     const all = catalog.resolveNames(catalog.wanted, load.ignored);
     const named = load.isIgnoringMore && all.tables.size > 0 ? all.tables : new Set([anyTable]);
     add(
@@ -57,8 +65,6 @@ export function dependenciesOf(load: FinishedLoad, catalog: Catalog, server: str
   // A declaration replaces the analysis where the analysis cannot tell.
   const isWaived = ({ reason }: Doubt): boolean =>
     load.declared !== undefined && (reason === 'function' || reason === 'unanalysed');
-  // An entry without a table would look like one that this cache does not follow.
-  if (tables.size === 0) tables.set(anyTable, load.since);
   return { tables, doubt: doubts.find((doubt) => !isWaived(doubt)) };
 }
 
@@ -76,10 +82,7 @@ function resolveRead(read: Read, load: FinishedLoad, catalog: Catalog, server: s
 }
 
 function ofOtherCode({ reason, because }: Doubt): Doubt {
-  return {
-    reason,
-    because: `it shared a promise with concurrent code, such as a data loader, through which ${because}`,
-  };
+  return { reason, because: `${because} (the query was run by code that it waited for, such as a data loader)` };
 }
 
 function ofAnyTable({ reason, because }: Doubt): Doubt {

@@ -25,4 +25,8 @@ describe('the options for following PostgreSQL', () => {
     expect(use).toThrow(message);
     expect(use).not.toThrow(/secret/);
   });
+
+  it('give slow handlers a minute', () => {
+    expect(parseCacheOptions({ database: followPostgres(url, { tables: 'all' }) }).fillTimeoutMs).toBe(60_000);
+  });
 });

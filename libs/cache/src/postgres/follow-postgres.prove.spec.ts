@@ -5,7 +5,7 @@ import { tap } from 'rxjs';
 
 import { createCoherentKeyv } from '../cache-manager/index.js';
 import * as cache from '../index.js';
-import { schemaWindow, TestBed, until } from '../trials/postgres/test-bed.js';
+import { schemaWindow, TestBed, until, type Request, type Route } from '../trials/postgres/test-bed.js';
 import * as postgres from './index.js';
 
 const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgrelid::regclass::text) from pg_trigger
@@ -120,6 +120,28 @@ const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgreli
     await warm('price');
 
     expect((await get('price')).isHit).toBe(true);
+  });
+
+  it("makes a private route that returns its guard's row depend on that row's table alone", async () => {
+    const me: Route = { handler: ({ row }) => row, scope: 'private', user: () => 1 };
+    const guard = async (request: Request) => (request.row = await bed.read('select name from users'));
+    const { cache, get, warm } = await bed.start({ guard, routes: { me } });
+    await warm('me');
+
+    await bed.sql('update toys set price = 11');
+
+    expect([(await get('me')).isHit, cache.explain('me/index').database?.tables]).toEqual([true, ['public.users']]);
+  });
+
+  it('keeps an entry that reads only ignored tables when others are written', async () => {
+    const { get, warm } = await bed.start({
+      routes: { seen: { handler: 'table sessions', ignoreTables: ['sessions'] } },
+    });
+    await warm('seen');
+
+    await bed.sql('update toys set price = 11');
+
+    expect((await get('seen')).isHit).toBe(true);
   });
 
   it('still honours mutate, and keeps followed entries from get and CACHE_MANAGER', async () => {

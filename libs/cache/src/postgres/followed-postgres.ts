@@ -48,7 +48,13 @@ export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstra
       },
     };
     this.follower = new LogFollower(settings, listener, { ...scheduler, tick: this.tick });
-    this.driver = new PgDriver(this.tracker, this.tick, (statement) => this.follower.feed.catalog.mayWrite(statement));
+    const { feed } = this.follower;
+    this.driver = new PgDriver(
+      this.tracker,
+      this.tick,
+      (statement) => feed.catalog.mayWrite(statement),
+      () => feed.expireCheck(),
+    );
     this.driver.attach();
     this.removeMetrics = registerPostgresMetrics(runtime.config, this.follower, this.reports);
   }
@@ -92,12 +98,15 @@ export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstra
     if (isScopeUncertain) scope.borrow(tracker.current);
     const isReported = follower.barrier.isUp && (isRoute || !this.isInWrite);
 
+    // A tick that a microtask schedules runs after all pending promises, and before any I/O.
+    let hasWaited = false;
+    queueMicrotask(() => process.nextTick(() => (hasWaited = true)));
     const loaded = await tracker.run(own, load);
 
     const ignored = [...settings.ignoreTables, ...(terms.ignoreTables ?? [])];
     const { tables, doubt } = dependenciesOf(
       {
-        ...{ scope, own, isScopeUncertain, ignored, declared: terms.tables },
+        ...{ scope, own, hasWaited, isScopeUncertain, ignored, declared: terms.tables },
         since: isRoute ? (terms.since ?? startedAt) : startedAt,
         isIgnoringMore: ignored.length > settings.ignoreTables.length,
       },
@@ -107,7 +116,7 @@ export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstra
     if (doubt !== undefined && !isRoute)
       own.outer?.add({ kind: 'entry', tables: [], doubts: [doubt], startedAt, endedAt: this.tick() });
     const route = terms.route ?? `wrap(${collectionOf(key)})`;
-    const report = isReported ? this.reports.loaded(key, route, tables.keys(), doubt) : undefined;
+    const report = isReported ? this.reports.loaded(key, route, [...tables.keys()].sort(), doubt) : undefined;
     return {
       loaded,
       readAt: new Map([...tables].map(([table, tick]) => [this.groupOf(table), tick])),
@@ -127,7 +136,7 @@ export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstra
 
   explain(key: CacheKey, held: Entry<unknown> | undefined): DatabaseExplanation {
     const { barrier, feed } = this.follower;
-    const found = { ...this.reports.explain(key), tables: this.tablesIn(held?.groups ?? []).sort() };
+    const found = { ...this.reports.explain(key), ...(held && { tables: this.tablesIn(held.groups).sort() }) };
     if (barrier.isUp) return found;
     return {
       ...found,

@@ -16,15 +16,21 @@ export interface RouteReport {
   readonly uncached: Map<Doubt['reason'], number>;
 }
 
+interface LastLoad {
+  readonly report: RouteReport;
+  readonly tables: readonly string[];
+  readonly doubt: Doubt | undefined;
+}
+
 /** What became of the loads of each route, for `explain`, the metrics and the log. */
 export class RouteReports {
   readonly routes = new Map<string, RouteReport>();
   private readonly logger = new Logger('CoherentCache');
-  private readonly lastLoads = new LruSlots<CacheKey, { report: RouteReport; doubt: Doubt | undefined }>(keysMax);
+  private readonly lastLoads = new LruSlots<CacheKey, LastLoad>(keysMax);
 
-  loaded(key: CacheKey, route: string, tables: Iterable<string>, doubt: Doubt | undefined): RouteReport {
+  loaded(key: CacheKey, route: string, tables: readonly string[], doubt: Doubt | undefined): RouteReport {
     const report = this.reportOf(this.routes.size < routesMax || this.routes.has(route) ? route : 'other');
-    this.lastLoads.set(baseOf(key), { report, doubt });
+    this.lastLoads.set(baseOf(key), { report, tables, doubt });
     if (doubt === undefined) {
       for (const table of tables) report.invalidations.set(table, report.invalidations.get(table) ?? 0);
       return report;
@@ -35,13 +41,13 @@ export class RouteReports {
     return report;
   }
 
-  explain(key: CacheKey): Omit<DatabaseExplanation, 'tables'> {
-    const { report, doubt } = this.lastLoads.peek(baseOf(key)) ?? {};
+  explain(key: CacheKey): DatabaseExplanation {
+    const { report, tables = [], doubt } = this.lastLoads.peek(baseOf(key)) ?? {};
     const invalidatedBy = [...(report?.invalidations ?? [])]
       .filter(([, count]) => count > 0)
       .map(([table, count]) => ({ table, count }))
       .sort((a, b) => b.count - a.count);
-    return { route: report?.route, invalidatedBy, notCachedBecause: doubt?.because };
+    return { route: report?.route, tables, invalidatedBy, notCachedBecause: doubt?.because };
   }
 
   private reportOf(route: string): RouteReport {

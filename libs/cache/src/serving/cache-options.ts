@@ -43,7 +43,7 @@ export interface KeepingOptions {
   readonly streamBytesMax?: number;
   /** Loads under way at most, over all keys; beyond it `fetch` rejects with `CacheOverloadedError`. Default 1 024. */
   readonly fillsInFlightMax?: number;
-  /** A load that takes longer is aborted. Default 5 000. */
+  /** A load that takes longer is aborted. Default 5 000; 60 000 when the cache follows a database. */
   readonly fillTimeoutMs?: number;
   /** Send an entry's groups as `Cache-Groups` (RFC 9875). Default false. */
   readonly groupsHeader?: boolean;

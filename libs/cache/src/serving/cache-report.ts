@@ -77,7 +77,7 @@ export interface CacheExplanation {
 export interface DatabaseExplanation {
   /** `Controller.method` or `wrap(collection)`. Undefined if the key was not loaded recently. */
   readonly route: string | undefined;
-  /** The tables that the cached entry depends on. `*` stands for all watched tables. Empty if nothing is cached. */
+  /** The tables that the entry depends on, or else those of the key's last load. `*` stands for all watched tables. */
   readonly tables: readonly string[];
   /** How many entries of the route each table has invalidated, the most frequent first. */
   readonly invalidatedBy: readonly { readonly table: string; readonly count: number }[];

@@ -30,6 +30,7 @@ export function parseCacheOptions(options: CoherentCacheOptions | OwnDataCacheOp
           'a letter and up to 63 of A-Z a-z 0-9 _ . -',
         );
   const subscription = subscriber && subscriptionOf(check, subscriber);
+  const database = databaseOf(check, options);
   const { verify = 0, perHost = true, onMismatch } = options;
   check.must(typeof verify === 'number' && verify >= 0 && verify <= 1, 'verify must be a number from 0 to 1');
   check.must(typeof perHost === 'boolean', 'perHost must be true or false');
@@ -44,7 +45,7 @@ export function parseCacheOptions(options: CoherentCacheOptions | OwnDataCacheOp
     name,
     subscription,
     instances: instancesOf(check, options),
-    database: databaseOf(check, options),
+    database,
     capacity: check.integer('capacity', options.capacity, { min: 0, max: 100_000, fallback: 1_000 }),
     maxBytes: check.integer('maxBytes', options.maxBytes, { min: 0, max: 2 ** 40, fallback: 64 * 2 ** 20 }),
     perHost,
@@ -76,7 +77,11 @@ export function parseCacheOptions(options: CoherentCacheOptions | OwnDataCacheOp
       max: 100_000,
       fallback: 1_024,
     }),
-    fillTimeoutMs: check.integer('fillTimeoutMs', options.fillTimeoutMs, { min: 1, max: 600_000, fallback: 5_000 }),
+    fillTimeoutMs: check.integer('fillTimeoutMs', options.fillTimeoutMs, {
+      min: 1,
+      max: 600_000,
+      fallback: database ? 60_000 : 5_000,
+    }),
     leaseMarginMs: check.integer('leaseMarginMs', subscriber?.leaseMarginMs, { min: 0, max: 60_000, fallback: 50 }),
     // Own data has one version, so there is no header that could ask for a newer one.
     minimumVersionHeader: subscriber === undefined ? '' : minimumVersionHeaderOf(check, subscriber),

@@ -18,6 +18,8 @@ export interface Statement {
   readonly attributes: Set<string>;
   /** Whether a transaction block is open afterwards. Undefined if the text does not change that. */
   leavesTransactionOpen: boolean | undefined;
+  /** It may change the schema. */
+  isDdl: boolean;
 }
 
 /** Analysing longer texts would block the event loop noticeably. */
@@ -57,7 +59,7 @@ export function statementOf(sql: string | undefined): Readonly<Statement> {
 
 function emptyStatement(kind: Statement['kind']): Statement {
   const [localNames, calls, attributes] = [new Set<string>(), new Set<string>(), new Set<string>()];
-  return { kind, relations: [], localNames, calls, attributes, leavesTransactionOpen: undefined };
+  return { kind, relations: [], localNames, calls, attributes, leavesTransactionOpen: undefined, isDdl: false };
 }
 
 function analyse(sql: string): Statement {
@@ -84,6 +86,7 @@ function addCommand(statement: Statement, tokens: readonly Token[]): void {
   if (dataCommands.has(head) || isPunctuation(tokens[0], '(')) return addAccesses(statement, tokens);
   const text = tokens.map(({ keyword }) => keyword ?? '?').join(' ');
   if (!neutralCommands.has(head) || /^set transaction snapshot|^\w+ prepared/.test(text)) raise(statement, 'unknown');
+  if (/^(create|alter|drop|do)\b/.test(text)) statement.isDdl = true;
   if (/^(begin|start)\b/.test(text)) statement.leavesTransactionOpen = true;
   else if (/^(commit|end|rollback|abort|prepare transaction)\b/.test(text) && !/ to\b/.test(text))
     statement.leavesTransactionOpen = text.endsWith(' and chain');

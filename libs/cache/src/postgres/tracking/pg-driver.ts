@@ -44,6 +44,8 @@ export class PgDriver {
     private readonly tracker: ReadTracker,
     private readonly tick: () => number,
     private readonly mayWrite: (statement: Readonly<Statement>) => boolean,
+    /** Called when DDL of this process may have been committed. */
+    private readonly afterDdl: () => void,
   ) {}
 
   /** Can be repeated. An ORM may have loaded a copy of `pg` of its own. */
@@ -124,8 +126,10 @@ export class PgDriver {
       transaction.writers.add(scope);
       scope.transactions.add(transaction);
     }
+    if (transaction !== undefined && statement.isDdl) transaction.hasDdl = true;
     return this.bound(parameters, call, () => {
       read.endedAt = this.tick();
+      if (statement.isDdl || transaction?.hasDdl === true) this.afterDdl();
       if (statement.leavesTransactionOpen === false) release(transaction);
     });
   }
@@ -137,7 +141,7 @@ export class PgDriver {
     if (leavesTransactionOpen === false && open !== undefined) transactions.set(client, undefined);
     if (leavesTransactionOpen !== true || open !== undefined) return open;
     if (!transactions.has(client)) client.once('end', () => release(transactions.get(client)));
-    const begun: Transaction = { startedAt: this.tick(), writers: new Set() };
+    const begun: Transaction = { startedAt: this.tick(), writers: new Set(), hasDdl: false };
     transactions.set(client, begun);
     return begun;
   }

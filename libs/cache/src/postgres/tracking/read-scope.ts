@@ -18,6 +18,7 @@ export interface Transaction {
   readonly startedAt: number;
   /** The scopes in which it has written. */
   readonly writers: Set<ReadScope>;
+  hasDdl: boolean;
 }
 
 /** Beyond this, the oldest read is forgotten, and a load that may depend on it is not cached. */

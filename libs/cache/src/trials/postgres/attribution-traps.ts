@@ -71,7 +71,7 @@ export const attributionTraps: readonly Trap[] = [
 
       await Promise.all(Object.entries(loads).map(([key, sql]) => cache.wrap(key, () => bed.read(sql, pool))));
 
-      const tables = Object.keys(loads).map((key) => cache.explain(key as `${string}/1`).database?.tables);
+      const tables = Object.keys(loads).map((key) => cache.explain(key).database?.tables);
       deepStrictEqual(tables, [['public.users'], ['public.toys'], ['public.sessions']]);
     },
     bugs: [
@@ -120,7 +120,8 @@ export const attributionTraps: readonly Trap[] = [
       await expectFreshAfter(instance, 'price', () => bed.sql(setPrice), 11);
     },
     bugs: [
-      ['postgres/dependencies.js', '!hasOwnRead', 'false'],
+      ['postgres/dependencies.js', '!isTracked', 'false'],
+      ['postgres/dependencies.js', '!load.hasWaited', 'true'],
       ['postgres/followed-postgres.js', ', this.groupOf(anyTable)]', ']'],
     ],
   },

@@ -198,6 +198,20 @@ export const schemaTraps: readonly Trap[] = [
     bugs: [['postgres/change-feed.js', 'if (this.fingerprint !== undefined)', 'if (false)']],
   },
   {
+    title: 'the application recreates a table, as a test suite does',
+    async run(bed) {
+      const [instance, client] = [await bed.start(), await bed.session()];
+      for (const price of [11, 12, 13]) {
+        const recreate = async (): Promise<void> => {
+          await client.query(`begin; drop table toys; create table toys as select 1 as id, ${price} as price`);
+          await client.query('commit');
+        };
+        await expectFreshAfter(instance, 'price', recreate, price);
+      }
+    },
+    bugs: [['postgres/tracking/pg-driver.js', 'this.afterDdl();', ';']],
+  },
+  {
     title: 'DDL changes a response without a write',
     async run(bed) {
       const instance = await bed.start({ routes: { user: 'select to_json(users) from users' } });
