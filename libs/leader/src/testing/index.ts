@@ -28,5 +28,6 @@ export {
   startStandby,
 } from '../engines/testing/server-process.js';
 export type { TestServer } from '../engines/testing/server-process.js';
+export { hasPooler, startPooler } from '../engines/testing/postgres-poolers.js';
 export { TestAuthority } from '../engines/testing/certificates.js';
 export { EtcdAdministrator } from '../engines/testing/etcd-administrator.js';
