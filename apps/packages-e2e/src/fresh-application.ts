@@ -48,7 +48,7 @@ export async function compile(application: string, options: Readonly<Record<stri
   await run(application, process.execPath, join(checkout, 'node_modules/typescript7/bin/tsc'));
 }
 
-export function copyFixtures(name: 'both' | 'nest11' | 'nest12' | 'transactions', folder: string): void {
+export function copyFixtures(name: 'blog' | 'both' | 'nest11' | 'nest12' | 'transactions', folder: string): void {
   cpSync(join(checkout, 'apps/packages-e2e/fixtures', name), folder, { recursive: true });
 }
 

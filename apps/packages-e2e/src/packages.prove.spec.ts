@@ -6,6 +6,7 @@ import { freePort, hasPostgres } from '@quorumkit/leader/testing';
 import { aloneInItsGroup, expectThreeToCountTogether, expectToCountOnAfterAKill, untilTrue } from './counting.js';
 import { describeEqualInstances, expectThreeToShowEachChange } from './equal-instances/describe-equal-instances.js';
 import { instancesProgram } from './equal-instances/manual-programs.js';
+import { describeFollowingPostgres } from './following-postgres/describe-following-postgres.js';
 import {
   compile,
   copyFixtures,
@@ -15,6 +16,7 @@ import {
   readText,
   replaceOnce,
 } from './fresh-application.js';
+import { installOrms } from './orm-packages.js';
 import { programsIn } from './readme-programs.js';
 import { expectJobsToOutliveAKill } from './recorded-jobs.js';
 import { run, RunningProgram } from './run.js';
@@ -175,8 +177,17 @@ describe('a NestJS 12 application of ES modules', () => {
   });
 });
 
-(hasPostgres ? describe : describe.skip)('equal instances on one database', () => {
-  describeEqualInstances(() => ({ folder, libraries }));
+(hasPostgres ? describe : describe.skip)('on PostgreSQL', () => {
+  const orms = (): string => join(folder, 'orms');
+  beforeAll(() => installOrms(orms(), libraries));
+
+  describe('equal instances on one database', () => {
+    describeEqualInstances(orms);
+  });
+
+  describe('a cache that follows the database', () => {
+    describeFollowingPostgres(() => ({ folder, libraries, orms: orms() }));
+  });
 });
 
 describe('a NestJS 11 application as `nest new` makes it', () => {

@@ -3,16 +3,10 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
 import { freePort } from '@quorumkit/leader/testing';
 import { untilTrue } from '../counting.js';
-import { compile, copyFixtures, installInto } from '../fresh-application.js';
-import { run } from '../run.js';
+import { compile, copyFixtures } from '../fresh-application.js';
+import { generatePrismaClient } from '../orm-packages.js';
 import { instancesProgram, linesOfTheManual, programWithOutsideWrites, trigger } from './manual-programs.js';
 import { Shop } from './shop.js';
-
-const packages = [
-  ...['common', 'core', 'platform-express'].map((name) => `@nestjs/${name}@12`),
-  ...['reflect-metadata@0.2', 'rxjs@7', '@types/node@20', 'pg@8', '@types/pg@8'],
-  ...['typeorm@1', 'drizzle-orm@0.45', 'prisma@7', '@prisma/client@7', '@prisma/adapter-pg@7'],
-];
 
 /** Three instances: a price is changed on one and read on all, before and after the leader is killed. */
 export async function expectThreeToShowEachChange(application: string, program: string): Promise<void> {
@@ -31,20 +25,16 @@ export async function expectThreeToShowEachChange(application: string, program: 
 }
 
 /** All that `docs/cache-instances.md` shows, in one application. */
-export function describeEqualInstances(packed: () => { folder: string; libraries: readonly string[] }): void {
+export function describeEqualInstances(orms: () => string): void {
   let application: string;
   let shop: Shop;
   beforeAll(async () => {
-    const { folder, libraries } = packed();
-    application = join(folder, 'instances');
-    // Prisma's scripts download an engine for migrations, which its client does not need.
-    await installInto(application, { type: 'module' }, ['--ignore-scripts', ...packages, ...libraries]);
+    application = join(orms(), 'instances');
     copyFixtures('transactions', join(application, 'src'));
     await writeFile(join(application, 'src/instances.ts'), instancesProgram);
     await writeFile(join(application, 'src/outside-writes.ts'), programWithOutsideWrites());
     await writeFile(join(application, 'src/lines-of-the-manual.ts'), linesOfTheManual());
-    const offline = ['CHECKPOINT_DISABLE=1', `PRISMA_SCHEMA_ENGINE_BINARY=${process.execPath}`];
-    await run(application, 'env', ...offline, 'npx', 'prisma', 'generate', '--schema', 'src/schema.prisma');
+    await generatePrismaClient(application);
     // Drizzle's declarations name every database that it knows.
     await compile(application, { skipLibCheck: true });
   });

@@ -1,0 +1,123 @@
+import { freePort, startPooler, startPostgres, type TestServer } from '@quorumkit/leader/testing';
+import pg from 'pg';
+import { RunningProgram } from '../run.js';
+
+export interface Stack {
+  /** The name of a file in `fixtures/blog/stores`. */
+  readonly store: string;
+  readonly platform: 'Express' | 'Fastify';
+  readonly role: 'a superuser' | 'an ordinary role';
+  readonly pooler?: 'pgbouncer';
+}
+
+export interface Reply {
+  readonly status: number;
+  readonly body: string;
+  readonly isHit: boolean;
+}
+
+/** In the order in which their foreign keys allow them to be filled. */
+export const tables = ['sites', 'authors', 'categories', 'articles'] as const;
+export type Table = (typeof tables)[number];
+
+const schema = `
+  create table sites (id int primary key, name text not null);
+  create table authors (id int primary key, name text not null);
+  create table categories (id int primary key, name text not null);
+  create table articles (
+    id int primary key,
+    name text not null,
+    author_id int not null references authors on delete cascade,
+    category_id int not null references categories on delete cascade
+  );
+  create table visits (at timestamptz default now());`;
+
+/** The application of `fixtures/blog` on a PostgreSQL of its own: three instances with a cache, and one without. */
+export class Blog {
+  readonly cached: string[] = [];
+  uncached = '';
+  private readonly running = new Map<string, RunningProgram>();
+  /** A client that the application does not know of. */
+  readonly outside: pg.Pool;
+
+  private constructor(
+    private readonly application: string,
+    private readonly stack: Stack,
+    readonly database: TestServer,
+    /** Where the application connects: the database, or a pooler in front of it. */
+    private readonly entrance: TestServer,
+  ) {
+    // The pool replaces the connections that a restart of the database ends.
+    this.outside = new pg.Pool({ connectionString: database.url }).on('error', () => undefined);
+  }
+
+  static async open(application: string, stack: Stack): Promise<Blog> {
+    const database = await startPostgres();
+    const role = stack.role === 'a superuser' ? 'superuser' : 'nosuperuser';
+    const direct = { ...database, url: database.url.replace('//test@', '//blog@') };
+    const pooling = ['pool_mode=transaction', 'default_pool_size=6', 'server_login_retry=0'];
+    const entrance = stack.pooler === undefined ? direct : await startPooler(stack.pooler, direct, pooling);
+    const blog = new Blog(application, stack, database, entrance);
+    await blog.outside.query(`
+      create role blog login ${role};
+      grant create on database postgres to blog;
+      grant create on schema public to blog;
+      set role blog; ${schema} reset role;`);
+    return blog;
+  }
+
+  /** The instances start together, so they also install the triggers concurrently. */
+  async start(follow: object = {}): Promise<void> {
+    for (let count = 0; count < 3; count += 1) this.cached.push(`http://127.0.0.1:${await freePort()}`);
+    this.uncached = `http://127.0.0.1:${await freePort()}`;
+    await Promise.all([...this.cached, this.uncached].map((url) => this.startInstance(url, follow)));
+  }
+
+  async startInstance(url: string, follow: object = {}): Promise<void> {
+    const instance = new RunningProgram(this.application, process.execPath, ['dist/main.js'], {
+      PORT: new URL(url).port,
+      DATABASE_URL: this.entrance.url,
+      STORE: this.stack.store,
+      PLATFORM: this.stack.platform,
+      ...(url !== this.uncached && { FOLLOW: JSON.stringify({ tables: 'all', install: true, ...follow }) }),
+    });
+    this.running.set(url, instance);
+    await instance.printed('listening');
+  }
+
+  async kill(url: string): Promise<void> {
+    const instance = this.running.get(url);
+    this.running.delete(url);
+    await instance?.end('SIGKILL');
+  }
+
+  /** The end of what the instance has logged. */
+  async logOf(url: string): Promise<string> {
+    return (await this.running.get(url)?.printed(''))?.slice(-3_000) ?? '';
+  }
+
+  /** Rejects unless the response has the given status. */
+  async post<T>(url: string, path: string, body: object, status = 201): Promise<T> {
+    const reply = await request(url + path, {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: JSON.stringify(body),
+    });
+    if (reply.status !== status)
+      throw new Error(`POST ${path} responded with ${reply.status}: ${reply.body}\n${await this.logOf(url)}`);
+    return JSON.parse(reply.body || 'null') as T;
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([...this.running.keys()].map((url) => this.kill(url)));
+    await this.outside.end();
+    await this.entrance.dispose();
+    await this.database.dispose();
+  }
+}
+
+export async function request(url: string, init: RequestInit = {}): Promise<Reply> {
+  const response = await fetch(url, { signal: AbortSignal.timeout(60_000), ...init });
+  const isHit = String(response.headers.get('cache-status')).includes('; hit');
+  return { status: response.status, body: await response.text(), isHit };
+}

@@ -1,0 +1,157 @@
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { Prng } from '@quorumkit/raft/testing';
+import { untilTrue } from '../counting.js';
+import { Blog, request, type Stack, tables } from './blog.js';
+import { Comparison, paths } from './comparison.js';
+import { Traffic } from './traffic.js';
+import { Writes } from './writes.js';
+
+const seed = Number(process.env['BLOG_SEED'] ?? Date.now() % 2_147_483_647);
+
+export interface Trial {
+  readonly blog: Blog;
+  readonly comparison: Comparison;
+  readonly writes: Writes;
+  readonly traffic: Traffic;
+}
+
+/** Starts a blog for the enclosing `describe`. The returned function is for use inside its tests. */
+export function useBlog(application: () => string, stack: Stack, follow?: object): () => Trial {
+  let trial: Trial;
+  beforeAll(async () => {
+    const blog = await Blog.open(application(), stack);
+    const [comparison, random] = [new Comparison(blog), new Prng(seed)];
+    const writes = new Writes(blog, comparison, random.fork());
+    trial = { blog, comparison, writes, traffic: new Traffic(blog, writes, random.fork()) };
+    await blog.start(follow);
+  });
+  afterAll(() => trial.blog.close());
+  return () => trial;
+}
+
+/** The differential test of one ORM. */
+export function describeBlog(trial: () => Trial): void {
+  /** Each test starts with all rows present and all responses cached, and a failure names the seed. */
+  const test = (title: string, body: (trial: Trial) => Promise<void>): void =>
+    it(title, async () => {
+      try {
+        await trial().writes.refill();
+        await trial().comparison.untilAllHit('the previous test');
+        await body(trial());
+      } catch (error) {
+        const replay = `BLOG_SEED=${seed} npx nx prove packages-e2e -- packages.prove -t follows`;
+        throw new Error(`Replay: ${replay}\n${String(error)}`, { cause: error });
+      }
+    });
+
+  test('explains exactly the tables that a route and its guard read', async ({ blog, writes }) => {
+    const [url = ''] = blog.cached;
+    await writes.toAllRows('articles');
+    await writes.toAllRows('categories');
+    const explained: Record<string, unknown> = {};
+
+    // One at a time: concurrent requests may have to depend on more tables than they read.
+    for (const [path, key] of [
+      ['/articles', 'articles/index'],
+      ['/articles/1', 'articles/1'],
+      ['/categories', 'categories/all'],
+    ] as const) {
+      await untilTrue(async () => (await request(url + path)).isHit);
+      explained[path] = (await blog.post<{ tables: string[] }>(url, '/controls/explain', { key })).tables;
+    }
+
+    expect(explained).toEqual({
+      '/articles': ['public.articles', 'public.authors', 'public.categories', 'public.sites'],
+      '/articles/1': ['public.articles'],
+      '/categories': ['public.categories'],
+    });
+  });
+
+  test('serves hits after a write to a table that they did not read', async ({ blog, writes }) => {
+    const [url = ''] = blog.cached;
+    const hitsAfter = async (write: Promise<unknown>): Promise<string> => {
+      await write;
+      const hits: string[] = [];
+      for (const path of ['/articles', '/articles/1', '/categories'])
+        if ((await request(url + path)).isHit) hits.push(path);
+      return hits.join();
+    };
+
+    // Retried, because an instance may clear its cache when the machine stalls.
+    await untilTrue(async () => {
+      const afterVisit = await hitsAfter(blog.outside.query('insert into visits default values'));
+      const afterAuthor = await hitsAfter(writes.throughOrm('authors'));
+      expect([afterVisit, afterAuthor]).toEqual(['/articles,/articles/1,/categories', '/articles/1,/categories']);
+      return true;
+    });
+  });
+
+  test('matches the uncached instance after random writes', async ({ comparison, writes }) => {
+    const hitsBefore = comparison.hits;
+
+    await writes.runEachKind(2);
+
+    expect(comparison.hits).toBeGreaterThan(hitsBefore);
+  });
+
+  test('matches it after loads that shared a batch and an exhausted pool', async ({ blog, comparison, writes }) => {
+    for (const table of tables) {
+      await writes.toAllRows('articles');
+      await writes.toAllRows('categories');
+      for (const url of blog.cached) await blog.post(url, '/controls/gather', { count: paths.length });
+      await comparison.untilAllHit('loads that were released together');
+
+      await writes.toAllRows(table);
+
+      await comparison.expectSame(`an update of all ${table}`);
+    }
+  });
+
+  test('reflects each acknowledged write in concurrent reads', async ({ traffic }) => {
+    await traffic.run(10);
+
+    expect(traffic.hits).toBeGreaterThan(0);
+  });
+
+  test('is never stale while an instance is killed and restarted', async ({ blog, comparison, traffic }) => {
+    const [, victim = ''] = blog.cached;
+
+    await traffic.runDuring(async () => {
+      const { checked } = traffic;
+      await untilTrue(async () => traffic.checked > checked);
+      await blog.kill(victim);
+      await blog.startInstance(victim);
+    });
+
+    await comparison.untilAllHit('the restart of an instance');
+  });
+
+  test('serves no hit while the database is down, and caches again after it', async (trial) => {
+    const { blog, comparison, writes, traffic } = trial;
+    const urls = [...blog.cached, blog.uncached].flatMap((url) => paths.map((path) => url + path));
+
+    await blog.database.crash();
+    // Backends outlive the server for a moment. Then every request fails, or waits in PgBouncer.
+    await untilTrue(async () => {
+      const replies = await Promise.allSettled(urls.map((url) => request(url, { signal: AbortSignal.timeout(500) })));
+      return replies.every((reply) => reply.status === 'rejected' || reply.value.status >= 500);
+    });
+    await traffic.runDuring(async () => {
+      // The server does not start while one of its previous backends is left.
+      await untilTrue(() => blog.database.restart().then(() => true));
+      for (const url of urls) await untilTrue(async () => (await request(url)).status === 200);
+    });
+
+    for (const table of tables) {
+      await comparison.untilAllHit('the restart of the database');
+      await writes.throughOrm(table);
+    }
+    await comparison.expectSame('a write to the restarted database');
+  });
+
+  afterAll(() => {
+    const { comparison, traffic } = trial();
+    const counts = `${comparison.compared} compared (${comparison.hits} hits), ${traffic.checked} concurrent (${traffic.hits} hits)`;
+    process.stdout.write(`Responses with seed ${seed}: ${counts}\n`);
+  });
+}

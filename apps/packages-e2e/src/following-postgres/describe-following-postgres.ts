@@ -1,0 +1,157 @@
+import { existsSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { beforeAll, describe, expect, it } from '@jest/globals';
+import { hasPooler } from '@quorumkit/leader/testing';
+import { untilTrue } from '../counting.js';
+import { compile, copyFixtures, installInto } from '../fresh-application.js';
+import { generatePrismaClient } from '../orm-packages.js';
+import { run } from '../run.js';
+import { type Stack, tables } from './blog.js';
+import { describeBlog, type Trial, useBlog } from './describe-blog.js';
+
+export interface Installed {
+  readonly folder: string;
+  readonly libraries: readonly string[];
+  /** Where `installOrms` has installed. */
+  readonly orms: string;
+}
+
+const onNest12: Readonly<Record<string, Stack>> = {
+  pg: { store: 'pg', platform: 'Fastify', role: 'an ordinary role', pooler: 'pgbouncer' },
+  TypeORM: { store: 'typeorm', platform: 'Express', role: 'an ordinary role' },
+  Drizzle: { store: 'drizzle', platform: 'Fastify', role: 'a superuser' },
+  Prisma: { store: 'prisma', platform: 'Express', role: 'an ordinary role', pooler: 'pgbouncer' },
+  'MikroORM 6': { store: 'mikro-orm', platform: 'Fastify', role: 'a superuser' },
+};
+const onNest11: Readonly<Record<string, Stack>> = {
+  Knex: { store: 'knex', platform: 'Express', role: 'an ordinary role', pooler: 'pgbouncer' },
+  Kysely: { store: 'kysely', platform: 'Fastify', role: 'an ordinary role' },
+  'MikroORM 7': { store: 'mikro-orm', platform: 'Express', role: 'an ordinary role' },
+};
+
+/** The application of `fixtures/blog` with `followPostgres`, on each supported ORM. */
+export function describeFollowingPostgres(installed: () => Installed): void {
+  describe('in NestJS 12 with ES modules', () => {
+    const application = (): string => join(installed().orms, 'blog');
+    beforeAll(async () => {
+      copyFixtures('blog', join(application(), 'src'));
+      await generatePrismaClient(application());
+      await build(application(), ['knex', 'kysely']);
+    });
+
+    describeStacks(application, onNest12);
+
+    describe('with a planted stale cache', () => {
+      const stack: Stack = { store: 'pg', platform: 'Fastify', role: 'a superuser' };
+      const trial = useBlog(application, stack, { ignoreTables: ['authors'] });
+
+      it('fails the comparison and the check of concurrent reads', async () => {
+        const { blog, comparison, writes, traffic } = trial();
+        await blog.outside.query(
+          "insert into authors select id, 'authors:' || id || ':0' from generate_series(1, 3) id",
+        );
+        await writes.refill();
+        await comparison.untilAllHit('the start');
+
+        await writes.toAllRows('authors');
+
+        await expect(comparison.expectSame('an ignored write')).rejects.toThrow(/differs on instance/);
+        await expect(traffic.run(50, ['authors'])).rejects.toThrow(/is stale: authors/);
+      });
+    });
+  });
+
+  describe('in NestJS 11 with CommonJS, without @quorumkit/leader', () => {
+    const application = (): string => join(installed().folder, 'cache-alone');
+    beforeAll(async () => {
+      const nest = ['common', 'core', 'platform-express', 'platform-fastify'].map((name) => `@nestjs/${name}@11`);
+      const cache = installed().libraries.filter((file) => file.includes('quorumkit-cache'));
+      await installInto(application(), {}, [...nest, 'reflect-metadata@0.2', 'rxjs@7', '@types/node@20', ...cache]);
+    });
+    const has = (path: string): boolean => existsSync(join(application(), 'node_modules', path));
+    /** The type of an export, with `require` and with `import`. */
+    const typesOf = (entry: string, name: string): Promise<string> => {
+      const script = `import('${entry}').then((esm) => console.log(typeof require('${entry}').${name}, typeof esm.${name}))`;
+      return run(application(), process.execPath, '-e', script);
+    };
+
+    it('loads the main entry point without pg', async () => {
+      expect(has('pg')).toBe(false);
+      expect(await typesOf('@quorumkit/cache', 'CoherentCacheModule')).toBe('function function\n');
+    });
+
+    describe('and with ORMs', () => {
+      beforeAll(async () => {
+        // MikroORM requires one version for all its packages. The older pg makes it install a copy of its own.
+        const mikroOrm = ['@mikro-orm/core@7.2.5', '@mikro-orm/postgresql@7.2.5'];
+        const orms = ['pg@8.16', '@types/pg@8', 'knex@3', 'kysely@0.28', ...mikroOrm];
+        await run(
+          application(),
+          'npm',
+          'install',
+          '--prefer-offline',
+          '--no-audit',
+          '--no-fund',
+          'dataloader@2',
+          ...orms,
+        );
+        copyFixtures('blog', join(application(), 'src'));
+        await build(application(), ['typeorm', 'drizzle', 'prisma']);
+      });
+
+      it.each(['followPostgres', 'installSql', 'uninstallSql'])('exports %s to both module systems', async (name) => {
+        expect(has('@quorumkit/leader')).toBe(false);
+        expect(await typesOf('@quorumkit/cache/postgres', name)).toBe('function function\n');
+      });
+
+      it('has a second copy of pg, which MikroORM 7 imports', () => {
+        expect([has('pg'), has('@mikro-orm/postgresql/node_modules/pg')]).toEqual([true, true]);
+      });
+
+      describeStacks(application, onNest11);
+    });
+  });
+}
+
+/** @param absent the stores whose ORM this application has not installed */
+async function build(application: string, absent: readonly string[]): Promise<void> {
+  for (const store of absent) await rm(join(application, `src/stores/${store}.ts`));
+  // The declarations of ORMs name drivers that are not installed.
+  await compile(application, { skipLibCheck: true });
+}
+
+function describeStacks(application: () => string, stacks: Readonly<Record<string, Stack>>): void {
+  for (const [orm, stack] of Object.entries(stacks)) {
+    const { platform, role, pooler } = stack;
+    const title = `${orm} on ${platform}, as ${role}${pooler === undefined ? '' : ', through PgBouncer'}`;
+    (pooler === undefined || hasPooler(pooler) ? describe : describe.skip)(title, () => {
+      const trial = useBlog(application, stack);
+      describeBlog(trial);
+      // MikroORM 6 leaves triggers alone.
+      if (orm === 'MikroORM 7') describeSchemaSynchronization(trial);
+    });
+  }
+}
+
+function describeSchemaSynchronization(trial: () => Trial): void {
+  it('recovers from a schema synchronization that drops the triggers', async () => {
+    const { blog, comparison, writes } = trial();
+    const triggerIds = async (): Promise<number[]> => {
+      const query = "select oid from pg_trigger where tgname = 'quorumkit_cache' and tgrelid = any($1::regclass[])";
+      return (await blog.outside.query<{ oid: number }>(query, [tables])).rows.map(({ oid }) => oid);
+    };
+    await writes.refill();
+    await comparison.untilAllHit('the previous test');
+    const before = await triggerIds();
+
+    await blog.post(blog.uncached, '/controls/synchronize', {});
+    await writes.toAllRows('articles');
+
+    // Responses may be stale until each instance has run its periodic check of the triggers.
+    await untilTrue(() => comparison.expectSame('the synchronization').then(() => true));
+    await untilTrue(async () => (await triggerIds()).filter((id) => !before.includes(id)).length === tables.length);
+    await comparison.untilAllHit('the triggers were installed again');
+    await writes.runEachKind(1);
+  });
+}
