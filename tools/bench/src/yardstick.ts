@@ -9,21 +9,27 @@ export interface Yardstick {
 }
 
 /** Starts one of this folder's small servers as a process of its own, so that its CPU time can be told apart. */
-export async function startYardstick(script: string, env: Record<string, string>): Promise<Yardstick> {
+export function startYardstick(script: string, env: Record<string, string>): Promise<Yardstick> {
   // Built, also when a test of the sources starts it.
-  const entry = fileURLToPath(new URL(`../dist/${script}`, import.meta.url));
+  return startServer(fileURLToPath(new URL(`../dist/${script}`, import.meta.url)), env);
+}
+
+/** Starts a script that prints its port, and exits when its IPC channel closes. */
+export async function startServer(entry: string, env: Record<string, string>): Promise<Yardstick> {
   const child: ChildProcess = spawn(process.execPath, [entry], {
     env: { ...process.env, ...env },
     stdio: ['ignore', 'pipe', 'inherit', 'ipc'],
   });
-  const [firstLine] = (await once(child.stdout as NodeJS.ReadableStream, 'data')) as [Buffer];
-  const port = Number(firstLine.toString().trim());
+  const exited = once(child, 'exit');
+  const port = await new Promise<number>((resolve, reject) => {
+    child.stdout?.once('data', (firstLine: Buffer) => resolve(Number(firstLine.toString().trim())));
+    exited.then(([code]) => reject(new Error(`${entry} exited with ${String(code)} before it listened.`)), reject);
+  });
   return {
     url: `http://127.0.0.1:${port}`,
     pid: child.pid as number,
     async stop() {
-      const exited = once(child, 'exit');
-      child.disconnect();
+      if (child.connected) child.disconnect();
       await exited;
     },
   };

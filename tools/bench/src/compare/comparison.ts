@@ -25,6 +25,7 @@ export interface Compared {
 export const budgets = {
   orders: { kind: 'at least', ratio: 0.8 },
   reads: { kind: 'at least', ratio: 0.95 },
+  hits: { kind: 'at most', ratio: 1.05 },
   startup: { kind: 'at most', ratio: 1.5 },
   restart: { kind: 'at most', ratio: 1.5 },
   // Failover must be unchanged. Single kills vary widely, so a tolerance of 20 % is allowed.

@@ -14,9 +14,10 @@ import { outageSeconds } from '../restart.js';
 import { whileOpen } from '../while-open.js';
 import { labMainOf, type Pair, withStorePair } from './checkout.js';
 import { budgets, type Compared } from './comparison.js';
+import { hits } from './hits.js';
 import { orderComparisons, sideNames } from './order-comparisons.js';
 
-export const measureNames = ['orders', 'reads', 'startup', 'restart', 'failover'] as const;
+export const measureNames = ['orders', 'reads', 'hits', 'startup', 'restart', 'failover'] as const;
 export type MeasureName = (typeof measureNames)[number];
 
 export interface CompareSchedule extends Schedule {
@@ -26,8 +27,8 @@ export interface CompareSchedule extends Schedule {
 
 type Measure = (checkouts: Pair<string>, schedule: CompareSchedule) => Promise<Compared>;
 
-/** Each measure starts new stores, so its result does not depend on which other measures ran. */
-export const measures: Readonly<Record<MeasureName, Measure>> = { orders, reads, startup, restart, failover };
+/** Each measure starts new processes, so its result does not depend on which other measures ran. */
+export const measures: Readonly<Record<MeasureName, Measure>> = { orders, reads, hits, startup, restart, failover };
 
 const readConnections = 16;
 const failoverShoppers = 4;

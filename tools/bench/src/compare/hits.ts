@@ -1,0 +1,76 @@
+import { copyFile, mkdtemp, symlink } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { interleavedRounds, type Schedule } from '../interleaved-rounds.js';
+import { lightGetLoad } from '../light-get-load.js';
+import { startServer, type Yardstick } from '../yardstick.js';
+import type { Pair } from './checkout.js';
+import { budgets, type Compared, type Comparison } from './comparison.js';
+
+const platforms = ['Express', 'Fastify'] as const;
+/** JIT compilation differs between two processes of the same code by a few percent, which is as much as the budget. */
+const processPairs = 4;
+/** A count and not a duration, because V8 optimizes a function after a number of calls. */
+const warmUpHits = 20_000;
+/** Pipelining reduces the share of system calls, which would hide a difference in the cache. */
+const load = { connections: 8, pipelining: 4 } as const;
+
+/** Compares the CPU time of a hit on a guarded `@Cached()` route, in a minimal application. */
+export async function hits([current, baseline]: Pair<string>, schedule: Schedule): Promise<Compared> {
+  // With many short rounds, both terms of a ratio see the same speed of the machine.
+  const short = { rounds: 4 * schedule.rounds, seconds: schedule.seconds / 20 };
+  const entries = [await serverEntryFor(current), await serverEntryFor(baseline)];
+  const comparisons: Comparison[] = [];
+  for (const platform of platforms) {
+    const pairs: number[][][] = [];
+    for (let count = 0; count < processPairs; count++) pairs.push(await measureNewProcesses(entries, platform, short));
+    comparisons.push({
+      name: `µs of CPU per guarded hit on ${platform}`,
+      current: pairs.flatMap(([rounds = []]) => rounds),
+      baseline: pairs.flatMap(([, rounds = []]) => rounds),
+      digits: 1,
+      budget: budgets.hits,
+    });
+  }
+  return {
+    conditions:
+      `${processPairs} pairs of new processes, each with ${short.rounds} rounds of ${short.seconds} s after ` +
+      `${warmUpHits} hits of warm-up, at ${load.connections} connections with ${load.pipelining} pipelined requests`,
+    comparisons,
+  };
+}
+
+/** Copies the server to a scratch folder in which imports resolve to the packages of the checkout. */
+async function serverEntryFor(checkout: string): Promise<string> {
+  const folder = await mkdtemp(join(tmpdir(), 'hit-server-'));
+  await symlink(join(checkout, 'node_modules'), join(folder, 'node_modules'));
+  const entry = join(folder, 'hit-server.mjs');
+  await copyFile(join(import.meta.dirname, 'hit-server.js'), entry);
+  return entry;
+}
+
+async function measureNewProcesses(
+  entries: readonly string[],
+  platform: string,
+  { rounds, seconds }: Pick<Schedule, 'rounds' | 'seconds'>,
+): Promise<number[][]> {
+  const servers = await Promise.all(entries.map((entry) => startServer(entry, { PLATFORM: platform })));
+  try {
+    await Promise.all(servers.map(warmUp));
+    return await interleavedRounds(servers, rounds, (server) => cpuMicrosPerHit(server, seconds));
+  } finally {
+    await Promise.all(servers.map((server) => server.stop()));
+  }
+}
+
+async function warmUp({ url, pid }: Yardstick): Promise<void> {
+  for (let count = 0; count < warmUpHits;)
+    count += (await lightGetLoad({ url: `${url}/toys/tux`, pid, seconds: 0.25, ...load })).responses;
+}
+
+async function cpuMicrosPerHit({ url, pid }: Yardstick, seconds: number): Promise<number> {
+  const round = await lightGetLoad({ url: `${url}/toys/tux`, pid, seconds, ...load });
+  if (round.hits < round.responses)
+    throw new Error(`Only ${round.hits} of ${round.responses} responses were hits, so the round is not valid.`);
+  return round.cpuMicrosPerRequest;
+}

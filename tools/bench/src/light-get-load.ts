@@ -1,0 +1,91 @@
+import { once } from 'node:events';
+import { connect, type Socket } from 'node:net';
+import { cpuMicrosOf } from './cpu-time.js';
+
+export interface GetLoadOptions {
+  readonly url: string;
+  /** The server whose CPU time is counted. */
+  readonly pid: number;
+  readonly connections: number;
+  readonly seconds: number;
+  /** Requests in flight on each connection. Default: 1. */
+  readonly pipelining?: number;
+}
+
+export interface GetRound {
+  readonly responses: number;
+  /** Responses whose `Cache-Status` reports a hit. */
+  readonly hits: number;
+  readonly requestsPerSecond: number;
+  readonly cpuMicrosPerRequest: number;
+}
+
+interface Tally {
+  responses: number;
+  hits: number;
+}
+
+/**
+ * Requests one URL over kept-alive connections. Unlike `loadGet`, it supports rounds shorter than a second, and it
+ * parses only the head of a response, which leaves more CPU time to a server on the same cores.
+ * Rejects if a response has a status other than 200, or no `Content-Length`.
+ */
+export async function lightGetLoad(options: GetLoadOptions): Promise<GetRound> {
+  const { url, pid, connections, seconds, pipelining = 1 } = options;
+  const { host, hostname, port, pathname } = new URL(url);
+  const request = Buffer.from(`GET ${pathname} HTTP/1.1\r\nhost: ${host}\r\n\r\n`);
+  const sockets = Array.from({ length: connections }, () =>
+    connect({ host: hostname, port: Number(port), noDelay: true }),
+  );
+  try {
+    await Promise.all(sockets.map((socket) => once(socket, 'connect')));
+    const tally: Tally = { responses: 0, hits: 0 };
+    const cpuBefore = cpuMicrosOf(pid);
+    const startedAtMs = performance.now();
+    const endsAtMs = startedAtMs + seconds * 1000;
+    await Promise.all(sockets.map((socket) => requestUntil(endsAtMs, socket, { request, pipelining, tally })));
+    return {
+      ...tally,
+      requestsPerSecond: (tally.responses * 1000) / (performance.now() - startedAtMs),
+      cpuMicrosPerRequest: (cpuMicrosOf(pid) - cpuBefore) / tally.responses,
+    };
+  } finally {
+    for (const socket of sockets) socket.destroy();
+  }
+}
+
+function requestUntil(
+  endsAtMs: number,
+  socket: Socket,
+  { request, pipelining, tally }: { readonly request: Buffer; readonly pipelining: number; readonly tally: Tally },
+): Promise<void> {
+  return new Promise((resolve, reject) => {
+    let received: Buffer = Buffer.alloc(0);
+    let inFlight = 0;
+    const refill = (): void => {
+      if (inFlight === pipelining) return;
+      socket.write(Buffer.concat(Array<Buffer>(pipelining - inFlight).fill(request)));
+      inFlight = pipelining;
+    };
+    socket.on('data', (bytes: Buffer) => {
+      received = received.length === 0 ? bytes : Buffer.concat([received, bytes]);
+      for (let headEnd = received.indexOf('\r\n\r\n'); headEnd !== -1; headEnd = received.indexOf('\r\n\r\n')) {
+        const head = received.toString('latin1', 0, headEnd);
+        const [, length] = /\r\ncontent-length: (\d+)/i.exec(head) ?? [];
+        if (!head.startsWith('HTTP/1.1 200 ') || length === undefined)
+          return reject(new Error(`Expected status 200 and a Content-Length, but received:\n${head}`));
+        const end = headEnd + 4 + Number(length);
+        if (received.length < end) break;
+        received = received.subarray(end);
+        inFlight -= 1;
+        tally.responses += 1;
+        if (/\r\ncache-status: [^\r]*; hit/i.test(head)) tally.hits += 1;
+      }
+      if (performance.now() < endsAtMs) refill();
+      else if (inFlight === 0) resolve();
+    });
+    socket.on('error', reject);
+    socket.on('close', () => reject(new Error('The server closed the connection.')));
+    refill();
+  });
+}
