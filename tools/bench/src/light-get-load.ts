@@ -14,7 +14,7 @@ export interface GetLoadOptions {
 
 export interface GetRound {
   readonly responses: number;
-  /** Responses whose `Cache-Status` reports a hit. */
+  /** Responses whose `Cache-Status` or `X-Cache` reports a hit. */
   readonly hits: number;
   readonly requestsPerSecond: number;
   readonly cpuMicrosPerRequest: number;
@@ -79,7 +79,7 @@ function requestUntil(
         received = received.subarray(end);
         inFlight -= 1;
         tally.responses += 1;
-        if (/\r\ncache-status: [^\r]*; hit/i.test(head)) tally.hits += 1;
+        if (/\r\n(cache-status: [^\r]*;|x-cache:) hit/i.test(head)) tally.hits += 1;
       }
       if (performance.now() < endsAtMs) refill();
       else if (inFlight === 0) resolve();

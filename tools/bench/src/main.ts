@@ -5,6 +5,9 @@ import { isBuilt } from './compare/checkout.js';
 import { benchCompare } from './compare/compare.js';
 import { type MeasureName, measureNames } from './compare/measures.js';
 import { benchFailover, killsDefault } from './failover.js';
+import { benchFollowLog } from './follow/change-log.js';
+import { benchFollowReads } from './follow/reads.js';
+import { benchFollowWrites } from './follow/writes.js';
 import { benchGrowth } from './growth.js';
 import { benchInstances } from './instances.js';
 import type { Schedule } from './interleaved-rounds.js';
@@ -81,6 +84,9 @@ function schedule(): Partial<Schedule> {
 const measurements: Record<string, () => Promise<Measurement | readonly Measurement[]>> = {
   cache: () => benchCache(),
   instances: () => benchInstances(rounds()),
+  'follow-reads': () => benchFollowReads(rounds()),
+  'follow-writes': () => benchFollowWrites(rounds()),
+  'follow-log': () => benchFollowLog(schedule()),
   orders: () => benchOrders(schedule()),
   overload: () => benchOverload(),
   growth: () => benchGrowth(),
@@ -120,10 +126,14 @@ const program = new Command('bench')
   )
   .option(
     '--rounds <n>',
-    'how often instances, orders, restart, split, lists, commits, log, schedules, leases and compare measure everything, in turns',
+    'how often instances, follow-*, orders, restart, split, lists, commits, log, schedules, leases and compare measure everything, in turns',
     positiveCount,
   )
-  .option('--seconds <s>', 'length of a round of load in orders and compare (default: 2)', positiveSeconds)
+  .option(
+    '--seconds <s>',
+    'length of a round of load in orders and compare (default: 2), or of the writes in follow-log (default: 120)',
+    positiveSeconds,
+  )
   .option('--warm-up <s>', 'seconds of warm-up for each service in orders and compare (default: 20)', positiveSeconds)
   .option('--baseline <dir>', 'the built checkout that compare measures alongside this one', builtCheckout)
   .option('--only <list>', `what compare measures, some of: ${measureNames.join(',')}`, measureList)

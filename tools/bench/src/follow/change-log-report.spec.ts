@@ -1,0 +1,35 @@
+import { describe, expect, it } from '@jest/globals';
+import { barrierReport, logSizeReport } from './change-log-report.js';
+
+describe('logSizeReport', () => {
+  it.each([
+    { log: 'is trimmed', secondsHeld: 20, measured: '20 s', met: true },
+    { log: 'is never trimmed', secondsHeld: Infinity, measured: '60 s', met: false },
+  ])('reports $measured of writes for a log that $log', ({ secondsHeld, measured, met }) => {
+    const samples = Array.from({ length: 60 }, (_, offset) => ({
+      writes: 100 * (offset + 1),
+      rows: 100 * Math.min(offset + 1, secondsHeld),
+      bytes: 0,
+    }));
+
+    const { goals } = logSizeReport([{ name: 'log', samples }], '');
+
+    expect(goals).toMatchObject([{ measured, met }]);
+  });
+});
+
+describe('barrierReport', () => {
+  it('judges each scenario by the median of its ratios to the first one', () => {
+    const scenario = (name: string, values: readonly number[]) => ({
+      name,
+      rounds: values.map((micros) => ({ micros, calls: 1, misses: 0 })),
+    });
+
+    const { goals } = barrierReport([scenario('a', [1, 2, 4]), scenario('b', [9, 2, 4]), scenario('c', [3, 6, 4])], '');
+
+    expect(goals).toMatchObject([
+      { measured: '1.00 (1.00–9.00)', met: true },
+      { measured: '3.00 (1.00–3.00)', met: false },
+    ]);
+  });
+});

@@ -1,0 +1,36 @@
+import { startPostgres } from '@quorumkit/leader/testing';
+import pg from 'pg';
+import { startYardstick, type Yardstick } from '../yardstick.js';
+
+/** A PostgreSQL server for one measurement, with the clients and applications that use it. */
+export class PrivateDatabase {
+  private readonly cleanUps: (() => Promise<void>)[] = [];
+
+  private constructor(readonly url: string) {}
+
+  /** Starts a server, and stops it together with its clients and applications when `use` has settled. */
+  static async during<T>(use: (database: PrivateDatabase) => Promise<T>): Promise<T> {
+    const server = await startPostgres();
+    const database = new PrivateDatabase(server.url);
+    try {
+      return await use(database);
+    } finally {
+      for (const cleanUp of database.cleanUps.reverse()) await cleanUp();
+      await server.dispose();
+    }
+  }
+
+  async connect(): Promise<pg.Client> {
+    const client = new pg.Client(this.url);
+    await client.connect();
+    this.cleanUps.push(() => client.end());
+    return client;
+  }
+
+  /** @param script the name of a built file in this folder */
+  async startApplication(script: string, env: Record<string, string> = {}): Promise<Yardstick> {
+    const application = await startYardstick(`follow/${script}`, { ...env, DATABASE_URL: this.url });
+    this.cleanUps.push(application.stop);
+    return application;
+  }
+}

@@ -1,0 +1,42 @@
+import { execFile } from 'node:child_process';
+import { mkdtemp } from 'node:fs/promises';
+import { createRequire } from 'node:module';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+
+export const typeormVersion = '1.1.4';
+
+/** The part of TypeORM's API that the benchmark uses. Its own types are not available at build time. */
+export interface Typeorm {
+  readonly EntitySchema: new (options: object) => object;
+  readonly DataSource: new (options: object) => {
+    initialize(): Promise<unknown>;
+    getRepository(name: string): Repository;
+  };
+}
+
+export interface Repository {
+  find(options: object): Promise<object[]>;
+  update(id: number, values: object): Promise<unknown>;
+  createQueryBuilder(alias: string): QueryBuilder;
+}
+
+interface QueryBuilder {
+  leftJoinAndSelect(relation: string, alias: string): this;
+  orderBy(column: string, direction: 'ASC' | 'DESC'): this;
+  limit(count: number): this;
+  getMany(): Promise<object[]>;
+}
+
+/** Installs TypeORM into a scratch folder, so that `npm ci` of the repository does not have to. Returns the folder. */
+export async function installTypeorm(): Promise<string> {
+  const folder = await mkdtemp(join(tmpdir(), 'typeorm-'));
+  const flags = ['--prefix', folder, '--ignore-scripts', '--prefer-offline', '--no-audit', '--no-fund'];
+  await promisify(execFile)('npm', ['install', ...flags, `typeorm@${typeormVersion}`], { cwd: folder });
+  return folder;
+}
+
+export function loadTypeorm(folder: string): Typeorm {
+  return createRequire(join(folder, 'package.json'))('typeorm') as Typeorm;
+}
