@@ -82,7 +82,7 @@ function resolveRead(read: Read, load: FinishedLoad, catalog: Catalog, server: s
 }
 
 function ofOtherCode({ reason, because }: Doubt): Doubt {
-  return { reason, because: `${because} (the query was run by code that it waited for, such as a data loader)` };
+  return { reason, because: `${because} (other code ran that query, in the same request or in a shared data loader)` };
 }
 
 function ofAnyTable({ reason, because }: Doubt): Doubt {

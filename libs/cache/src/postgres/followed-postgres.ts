@@ -89,11 +89,12 @@ export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstra
 
   async track<T>(key: CacheKey, terms: TrackedTerms, load: () => Promise<T>): Promise<TrackedLoad<T>> {
     const { tracker, follower, settings } = this;
+    const { open } = tracker;
     const startedAt = this.tick();
     const isRoute = terms.request !== undefined;
     const request = terms.request && this.requests.get(terms.request);
     const isScopeUncertain = isRoute && (request === undefined || !tracker.current.isWithin(request));
-    const own = new ReadScope((request ?? tracker.open)?.since ?? startedAt, isRoute ? request : tracker.current);
+    const own = new ReadScope((request ?? open)?.since ?? startedAt, isRoute ? request : tracker.current);
     const scope = request ?? own;
     if (isScopeUncertain) scope.borrow(tracker.current);
     const isReported = follower.barrier.isUp && (isRoute || !this.isInWrite);
@@ -103,6 +104,8 @@ export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstra
     queueMicrotask(() => process.nextTick(() => (hasWaited = true)));
     const loaded = await tracker.run(own, load);
 
+    // The function may have used rows that its request had read already, for example through an ORM's identity map.
+    if (!isRoute && terms.tables === undefined && open !== undefined) own.borrow(open.outermost(tracker.background));
     const ignored = [...settings.ignoreTables, ...(terms.ignoreTables ?? [])];
     const { tables, doubt } = dependenciesOf(
       {

@@ -7,6 +7,7 @@ import type { Doubt } from './catalog.js';
 
 /** Routes are few. Beyond this, their names are made from data, and they share one report. */
 const routesMax = 1000;
+const warningsPerRouteMax = 5;
 const keysMax = 10_000;
 
 export interface RouteReport {
@@ -14,6 +15,7 @@ export interface RouteReport {
   /** Every table that one of its entries has depended on, with the number of entries that the table has invalidated. */
   readonly invalidations: Map<string, number>;
   readonly uncached: Map<Doubt['reason'], number>;
+  readonly logged: Set<string>;
 }
 
 interface LastLoad {
@@ -35,9 +37,12 @@ export class RouteReports {
       for (const table of tables) report.invalidations.set(table, report.invalidations.get(table) ?? 0);
       return report;
     }
-    const count = report.uncached.get(doubt.reason) ?? 0;
-    if (count === 0) this.logger.warn(`${route} is not cached, because ${doubt.because}`);
-    report.uncached.set(doubt.reason, count + 1);
+    const { uncached, logged } = report;
+    if (!logged.has(doubt.because) && logged.size < warningsPerRouteMax) {
+      logged.add(doubt.because);
+      this.logger.warn(`${route} is not cached, because ${doubt.because}`);
+    }
+    uncached.set(doubt.reason, (uncached.get(doubt.reason) ?? 0) + 1);
     return report;
   }
 
@@ -53,7 +58,7 @@ export class RouteReports {
   private reportOf(route: string): RouteReport {
     let report = this.routes.get(route);
     if (report === undefined)
-      this.routes.set(route, (report = { route, invalidations: new Map(), uncached: new Map() }));
+      this.routes.set(route, (report = { route, invalidations: new Map(), uncached: new Map(), logged: new Set() }));
     return report;
   }
 }

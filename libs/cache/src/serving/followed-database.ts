@@ -7,7 +7,7 @@ import type { CacheRuntime } from './cache-runtime.js';
 export interface DatabaseTerms {
   /**
    * Tables that the load reads where the cache cannot see it: through another driver than `pg`, or inside an SQL function.
-   * Tables that the cache does see still count.
+   * Tables that the cache does see still count. For `wrap`, this also replaces the tables that the rest of the request read.
    */
   readonly tables?: readonly string[] | undefined;
   /** Tables that the value does not depend on although the request accesses them, such as a session table. */

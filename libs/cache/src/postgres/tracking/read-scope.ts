@@ -43,6 +43,10 @@ export class ReadScope {
     return this.transactions.size > 0 || this.outer?.isInWrite === true;
   }
 
+  outermost(except: ReadScope): ReadScope {
+    return this.outer === undefined || this.outer === except ? this : this.outer.outermost(except);
+  }
+
   isWithin(scope: ReadScope): boolean {
     return this === scope || this.outer?.isWithin(scope) === true;
   }

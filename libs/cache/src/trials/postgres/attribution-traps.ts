@@ -50,7 +50,7 @@ export const attributionTraps: readonly Trap[] = [
       let write: string | undefined = `update users set name = 'Bo'`;
       const guard = async (request: Request): Promise<void> => {
         request.row = await bed.read(name);
-        if (write !== undefined) await bed.untracked(write);
+        if (write !== undefined) await bed.sql(write);
         write = undefined;
       };
       const me = async ({ row }: Request): Promise<unknown> => [row, await bed.read(name)];
@@ -106,7 +106,7 @@ export const attributionTraps: readonly Trap[] = [
     async run(bed) {
       const elsewhere = AsyncResource.bind((work: () => void) => work());
       const middleware = (request: Request, _: unknown, next: () => void): void =>
-        elsewhere(() => void bed.untracked(name).then((row) => ((request.row = row), next())));
+        elsewhere(() => void bed.sql(name).then((row) => ((request.row = row), next())));
       const me = async ({ row }: Request): Promise<unknown> => [row, await bed.read(price)];
       const instance = await bed.start({ prepare: (app) => app.use(middleware), routes: { me } });
       await expectFreshAfter(instance, 'me', () => bed.sql(`update users set name = 'Bo'`), ['Bo', 10]);
@@ -116,7 +116,7 @@ export const attributionTraps: readonly Trap[] = [
   {
     title: 'the handler reads through a driver that is not tracked',
     async run(bed) {
-      const instance = await bed.start({ guard: () => bed.read(name), routes: { price: () => bed.untracked(price) } });
+      const instance = await bed.start({ guard: () => bed.read(name), routes: { price: () => bed.sql(price) } });
       await expectFreshAfter(instance, 'price', () => bed.sql(setPrice), 11);
     },
     bugs: [
@@ -136,6 +136,18 @@ export const attributionTraps: readonly Trap[] = [
       await expectFreshAfter(instance, 'me', () => bed.sql(`update users set name = 'Bo'`), ['Bo', 10]);
     },
     bugs: [['serving/read-through.js', 'database.readEntry(served.entry, tick)', 'void 0']],
+  },
+  {
+    title: "wrap uses a row that its request has read before, as an ORM's identity map does",
+    async run(bed) {
+      const menu = async (): Promise<unknown> => {
+        const row = await bed.read(name);
+        return instance.cache.wrap('menus/1', async () => [row, await bed.read(price)]);
+      };
+      const instance = await bed.start({ routes: { menu } });
+      await expectFreshAfter(instance, 'menu', () => bed.sql(`update users set name = 'Bo'`), ['Bo', 10]);
+    },
+    bugs: [['postgres/followed-postgres.js', 'own.borrow(open.outermost(tracker.background))', ';']],
   },
   {
     title: 'wrap is called inside a transaction that has written',

@@ -122,7 +122,7 @@ export class TestBed {
     return Object.assign(new URL(server.url), { username: role, pathname: `/${this.database}` }).href;
   }
 
-  /** Runs SQL on a connection of its own, as `psql` would, and returns the first value. */
+  /** Runs SQL where the cache cannot track it, as `psql` or another driver would, and returns the first value. */
   sql(text: string, role = 'app'): Promise<unknown> {
     return runOnce(this.urlOf(role), text);
   }
@@ -130,13 +130,6 @@ export class TestBed {
   /** Runs a query through the application's pool, and returns the first value. */
   async read(text: string, pool: Pool | Client = this.pool): Promise<unknown> {
     return (await pool.query<unknown[]>({ text, rowMode: 'array' })).rows[0]?.[0];
-  }
-
-  /** Runs SQL in a way that the cache cannot see, as another driver would. */
-  async untracked(text: string): Promise<unknown> {
-    const client = Object.assign(new pg.Client({ connectionString: this.url }), { query: originalQuery });
-    await client.connect();
-    return this.read(text, client).finally(() => client.end());
   }
 
   async startStandby(): Promise<{ readonly url: string }> {
@@ -235,7 +228,7 @@ function clientOf(origin: string): Pick<Instance, 'get' | 'warm'> {
 }
 
 export async function runOnce(connectionString: string, text: string): Promise<unknown> {
-  const client = new pg.Client({ connectionString });
+  const client = Object.assign(new pg.Client({ connectionString }), { query: originalQuery });
   await client.connect();
   try {
     return [await client.query<unknown[]>({ text, rowMode: 'array' })].flat().at(-1)?.rows[0]?.[0];
