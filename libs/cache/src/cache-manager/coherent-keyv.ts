@@ -1,6 +1,6 @@
 import type { Keyv } from 'keyv';
 
-import { isCacheKey } from '../core/cache-key.js';
+import { isCacheKey, type CacheKey } from '../core/cache-key.js';
 import type { CoherentCache } from '../serving/coherent-cache.service.js';
 import { versioned } from '../serving/loaded.js';
 import { type CoherentKeyvOptions, CoherentKeyvStore } from './coherent-keyv-store.js';
@@ -39,7 +39,7 @@ function getLikeALoad(keyv: Keyv, cache: CoherentCache): Keyv['get'] {
   return (async (key: string, options?: { readonly raw?: boolean }) => {
     const found = await get(key, options);
     if (options?.raw !== true || found === undefined) return found;
-    const { version, groups } = cache.explain(key);
+    const { version, groups } = cache.explain(key as CacheKey);
     if (version === undefined) return undefined;
     const { value } = found as { readonly value: unknown };
     return { ...(found as object), value: versioned(value, version, groups.length === 0 ? {} : { groups }) };

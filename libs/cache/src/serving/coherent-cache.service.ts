@@ -183,8 +183,8 @@ export class CoherentCache {
   }
 
   /** Why a request for the key would be answered the way it would be, now, and what became of those before. Changes nothing. */
-  explain(key: string, minimum?: Version): CacheExplanation {
-    return explain(this.runtime, key as CacheKey, minimum);
+  explain(key: CacheKey, minimum?: Version): CacheExplanation {
+    return explain(this.runtime, key, minimum);
   }
 }
 

@@ -71,7 +71,7 @@ export const attributionTraps: readonly Trap[] = [
 
       await Promise.all(Object.entries(loads).map(([key, sql]) => cache.wrap(key, () => bed.read(sql, pool))));
 
-      const tables = Object.keys(loads).map((key) => cache.explain(key).database?.tables);
+      const tables = Object.keys(loads).map((key) => cache.explain(key as `${string}/1`).database?.tables);
       deepStrictEqual(tables, [['public.users'], ['public.toys'], ['public.sessions']]);
     },
     bugs: [
