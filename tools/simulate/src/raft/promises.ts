@@ -16,7 +16,8 @@ export const raftPromises = {
   'One Response': 'a request gets one response',
   'Acknowledged Once': 'an acknowledged command takes effect once',
   Linearizability: 'what clients saw fits one order of their operations',
-  Liveness: 'when the faults have ended, every operation finishes and all replicas catch up',
+  Liveness:
+    'when the faults have ended, every operation finishes and all replicas catch up; a majority commits while the rest stays down',
   'Stable Leader': 'a leader that works is not deposed in vain',
   'Making Way': 'leadership passes promptly, and to a replica that is fit for it',
   Bounds: 'memory and messages stay within their limits',

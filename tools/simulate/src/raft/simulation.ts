@@ -12,9 +12,14 @@ import { recordCluster, type RecordedCluster } from '../recording/record-cluster
 
 const noCounts = { virtualMs: 0, messages: 0, committed: 0, operations: 0, unknown: 0, reads: 0, longestRecoveryMs: 0 };
 
+/** By the seed modulo 8, so that half of the schedules end with a minority that stays down or partitioned. */
+const outages = (['kill', 'partition'] as const).flatMap((fault) =>
+  [true, false].map((includesLeader) => ({ outage: { fault, includesLeader } })),
+);
+
 export const simulation: Simulation<SchedulePlan> = {
   workers: 2,
-  draw: (seed) => drawPlan(seed),
+  draw: (seed) => ({ ...drawPlan(seed), ...outages[seed % 8] }),
   run(plan, { record = false, recorder } = {}) {
     const watch = recorder && ((cluster: RecordedCluster) => recordCluster(cluster, recorder));
     const { report, failure, sequence } = runPlan(plan, undefined, { record, watch });
@@ -37,7 +42,14 @@ export const simulation: Simulation<SchedulePlan> = {
     };
   },
   shrink: (plan) => shrinkPlan(plan, (candidate) => runPlan(candidate)).plan,
-  describe: ({ faults }) => faults.map(describeFault),
+  describe: ({ faults, outage }) => [
+    ...faults.map(describeFault),
+    ...(outage
+      ? [
+          `after the recovery, a lasting ${outage.fault} of a minority ${outage.includesLeader ? 'with' : 'without'} the leader`,
+        ]
+      : []),
+  ],
   scenarios: scenarios.map(({ name, run }) => ({ name, run: () => breachIn(run) })),
   format: {
     verdict({ totals: { schedules, repeated, ...counts }, failures, ...times }, { json }) {

@@ -19,6 +19,11 @@ export interface SchedulePlan {
   readonly recoveryMs: number;
   /** In the order of their times. */
   readonly faults: readonly TimedFault[];
+  /**
+   * After the recovery, the largest minority of the voters fails for good, with or without the leader. The others must
+   * commit a command within `recoveryMs`. Absent: no such failure.
+   */
+  readonly outage?: { readonly fault: 'kill' | 'partition'; readonly includesLeader: boolean };
 }
 
 export interface GroupPlan {

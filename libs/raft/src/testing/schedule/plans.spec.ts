@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+import type { SimulatedCluster } from '../simulated-cluster.js';
 import { drawPlan } from './draw-plan.js';
 import type { FaultKind, TimedFault } from './fault.js';
 import type { SchedulePlan } from './plan.js';
@@ -71,5 +72,26 @@ describe('shrinking', () => {
 
   it('refuses a plan that does not fail', () => {
     expect(() => shrinkPlan(drawPlan(1, { faultsMs: 100 }), runPlan)).toThrow(/does not fail/);
+  });
+});
+
+describe('a plan with a lasting outage', () => {
+  const group = { ...drawPlan(1).group, priorities: [3, 2, 1], spares: 0 };
+  const plan: SchedulePlan = { ...drawPlan(1), group, faults: [], faultsMs: 500 };
+  const outages = (['kill', 'partition'] as const).flatMap((fault) =>
+    [true, false].map((includesLeader) => ({ fault, includesLeader })),
+  );
+
+  /** Makes the group need every replica: no entry is delivered while one is down or partitioned. */
+  const needEverybody = ({ network, replicas }: SimulatedCluster) => {
+    const isAnyLost = () =>
+      replicas.some((one) => !one.isUp || replicas.some((other) => network.isCut(one.id, other.id)));
+    network.dropIf = ({ message }) => message.kind === 'appendRequest' && isAnyLost();
+  };
+
+  it.each(outages)('requires progress after %j', (outage) => {
+    const failures = [runPlan({ ...plan, outage }), runPlan({ ...plan, outage }, undefined, { watch: needEverybody })];
+
+    expect(failures.map(({ failure }) => failure?.property)).toEqual([undefined, 'Liveness']);
   });
 });

@@ -6,12 +6,12 @@ import { LeaderLease } from '../checkers/leader-lease.js';
 import { checkLinearizable } from '../linearizability/check-linearizable.js';
 import { SimulatedCluster } from '../simulated-cluster.js';
 import type { StartCore } from '../simulated-core.js';
-import type { Observation } from '../simulated-replica.js';
+import type { Observation, SimulatedReplica } from '../simulated-replica.js';
 import { countedLogs } from '../workload/counted-logs.js';
 import { FrontDoor } from '../workload/front-door.js';
 import { History } from '../workload/history.js';
 import { SessionMachine } from '../workload/session-machine.js';
-import { SimulatedClient } from '../workload/simulated-client.js';
+import { SimulatedClient, type ClientHabits } from '../workload/simulated-client.js';
 import type { OperationInput, Workload } from '../workload/workload.js';
 import type { Fault } from './fault.js';
 import { FaultInjector } from './inject-fault.js';
@@ -57,6 +57,7 @@ class PlanRun {
   private readonly clients: readonly SimulatedClient[];
   private readonly recorder: SequenceRecorder | undefined;
   private readonly events: Partial<Record<TraceEvent['kind'], number>> = {};
+  private readonly newClient: (id: number, habits: ClientHabits) => SimulatedClient;
   private recoveryMs = 0;
 
   constructor(
@@ -85,10 +86,11 @@ class PlanRun {
     this.injector = new FaultInjector(cluster, group.network);
     this.injector.schedule(plan.faults);
     const door = new FrontDoor(cluster, plan.clients.gatherMs);
-    this.clients = Array.from({ length: plan.clients.count }, (_unused, offset) => {
-      const around = { cluster, door, history: this.history, workload, habits: plan.clients, prng: source.fork() };
-      return new SimulatedClient(offset + 1, around);
-    });
+    this.newClient = (id, habits) =>
+      new SimulatedClient(id, { cluster, door, history: this.history, workload, habits, prng: source.fork() });
+    this.clients = Array.from({ length: plan.clients.count }, (_unused, offset) =>
+      this.newClient(offset + 1, plan.clients),
+    );
   }
 
   execute(): void {
@@ -108,6 +110,7 @@ class PlanRun {
     );
     this.compareReplicas();
     this.checkHistory();
+    if (plan.outage !== undefined) this.outlast(plan.outage);
   }
 
   failureOf(thrown: unknown): ScheduleFailure {
@@ -162,6 +165,30 @@ class PlanRun {
     this.recoveryMs += clock.now - start;
   }
 
+  /** A group that needs every replica recovers from any fault that ends, so one fault must not end. */
+  private outlast({ fault, includesLeader }: NonNullable<SchedulePlan['outage']>): void {
+    const { cluster, history, plan } = this;
+    this.await('a leader has committed its whole log', () => {
+      const status = cluster.leader?.status;
+      return status !== undefined && status.committedInTerm && status.commitIndex === status.lastLogIndex;
+    });
+    const { id: leader, members } = (cluster.leader as SimulatedReplica).status;
+    const followers = members.filter(({ id, kind }) => kind === 'voter' && id !== leader).map(({ id }) => id);
+    const lost = (includesLeader ? [leader, ...followers] : followers).slice(0, Math.floor(followers.length / 2));
+    if (lost.length === 0) return;
+    const others = cluster.replicas.map(({ id }) => id).filter((id) => !lost.includes(id));
+    this.recorder?.note(`a lasting ${fault} of ${lost.join(', ')}`);
+    if (fault === 'kill') for (const id of lost) cluster.kill(id);
+    else cluster.network.partition(lost, others);
+    const before = history.operations.length;
+    this.newClient(plan.clients.count + 1, { ...plan.clients, loyalty: 0, giveUp: 0, answerLoss: 0 });
+    this.await(`a command commits without ${lost.join(', ')}`, () =>
+      history.operations
+        .slice(before)
+        .some(({ input, returned }) => input.kind === 'command' && returned !== undefined),
+    );
+  }
+
   private compareReplicas(): void {
     const { digest } = this.cluster.committed;
     for (const replica of this.cluster.members) {
@@ -208,7 +235,8 @@ const againstLeases: ReadonlySet<Fault['kind']> = new Set<Fault['kind']>([
 ]);
 
 /** Nothing in it makes another leader while one has a lease. */
-function leasesHold({ group, faults }: SchedulePlan): boolean {
+function leasesHold({ group, faults, outage }: SchedulePlan): boolean {
+  if (outage?.fault === 'kill') return false;
   const { priorityTakeoverStableMs, storageStallMs, slowFsyncMs = 0 } = group.raft;
   if (priorityTakeoverStableMs !== 0 || storageStallMs !== 0 || slowFsyncMs !== 0) return false;
   return faults.every(({ fault }) => !againstLeases.has(fault.kind));
