@@ -152,7 +152,7 @@ export const campaigns: readonly Campaign[] = [
     name: 'own-raft',
     sentence: 'Your own Raft in TypeScript; the verdict names the rule that broke.',
     world: 'virtual',
-    faults: 'those of `raft` that figure 2 of the paper has to survive',
+    faults: 'directed scenarios for figure 2 of the paper, and the faults of `raft` that it has to survive',
     shoppers: 'those of `raft`, without reads',
     promises: ownRaftPromises,
     mutants: [],

@@ -22,7 +22,8 @@ describe('the exercise', () => {
     const { exitCode, output } = await judge([], '--record', file);
 
     const { recording, problems } = readRecording(readFileSync(file, 'utf8'));
-    expect(output).toContain(/```text\n([^]*?)```/.exec(manual)?.[1]);
+    for (const part of /```text\n([^]*?)```/.exec(manual)?.[1]?.split('…\n') ?? ['none'])
+      expect(output).toContain(part);
     expect([exitCode, problems]).toEqual([1, []]);
     expect(recording?.events.map(({ kind }) => kind)).toEqual(
       expect.arrayContaining(['message', 'vote', 'role', 'entries', 'commit', 'broken']),
@@ -30,9 +31,11 @@ describe('the exercise', () => {
   });
 
   it.each([1, 2])('names the next rule after %i of its mends', async (done) => {
-    const { output } = await judge(mends.slice(0, done), '--stage', 'replication', '--schedules', '20');
+    const directed = await judge(mends.slice(0, done), '--stage', 'scenarios');
+    const random = await judge(mends.slice(0, done), '--stage', 'replication', '--schedules', '20');
 
-    expect(output).toContain(`Your Raft broke "${steps[done]?.promise}"`);
+    for (const { output } of [directed, random]) expect(output).toContain(`Your Raft broke "${steps[done]?.promise}"`);
+    for (const { output } of [directed, random]) expect(output).toMatch(/r\d → r\d: \w+ \{ term: \d+, \w+: /);
   });
 
   it('ends with a Raft that keeps every promise, also when it is spread over files', async () => {
@@ -46,6 +49,39 @@ describe('the exercise', () => {
 
     expect(output).toContain('Your Raft kept every promise.');
     expect(exitCode).toBe(0);
+  });
+});
+
+describe('the results for a teacher', () => {
+  it('have a score and each scenario, as JSON and as JUnit XML in which a thrown text stays text', async () => {
+    const file = join(folder, 'results.xml');
+    const thrower: Change = [
+      'if (voteGranted) {',
+      `if (!voteGranted) throw new Error('</failure>\\0 & "'); if (voteGranted) {`,
+    ];
+
+    const { output, exitCode } = await judge([...mends, thrower], '--stage', 'scenarios', '--json', '--junit', file);
+
+    const { score, scenarios, mostSpecific } = JSON.parse(output);
+    const passed = scenarios.filter(({ result }: { result: string }) => result === 'passed').length;
+    const xml = readFileSync(file, 'utf8');
+    expect([exitCode, score, mostSpecific.scenario]).toEqual([
+      1,
+      { passed, total: scenarios.length },
+      'one-vote-per-term',
+    ]);
+    expect([xml.split('<testcase ').length - 1, xml.split('</failure>').length - 1]).toEqual([
+      score.total,
+      score.total - passed,
+    ]);
+    expect(xml).toContain('&#60;/failure&#62;  &#38; &#34;');
+  });
+
+  it('have the same total for a file that does not load', async () => {
+    const { output } = await judge([['class Server', 'const = 1; class Server']], '--json');
+
+    expect(JSON.parse(output)).toMatchObject({ score: { passed: 0, total: 52 }, mostSpecific: { promise: 'Loads' } });
+    expect(manual).toContain('of 52');
   });
 });
 

@@ -1,25 +1,28 @@
-import { statSync } from 'node:fs';
+import { statSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { describeFault } from '@quorumkit/raft/testing';
 import { Option, type Command } from 'commander';
 import { positiveNumber, seedNumber, wholeNumberFrom } from '../command-line/numbers.js';
 import { UsageError } from '../command-line/usage-error.js';
-import { timeOf, wordsOf } from '../recording/event-lines.js';
 import {
   deliverRecording,
   wantsRecording,
   withRecordingOptions,
   type RecordingOptions,
 } from '../recording/recording-options.js';
-import { ownRaftPromises } from './promises.js';
+import { mostSpecific, type Place } from './findings.js';
+import { gradesOf, junitXml, scoreOf } from './grades.js';
+import { findingText, scenarioLine, stageLine } from './report-text.js';
+import { runScenarios } from './run-scenarios.js';
 import { explain, runStage, type StageVerdict } from './run-stage.js';
-import type { JobResult } from './sandbox/run-job.js';
 import { Sandbox } from './sandbox/sandbox.js';
-import { stages, type Stage } from './stages.js';
-import { breachText, commandLine, section } from './verdict-text.js';
+import { scenarios } from './scenarios/all-scenarios.js';
+import { drawStage, stages, type Stage } from './stages.js';
+import { commandLine } from './verdict-text.js';
 
 interface Options extends RecordingOptions {
-  readonly stage?: Stage;
+  readonly stage?: Stage | 'scenarios';
+  readonly scenario?: string;
+  readonly junit?: string;
   readonly schedules: number;
   readonly seed: number;
   readonly minutes: number;
@@ -28,58 +31,111 @@ interface Options extends RecordingOptions {
   readonly json?: true;
 }
 
-const stepsShown = 12;
 /** Without faults, schedules differ in little but the size of the group. */
 const calmSchedulesMax = 20;
 
 export function define(command: Command): void {
   withRecordingOptions(command)
     .argument('<file>', 'a TypeScript or JavaScript file that exports createNode (docs/your-own-raft.md)')
-    .addOption(new Option('--stage <name>', 'run only this stage').choices(Object.keys(stages)))
+    .addOption(new Option('--stage <name>', 'run only this stage').choices(['scenarios', ...Object.keys(stages)]))
+    .addOption(new Option('--scenario <name>', 'run only this scenario').conflicts('stage'))
     .option('--schedules <n>', 'how many schedules a stage runs', wholeNumberFrom(1, 1_000_000), 200)
     .option('--seed <n>', 'seed of the first schedule', seedNumber, 1)
     .option('--minutes <n>', 'begin no further schedule of a stage after this time', positiveNumber, 5)
     .option('--hang-seconds <n>', 'how long one call into your code may take', positiveNumber, 3)
     .option('--memory-mb <n>', 'memory of the process that runs all nodes', wholeNumberFrom(256, 65_536), 768)
     .option('--json', 'print the verdict as one line of JSON')
+    .option('--junit <file>', 'also write the results as JUnit XML')
     .action(run);
 }
 
 async function run(typed: string, options: Options): Promise<void> {
-  // npm runs scripts in the root of the repository, wherever they were typed.
-  const file = resolve(process.env['INIT_CWD'] ?? '', typed);
+  const file = typedPath(typed);
   if (!statSync(file, { throwIfNoEntry: false })?.isFile()) {
     throw new UsageError(
       `There is no file ${file}. Nothing was run. To begin, copy tools/simulate/src/own-raft/starter.`,
     );
   }
+  const chosen = choose(options);
   const sandbox = new Sandbox({ file, hangSeconds: options.hangSeconds, memoryMb: options.memoryMb });
-  const verdicts = await runStages(sandbox, options);
-  const failed = verdicts.find(({ failures }) => failures.length > 0);
-  const failure = failed?.failures[0];
-  const stage = failed?.stage ?? options.stage ?? 'replication';
-  const seed = failure?.seed ?? options.seed;
-  const isShown = wantsRecording(options) || (failure !== undefined && !options.json);
-  const explained = isShown ? await explain(sandbox, stage, seed) : undefined;
+  const directed = await runScenarios(sandbox, chosen.scenarios);
+  if (!options.json) for (const verdict of directed) console.log(scenarioLine(verdict));
+  const random = directed[0]?.promise === 'Loads' ? [] : await runStages(sandbox, chosen.stages, options);
+  const finding = mostSpecific(directed, random);
+  const shown: Place =
+    finding ??
+    (options.scenario
+      ? { scenario: options.scenario }
+      : { stage: chosen.stages.at(-1) ?? 'replication', seed: options.seed });
+  const job =
+    'scenario' in shown
+      ? { scenario: shown.scenario }
+      : { stage: shown.stage, plan: drawStage(shown.stage, shown.seed) };
+  const isShown = wantsRecording(options) || (finding !== undefined && !options.json);
+  const explained = isShown ? await explain(sandbox, job) : undefined;
   sandbox.close();
 
-  const again = commandLine(['own-raft', typed, '--stage', stage, '--seed', seed, '--schedules', 1]);
-  process.exitCode = failure === undefined ? 0 : 1;
-  if (options.json) console.log(JSON.stringify({ passed: failure === undefined, stages: verdicts }));
-  else if (failure === undefined) console.log('\nYour Raft kept every promise.');
+  const selection =
+    'scenario' in shown
+      ? ['--scenario', shown.scenario]
+      : ['--stage', shown.stage, '--seed', shown.seed, '--schedules', 1];
+  const again = commandLine(['own-raft', typed, ...selection]);
+  const grades = gradesOf(directed, chosen.stages, random);
+  const score = scoreOf(grades);
+  process.exitCode = finding === undefined ? 0 : 1;
+  if (options.json)
+    console.log(
+      JSON.stringify({
+        passed: finding === undefined,
+        score,
+        mostSpecific: finding,
+        scenarios: directed,
+        stages: random,
+      }),
+    );
   else {
-    const same = explained?.breach?.promise === failure.promise ? explained : undefined;
-    console.log(breachText('Your Raft', { ...failure, ...same?.breach }, ownRaftPromises));
-    if (same !== undefined && failure.promise !== 'Loads') console.log(`${story(same)}\nWatch it: ${again} --watch`);
+    console.log(`\nScore: ${score.passed} of ${score.total}`);
+    console.log(finding === undefined ? 'Your Raft kept every promise.' : findingText(finding, explained, again));
   }
+  if (options.junit !== undefined) writeReport(typedPath(options.junit), junitXml(grades));
   if (!wantsRecording(options)) return;
   if (explained?.recording === undefined) console.error('There is no recording: it was lost with the process.');
   else await deliverRecording({ ...explained.recording, command: again }, options);
 }
 
-async function runStages(sandbox: Sandbox, options: Options): Promise<StageVerdict[]> {
+/** npm runs scripts in the root of the repository, wherever they were typed. */
+function typedPath(typed: string): string {
+  return resolve(process.env['INIT_CWD'] ?? '', typed);
+}
+
+function choose({ stage, scenario }: Options): {
+  readonly scenarios: typeof scenarios;
+  readonly stages: readonly Stage[];
+} {
+  if (stage === 'scenarios') return { scenarios, stages: [] };
+  if (stage !== undefined) return { scenarios: [], stages: [stage] };
+  if (scenario === undefined) return { scenarios, stages: Object.keys(stages) as Stage[] };
+  const named = scenarios.filter(({ name }) => name === scenario);
+  if (named.length > 0) return { scenarios: named, stages: [] };
+  const names = scenarios.map(({ name }) => name).join(', ');
+  throw new UsageError(
+    `There is no scenario ${JSON.stringify(scenario)}. Nothing was run. The scenarios are: ${names}.`,
+  );
+}
+
+function writeReport(file: string, text: string): void {
+  try {
+    writeFileSync(file, text);
+  } catch (error) {
+    throw new UsageError(
+      `The tests ran, but the report was not written (${String(error)}). Give --junit another file.`,
+    );
+  }
+}
+
+async function runStages(sandbox: Sandbox, chosen: readonly Stage[], options: Options): Promise<StageVerdict[]> {
   const verdicts = [];
-  for (const stage of options.stage === undefined ? (Object.keys(stages) as Stage[]) : [options.stage]) {
+  for (const stage of chosen) {
     const schedules = stage === 'calm' ? Math.min(options.schedules, calmSchedulesMax) : options.schedules;
     const endAt = performance.now() + options.minutes * 60_000;
     const verdict = await runStage(sandbox, stage, { seed: options.seed, schedules, endAt });
@@ -88,27 +144,4 @@ async function runStages(sandbox: Sandbox, options: Options): Promise<StageVerdi
     if (verdict.failures[0]?.promise === 'Loads') break;
   }
   return verdicts;
-}
-
-function stageLine({ stage, schedules, failures, cutShort }: StageVerdict): string {
-  const promises = [...new Set(failures.map(({ promise }) => promise))].join(', ');
-  const all = schedules === 1 ? '1 schedule' : `${schedules} schedules`;
-  const result =
-    failures.length === 0 ? `passed  ${all}: ${stages[stage]}` : `FAILED  ${failures.length} of ${all}: ${promises}`;
-  return `${stage.padEnd(13)}${result}${cutShort === undefined ? '' : ` (stopped: ${cutShort})`}`;
-}
-
-function story({ plan, recording, printed }: JobResult): string {
-  const steps = (recording?.events ?? []).filter(({ kind }) => !['broken', 'end', 'note'].includes(kind));
-  return [
-    section(
-      `Faults that it takes, in a group of ${plan.group.priorities.length}`,
-      plan.faults.length === 0 ? ['none'] : plan.faults.map(describeFault),
-    ),
-    section(
-      'The last steps',
-      steps.slice(-stepsShown).map((event) => `${timeOf(event)}  ${wordsOf(event)}`),
-    ),
-    section('The last output', printed),
-  ].join('');
 }

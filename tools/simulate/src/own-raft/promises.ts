@@ -24,6 +24,22 @@ export const ownRaftPromises = {
   'Committed Once': 'A proposed command is appended once.',
   'Acknowledged Once': 'A command that a client saw succeed is in the committed log.',
   Linearizability: 'The answers to clients fit one order of their operations (§8).',
+  'Election Timeout': 'A follower or candidate whose election timeout elapses starts a new election (§5.2).',
+  'Random Timeouts': 'Each election timeout is picked at random, so that split votes do not repeat (§5.2).',
+  'Timer Resets':
+    'The election timer is reset by AppendEntries from the current leader, by granting a vote and by starting an election, and by nothing else (figure 2).',
+  'Votes Are Granted':
+    'A node that has not voted in the term votes for a candidate whose log is at least as up to date as its own (figure 2).',
+  'Candidate Steps Down': 'A candidate that receives AppendEntries of its term becomes a follower (§5.2).',
+  'Accurate Messages': "The terms, indexes and entries in a message are those of its sender's state (figure 2).",
+  'Followers Catch Up':
+    "A leader lowers nextIndex after a rejection, and sends entries until the follower's log equals its own (§5.3).",
+  'Commits Advance':
+    'A leader commits an entry of its term once a majority has it, and sends that index as leaderCommit (§5.3).',
+  'State Survives Restarts': 'currentTerm, votedFor and the log are saved, and are read back at the start (figure 2).',
+  'Progress With a Majority':
+    'A majority that can communicate elects a leader and commits commands without the other nodes (§2).',
+  'Scenario Setup': 'The steps that lead up to a scenario work: elections, votes and replication without faults.',
   Liveness:
     'After the faults a leader is elected, commands commit, and every follower catches up; also in a group of one (§5.2, §5.3).',
   Loads: 'The file compiles and exports createNode.',

@@ -1,4 +1,5 @@
 import type { FailedSeed } from '../campaign/campaign.js';
+import { isConsequence } from './findings.js';
 import type { Job, JobResult } from './sandbox/run-job.js';
 import type { Sandbox } from './sandbox/sandbox.js';
 import { drawStage, type Stage } from './stages.js';
@@ -14,6 +15,8 @@ export interface StageVerdict {
 }
 
 const failuresMax = 10;
+/** Failures that name no rule count for less, because a later seed may name one. */
+const consequencesMax = 20;
 /** Each costs seconds. */
 const sandboxesLostMax = 2;
 
@@ -40,20 +43,21 @@ export async function runStage(
     const end = (cutShort?: string): StageVerdict => ({ stage, schedules, committed, failures, cutShort });
     if (schedules === wanted) return end();
     if (failures.at(-1)?.promise === 'Loads') return end('the file does not load');
-    if (failures.length >= failuresMax || sandboxesLost >= sandboxesLostMax) return end('enough failures');
+    const limit = failures.every(({ promise }) => isConsequence(promise)) ? consequencesMax : failuresMax;
+    if (failures.length >= limit || sandboxesLost >= sandboxesLostMax) return end('enough failures');
     if (performance.now() >= endAt) return end('the time is up');
   }
 }
 
-/** Runs one schedule again and records it; if it fails, with as few faults as break the same promise. */
-export async function explain(sandbox: Sandbox, stage: Stage, seed: number): Promise<JobResult | undefined> {
-  const job: Job = { stage, plan: drawStage(stage, seed), record: true };
+/** Runs a job again and records it. A schedule that fails is reduced to as few faults as break the same rule. */
+export async function explain(sandbox: Sandbox, given: Job): Promise<JobResult | undefined> {
+  const job: Job = { ...given, record: true };
   const whole = await sandbox.run(job);
   if ('call' in whole) {
     const before = whole.call === 0 ? whole : await sandbox.run({ ...job, stopAt: whole });
     return 'call' in before ? undefined : before;
   }
-  if (whole.breach === undefined || job.plan.faults.length === 0) return whole;
+  if (whole.breach === undefined || 'scenario' in job || job.plan.faults.length === 0) return whole;
   const shrunk = await sandbox.run({ ...job, shrink: true });
   return 'call' in shrunk ? whole : shrunk;
 }

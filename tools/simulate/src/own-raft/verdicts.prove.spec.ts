@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from '@jest/globals';
 import type { Breach } from '../campaign/campaign.js';
+import { correctVariants } from '../testing/correct-rafts.js';
 import { mends, starterWith, type Change } from '../testing/exercise.js';
 import type { OwnRaftPromise } from './promises.js';
 import { runJob } from './sandbox/run-job.js';
@@ -60,6 +61,14 @@ describe('the verdict on a typical mistake', () => {
     expect(firstBreach([[find, replace]], stage)).toMatchObject({ promise, detail: expect.stringMatching(/\d/) });
   });
 
+  it('shows where a node that never lowers nextIndex stops making progress', () => {
+    const breach = firstBreach([['follower.nextIndex =', 'if (reply.success) follower.nextIndex =']], 'replication');
+
+    expect(breach?.detail).toMatch(
+      /changed since \d+ ms[^]*stopped at replication[^]*prevLogIndex: \d+[^]*success: false/,
+    );
+  });
+
   // prettier-ignore
   it.each<[OwnRaftPromise, RegExp, Change]>([
     ['Loads', /raft\.ts does not compile:[^]*const = 1/, inTick('const = 1;')],
@@ -79,30 +88,7 @@ describe('the verdict on a typical mistake', () => {
 });
 
 describe('a Raft that is right passes', () => {
-  // prettier-ignore
-  it.each<[string, Change[]]>([
-    ['follows figure 2 word for word', [
-      ['follower.nextIndex = Math.max(follower.matchIndex, reply.matchIndex) + 1', 'follower.nextIndex = reply.success ? follower.matchIndex + 1 : Math.max(1, follower.nextIndex - 1)'],
-      ['this.commitIndex = Math.max(this.commitIndex, Math.min(request.leaderCommit, index))', 'if (request.leaderCommit > this.commitIndex) this.commitIndex = Math.min(request.leaderCommit, index)'],
-      ['entriesPerMessageMax = 32', 'entriesPerMessageMax = Infinity'],
-    ]],
-    ['sends again at once while a follower is behind', [
-      ['replicate(): void {\n', 'replicate(only?: string): void { if (!only)'],
-      ['const prevLogIndex', 'if (only && peer !== only) continue; const prevLogIndex'],
-      ['follower.nextIndex = Math.max(follower.matchIndex, reply.matchIndex) + 1;', 'follower.nextIndex = reply.success ? follower.matchIndex + 1 : Math.max(1, follower.nextIndex - 1); if (follower.nextIndex <= this.log.length) this.replicate(peer);'],
-      ['entriesPerMessageMax = 32', 'entriesPerMessageMax = Infinity'],
-    ]],
-    ['begins a term with a no-op, and sends before its own save', [
-      ['matchIndex: 0 }]));', 'matchIndex: 0 }])); this.propose(null);'],
-      ['this.save();\n    this.replicate();', 'this.replicate(); this.save();'],
-    ]],
-    ['uses variables of its module, Date and Math.random', [
-      ['class Server', 'let electionAt = 0; class Server'],
-      ['now >= this.electionAt', 'Date.now() >= electionAt'],
-      ['this.electionAt = this.host.now()', 'electionAt = new Date().getTime()'],
-      ['this.host.random()', 'Math.random()'],
-    ]],
-  ])('when it %s', (_habit, changes) => {
+  it.each(Object.entries(correctVariants))('when it %s', (_habit, changes) => {
     expect(firstBreach(changes, 'replication', 10)).toBeUndefined();
   });
 });

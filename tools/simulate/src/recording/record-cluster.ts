@@ -9,7 +9,11 @@ export type RecordedCluster = Pick<SimulatedCluster, 'clock' | 'network' | 'repl
 const entriesSeen = 256;
 
 /** Records a simulated group whose replicas have been started. */
-export function recordCluster({ clock, network, replicas, listeners }: RecordedCluster, recorder: Recorder): void {
+export function recordCluster(
+  { clock, network, replicas, listeners }: RecordedCluster,
+  recorder: Recorder,
+  wordsOf: typeof raftWords = raftWords,
+): void {
   const names = replicas.map(({ id }) => id);
   recorder.now = () => clock.now;
   recorder.declare('replica', names);
@@ -25,7 +29,7 @@ export function recordCluster({ clock, network, replicas, listeners }: RecordedC
   const { onSend, rewrite } = network;
   network.onSend = (envelope) => {
     onSend(envelope);
-    underWay.set(envelope, recorder.send(envelope.from, envelope.to, raftWords(envelope.message)));
+    underWay.set(envelope, recorder.send(envelope.from, envelope.to, wordsOf(envelope.message)));
   };
   network.rewrite = (envelope) => {
     if (replicas.some(({ id, isUp }) => id === envelope.to && isUp)) underWay.get(envelope)?.();

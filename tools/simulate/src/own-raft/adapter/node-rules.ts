@@ -1,5 +1,6 @@
 import { broken } from '../broken.js';
 import type { AppendEntries, Message, RaftNode } from '../starter/raft-node.js';
+import { checkAccurate } from './request-rules.js';
 
 /**
  * Rules of figure 2 that one process can break alone. The library's checkers would find the damage later, on another
@@ -18,6 +19,8 @@ export class NodeRules {
   private request: Message | undefined;
   private accepted: AppendEntries | undefined;
   private termAtPrevious = 0;
+  /** What the running call has sent. */
+  private readonly sent: Message[] = [];
 
   constructor(
     private readonly id: string,
@@ -40,6 +43,7 @@ export class NodeRules {
 
   sending(reply: Message): void {
     const { id, request } = this;
+    this.sent.push(reply.type === 'AppendEntries' ? { ...reply, entries: [...reply.entries] } : { ...reply });
     const isYes =
       reply.type === 'RequestVoteReply' ? reply.voteGranted : reply.type === 'AppendEntriesReply' && reply.success;
     if (!isYes || request === undefined || reply.type !== `${request.type}Reply`) return;
@@ -63,8 +67,10 @@ export class NodeRules {
   }
 
   /** After every call. */
-  returned({ role, currentTerm, log, commitIndex }: RaftNode): void {
+  returned(node: RaftNode): void {
+    const { role, currentTerm, log, commitIndex } = node;
     const { id, confirmed } = this;
+    for (const message of this.sent.splice(0)) checkAccurate(id, message, node);
     this.checkTaken(log);
     this.request = this.accepted = undefined;
     const hasAdvanced = commitIndex > this.commitIndex;

@@ -52,6 +52,15 @@ export function checkState(id: string, state: PersistentState): void {
   check(`the state that ${id} saves`, state, { currentTerm: count, votedFor: 'a string or null', log: 'an array' });
 }
 
+export function checkProposed(id: string, { log }: RaftNode, wanted: LogEntry): void {
+  const last = log.at(-1);
+  if (last?.command === wanted.command && last.term === wanted.term) return;
+  broken(
+    'Interface',
+    `after propose('${wanted.command}') the log of ${id} must end with ${shown(wanted)}, not ${shown(last)}`,
+  );
+}
+
 export function checkEntry(id: string, index: number, entry: LogEntry | undefined): asserts entry is LogEntry {
   check(`entry ${index} of ${id} (log[${index - 1}])`, entry, {
     term: 'a whole number from 1',

@@ -23,7 +23,7 @@ import { Prng, type SimulatedCore } from '@quorumkit/raft/testing';
 import { broken } from '../broken.js';
 import type { Host, LogEntry, Message, PersistentState, RaftNode } from '../starter/raft-node.js';
 import { NodeRules } from './node-rules.js';
-import { checkMessage, checkNode, checkState, shown } from './shapes.js';
+import { checkMessage, checkNode, checkProposed, checkState, shown } from './shapes.js';
 import type { Translation } from './translation.js';
 
 /** A student's code, as one run of a schedule sees it. */
@@ -117,7 +117,7 @@ export class StudentCore implements SimulatedCore {
   }
 
   /** Made by the first step, so that a start that fails is a failure of the schedule like any other. */
-  private get node(): RaftNode {
+  get node(): RaftNode {
     return (this.started ??= this.start());
   }
 
@@ -178,13 +178,7 @@ export class StudentCore implements SimulatedCore {
       () => `propose('${command}')`,
       () => node.propose(command),
     );
-    const last = node.log.at(-1);
-    if (last?.command !== command || last.term !== term) {
-      broken(
-        'Interface',
-        `after propose('${command}') the log of ${this.options.id} must end with ${shown({ term, command })}, not ${shown(last)}`,
-      );
-    }
+    checkProposed(this.options.id, node, { term, command });
     this.accepted.push({ id, term, index: toLogIndex(node.log.length) });
   }
 

@@ -44,7 +44,11 @@ export class Translation {
   }
 
   fromCoreMessage(message: CoreMessage): Message {
-    return JSON.parse(this.originals.get(message) ?? '') as Message;
+    return JSON.parse(this.jsonOf(message)) as Message;
+  }
+
+  jsonOf(message: CoreMessage): string {
+    return this.originals.get(message) ?? '';
   }
 
   private translate(from: string, message: Message): CoreMessage {

@@ -1,4 +1,3 @@
-import { types } from 'node:util';
 import {
   countedLogs,
   PropertyViolation,
@@ -12,26 +11,33 @@ import type { Recording } from '@toystore/contracts/recording';
 import type { Breach } from '../../campaign/campaign.js';
 import { recordCluster } from '../../recording/record-cluster.js';
 import { Recorder } from '../../recording/recorder.js';
-import { shown } from '../adapter/shapes.js';
-import { StudentCore, type StudentProgram } from '../adapter/student-core.js';
+import { paperWords } from '../adapter/paper-words.js';
+import { ProgressWatch } from '../adapter/progress-watch.js';
+import { StudentCore } from '../adapter/student-core.js';
 import { inStudentWords, Translation } from '../adapter/translation.js';
-import { broken } from '../broken.js';
+import { scenarios } from '../scenarios/all-scenarios.js';
+import { Group } from '../scenarios/group.js';
+import type { Scenario } from '../scenarios/scenario.js';
 import type { Stage } from '../stages.js';
-import type { Host, RaftNode } from '../starter/raft-node.js';
+import { GuardedProgram } from './guarded-program.js';
 import type { Stopped } from './sandbox.js';
 import type { StudentFiles } from './student-files.js';
 
-export interface Job {
+interface Schedule {
   readonly stage: Stage;
   readonly plan: SchedulePlan;
   readonly shrink?: boolean;
-  readonly record?: boolean;
-  /** Ends the run just before the call that ended an earlier sandbox, to tell what led there. */
-  readonly stopAt?: Stopped;
 }
 
+export type Job = (Schedule | { readonly scenario: string }) & {
+  readonly record?: boolean;
+  /** Ends the run just before the call that ended an earlier sandbox, to show what led there. */
+  readonly stopAt?: Stopped;
+};
+
 export interface JobResult {
-  readonly plan: SchedulePlan;
+  /** Absent for a scenario. */
+  readonly plan?: SchedulePlan;
   readonly breach: Breach | undefined;
   readonly committed: number;
   /** The last lines that the nodes printed. */
@@ -39,7 +45,6 @@ export interface JobResult {
   readonly recording?: Recording | undefined;
 }
 
-const linesKept = 12;
 const shrinkRunsMax = 100;
 /** Candidates that start at nearly one moment may replace each other. */
 const calmLeadersMax = 2;
@@ -55,87 +60,68 @@ const commandsOnly: typeof countedLogs = {
 
 /** @param onCall is told the number of each call into the student's code, and 0 when the call has returned. */
 export function runJob(files: StudentFiles, job: Job, onCall: (call: number) => void = () => undefined): JobResult {
-  const attempt = (plan: SchedulePlan): ScheduleOutcome => new StudentRun(files, job, onCall).execute(plan);
-  const plan = job.shrink ? shrinkPlan(job.plan, attempt, { runsMax: shrinkRunsMax }).plan : job.plan;
   const recorder = job.record ? new Recorder() : undefined;
-  const run = new StudentRun(files, job, onCall, recorder);
-  const { failure, report } = run.execute(plan);
+  const program = new GuardedProgram(files, job.stopAt, onCall, recorder);
+  const finish = (title: string, result: Omit<JobResult, 'printed'>): JobResult => {
+    if (result.breach !== undefined) recorder?.broken(result.breach.promise, result.breach.detail);
+    const recording = recorder?.finish({ title: `Your Raft: ${title}`, world: 'virtual' });
+    return { ...result, printed: program.printed, recording };
+  };
+  if ('scenario' in job) {
+    const scenario = scenarios.find(({ name }) => name === job.scenario) as Scenario;
+    return finish(job.scenario, { breach: runScenario(program, scenario, recorder), committed: 0 });
+  }
+  const attempt = (plan: SchedulePlan): ScheduleOutcome =>
+    runSchedule(new GuardedProgram(files, job.stopAt, onCall), { ...job, plan });
+  const plan = job.shrink ? shrinkPlan(job.plan, attempt, { runsMax: shrinkRunsMax }).plan : job.plan;
+  const { failure, report } = runSchedule(program, { ...job, plan }, recorder);
   const breach = failure && {
     promise: failure.property,
     detail: inStudentWords(failure.detail.replace(`${failure.property}: `, '')),
     atMs: failure.atMs,
   };
-  if (breach !== undefined) recorder?.broken(breach.promise, breach.detail);
-  const recording = recorder?.finish({ title: `Your Raft: ${job.stage}, seed ${plan.seed}`, world: 'virtual' });
-  return { plan, breach, committed: report.committed, printed: run.printed, recording };
+  return finish(`${job.stage}, seed ${plan.seed}`, { plan, breach, committed: report.committed });
 }
 
-class StudentRun implements StudentProgram {
-  readonly printed: string[] = [];
-  private calls = 0;
-
-  constructor(
-    private readonly files: StudentFiles,
-    private readonly job: Job,
-    private readonly onCall: (call: number) => void,
-    private readonly recorder?: Recorder,
-  ) {}
-
-  execute(plan: SchedulePlan): ScheduleOutcome {
-    const { recorder } = this;
-    const translation = new Translation();
-    const latest = new Map<string, StudentCore>();
-    const outcome = runPlan(plan, commandsOnly as unknown as Workload, {
-      core: (options, stored, now) => {
-        const core = new StudentCore(this, translation, options, stored, now);
-        latest.set(options.id, core);
-        return core;
-      },
-      watch: (cluster) => recorder && recordCluster(cluster, recorder),
-    });
-    const { failure, report } = outcome;
-    const leaders = report.events.becameLeader ?? 0;
-    if (this.job.stage === 'calm' && leaders > calmLeadersMax && failure === undefined) {
-      const detail = `${leaders} leaders were elected in ${Math.round(report.virtualMs)} ms without a fault`;
-      return { ...outcome, failure: { property: 'Stable Leader', detail, atMs: report.virtualMs } };
-    }
-    if (failure?.property !== 'Liveness') return outcome;
-    const states = [...latest.values()].map((core) => {
-      const { id, role, term, commitIndex, lastLogIndex } = core.status();
-      return `${id} is ${role} in term ${term} with ${commitIndex} of ${lastLogIndex} entries committed`;
-    });
-    return { ...outcome, failure: { ...failure, detail: [failure.detail, ...states].join('\n') } };
+function runScenario(program: GuardedProgram, scenario: Scenario, recorder: Recorder | undefined): Breach | undefined {
+  const group = new Group(program, scenario.promise, recorder);
+  try {
+    scenario.run(group);
+    return undefined;
+  } catch (error) {
+    if (!(error instanceof PropertyViolation)) throw error;
+    return { promise: error.property, detail: error.message.replace(`${error.property}: `, ''), atMs: group.elapsedMs };
   }
+}
 
-  createNode(host: Host): RaftNode {
-    return this.files.createNode(host, (text) => {
-      const line = `${host.id} prints: ${text.slice(0, 200)}`;
-      if (this.printed.push(line) > linesKept) this.printed.shift();
-      this.recorder?.note(line, host.id);
-    });
+function runSchedule(program: GuardedProgram, { stage, plan }: Schedule, recorder?: Recorder): ScheduleOutcome {
+  const translation = new Translation();
+  const progress = new ProgressWatch();
+  const latest = new Map<string, StudentCore>();
+  const outcome = runPlan(plan, commandsOnly as unknown as Workload, {
+    core: (options, stored, now) => {
+      const core = new StudentCore(program, translation, options, stored, now);
+      latest.set(options.id, core);
+      return core;
+    },
+    watch(cluster) {
+      cluster.network.onSend = ({ from, to, message }) => progress.sent(from, to, translation.jsonOf(message));
+      cluster.listeners.push({
+        observe({ replica: { id }, effects }) {
+          const core = effects.persist !== undefined || effects.committed.length > 0 ? latest.get(id) : undefined;
+          if (core !== undefined) progress.observe(id, core.node, cluster.clock.now);
+        },
+      });
+      if (recorder) recordCluster(cluster, recorder, (message) => paperWords(translation.fromCoreMessage(message)));
+    },
+  });
+  const { failure, report } = outcome;
+  const leaders = report.events.becameLeader ?? 0;
+  if (stage === 'calm' && leaders > calmLeadersMax && failure === undefined) {
+    const detail = `${leaders} leaders were elected in ${Math.round(report.virtualMs)} ms without a fault`;
+    return { ...outcome, failure: { property: 'Stable Leader', detail, atMs: report.virtualMs } };
   }
-
-  call<T>(what: () => string, run: () => T): T {
-    const { stopAt } = this.job;
-    this.calls += 1;
-    if (this.calls === stopAt?.call) broken(stopAt.promise, `${stopAt.detail} in ${what()}`);
-    this.onCall(this.calls);
-    try {
-      const result = run();
-      if (!types.isPromise(result)) return result;
-      // The verdict below covers whatever becomes of the promise.
-      result.catch(() => undefined);
-      return broken('Interface', `${what()} returns a promise, and must be synchronous`);
-    } catch (error) {
-      const places = this.files
-        .placesOf(error)
-        .map((place) => `\nat ${place}`)
-        .join('');
-      if (error instanceof PropertyViolation) throw Object.assign(error, { message: error.message + places });
-      const thrown = types.isNativeError(error) ? String(error).slice(0, 500) : shown(error);
-      return broken('No Crash', `${what()} threw ${thrown}${places}`);
-    } finally {
-      this.onCall(0);
-    }
-  }
+  if (failure?.property !== 'Liveness') return outcome;
+  const stuck = progress.explain([...latest].map(([id, { node }]) => [id, node]));
+  return { ...outcome, failure: { ...failure, detail: [failure.detail, ...stuck].join('\n') } };
 }

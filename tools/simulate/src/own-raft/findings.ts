@@ -1,0 +1,43 @@
+import type { ScenarioVerdict } from './run-scenarios.js';
+import type { StageVerdict } from './run-stage.js';
+import type { Stage } from './stages.js';
+
+export type Place = { readonly scenario: string } | { readonly stage: Stage; readonly seed: number };
+
+/** One failure, and where it was found. */
+export type Finding = { readonly promise: string; readonly detail: string; readonly atMs?: number | undefined } & (
+  { readonly scenario: string; readonly rule: string } | { readonly stage: Stage; readonly seed: number }
+);
+
+/** Verdicts that do not name a rule of figure 2, from those that say the most about the cause to those that say the least. */
+const consequences: readonly (readonly string[])[] = [
+  ['Election Safety', 'Leader Completeness', 'Stable Leader'],
+  ['State Machine Safety', 'Committed Once', 'Acknowledged Once', 'Linearizability'],
+  ['Scenario Setup'],
+  ['Progress With a Majority'],
+  ['Liveness'],
+];
+
+export function isConsequence(promise: string): boolean {
+  return consequences.some((level) => level.includes(promise));
+}
+
+/** The failure that leads most directly to a mistake. A scenario goes before a random schedule of the same rank. */
+export function mostSpecific(
+  scenarios: readonly ScenarioVerdict[],
+  stages: readonly StageVerdict[],
+): Finding | undefined {
+  const findings: Finding[] = [
+    ...scenarios.flatMap(({ name, rule, promise, detail = '' }) =>
+      promise === undefined ? [] : [{ scenario: name, rule, promise, detail }],
+    ),
+    ...stages.flatMap(({ stage, failures }) => failures.map((failure) => ({ stage, ...failure }))),
+  ];
+  return findings.sort((one, other) => rankOf(one) - rankOf(other))[0];
+}
+
+function rankOf(finding: Finding): number {
+  const level = consequences.findIndex((promises) => promises.includes(finding.promise));
+  // A scenario tests one rule, whatever property it is filed under.
+  return 'scenario' in finding && level < 2 ? -1 : level;
+}

@@ -1,0 +1,55 @@
+import type { ScenarioVerdict } from './run-scenarios.js';
+import type { StageVerdict } from './run-stage.js';
+import type { Stage } from './stages.js';
+
+/** A scenario or a stage. Each is worth one point. */
+export interface Grade {
+  readonly suite: 'scenarios' | 'stages';
+  readonly name: string;
+  readonly failure: { readonly promise: string; readonly text: string } | undefined;
+}
+
+/** A stage that was chosen but not run has failed, so that the total is the same for every program. */
+export function gradesOf(
+  scenarios: readonly ScenarioVerdict[],
+  chosen: readonly Stage[],
+  stages: readonly StageVerdict[],
+): Grade[] {
+  const ofStage = (name: Stage): Grade['failure'] => {
+    const failures = stages.find(({ stage }) => stage === name)?.failures;
+    if (failures === undefined)
+      return { promise: 'Loads', text: 'The stage was not run, because the program does not load.' };
+    const text = failures.map(({ seed, promise, detail }) => `Seed ${seed}, ${promise}: ${detail}`).join('\n');
+    return failures[0] && { promise: failures[0].promise, text };
+  };
+  return [
+    ...scenarios.map(({ name, rule, promise, detail }): Grade => ({
+      ...{ suite: 'scenarios', name },
+      failure: promise === undefined ? undefined : { promise, text: `${detail}\nThe rule: ${rule}` },
+    })),
+    ...chosen.map((name): Grade => ({ suite: 'stages', name, failure: ofStage(name) })),
+  ];
+}
+
+export function scoreOf(grades: readonly Grade[]): { readonly passed: number; readonly total: number } {
+  return { passed: grades.filter(({ failure }) => failure === undefined).length, total: grades.length };
+}
+
+export function junitXml(grades: readonly Grade[]): string {
+  const { passed, total } = scoreOf(grades);
+  const counts = `name="own-raft" tests="${total}" failures="${total - passed}" errors="0"`;
+  const cases = grades.map(({ suite, name, failure }) => {
+    const head = `    <testcase classname="own-raft.${suite}" name="${escaped(name)}"`;
+    if (failure === undefined) return `${head}/>`;
+    return `${head}><failure message="${escaped(failure.promise)}">${escaped(failure.text)}</failure></testcase>`;
+  });
+  const lines = [`<testsuites ${counts}>`, `  <testsuite ${counts}>`, ...cases, '  </testsuite>', '</testsuites>'];
+  return `<?xml version="1.0" encoding="UTF-8"?>\n${lines.join('\n')}\n`;
+}
+
+/** The text may contain a student's values. XML cannot represent most control characters at all. */
+function escaped(text: string): string {
+  return text
+    .replaceAll(/(?!\n)[\p{Cc}\p{Cs}\ufffe\uffff]/gu, ' ')
+    .replaceAll(/[<>&"]/g, (character) => `&#${character.charCodeAt(0)};`);
+}

@@ -1,0 +1,35 @@
+import type { Sandbox } from './sandbox/sandbox.js';
+import type { Scenario } from './scenarios/scenario.js';
+
+export interface ScenarioVerdict {
+  readonly name: string;
+  readonly rule: string;
+  /** `blocked`: another mistake kept the scenario from testing its rule. */
+  readonly result: 'passed' | 'failed' | 'blocked';
+  readonly promise?: string;
+  readonly detail?: string;
+}
+
+/** Each costs seconds. */
+const sandboxesLostMax = 2;
+
+export async function runScenarios(sandbox: Sandbox, chosen: readonly Scenario[]): Promise<ScenarioVerdict[]> {
+  const verdicts: ScenarioVerdict[] = [];
+  let sandboxesLost = 0;
+  for (const { name, rule } of chosen) {
+    if (sandboxesLost >= sandboxesLostMax || verdicts[0]?.promise === 'Loads') {
+      const detail = 'it was not run, because the program does not load or keeps ending its process';
+      verdicts.push({ name, rule, result: 'blocked', promise: 'Scenario Setup', detail });
+      continue;
+    }
+    const answer = await sandbox.run({ scenario: name });
+    if ('call' in answer) sandboxesLost += 1;
+    const breach = 'call' in answer ? answer : answer.breach;
+    if (breach === undefined) verdicts.push({ name, rule, result: 'passed' });
+    else {
+      const { promise, detail } = breach;
+      verdicts.push({ name, rule, result: promise === 'Scenario Setup' ? 'blocked' : 'failed', promise, detail });
+    }
+  }
+  return verdicts;
+}

@@ -1,0 +1,101 @@
+// Steps that many scenarios share. They allow for no-op entries, batching and any way of backtracking.
+import type { AppendEntries, AppendEntriesReply, RequestVote, RequestVoteReply } from '../starter/raft-node.js';
+import type { Group, Sent } from './group.js';
+import { electionTimeoutMs } from './machine.js';
+
+/** A node must start an election within two timeouts. The rest is tolerance. */
+export const electionStartMsMax = 4 * electionTimeoutMs;
+const exchangesMax = 60;
+
+/** Lets only this node's time pass, and returns whether it has started an election. */
+export function timesOut(group: Group, id: string): boolean {
+  const node = group.node(id);
+  const term = node.currentTerm;
+  group.takeAll(id);
+  return group.tickUntil(id, electionStartMsMax, () => node.currentTerm > term);
+}
+
+export function campaign(group: Group, id: string): void {
+  if (!timesOut(group, id)) group.blocked(`${id} does not start an election`);
+}
+
+export function voteRequest(group: Group, candidate: string, voter: string): Sent<RequestVote> {
+  return group.take(candidate, voter, 'RequestVote') ?? group.blocked(`${candidate} sends no RequestVote to ${voter}`);
+}
+
+/** Returns the voter's reply without delivering it. */
+export function ask(group: Group, candidate: string, voter: string): Sent<RequestVoteReply> | undefined {
+  return group.request(voteRequest(group, candidate, voter));
+}
+
+export function isGrant(reply: Sent<RequestVoteReply> | undefined): reply is Sent<RequestVoteReply> {
+  return reply?.message.voteGranted === true;
+}
+
+/** Returns the vote without delivering it. */
+export function vote(group: Group, candidate: string, voter: string): Sent<RequestVoteReply> {
+  const reply = ask(group, candidate, voter);
+  return isGrant(reply) ? reply : group.blocked(`${voter} does not vote for ${candidate}`);
+}
+
+/** Only the voters hear of the election. The candidate may need several terms to overtake theirs. */
+export function elect(group: Group, id: string, ...voters: readonly string[]): void {
+  const node = group.node(id);
+  const highest = Math.max(node.currentTerm, ...voters.map((voter) => group.node(voter).currentTerm));
+  while (node.currentTerm <= highest) campaign(group, id);
+  for (const voter of voters) group.deliver(vote(group, id, voter));
+  if (!group.tickUntil(id, 20, () => node.role === 'leader')) group.blocked(`${id} does not become the leader`);
+}
+
+export function appendRequest(group: Group, leader: string, follower: string): Sent<AppendEntries> {
+  const sent = group.take(leader, follower, 'AppendEntries', electionTimeoutMs / 2);
+  return sent ?? group.blocked(`${leader} sends no AppendEntries to ${follower}`);
+}
+
+/** A request with the leader's entries after one index and through another, as it would send with another nextIndex. */
+export function requestFor(
+  group: Group,
+  template: Sent<AppendEntries>,
+  after: number,
+  through: number,
+): Sent<AppendEntries> {
+  const { log, commitIndex } = group.node(template.from);
+  const entries = log.slice(after, through).map(({ term, command }) => ({ term, command }));
+  const prevLogTerm = log[after - 1]?.term ?? 0;
+  return group.variant(template, { prevLogIndex: after, prevLogTerm, entries, leaderCommit: commitIndex });
+}
+
+export function isSuccess(reply: Sent<AppendEntriesReply> | undefined): reply is Sent<AppendEntriesReply> {
+  return reply?.message.success === true;
+}
+
+/** Exchanges messages until the follower confirms the leader's whole log. Returns that reply without delivering it. */
+export function tryToCatchUp(group: Group, leader: string, follower: string): Sent<AppendEntriesReply> | undefined {
+  for (let exchange = 0; exchange < exchangesMax; exchange++) {
+    const reply = group.request(appendRequest(group, leader, follower));
+    if (isSuccess(reply) && reply.message.matchIndex >= group.node(leader).log.length) return reply;
+    if (reply !== undefined) group.deliver(reply);
+  }
+  return undefined;
+}
+
+export function confirmation(group: Group, leader: string, follower: string): Sent<AppendEntriesReply> {
+  return tryToCatchUp(group, leader, follower) ?? group.blocked(`${follower} does not catch up with ${leader}`);
+}
+
+export function replicate(group: Group, leader: string, ...followers: readonly string[]): void {
+  for (const follower of followers) group.deliver(confirmation(group, leader, follower));
+}
+
+/** A leader may advance its commitIndex at a tick rather than at a reply. */
+export function commits(group: Group, id: string, index: number): boolean {
+  return group.tickUntil(id, 30, () => group.node(id).commitIndex >= index);
+}
+
+export function hasLogOf(group: Group, id: string, leader: string): boolean {
+  const [own, wanted] = [group.node(id).log, group.node(leader).log];
+  return (
+    own.length === wanted.length &&
+    wanted.every(({ term, command }, at) => own[at]?.term === term && own[at].command === command)
+  );
+}

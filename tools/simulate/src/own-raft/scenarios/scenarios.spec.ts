@@ -1,0 +1,87 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, it } from '@jest/globals';
+import { correctVariants } from '../../testing/correct-rafts.js';
+import { manual, mends, starterWith, type Change } from '../../testing/exercise.js';
+import { runJob } from '../sandbox/run-job.js';
+import { StudentFiles } from '../sandbox/student-files.js';
+import { scenarios } from './all-scenarios.js';
+
+const folder = mkdtempSync(join(tmpdir(), 'own-raft-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+/** The first scenario that the solved exercise fails after these changes. A blocked one counts only if none fails. */
+function firstFailure(changes: readonly Change[], from = scenarios) {
+  writeFileSync(join(folder, 'raft.ts'), starterWith([...mends, ...changes]));
+  const files = new StudentFiles(join(folder, 'raft.ts'));
+  let blocked;
+  for (const { name } of from) {
+    const { breach } = runJob(files, { scenario: name });
+    if (breach?.promise === 'Scenario Setup') blocked ??= { name, ...breach };
+    else if (breach !== undefined) return { name, ...breach };
+  }
+  return blocked;
+}
+
+const upToDate =
+  'request.lastLogTerm === lastTerm ? request.lastLogIndex >= this.log.length : request.lastLogTerm > lastTerm';
+const logCheck = 'if (this.termAt(request.prevLogIndex) !== request.prevLogTerm)';
+const followLeader = "this.role = 'follower';\n    this.resetElectionTimer();";
+
+// prettier-ignore
+const mistakes: [mistake: string, scenario: string, promise: string, ...changes: Change[]][] = [
+  ['needs every node', 'majority-elects', 'Majority of Votes', ['2 * count > this.host.peers.length + 1', 'count > this.host.peers.length']],
+  ['counts replies of old terms', 'old-replies-are-ignored', 'Durable Majority', ["'leader' || reply.term !== this.currentTerm", "'leader'"]],
+  ['requires both a later term and a longer log', 'up-to-date-candidate-is-accepted', 'Votes Are Granted', [upToDate, 'request.lastLogIndex >= this.log.length && request.lastLogTerm >= lastTerm']],
+  ['resets its timer at any message', 'stale-messages-leave-timer', 'Timer Resets', ['switch (message.type)', 'this.resetElectionTimer(); switch (message.type)']],
+  ['has a fixed timeout', 'timeouts-are-random', 'Random Timeouts', ['this.host.random()', '0']],
+  ['stays a candidate when it hears the leader', 'candidate-hears-leader', 'Candidate Steps Down', [followLeader, 'this.resetElectionTimer();']],
+  ['skips the log check for heartbeats', 'candidate-hears-leader', 'Log Matching', [logCheck, `if (request.entries.length > 0) ${logCheck}`]],
+  ['sends the term of the wrong entry', 'candidate-hears-leader', 'Accurate Messages', ['this.termAt(prevLogIndex)', 'this.termAt(prevLogIndex + 1)']],
+  ['keeps matchIndex across elections', 'match-index-starts-at-zero', 'Durable Majority', ['matchIndex: 0 }]', 'matchIndex: 0, ...this.followers.get(peer), nextIndex: this.log.length + 1 }]']],
+  ['never repeats an election', 'candidate-retries', 'Election Timeout', ["this.role !== 'leader' && now", "this.role === 'follower' && now"]],
+  ['counts a repeated vote reply twice', 'only-distinct-grants-count', 'Majority of Votes', ['private votes = new Set<string>();', 'private votes = 0;'], ['this.votes = new Set([this.host.id]);', 'this.votes = 1;'], ['this.votes.add(voter);', 'this.votes += 1;'], ['this.isMajority(this.votes.size)', 'this.isMajority(this.votes)']],
+  ['forgets to clear the tally of votes when it starts a new election', 'old-votes-do-not-count', 'Majority of Votes', ['this.votes = new Set([this.host.id]);', 'this.votes.add(this.host.id);']],
+  ['clears its vote when it yields to a leader of the same term', 'vote-outlasts-the-election', 'One Vote a Term', ["this.role = 'follower';\n    this.resetElectionTimer();", "if (this.role !== 'follower') this.votedFor = null;\n    this.role = 'follower';\n    this.resetElectionTimer();"]],
+  ['grants a vote to a request from an older term', 'stale-requests-are-rejected', 'Stale Terms Are Refused', ['request.term === this.currentTerm && isFree && isUpToDate', 'isFree && isUpToDate']],
+  ['adopts a higher term from requests but not from replies', 'higher-term-in-reply', 'Terms Are Adopted', ['if (message.term > this.currentTerm) this.adoptTerm', "if (message.term > this.currentTerm && (message.type === 'RequestVote' || message.type === 'AppendEntries')) this.adoptTerm"]],
+  ['forgets to save the entry that it appends as leader', 'log-survives-restart', 'State Survives Restarts', ['command });\n    this.save();', 'command });']],
+  ['saves the log as a follower only when its length has changed', 'follower-commits', 'Persisted Before Sent', ['let index = request.prevLogIndex;', 'const lengthBefore = this.log.length;\n    let index = request.prevLogIndex;'], ['this.save();\n    this.commitIndex =', 'if (this.log.length !== lengthBefore) this.save();\n    this.commitIndex =']],
+  ['overwrites a conflicting entry but keeps the entries after it', 'conflicts-are-replaced', 'Log Matching', ['this.log.length = index - 1;\n      this.log.push(entry);', 'this.log[index - 1] = entry;']],
+  ['takes a success to acknowledge the latest request sent instead of the one answered', 'reply-confirms-its-own-request', 'Durable Majority', ['for (const [peer, { nextIndex }] of this.followers) {', 'for (const [peer, progress] of this.followers) {\n      const { nextIndex } = progress;\n      progress.sentThrough = Math.min(this.log.length, nextIndex - 1 + entriesPerMessageMax);'], ['Math.max(follower.matchIndex, reply.matchIndex);', 'Math.max(follower.matchIndex, follower.sentThrough);']],
+  ['lets commitIndex fall back when a request ends before it', 'commit-index-never-falls', 'Follower Commit', ['this.commitIndex = Math.max(this.commitIndex, Math.min(request.leaderCommit, index));', 'if (request.leaderCommit > this.commitIndex) this.commitIndex = Math.min(request.leaderCommit, index);']],
+];
+
+describe('the scenarios', () => {
+  it.each(mistakes)('fail a node that %s first in %s, with %s', (_mistake, name, promise, ...changes) => {
+    expect(firstFailure(changes)).toMatchObject({ name, promise });
+  });
+
+  it.each(Object.entries({ 'is the solved exercise': [], ...correctVariants }))(
+    'pass a Raft that %s',
+    (_variant, changes) => {
+      expect(firstFailure(changes)).toBeUndefined();
+    },
+  );
+
+  const lasting = scenarios.filter(({ promise }) => promise === 'Progress With a Majority');
+
+  it.each(lasting.map((scenario) => [scenario.name, scenario] as const))(
+    'show in %s where a leader that waits for all nodes stops',
+    (_name, scenario) => {
+      const failure = firstFailure([['this.isMajority(copies)', 'copies > this.host.peers.length']], [scenario]);
+
+      expect(failure?.detail).toMatch(
+        /After 20 election timeouts[^]*stopped at the commit[^]*AppendEntriesReply \{ term: \d+, success: true/,
+      );
+    },
+  );
+
+  it('are all listed in the manual', () => {
+    const names = scenarios.filter((scenario) => !lasting.includes(scenario)).map(({ name }) => name);
+
+    expect(names.filter((name) => !manual.includes(`\`${name}\``))).toEqual([]);
+    expect(manual).toContain(`${scenarios.length} directed scenarios`);
+  });
+});
