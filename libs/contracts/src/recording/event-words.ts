@@ -14,7 +14,7 @@ export function nodesOf(event: Happening): readonly string[] {
 export function describeEvent(event: Happening): string {
   switch (event.kind) {
     case 'message':
-      return `${event.from} → ${event.to}: ${event.text}${event.heardMs === null ? ' (not heard)' : ''}`;
+      return `${event.mark === undefined ? '' : `[${event.mark}] `}${event.from} → ${event.to}: ${event.text}${event.heardMs === null ? ' (not heard)' : ''}`;
     case 'role':
       return `${event.node} is ${event.role} in term ${event.term}`;
     case 'vote':

@@ -40,7 +40,15 @@ const header: Shape = {
 
 const link: Shape = { from: name, to: name, oneWay: flag };
 const happenings: Readonly<Record<Happening['kind'], Shape>> = {
-  message: { from: name, to: name, topic: oneOf(messageTopics), isAnswer: flag, text, heardMs: orNull(time) },
+  message: {
+    from: name,
+    to: name,
+    topic: oneOf(messageTopics),
+    isAnswer: flag,
+    text,
+    heardMs: orNull(time),
+    mark: optional(text),
+  },
   role: { node: name, role: name, term: count },
   vote: { node: name, candidate: name, term: count },
   entries: { node: name, index: count, terms: listOf(entriesPerEventMax, count) },

@@ -44,6 +44,8 @@ export type Happening =
       readonly isAnswer: boolean;
       readonly text: string;
       readonly heardMs: number | null;
+      /** A short label that highlights the message in the picture, such as `stale read: 7`. */
+      readonly mark?: string;
     }
   /** `role`: `follower`, `candidate`, `leader`, or another word. */
   | { readonly kind: 'role'; readonly node: string; readonly role: string; readonly term: number }

@@ -1,4 +1,5 @@
 import { type Arrow, drawTrace, type Scales, shape } from '../picture/trace-chart.js';
+import { markedMessages } from './marked-messages.js';
 import { type PlayedEvent, type Step, wordsOf } from './timeline.js';
 
 const stepWidthPx = 17;
@@ -57,6 +58,7 @@ export class RunChart {
       ...this.events
         .slice(fromAt, at + 1)
         .flatMap((event, offset) => (event ? marksOf(event, across(fromAt + offset), scales) : [])),
+      ...markedMessages(this.events, at, scales),
     );
   }
 }
