@@ -5,6 +5,7 @@ import type { Body } from './packet.js';
 /** The errors of Maelstrom's protocol that say something about a key. */
 export const keyMissing = 20;
 export const preconditionFailed = 22;
+export const notSupported = 10;
 /** The other errors that promise that nothing happened. */
 export const refusals: readonly unknown[] = [1, 10, 11, 12, 14, 21, 30];
 
@@ -12,13 +13,14 @@ export const refusals: readonly unknown[] = [1, 10, 11, 12, 14, 21, 30];
 export function applyRequest(value: unknown, request: Body): { readonly next: unknown; readonly answer: Body } {
   const error = (code: number, text: string) => ({ next: value, answer: { type: 'error', code, text } });
   const { type } = request;
-  if (type === 'write') return { next: request['value'], answer: { type: 'write_ok' } };
-  if (type !== 'read' && type !== 'cas') return error(10, 'only read, write and cas are supported');
-  if (value === undefined && request['create_if_not_exists'] !== true) return error(keyMissing, 'no such key');
+  if (type === 'write') return { next: request['value'] ?? null, answer: { type: 'write_ok' } };
+  if (type !== 'read' && type !== 'cas') return error(notSupported, 'only read, write and cas are supported');
+  const creates = type === 'cas' && request['create_if_not_exists'] === true;
+  if (value === undefined && !creates) return error(keyMissing, 'no such key');
   if (type === 'read') return { next: value, answer: { type: 'read_ok', value } };
-  if (value !== undefined && !isDeepStrictEqual(value, request['from']))
+  if (value !== undefined && !isDeepStrictEqual(value, request['from'] ?? null))
     return error(preconditionFailed, 'the key has another value');
-  return { next: request['to'], answer: { type: 'cas_ok' } };
+  return { next: request['to'] ?? null, answer: { type: 'cas_ok' } };
 }
 
 /** A read of a missing key may be an error or null, and a `cas` on it may fail with either code. */
