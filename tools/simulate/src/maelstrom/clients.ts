@@ -1,7 +1,10 @@
 import type { Prng, VirtualClock } from '@quorumkit/raft/testing';
 import { outcomeOf, type Call } from './history.js';
-import { packetOf, type Body, type Packet } from './packet.js';
+import { packetOf, type Packet } from './packet.js';
+import { hasSucceeded, Probe, type Request } from './probe.js';
 import type { Fail } from './promises.js';
+import { deviationOf, secondResponse, unknownRequest } from './response-check.js';
+import type { Warn } from './warnings.js';
 
 const timeoutMs = 1000;
 const thinkMsMax = 100;
@@ -16,36 +19,45 @@ interface Client {
   readonly node: string;
   /** Never held up by a write that cannot commit, so it is the one to get stale values from a deposed leader. */
   readonly onlyReads: boolean;
+  /** The request with `msg_id` n is at offset n - 1. */
+  readonly calls: Call[];
 }
 
-/** The workload `lin-kv`. No value is written twice, so a read names its write. */
+/** The workload `lin-kv`. No value is written twice to a key, so a read identifies its write. */
 export class Clients {
   readonly calls: Call[] = [];
   readonly all: readonly Client[];
-  /** `first`: writes until one succeeds. `last`: reads every key once more. */
-  phase: 'first' | 'mixed' | 'last' = 'first';
+  /** `mixed`: random operations on a shared key. `last`: reads every key once more. */
+  phase: Probe | 'mixed' | 'last' = 'mixed';
   /** Keys that have had no read in the last phase. */
   readonly unread = new Set<number>();
   private readonly waiting = new Map<Call, () => void>();
   private readonly lastReads = new Map<Call, number>();
+  private readonly probes = new Map<Call, Probe>();
+  private key: number;
   private callsOfKey: Call[] = [];
-  private lastSeen = 0;
+  /** The two values that were observed most recently. */
+  private seen = { latest: 0, previous: 0 };
 
   constructor(
     nodes: readonly string[],
-    private key: number,
+    private nextKey: number,
     private readonly around: {
       readonly clock: VirtualClock;
       readonly prng: Prng;
       readonly send: (packet: Packet) => void;
       readonly fail: Fail;
+      readonly warn: Warn;
     },
   ) {
+    this.key = this.nextKey++;
     this.all = nodes.flatMap((node, at) =>
       Array.from({ length: clientsPerNode }, (_unused, offset) => ({
-        name: `c${at * clientsPerNode + offset + 1}`,
+        // The lower numbers belong to the clients that send init, one per node.
+        name: `c${nodes.length + at * clientsPerNode + offset}`,
         node,
         onlyReads: offset === 0,
+        calls: [],
       })),
     );
   }
@@ -66,57 +78,85 @@ export class Clients {
     for (const client of this.all) this.ask(client);
   }
 
-  /** An answer counts also when its client has stopped waiting. */
+  /** Enters a phase in which the clients try every kind of operation. Earlier successes do not count. */
+  probe(): Probe {
+    return (this.phase = new Probe(() => this.nextKey++));
+  }
+
+  /** A response counts also when its client has stopped waiting. */
   receive({ from, to, body, line }: Packet): void {
-    const { in_reply_to: id, type, code } = body;
-    const call = typeof id === 'number' ? this.calls[id - 1] : undefined;
-    const refuse = (why: string): void =>
-      this.around.fail('Protocol', `${from} sent ${line.slice(0, 200)}, ${why}`, from);
-    if (call?.client !== to) return refuse(`whose in_reply_to is no msg_id of ${to}`);
+    const { clock, fail, warn } = this.around;
+    const { in_reply_to: id, type } = body;
+    const sent = `${from} sent ${line.slice(0, 200)}`;
+    const call = typeof id === 'number' ? this.all.find(({ name }) => name === to)?.calls[id - 1] : undefined;
+    if (call === undefined) return warn(unknownRequest, sent);
+    if (call.answer !== undefined) return warn(secondResponse, sent);
     const expected = `${call.request['type']}_ok`;
-    if (type !== expected && !(type === 'error' && Number.isInteger(code)))
-      return refuse(`which is neither ${expected} nor an error with a code`);
-    if (call.answer !== undefined) return;
-    call.answer = { body, atMs: this.around.clock.now };
-    const seen = body['value'] ?? call.request['value'] ?? call.request['to'];
-    if (type === expected && typeof seen === 'number') this.lastSeen = seen;
-    if (type === 'write_ok' && this.phase === 'first') this.phase = 'mixed';
-    if (outcomeOf(call) === 'answered') this.unread.delete(this.lastReads.get(call) ?? -1);
+    if (type !== expected && type !== 'error') {
+      return fail('Protocol', `${sent}, which is neither ${expected} nor an error`, from);
+    }
+    const deviation = deviationOf(body);
+    if (deviation !== undefined) warn(deviation, sent);
+    call.answer = { body, atMs: clock.now, from };
+    this.learnFrom(call);
     this.waiting.get(call)?.();
+  }
+
+  private learnFrom(call: Call): void {
+    const { request, answer } = call;
+    const probe = this.probes.get(call);
+    probe?.observe(call);
+    if (outcomeOf(call) === 'answered') this.unread.delete(this.lastReads.get(call) ?? -1);
+    if (!hasSucceeded(call)) return;
+    const value = request['value'] ?? request['to'] ?? answer?.body['value'];
+    if (probe === undefined) {
+      if (typeof value === 'number' && value !== this.seen.latest)
+        this.seen = { latest: value, previous: this.seen.latest };
+    } else if (probe === this.phase) this.unread.add(Number(request['key']));
   }
 
   private ask(client: Client): void {
     const { name, node } = client;
     const { clock, prng, send } = this.around;
-    const request = this.draw(client);
-    const call: Call = { client: name, node, request, sentMs: clock.now };
+    const { phase } = this;
+    const request =
+      phase === 'mixed' ? this.drawMixed(client) : phase === 'last' ? this.drawLastRead() : phase.draw(name);
+    const call: Call = { client: name, node, request, msgId: client.calls.length + 1, sentMs: clock.now };
     this.calls.push(call);
-    this.callsOfKey.push(call);
-    if (this.phase === 'last') this.lastReads.set(call, request.key);
-    else this.unread.add(request.key);
+    client.calls.push(call);
+    if (phase === 'mixed') {
+      this.callsOfKey.push(call);
+      this.unread.add(request.key);
+    } else if (phase === 'last') this.lastReads.set(call, request.key);
+    else this.probes.set(call, phase);
     const goOn = (): void => {
       const pauseMsMax = outcomeOf(call) === 'refused' ? backOffMsMax : thinkMsMax;
       if (this.waiting.delete(call)) clock.after(prng.between(1, pauseMsMax), () => this.ask(client));
     };
     this.waiting.set(call, goOn);
     clock.after(timeoutMs, goOn);
-    send(packetOf({ from: call.client, to: node }, { ...request, msg_id: this.calls.length }));
+    send(packetOf({ from: name, to: node }, { ...request, msg_id: call.msgId }));
   }
 
-  private draw({ onlyReads }: Client): Body & { readonly key: number } {
+  private drawLastRead(): Request {
+    return { type: 'read', key: [...this.unread][this.calls.length % this.unread.size] ?? this.key };
+  }
+
+  private drawMixed({ onlyReads }: Client): Request {
     const { prng } = this.around;
-    if (this.phase === 'last')
-      return { type: 'read', key: [...this.unread][this.calls.length % this.unread.size] ?? this.key };
     const answers = this.callsOfKey.filter((call) => outcomeOf(call) === 'answered');
     const open = this.callsOfKey.filter((call) => outcomeOf(call) === 'unknown');
     if (answers.length >= limitsPerKey.answers || open.length >= limitsPerKey.open) {
-      this.key += 1;
+      this.key = this.nextKey++;
       this.callsOfKey = [];
     }
-    const { key } = this;
+    const { key, seen } = this;
     const value = this.calls.length + 1;
     if (onlyReads) return { type: 'read', key };
-    if (this.phase === 'first' || prng.chance(0.4)) return { type: 'write', key, value };
-    return prng.chance(0.5) ? { type: 'cas', key, from: this.lastSeen, to: value } : { type: 'read', key };
+    // A cas must also be tried where it has to fail: on a missing key, and with an outdated value.
+    const isMissing = this.callsOfKey.every((call) => call.request['type'] === 'read' || outcomeOf(call) === 'refused');
+    if (prng.chance(isMissing ? 0.2 : 0.4)) return { type: 'write', key, value };
+    if (!isMissing && prng.chance(0.5)) return { type: 'read', key };
+    return { type: 'cas', key, from: prng.chance(0.3) ? seen.previous : seen.latest, to: value };
   }
 }

@@ -15,8 +15,9 @@ function inTurn(steps: readonly Step[]): Call[] {
     client: 'c1',
     node: 'n1',
     request: { ...request, key: 4 },
+    msgId: at + 1,
     sentMs: at * 10,
-    answer: body && { body, atMs: at * 10 + 5 },
+    answer: body && { body, atMs: at * 10 + 5, from: 'n1' },
   }));
 }
 
@@ -25,6 +26,7 @@ describe('a history of lin-kv', () => {
     ['a missing key as an error or as null', [missing, read(null), cas(1, error(20)), cas(1, error(22))]],
     ['a cas that fails and one that succeeds', [write(1), cas(2, error(22)), cas(1), read(9)]],
     ['an unanswered write that shows late', [[{ type: 'write', value: 1 }, undefined], write(2), read(1)]],
+    ['an error without a code that took effect', [write(1, { type: 'error' }), read(1)]],
     ['indefinite errors with and without effect', [write(1, error(13)), write(2, error(1000)), read(1)]],
   ])('may hold %s', (_what, steps) => {
     expect(checkHistory(inTurn(steps))).toBeUndefined();
@@ -44,6 +46,15 @@ describe('a history of lin-kv', () => {
     const breach = checkHistory(inTurn([write(1), write(2), read(1)]));
 
     expect(breach?.atMs).toBe(25);
-    expect(breach?.detail).toMatch(/key 4[^]*read → 1 at 25 ms[^]*write 1 → ok[^]*write 2 → ok/);
+    expect(breach?.detail).toMatch(/^stale read of key 4: n1 returned 1, although n1 had acknowledged the write of 2/);
+    expect(breach?.detail).toMatch(
+      /write 1 .*<-- older write\n.*write 2 .*<-- newer write\n.*read → 1 .*<-- stale read$/,
+    );
+  });
+
+  it('lists the preceding operations for a violation that is not a stale read', () => {
+    const breach = checkHistory(inTurn([write(1), read(7)]));
+
+    expect(breach?.detail).toMatch(/^no order .* key 4[^]*read → 7[^]*write 1 → ok/);
   });
 });

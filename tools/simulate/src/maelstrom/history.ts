@@ -2,14 +2,21 @@ import { checkLinearizable } from '@quorumkit/raft/testing';
 import type { Breach } from '../campaign/campaign.js';
 import type { Body } from './packet.js';
 import { keyMissing, preconditionFailed, refusals, register } from './register.js';
+import { explainStaleRead, labelsOf, staleReadSentence, type StaleRead } from './stale-read.js';
 
 /** One request of a client. */
 export interface Call {
   readonly client: string;
   readonly node: string;
   readonly request: Body;
+  readonly msgId: number;
   readonly sentMs: number;
-  answer?: { readonly body: Body; readonly atMs: number };
+  /** `from` differs from `node` if the request was forwarded. */
+  answer?: { readonly body: Body; readonly atMs: number; readonly from: string };
+}
+
+export interface HistoryBreach extends Breach {
+  readonly staleRead?: StaleRead;
 }
 
 const callsShown = 8;
@@ -24,7 +31,7 @@ export function outcomeOf({ request: { type }, answer }: Call): 'answered' | 're
   return refusals.includes(code) ? 'refused' : 'unknown';
 }
 
-export function checkHistory(calls: readonly Call[]): Breach | undefined {
+export function checkHistory(calls: readonly Call[]): HistoryBreach | undefined {
   const operations = calls.flatMap((call, client) => {
     const outcome = outcomeOf(call);
     const { request: input, sentMs: invoked } = call;
@@ -40,6 +47,12 @@ export function checkHistory(calls: readonly Call[]): Breach | undefined {
     return { promise: 'Checkable', detail: `the operations on key ${verdict.key} have too many possible orders` };
   }
   const { atMs, body } = culprit.answer;
+  const staleRead = explainStaleRead(culprit, calls);
+  if (staleRead !== undefined) {
+    const labels = labelsOf(staleRead);
+    const proof = calls.filter((call) => labels.has(call)).map((call) => describeCall(call, labels.get(call)));
+    return { promise: 'Linearizability', detail: [staleReadSentence(staleRead), ...proof].join('\n'), atMs, staleRead };
+  }
   const earlier = calls.filter(
     (call) => call !== culprit && call.request['key'] === culprit.request['key'] && call.sentMs <= atMs,
   );
@@ -49,7 +62,7 @@ export function checkHistory(calls: readonly Call[]): Breach | undefined {
     earlier.findLast(({ answer }) => answer?.body['type'] === 'write_ok' || answer?.body['type'] === 'cas_ok'),
     ...earlier.filter((call) => outcomeOf(call) === 'answered').slice(-callsShown),
   ]);
-  const lines = earlier.filter((call) => telling.has(call)).map(describeCall);
+  const lines = earlier.filter((call) => telling.has(call)).map((call) => describeCall(call));
   const detail = [
     `no order of the operations on key ${verdict.key} explains`,
     describeCall(culprit),
@@ -58,17 +71,18 @@ export function checkHistory(calls: readonly Call[]): Breach | undefined {
   return { promise: 'Linearizability', detail: detail.join('\n'), atMs };
 }
 
-export function describeCall({ client, node, request, sentMs, answer }: Call): string {
+export function describeCall({ client, node, request, sentMs, answer }: Call, label?: string): string {
+  const mark = label === undefined ? '' : `  <-- ${label}`;
   const { type, value, from, to } = request;
   const asked = type === 'read' ? 'read' : type === 'write' ? `write ${value}` : `cas ${from} to ${to}`;
   const start = `  ${client} asks ${node} at ${sentMs.toFixed(0)} ms: ${asked}`;
-  if (answer === undefined) return `${start} → no answer`;
+  if (answer === undefined) return `${start} → no answer${mark}`;
   const { body, atMs } = answer;
   const got =
     body['type'] === 'error'
-      ? `error ${body['code']} ${JSON.stringify(body['text'] ?? '')}`
+      ? `error ${JSON.stringify(body['code']) ?? 'without a code'} ${JSON.stringify(body['text'] ?? '')}`
       : type === 'read'
         ? JSON.stringify(body['value'] ?? null)
         : 'ok';
-  return `${start} → ${got.slice(0, 60)} at ${atMs.toFixed(0)} ms`;
+  return `${start} → ${got.slice(0, 60)} at ${atMs.toFixed(0)} ms${mark}`;
 }

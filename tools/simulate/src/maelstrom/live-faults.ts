@@ -1,43 +1,81 @@
-import { drawFaults, type Fault, type Prng, type Recipe, type TimedFault } from '@quorumkit/raft/testing';
+import type { Prng } from '@quorumkit/raft/testing';
 
-/** The simulation's recipes that can strike a real process, by the names of `--faults`. */
+/** The recipes behind each name of `--faults`. */
 export const faultFamilies = {
-  partition: ['cut', 'cutOneWay', 'isolate', 'isolateLeader', 'deafLeader', 'muteLeader', 'split', 'ring', 'flap'],
-  pause: ['pause', 'pauseLeader'],
+  partition: ['isolate', 'isolateIncoming', 'isolateOutgoing', 'cut', 'cutOneWay', 'flap', 'split', 'ring'],
+  pause: ['pause'],
   network: ['badNetwork', 'badLink'],
-  duplicate: ['badNetwork', 'badLink'],
-  kill: ['kill', 'killLeader', 'killAll', 'quickRestart'],
-} as const satisfies Record<string, readonly Recipe[]>;
+  duplicate: ['duplicatingNetwork', 'duplicatingLink'],
+  kill: ['kill', 'quickRestart', 'killAll'],
+} as const;
 
 export type FaultFamily = keyof typeof faultFamilies;
+export type LiveRecipe = (typeof faultFamilies)[FaultFamily][number];
 
 export interface FaultOptions {
   readonly faults: readonly FaultFamily[];
   readonly seconds: number;
-  /** Faults last this many times as long as in the simulation, and come as much less often. */
+  /** Faults last this many times as long, and come as much less often. */
   readonly stretch: number;
 }
 
-export function drawLiveFaults(prng: Prng, nodes: readonly string[], options: FaultOptions): readonly TimedFault[] {
-  const { faults, seconds, stretch } = options;
-  const recipes = [...new Set(faults.flatMap((family) => faultFamilies[family]))];
-  const limits = { replicas: nodes, spares: [], recipes, meanPauseMs: 600, heartbeatMs: 100 };
-  return drawFaults(prng, { ...limits, durationMs: (seconds * 1000) / stretch }).map(({ atMs, fault }) => ({
-    atMs: atMs * stretch,
-    fault: restricted(stretched(fault, stretch), faults),
-  }));
+/** A fault without its victims. They depend on the leader and on earlier faults, so `aimFault` picks them later. */
+export interface PlannedFault {
+  readonly atMs: number;
+  readonly forMs: number;
+  readonly recipe: LiveRecipe;
+  /** Whether the leader is the preferred victim. */
+  readonly atLeader: boolean;
+  /** For the choices that remain. */
+  readonly seed: number;
 }
 
-function stretched(fault: Fault, stretch: number): Fault {
-  const longer = (ms: number): number => Math.round(ms * stretch);
-  if (fault.kind === 'killAll') return { ...fault, downMs: fault.downMs.map(longer) };
-  if (fault.kind === 'kill') return { ...fault, downMs: longer(fault.downMs) };
-  return 'forMs' in fault ? { ...fault, forMs: longer(fault.forMs) } : fault;
+/** With fewer nodes, a recipe has no effect or equals a simpler one. The default is 2. */
+const nodesMin: Partial<Record<LiveRecipe, number>> = { pause: 1, kill: 1, quickRestart: 1, split: 4, ring: 4 };
+/** Durations before `stretch`. A long fault is meant to outlast an election. */
+const shortMs = [300, 1200] as const;
+const longMs = [1500, 3000] as const;
+const recoveryMs = [200, 500] as const;
+
+/** Plans the faults of one schedule, in order of time. The families take turns, so that a short run meets them all. */
+export function planFaults(prng: Prng, nodeCount: number, options: FaultOptions): readonly PlannedFault[] {
+  const { seconds, stretch } = options;
+  const recipesOf = (family: FaultFamily): readonly LiveRecipe[] =>
+    faultFamilies[family].filter((recipe) => nodeCount >= (nodesMin[recipe] ?? 2));
+  const families = [...new Set(options.faults)].filter((family) => recipesOf(family).length > 0);
+  if (families.length === 0) return [];
+  const span = ([min, max]: readonly [number, number]): number => Math.round(prng.between(min, max) * stretch);
+  const endMs = seconds * 1000 - shortMs[0];
+  const plan: PlannedFault[] = [];
+  let atMs = Math.round(prng.between(300, 600));
+
+  if (families.includes('partition')) {
+    // A deposed leader that still serves clients is the most common mistake, so it is not left to chance.
+    const forMs = span([2000, 2500]);
+    plan.push({ atMs, forMs, recipe: 'isolate', atLeader: true, seed: prng.integer(0, 2 ** 31) });
+    atMs += forMs + span(recoveryMs);
+  }
+  for (let turns: FaultFamily[] = []; atMs < endMs;) {
+    if (turns.length === 0) turns = shuffled(prng, families);
+    const family = turns.pop() as FaultFamily;
+    const [recipe] = shuffled(prng, recipesOf(family)) as [LiveRecipe];
+    const choices = { recipe, atLeader: prng.chance(0.75), seed: prng.integer(0, 2 ** 31) };
+    const forMs = span(recipe === 'flap' || prng.chance(0.7) ? shortMs : longMs);
+    plan.push({ atMs, forMs, ...choices });
+    for (let repeats = recipe === 'flap' ? 2 : 0; repeats > 0; repeats -= 1) {
+      atMs += forMs + span([100, 300]);
+      plan.push({ atMs, forMs, ...choices });
+    }
+    // Some faults overlap. After the others, the group gets time to elect a leader and serve clients.
+    const overlaps = family === 'network' || family === 'duplicate' || prng.chance(0.4);
+    atMs += overlaps ? Math.round(forMs * prng.between(0.2, 0.6)) : forMs + span(recoveryMs);
+  }
+  return plan.filter((fault) => fault.atMs < endMs);
 }
 
-function restricted(fault: Fault, families: readonly FaultFamily[]): Fault {
-  if (fault.kind !== 'badNetwork' && fault.kind !== 'badLink') return fault;
-  const loss = families.includes('network') ? fault.conditions.loss : 0;
-  const duplication = families.includes('duplicate') ? Math.max(0.1, fault.conditions.duplication) : 0;
-  return { ...fault, conditions: { ...fault.conditions, loss, duplication } };
+export function shuffled<T>(prng: Prng, items: readonly T[]): T[] {
+  return items
+    .map((item) => ({ item, rank: prng.next() }))
+    .sort((one, other) => one.rank - other.rank)
+    .map(({ item }) => item);
 }

@@ -1,26 +1,39 @@
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { calmNetwork, describeFault, OutsideFaults, Prng } from '@quorumkit/raft/testing';
 import type { Recording } from '@toystore/contracts/recording';
 import type { Breach } from '../campaign/campaign.js';
 import { UsageError } from '../command-line/usage-error.js';
+import { aimFault } from './aim-fault.js';
 import { Clients } from './clients.js';
 import { memoryOfGroups } from './group-memory.js';
 import { checkHistory, describeCall, outcomeOf } from './history.js';
-import { drawLiveFaults, type FaultOptions } from './live-faults.js';
+import { planFaults, type FaultOptions } from './live-faults.js';
+import { markStaleRead } from './marked-recording.js';
 import { NodeGroup } from './node-group.js';
 import type { NodeProcess, Program } from './node-process.js';
+import { hasSucceeded, operationKinds, type OperationKind } from './probe.js';
 import type { Fail } from './promises.js';
+import { ScheduleLogs } from './schedule-logs.js';
+import { labelsOf } from './stale-read.js';
+import { Warnings, type Warning } from './warnings.js';
 
 export interface LiveOptions extends FaultOptions {
   readonly nodes: number;
   readonly hangSeconds: number;
   readonly memoryMb: number;
+  /** Each schedule writes to a subfolder of it. */
+  readonly logs: string;
 }
 
 export interface LiveOutcome {
   readonly seed: number;
   readonly breach: Breach | undefined;
   readonly operations: Record<ReturnType<typeof outcomeOf>, number>;
+  readonly succeeded: Record<OperationKind, number>;
+  readonly warnings: readonly Warning[];
+  /** The folder with the history and each node's stderr. Undefined if it was not kept. */
+  readonly logs: string | undefined;
   readonly messages: number;
   /** Those that struck before the promise broke, a line each. */
   readonly faults: readonly string[];
@@ -34,12 +47,14 @@ const turnMsMax = 100;
 const memoryEveryMs = 100;
 const keysPerSeed = 1000;
 
-/** One schedule in real time: start, a first write, load under faults, calm, a last read of every key. */
+/** One schedule in real time: start, a probe, load under faults, a last read of every key, another probe. */
 export class LiveSchedule {
   private readonly prng: Prng;
   private readonly group: NodeGroup;
   private readonly clients: Clients;
   private readonly struck: { readonly atMs: number; readonly line: string }[] = [];
+  private readonly warnings = new Warnings();
+  private readonly logs: ScheduleLogs;
   private breach: Breach | undefined;
   private suspect: string | undefined;
 
@@ -49,14 +64,17 @@ export class LiveSchedule {
     private readonly options: LiveOptions,
   ) {
     const { fail } = this;
-    const nodes = Array.from({ length: options.nodes }, (_unused, offset) => `n${offset + 1}`);
+    const { warn } = this.warnings;
+    const nodes = Array.from({ length: options.nodes }, (_unused, offset) => `n${offset}`);
+    const logs = (this.logs = new ScheduleLogs(join(options.logs, `seed-${seed}`), nodes, warn));
     this.prng = new Prng(seed);
-    const group = (this.group = new NodeGroup(nodes, program, this.prng.fork(), fail));
+    const group = (this.group = new NodeGroup(nodes, { program, prng: this.prng.fork(), fail, warn, logs }));
     this.clients = new Clients(nodes, (seed % 1_000_000) * keysPerSeed, {
       clock: group.clock,
       prng: this.prng.fork(),
       send: (packet) => group.send(packet),
       fail,
+      warn,
     });
     for (const { name } of this.clients.all) group.listeners.set(name, (packet) => this.clients.receive(packet));
   }
@@ -81,6 +99,7 @@ export class LiveSchedule {
       process.off('exit', close);
       for (const signal of signals) process.off(signal, leave);
     }
+    await Promise.all(this.group.replicas.map(({ drained }) => drained));
     return this.judge();
   }
 
@@ -91,7 +110,7 @@ export class LiveSchedule {
   };
 
   private async begin(): Promise<void> {
-    const { group, clients } = this;
+    const { group } = this;
     for (const node of group.replicas) node.start();
     this.watchMemory();
     await this.awaitNodes('did not answer init', (node) => node.isReady);
@@ -102,23 +121,33 @@ export class LiveSchedule {
       );
     }
     if (this.breach !== undefined) return;
-    clients.start();
-    await this.awaitClients('before any fault, no write succeeded', () => clients.phase !== 'first');
+    await this.probe('before any fault');
+  }
+
+  /** Each kind of operation has its own deadline. */
+  private async probe(when: string): Promise<void> {
+    const probe = this.clients.probe();
+    if (this.clients.calls.length === 0) this.clients.start();
+    for (const kind of operationKinds) {
+      const isDone = (): boolean => probe.succeeded.has(kind) || probe.isContradicted;
+      await this.awaitClients(`${when}, no ${kind} succeeded`, kind, isDone);
+    }
+    // The check of the history replaces this detail with the operations.
+    if (probe.isContradicted) this.fail('Linearizability', `${when}, a client did not find its own write`);
   }
 
   private async strike(): Promise<void> {
     const { group, options } = this;
     const outside = new OutsideFaults(group, calmNetwork);
-    for (const { atMs: afterMs, fault } of drawLiveFaults(
-      this.prng,
-      group.replicas.map(({ id }) => id),
-      options,
-    )) {
-      group.clock.after(afterMs, () => {
-        const atMs = group.clock.now;
-        const aimed = 'victim' in fault ? { ...fault, victim: outside.find(fault.victim).id } : fault;
-        this.struck.push({ atMs, line: describeFault({ atMs, fault: aimed }) });
-        outside.inject(aimed);
+    this.clients.phase = 'mixed';
+    for (const planned of planFaults(this.prng, options.nodes, options)) {
+      group.clock.after(planned.atMs, () => {
+        const { view, clock } = group;
+        const fault = aimFault(planned, view);
+        if (fault === undefined) return;
+        const leader = view.leader === undefined ? '' : ` (inferred leader: ${view.leader})`;
+        this.struck.push({ atMs: clock.now, line: describeFault({ atMs: clock.now, fault }) + leader });
+        outside.inject(fault);
         group.recorder.look();
       });
     }
@@ -139,25 +168,34 @@ export class LiveSchedule {
     while (clients.unread.size > 0 && this.breach === undefined) {
       const { size } = clients.unread;
       const [key] = clients.unread;
-      await this.awaitClients(`after the faults, no read of key ${key} succeeded`, () => clients.unread.size < size);
+      await this.awaitClients(
+        `after the faults, no read of key ${key} succeeded`,
+        'read',
+        () => clients.unread.size < size,
+      );
     }
+    await this.probe('after the faults');
   }
 
   private async awaitNodes(complaint: string, isDone: (node: NodeProcess) => boolean): Promise<void> {
     const { hangSeconds } = this.options;
     await this.pass(hangSeconds, () => this.group.replicas.every(isDone));
     const late = this.group.replicas.find((node) => !isDone(node));
-    if (late !== undefined) this.fail('No Hang', `${late.id} ${complaint} within ${hangSeconds} s`, late.id);
+    if (late === undefined) return;
+    const rest = late.unfinishedLine.slice(0, 200);
+    const hint = rest === '' ? '' : `\nIts last output does not end with a newline: ${rest}`;
+    this.fail('No Hang', `${late.id} ${complaint} within ${hangSeconds} s${hint}`, late.id);
   }
 
-  private async awaitClients(complaint: string, isDone: () => boolean): Promise<void> {
+  private async awaitClients(complaint: string, kind: OperationKind, isDone: () => boolean): Promise<void> {
     const { hangSeconds } = this.options;
     await this.pass(hangSeconds, isDone);
     if (isDone()) return;
     const mute = this.group.replicas.find((node) => node.messagesSent === 0)?.id;
     if (mute !== undefined)
       return this.fail('No Hang', `${mute} sent nothing after init within ${hangSeconds} s`, mute);
-    const last = this.clients.calls.slice(-6).map(describeCall);
+    const attempts = this.clients.calls.filter(({ request }) => request['type'] === kind);
+    const last = attempts.slice(-6).map((call) => describeCall(call));
     this.fail('Liveness', [`${complaint} within ${hangSeconds} s`, ...last].join('\n'), this.group.leader?.id);
   }
 
@@ -191,18 +229,33 @@ export class LiveSchedule {
   private judge(): LiveOutcome {
     const { seed } = this;
     const { recorder, replicas } = this.group;
-    const ofHistory = checkHistory(this.clients.history);
+    const { calls, history } = this.clients;
+    const checked = checkHistory(history);
+    const staleRead = checked?.staleRead;
+    const ofHistory = checked && {
+      promise: checked.promise,
+      detail: checked.detail,
+      ...(checked.atMs === undefined ? {} : { atMs: checked.atMs }),
+    };
+    this.logs.history(calls, staleRead && labelsOf(staleRead));
     // A wrong answer came before whatever ended the run.
     const breach = ofHistory?.promise === 'Linearizability' ? ofHistory : (this.breach ?? ofHistory);
     // The picture itself shows the operations that the further lines list.
-    if (breach !== undefined) recorder.broken(breach.promise, breach.detail.split(/\n */, 2).join(': '), breach.atMs);
+    const summary = breach?.detail.split(/\n */, staleRead === undefined ? 2 : 1).join(': ') ?? '';
+    if (breach !== undefined) recorder.broken(breach.promise, summary, breach.atMs);
+    const recording = recorder.finish({ title: `Your program: lin-kv, seed ${seed}`, world: 'live' });
     const operations = { answered: 0, refused: 0, unknown: 0 };
-    for (const call of this.clients.calls) operations[outcomeOf(call)] += 1;
+    for (const call of calls) operations[outcomeOf(call)] += 1;
+    const succeeded = { write: 0, read: 0, cas: 0 };
+    for (const { request } of calls.filter(hasSucceeded)) succeeded[request['type'] as OperationKind] += 1;
     const stderr = replicas.find(({ id }) => id === this.suspect)?.stderr ?? '';
     return {
       seed,
       breach,
       operations,
+      succeeded,
+      warnings: this.warnings.all,
+      logs: this.logs.folder,
       messages: replicas.reduce((sum, node) => sum + node.messagesSent, 0),
       faults: this.struck.filter(({ atMs }) => atMs <= (breach?.atMs ?? Infinity)).map(({ line }) => line),
       stderr: stderr
@@ -210,7 +263,7 @@ export class LiveSchedule {
         .filter(Boolean)
         .slice(-12)
         .map((line) => line.slice(0, 200)),
-      recording: recorder.finish({ title: `Your program: lin-kv, seed ${seed}`, world: 'live' }),
+      recording: staleRead === undefined ? recording : markStaleRead(recording, staleRead),
     };
   }
 }

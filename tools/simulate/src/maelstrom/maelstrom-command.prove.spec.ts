@@ -12,16 +12,17 @@ const folder = mkdtempSync(join(tmpdir(), 'maelstrom-spec-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 function judge(flags: string, ...rest: string[]): Promise<Finished> {
-  return runTool(['maelstrom', ...`--hang-seconds 100 --seconds 1 --schedules 1 ${flags}`.trim().split(' '), ...rest]);
+  const words = `--hang-seconds 100 --seconds 1 --schedules 1 ${flags}`.trim().split(' ');
+  return runTool(['maelstrom', ...words, ...rest], { TMPDIR: folder });
 }
 
 /** A node that answers init, and runs this code for every other message. */
-function nodeThat(code: string): string[] {
+function nodeThat(code: string, onInit = "reply({ type: 'init_ok' })"): string[] {
   const script = `readline.createInterface({ input: process.stdin }).on('line', (line) => {
     const { src, dest, body } = JSON.parse(line);
     const send = (message) => console.log(JSON.stringify(message));
     const reply = (answer) => send({ src: dest, dest: src, body: { in_reply_to: body.msg_id, ...answer } });
-    if (body.type === 'init') reply({ type: 'init_ok' });
+    if (body.type === 'init') { ${onInit} }
     else { ${code} }
   });`;
   return ['--', process.execPath, '-e', script];
@@ -51,22 +52,48 @@ describe("a program that speaks Maelstrom's protocol", () => {
   it("may forward a request under its client's name, and use the service lin-kv", async () => {
     const { output } = await judge(
       '--faults none',
-      ...nodeThat("send({ src, dest: dest === 'n1' ? 'lin-kv' : 'n1', body })"),
+      ...nodeThat("send({ src, dest: dest === 'n0' ? 'lin-kv' : 'n0', body })"),
     );
 
     expect(output).toContain('Every history was linearizable.');
   });
 
+  it('may use a service before init_ok, passes with warnings, and leaves its stderr and the history', async () => {
+    const logs = join(folder, 'logs');
+    const onInit = `console.error('starting', body.node_id);
+      globalThis.ready = () => reply({ type: 'init_ok' });
+      send({ src: dest, dest: 'lin-tso', body: { type: 'ts', msg_id: 1 } });`;
+    const code = `if (src === 'lin-tso') return ready();
+      reply({ type: 'write_ok', in_reply_to: -1 });
+      send({ src, dest: 'lin-kv', body });`;
+
+    const { exitCode, output } = await judge('--nodes 2 --faults none', '--logs', logs, ...nodeThat(code, onInit));
+
+    expect(output).toMatch(/Warnings:\n.*in_reply_to is not a msg_id/);
+    expect(exitCode).toBe(0);
+    expect(readFileSync(join(logs, 'seed-1/n1.stderr.log'), 'utf8')).toBe('starting n1\n');
+    expect(readFileSync(join(logs, 'seed-1/history.jsonl'), 'utf8')).toContain('"response":{"type":"cas_ok"');
+  });
+
+  it('breaks Liveness when it rejects every cas', async () => {
+    const code = "body.type === 'cas' ? reply({ type: 'error', code: 11 }) : send({ src, dest: 'lin-kv', body })";
+
+    const { exitCode, output } = await judge('--nodes 1 --hang-seconds 8', ...nodeThat(code));
+
+    expect([exitCode, output]).toEqual([1, expect.stringMatching(/no cas succeeded[^]*cas 0 to 1 → error 11/)]);
+  });
+
   // prettier-ignore
   it.each([
-    ['Linearizability', /error 20[^]*write \d+ → ok/, "reply(body.type === 'write' ? { type: 'write_ok' } : { type: 'error', code: 20 })", ''],
-    ['No Crash', /n1 ended by itself with exit code 3[^]*last words/, "console.error('last', 'words'); process.exit(3)", ''],
-    ['No Hang', /n1 .* within 1 s/, 'for (;;);', '--hang-seconds 1'],
-    ['No Flood', /n1 wrote \d+ messages/, "console.log('\\n'.repeat(200_000))", ''],
+    ['Linearizability', /write 0 → ok.*<-- newer write\n.*error 20.*<-- stale read/, "reply(body.type === 'write' ? { type: 'write_ok' } : { type: 'error', code: 20 })", ''],
+    ['No Crash', /n0 ended by itself with exit code 3[^]*last words/, "console.error('last', 'words'); process.exit(3)", ''],
+    ['No Hang', /n0 .* within 1 s/, 'for (;;);', '--hang-seconds 1'],
+    ['No Flood', /n0 wrote \d+ messages/, "console.log('\\n'.repeat(200_000))", ''],
     ['No Flood', /a line of more than/, "process.stdout.write('x'.repeat(5e6))", ''],
-    ['Bounded Memory', /n1 took \d+ MB, more than 150 MB/, 'globalThis.kept ??= Buffer.alloc(2e8, 1)', '--memory-mb 150'],
-    ['Protocol', /no message: got it/, "console.log('got it')", ''],
+    ['Bounded Memory', /n0 took \d+ MB, more than 150 MB/, 'globalThis.kept ??= Buffer.alloc(2e8, 1)', '--memory-mb 150'],
+    ['Protocol', /not a valid message: got it\n.*parser reports: Unexpected token/, "console.log('got it')", ''],
     ['Protocol', /neither \w+_ok nor an error/, "reply({ type: 'ok' })", ''],
+    ['Protocol', /with the src ""/, "send({ src: '', dest: src, body })", ''],
     ['Protocol', /sent to "n9"/, "send({ src, dest: 'n9', body })", ''],
   ])('breaks %s (%s), and the next schedule runs', async (promise, detail, code, flags) => {
     const { exitCode, output } = await judge(`--nodes 1 --faults none --schedules 2 ${flags}`, ...nodeThat(code));

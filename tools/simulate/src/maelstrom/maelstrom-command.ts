@@ -1,3 +1,6 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
 import { Option, type Command } from 'commander';
 import { unknown } from '../command-line/choices.js';
 import { positiveNumber, seedNumber, wholeNumberFrom } from '../command-line/numbers.js';
@@ -12,7 +15,8 @@ import { faultFamilies, type FaultFamily } from './live-faults.js';
 import { LiveSchedule, type LiveOptions, type LiveOutcome } from './live-schedule.js';
 import { maelstromPromises } from './promises.js';
 
-interface Options extends LiveOptions, RecordingOptions {
+interface Options extends Omit<LiveOptions, 'logs'>, RecordingOptions {
+  readonly logs?: string;
   readonly schedules: number;
   readonly seed: number;
   readonly json?: true;
@@ -24,7 +28,7 @@ const usualFamilies: readonly FaultFamily[] = ['partition', 'pause', 'network'];
 
 export function define(command: Command): void {
   withRecordingOptions(command)
-    .argument('<program>', 'the executable of one node, or its interpreter (docs/your-own-raft.md)')
+    .argument('<program>', 'the executable of one node, or its interpreter (docs/maelstrom.md)')
     .argument('[arguments...]', 'its arguments; put -- before the program if one begins with a dash')
     .option('--nodes <n>', 'how many nodes', wholeNumberFrom(1, 7), 3)
     .option('--schedules <n>', 'how many schedules, each with new processes', wholeNumberFrom(1, 1000), 3)
@@ -36,8 +40,9 @@ export function define(command: Command): void {
         .default(usualFamilies, usualFamilies.join(',')),
     )
     .option('--stretch <n>', 'a fault lasts up to n times 3 s; more for slow elections', wholeNumberFrom(1, 20), 2)
-    .option('--hang-seconds <n>', 'how long to wait for init, a first write, and recovery', positiveNumber, 20)
+    .option('--hang-seconds <n>', 'how long to wait for init, each kind of operation, and recovery', positiveNumber, 20)
     .option('--memory-mb <n>', 'memory of one node with its children', wholeNumberFrom(16, 65_536), 512)
+    .option('--logs <folder>', "keep the history and each node's stderr here (default: a temporary folder, on failure)")
     .option('--json', 'print the verdict as one line of JSON')
     .action(run);
 }
@@ -54,17 +59,28 @@ async function run(executable: string, args: readonly string[], options: Options
   // npm runs scripts in the root of the repository, wherever they were typed.
   const program = { executable, args, cwd: process.env['INIT_CWD'] ?? process.cwd() };
   const schedules: Omit<LiveOutcome, 'recording'>[] = [];
+  const logs =
+    options.logs === undefined ? mkdtempSync(join(tmpdir(), 'maelstrom-logs-')) : resolve(program.cwd, options.logs);
   const runSeed = async (seed: number): Promise<LiveOutcome> => {
-    const { recording, ...outcome } = await new LiveSchedule(program, seed, options).run();
+    const { recording, ...finished } = await new LiveSchedule(program, seed, { ...options, logs }).run();
+    const isKept = options.logs !== undefined || finished.breach !== undefined;
+    if (!isKept && finished.logs !== undefined) rmSync(finished.logs, { recursive: true, force: true });
+    const outcome = isKept ? finished : { ...finished, logs: undefined };
     schedules.push(outcome);
     if (!options.json) console.log(scheduleLine(outcome));
     return { recording, ...outcome };
   };
   if (!options.json) console.error(`Each schedule runs for ${options.seconds} s of real time and a little more.`);
-  let shown = await runSeed(options.seed);
-  while (schedules.length < options.schedules) {
-    const outcome = await runSeed(options.seed + schedules.length);
-    if (shown.breach === undefined) shown = outcome;
+  let shown: LiveOutcome;
+  try {
+    shown = await runSeed(options.seed);
+    while (schedules.length < options.schedules) {
+      const outcome = await runSeed(options.seed + schedules.length);
+      if (shown.breach === undefined) shown = outcome;
+    }
+  } finally {
+    const isNeeded = options.logs !== undefined || schedules.some(({ breach }) => breach !== undefined);
+    if (!isNeeded) rmSync(logs, { recursive: true, force: true });
   }
 
   const { breach, seed, faults, stderr, recording } = shown;
@@ -86,16 +102,28 @@ async function run(executable: string, args: readonly string[], options: Options
     ...args,
   ]);
   process.exitCode = breach === undefined ? 0 : 1;
+  if (!options.json) process.stdout.write(section('Warnings', warningLines(schedules)));
   if (options.json) console.log(JSON.stringify({ passed: breach === undefined, schedules }));
   else if (breach === undefined) {
     const untried = families.filter((family) => !options.faults.includes(family)).join(', ');
     console.log(`\nEvery history was linearizable.${untried && ` Not tried: ${untried} (--faults all).`}`);
+    if (options.logs !== undefined) console.log(`The history and each node's stderr: ${logs}`);
   } else {
     console.log(breachText('Your program', { seed, ...breach }, maelstromPromises));
     console.log(section('The last faults before it', faults.slice(-8)) + section('The end of its stderr', stderr));
+    console.log(`The history and each node's stderr: ${shown.logs}`);
     console.log(`The same faults again, as a picture: ${again}`);
   }
   if (wantsRecording(options)) await deliverRecording({ ...recording, command: again }, options);
+}
+
+function warningLines(schedules: readonly Pick<LiveOutcome, 'warnings'>[]): readonly string[] {
+  const all = schedules.flatMap(({ warnings }) => warnings);
+  return [...new Set(all.map(({ text }) => text))].flatMap((text) => {
+    const same = all.filter((warning) => warning.text === text);
+    const total = same.reduce((sum, { count }) => sum + count, 0);
+    return [text, `  ${total === 1 ? 'Once' : `${total} times, first`}: ${same[0]?.example}`];
+  });
 }
 
 function scheduleLine({ seed, breach, operations, messages, faults }: Omit<LiveOutcome, 'recording'>): string {

@@ -2,19 +2,25 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { invariant } from '@quorumkit/raft';
-import { SimulatedNetwork, VirtualClock, type Prng } from '@quorumkit/raft/testing';
+import { calmNetwork, SimulatedNetwork, VirtualClock, type Prng } from '@quorumkit/raft/testing';
 import { Recorder } from '../recording/recorder.js';
-import { NodeProcess, type Program } from './node-process.js';
-import { packetOf, packetWords, type Packet } from './packet.js';
+import type { GroupView } from './aim-fault.js';
+import { LeaderGuess } from './leader-guess.js';
+import { NodeProcess, starterOf, type Program } from './node-process.js';
+import { clientLane, laneOf, packetWords, type Packet } from './packet.js';
 import type { Fail } from './promises.js';
-import { applyRequest } from './register.js';
+import { unknownRequest } from './response-check.js';
+import type { ScheduleLogs } from './schedule-logs.js';
+import { serviceNames, Services } from './services/services.js';
+import type { Warn } from './warnings.js';
 
-const sendersRemembered = 40;
-/** A lane for each client would crowd the nodes out of the picture. */
-const clientLane = 'clients';
-const laneOf = (name: string): string => (name.startsWith('c') ? clientLane : name);
-/** The store that Maelstrom offers to nodes. */
-const service = 'lin-kv';
+interface Surroundings {
+  readonly program: Program;
+  readonly prng: Prng;
+  readonly fail: Fail;
+  readonly warn: Warn;
+  readonly logs: ScheduleLogs;
+}
 
 /** Real processes on the simulation's network. Faults strike between nodes; clients always reach their node. */
 export class NodeGroup {
@@ -24,25 +30,33 @@ export class NodeGroup {
   readonly network: SimulatedNetwork<Packet & { readonly heard: () => void }>;
   readonly replicas: readonly NodeProcess[];
   /** Who takes messages beside the nodes. */
-  readonly listeners = new Map([[service, (packet: Packet) => this.serve(packet)]]);
+  readonly listeners = new Map<string, (packet: Packet) => void>();
   private readonly folder = mkdtempSync(join(tmpdir(), 'maelstrom-'));
-  private readonly senders: string[] = [];
-  private readonly stored = new Map<string, unknown>();
+  private readonly guess = new LeaderGuess();
+  private readonly services: Services;
+  private readonly fail: Fail;
   private isClosed = false;
 
   constructor(
     private readonly nodes: readonly string[],
-    program: Program,
-    prng: Prng,
-    private readonly fail: Fail,
+    { program, prng, fail, warn, logs }: Surroundings,
   ) {
-    const { recorder } = this;
+    const { recorder, clock } = this;
+    this.fail = fail;
+    this.services = new Services(prng.fork());
+    for (const name of serviceNames) this.listeners.set(name, (packet) => this.serve(packet));
+    for (const node of nodes) {
+      this.listeners.set(starterOf(node), ({ from, line }) => warn(unknownRequest, `${from} sent ${line}`));
+    }
     const send = (packet: Packet): void => this.send(packet);
-    this.replicas = nodes.map(
-      (id) => new NodeProcess(id, { program, nodes, dataDir: join(this.folder, id), send, fail }),
-    );
-    this.network = new SimulatedNetwork(this.clock, prng, (packet) => {
-      if (this.replica(packet.to).deliver(packet)) packet.heard();
+    this.replicas = nodes.map((id) => {
+      const log = (text: string): void => logs.stderr(id, text);
+      return new NodeProcess(id, { program, nodes, dataDir: join(this.folder, id), send, fail, warn, clock, log });
+    });
+    this.network = new SimulatedNetwork(clock, prng, (packet) => {
+      if (!this.replica(packet.to).deliver(packet)) return;
+      packet.heard();
+      this.guess.observe(packet);
     });
     recorder.now = () => this.clock.now;
     recorder.declare('client', [clientLane]);
@@ -55,10 +69,20 @@ export class NodeGroup {
     });
   }
 
-  /** The protocol knows no leader. This is the node that has lately sent the most to the others. */
+  /** Inferred from the messages between the nodes. */
   get leader(): NodeProcess | undefined {
-    const share = ({ id }: NodeProcess): number => this.senders.filter((sender) => sender === id).length;
-    return this.replicas.toSorted((one, other) => share(other) - share(one))[0];
+    const { leader } = this.guess;
+    return this.replicas.find(({ id }) => id === leader);
+  }
+
+  get view(): GroupView {
+    return {
+      nodes: this.nodes,
+      running: this.replicas.filter(({ isUp, isPaused }) => isUp && !isPaused).map(({ id }) => id),
+      leader: this.guess.leader,
+      isNetworkDegraded: this.network.conditions !== calmNetwork,
+      isCut: (from, to) => this.network.isCut(from, to),
+    };
   }
 
   replica(id: string): NodeProcess {
@@ -72,18 +96,19 @@ export class NodeGroup {
   }
 
   send(packet: Packet): void {
-    const { from, to } = packet;
+    const { from, to, src } = packet;
     const listener = this.listeners.get(to);
-    if (listener === undefined && !this.nodes.includes(to)) {
+    const unknown = [to, src].find((name) => !this.listeners.has(name) && !this.nodes.includes(name));
+    if (unknown !== undefined) {
+      const what = `${unknown === to ? 'to' : 'with the src'} ${JSON.stringify(unknown.slice(0, 100))}`;
       const names = [...this.nodes, ...this.listeners.keys()].join(', ');
-      return this.fail('Protocol', `${from} sent to ${JSON.stringify(to.slice(0, 100))}; there are ${names}`, from);
+      return this.fail('Protocol', `${from} sent ${what}; there are ${names}`, from);
     }
     const heard = this.recorder.send(laneOf(from), laneOf(to), packetWords(packet));
     if (listener !== undefined) {
       heard();
       listener(packet);
     } else if (from !== to && this.nodes.includes(from)) {
-      if (this.senders.push(from) > sendersRemembered) this.senders.shift();
       this.network.send({ ...packet, heard });
     } else if (this.replica(to).deliver(packet)) heard();
   }
@@ -95,11 +120,9 @@ export class NodeGroup {
     rmSync(this.folder, { recursive: true, force: true, maxRetries: 5 });
   }
 
-  private serve({ from, src, body }: Packet): void {
-    if (src === service) return this.fail('Protocol', `${from} sent a message with the src ${service}`, from);
-    const key = JSON.stringify(body['key']);
-    const { next, answer } = applyRequest(this.stored.get(key), body);
-    this.stored.set(key, next);
-    this.send(packetOf({ from: service, to: src }, { ...answer, in_reply_to: body['msg_id'] }));
+  private serve(packet: Packet): void {
+    const { from, src } = packet;
+    if (serviceNames.includes(src)) return this.fail('Protocol', `${from} sent a message with the src ${src}`, from);
+    this.send(this.services.serve(packet, this.clock.now));
   }
 }

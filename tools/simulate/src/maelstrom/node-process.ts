@@ -1,7 +1,11 @@
 import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
+import type { VirtualClock } from '@quorumkit/raft/testing';
+import { Inbox } from './inbox.js';
 import { packetOf, parsePacket, type Packet } from './packet.js';
 import type { Fail } from './promises.js';
+import { secondResponse, unknownRequest } from './response-check.js';
+import type { Warn } from './warnings.js';
 
 export interface Program {
   readonly executable: string;
@@ -15,28 +19,40 @@ interface Surroundings {
   readonly dataDir: string;
   readonly send: (packet: Packet) => void;
   readonly fail: Fail;
+  readonly warn: Warn;
+  readonly clock: VirtualClock;
+  readonly log: (text: string) => void;
 }
 
 const floodLimits = { windowMs: 10_000, lines: 50_000, characters: 100_000_000, lineLength: 4_000_000 };
 /** Messages for a node that does not read are lost beyond this, as behind a full socket. */
 const unreadCharactersMax = 16_000_000;
 const stderrKept = 4000;
-/** Sends `init`. */
-const starter = 'c0';
+const initId = 1;
+/** A process that has written nothing by then may be waiting for a peer before it answers `init`. */
+const awakeAfterMs = 1000;
+/** A child that has left the process group can keep stderr open after the node was killed. */
+const drainMsMax = 1000;
+
+/** As in Maelstrom, each node receives `init` from a client of its own: n0 from c0. */
+export function starterOf(node: string): string {
+  return `c${node.slice(1)}`;
+}
 
 /** One node as a process group of its own, so that signals reach what a wrapper script has started. */
 export class NodeProcess {
   isPaused = false;
-  /** The running process has answered `init`. */
-  isReady = false;
   /** Over all its processes, without the answers to `init`. */
   messagesSent = 0;
   /** The end of it. */
   stderr = '';
   startError: Error | undefined;
+  /** Resolves when the stderr of all killed processes has been read. */
+  drained: Promise<unknown> = Promise.resolve();
   private child: ChildProcessWithoutNullStreams | undefined;
   private partialLine = '';
-  private early = '';
+  private inbox: Inbox | undefined;
+  private starts = 0;
   private written = { since: 0, lines: 0, characters: 0 };
 
   constructor(
@@ -48,17 +64,30 @@ export class NodeProcess {
     return this.child !== undefined;
   }
 
+  /** The running process has answered `init`. */
+  get isReady(): boolean {
+    return this.inbox?.isReady ?? false;
+  }
+
+  /** Output that no newline has ended yet. */
+  get unfinishedLine(): string {
+    return this.partialLine;
+  }
+
   get pid(): number | undefined {
     return this.child?.pid;
   }
 
   start(): void {
     if (this.isUp) return;
-    const { program, dataDir, nodes } = this.around;
+    const { program, dataDir, nodes, clock, log } = this.around;
+    if (this.starts++ > 0) log(`--- restarted at ${clock.now.toFixed(0)} ms ---\n`);
     mkdirSync(dataDir, { recursive: true });
     const env = { ...process.env, NODE_DATA_DIR: dataDir };
     const child = spawn(program.executable, program.args, { cwd: program.cwd, env, detached: true });
     this.child = child;
+    const inbox = (this.inbox = new Inbox((line) => child.stdin.write(`${line}\n`)));
+    clock.after(awakeAfterMs, () => this.inbox === inbox && inbox.advance('awake'));
     child.on('error', (error) => (this.startError = error));
     // Children that are left would hold the pipes open, and `close` would never come.
     child.on('exit', () => this.child === child && this.signal('SIGKILL'));
@@ -70,18 +99,26 @@ export class NodeProcess {
     child.stdout.setEncoding('utf8').on('data', (text: string) => this.child === child && this.read(text));
     child.stderr.setEncoding('utf8').on('data', (text: string) => {
       this.stderr = (this.stderr + text).slice(-stderrKept);
-      this.count(text, 0);
+      log(text);
+      if (this.child === child) this.count(text, 0);
     });
-    const init = { type: 'init', msg_id: 1, node_id: this.id, node_ids: nodes };
-    child.stdin.write(`${packetOf({ from: starter, to: this.id }, init).line}\n`);
+    const init = { type: 'init', msg_id: initId, node_id: this.id, node_ids: nodes };
+    child.stdin.write(`${packetOf({ from: starterOf(this.id), to: this.id }, init).line}\n`);
   }
 
   kill(): void {
     this.signal('SIGKILL');
-    for (const stream of this.child?.stdio ?? []) stream?.destroy();
-    this.child = undefined;
-    this.isPaused = this.isReady = false;
-    this.partialLine = this.early = '';
+    const { child } = this;
+    child?.stdin.destroy();
+    child?.stdout.destroy();
+    if (child !== undefined && !child.stderr.closed) {
+      const deadline = setTimeout(() => child.stderr.destroy(), drainMsMax);
+      const closed = new Promise((resolve) => child.stderr.once('close', resolve));
+      this.drained = Promise.all([this.drained, closed.then(() => clearTimeout(deadline))]);
+    }
+    this.child = this.inbox = undefined;
+    this.isPaused = false;
+    this.partialLine = '';
   }
 
   pause(): void {
@@ -95,11 +132,11 @@ export class NodeProcess {
   }
 
   /** @returns false when the message is lost. */
-  deliver({ line }: Packet): boolean {
-    const stdin = this.child?.stdin;
-    if (stdin === undefined || stdin.writableLength + this.early.length > unreadCharactersMax) return false;
-    if (this.isReady) stdin.write(`${line}\n`);
-    else this.early += `${line}\n`;
+  deliver(packet: Packet): boolean {
+    const { child, inbox } = this;
+    if (child === undefined || inbox === undefined) return false;
+    if (child.stdin.writableLength + inbox.heldCharacters > unreadCharactersMax) return false;
+    inbox.add(packet);
     return true;
   }
 
@@ -116,15 +153,19 @@ export class NodeProcess {
 
   private take(line: string): void {
     const packet = parsePacket(this.id, line);
-    if (packet === undefined) return this.fail('Protocol', `wrote a line that is no message: ${line.slice(0, 200)}`);
-    if (packet.to !== starter) {
+    const shown = line.length > 200 ? `${line.slice(0, 200)}…` : line;
+    if ('problem' in packet) {
+      return this.fail('Protocol', `wrote a line that is not a valid message: ${shown}\n${packet.problem}`);
+    }
+    if (packet.to !== starterOf(this.id)) {
       this.messagesSent += 1;
+      this.inbox?.advance('awake');
       return this.around.send(packet);
     }
-    if (packet.body['type'] !== 'init_ok') return this.fail('Protocol', `answered init with ${line.slice(0, 200)}`);
-    this.isReady = true;
-    this.child?.stdin.write(this.early);
-    this.early = '';
+    if (packet.body['in_reply_to'] !== initId) return this.around.warn(unknownRequest, `${this.id} sent ${shown}`);
+    if (this.isReady) return this.around.warn(secondResponse, `${this.id} sent ${shown}`);
+    if (packet.body['type'] !== 'init_ok') return this.fail('Protocol', `answered init with ${shown}`);
+    this.inbox?.advance('ready');
   }
 
   private count(text: string, lines: number): void {

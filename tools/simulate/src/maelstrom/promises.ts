@@ -3,7 +3,8 @@ export const maelstromPromises = {
   Linearizability:
     'Each operation takes effect at one moment between its request and its answer; one that was refused takes none.',
   Checkable: 'Few enough operations are unanswered at once for the history to be decided.',
-  Liveness: 'Before the faults a write succeeds, and after them every key can be read.',
+  Liveness:
+    'A write, a read and a cas each succeed before the faults and after them, and every key can be read at the end.',
   Protocol:
     'Each line on stdout is one JSON message with src, dest and body, and an answer fits its request. Logs go to stderr.',
   'No Crash': 'A node runs until it is killed.',

@@ -1,0 +1,45 @@
+import type { RecordedEvent, Recording } from '@toystore/contracts/recording';
+import type { Call } from './history.js';
+import { laneOf, packetOf, packetWords } from './packet.js';
+import { labelsOf, type StaleRead } from './stale-read.js';
+
+type Message = Extract<RecordedEvent, { kind: 'message' }>;
+
+/** Marks the stale read and its proof in the picture. */
+export function markStaleRead(recording: Recording, stale: StaleRead): Recording {
+  const events = [...recording.events];
+  for (const [call, label] of labelsOf(stale)) {
+    if (call === stale.olderWrite) continue;
+    const { request, answer } = call;
+    const value = request['value'] ?? request['to'] ?? answer?.body['value'] ?? 'no value';
+    // A write that was not acknowledged in time is marked at its request.
+    const message = call === stale.read || call === stale.witness ? responseOf(call) : requestOf(call);
+    const marked = { ...message, mark: `${label}: ${value}` };
+    const offset = events.findIndex((event) => isSame(event, message));
+    if (offset >= 0) events[offset] = marked;
+    // The recorder drops the early messages of a long run.
+    else
+      events.splice(
+        events.findIndex(({ atMs }) => atMs >= message.atMs),
+        0,
+        marked,
+      );
+  }
+  return { ...recording, events };
+}
+
+function requestOf({ client, node, request, msgId, sentMs }: Call): Message {
+  const words = packetWords(packetOf({ from: client, to: node }, { ...request, msg_id: msgId }));
+  return { kind: 'message', atMs: sentMs, heardMs: sentMs, from: laneOf(client), to: node, ...words };
+}
+
+function responseOf(call: Call): Message {
+  if (call.answer === undefined) return requestOf(call);
+  const { from, body, atMs } = call.answer;
+  const words = packetWords(packetOf({ from, to: call.client }, body));
+  return { kind: 'message', atMs, heardMs: atMs, from, to: laneOf(call.client), ...words };
+}
+
+function isSame(event: RecordedEvent, { atMs, from, text }: Message): boolean {
+  return event.kind === 'message' && event.atMs === atMs && event.from === from && event.text === text;
+}

@@ -1,0 +1,75 @@
+import type { Call } from './history.js';
+import { keyMissing } from './register.js';
+
+/** The operations that prove a read stale. */
+export interface StaleRead {
+  readonly read: Call;
+  /** Wrote the value that the read returned. Undefined if the read found no key. */
+  readonly olderWrite: Call | undefined;
+  readonly newerWrite: Call;
+  /** Showed the newer value before the read began: the newer write itself, or else another read. */
+  readonly witness: Call;
+}
+
+function writtenBy({ request }: Call): unknown {
+  return request['value'] ?? request['to'];
+}
+
+/** The value that the key had at some moment of a successful call. */
+function shownBy(call: Call): unknown {
+  const body = call.answer?.body;
+  if (body === undefined || body['type'] === 'error') return undefined;
+  return body['type'] === 'read_ok' ? (body['value'] ?? undefined) : writtenBy(call);
+}
+
+/**
+ * Proves that a read returned a value which had been replaced before the read began. The proof relies on each value
+ * being written once per key. A write that overlaps the read, or the older write, proves nothing by itself.
+ *
+ * @returns undefined if the call is not such a read.
+ */
+export function explainStaleRead(read: Call, history: readonly Call[]): StaleRead | undefined {
+  const body = read.answer?.body;
+  if (read.request['type'] !== 'read' || body === undefined) return undefined;
+  if (body['type'] === 'error' && body['code'] !== keyMissing) return undefined;
+  const calls = history.filter((call) => call !== read && call.request['key'] === read.request['key']);
+  const writeOf = (value: unknown): Call | undefined => calls.find((call) => writtenBy(call) === value);
+  const endOf = (call: Call): number => call.answer?.atMs ?? Infinity;
+
+  const stale = shownBy(read);
+  const olderWrite = stale === undefined ? undefined : writeOf(stale);
+  if (stale !== undefined && olderWrite === undefined) return undefined;
+  const storedByMs =
+    stale === undefined ? -Infinity : Math.min(...calls.filter((call) => shownBy(call) === stale).map(endOf));
+  const witnesses = calls
+    .filter((call) => {
+      const shown = shownBy(call);
+      if (shown === undefined || shown === stale || endOf(call) >= read.sentMs) return false;
+      const write = writeOf(shown);
+      return write !== undefined && (call.sentMs > storedByMs || write.request['from'] === stale);
+    })
+    .sort((one, other) => endOf(one) - endOf(other));
+  const witness = witnesses.findLast(({ request }) => request['type'] !== 'read') ?? witnesses.at(-1);
+  const newerWrite = witness && writeOf(shownBy(witness));
+  return witness && newerWrite && { read, olderWrite, newerWrite, witness };
+}
+
+/** The label of each operation of the proof, for the text and the picture. */
+export function labelsOf({ read, olderWrite, newerWrite, witness }: StaleRead): ReadonlyMap<Call, string> {
+  const labels = new Map<Call, string>();
+  if (olderWrite !== undefined) labels.set(olderWrite, 'older write');
+  return labels.set(witness, 'read of the newer write').set(newerWrite, 'newer write').set(read, 'stale read');
+}
+
+/** One sentence that stands on its own. */
+export function staleReadSentence({ read, newerWrite, witness }: StaleRead): string {
+  const stale = shownBy(read);
+  const newer = writtenBy(newerWrite);
+  const leadMs = read.sentMs - (witness.answer?.atMs ?? 0);
+  const proof =
+    witness === newerWrite
+      ? `${witness.node} had acknowledged the write of ${newer}`
+      : `${witness.node} had returned the newer value ${newer}`;
+  const result = stale === undefined ? 'found no value' : `returned ${stale}`;
+  return `stale read of key ${read.request['key']}: ${read.node} ${result}, although ${proof} ${leadMs.toFixed(1)} ms before the read began`;
+}
