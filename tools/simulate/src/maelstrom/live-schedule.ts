@@ -1,10 +1,11 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { calmNetwork, describeFault, OutsideFaults, Prng } from '@quorumkit/raft/testing';
+import { calmNetwork, describeFault, OutsideFaults, Prng, type TimedFault } from '@quorumkit/raft/testing';
 import type { Recording } from '@toystore/contracts/recording';
 import type { Breach } from '../campaign/campaign.js';
 import { UsageError } from '../command-line/usage-error.js';
 import { aimFault } from './aim-fault.js';
+import { stalledByIsolation } from './availability.js';
 import { Clients } from './clients.js';
 import { memoryOfGroups } from './group-memory.js';
 import { checkHistory, describeCall, outcomeOf } from './history.js';
@@ -52,7 +53,7 @@ export class LiveSchedule {
   private readonly prng: Prng;
   private readonly group: NodeGroup;
   private readonly clients: Clients;
-  private readonly struck: { readonly atMs: number; readonly line: string }[] = [];
+  private readonly struck: (TimedFault & { readonly line: string })[] = [];
   private readonly warnings = new Warnings();
   private readonly logs: ScheduleLogs;
   private breach: Breach | undefined;
@@ -146,13 +147,20 @@ export class LiveSchedule {
         const fault = aimFault(planned, view);
         if (fault === undefined) return;
         const leader = view.leader === undefined ? '' : ` (inferred leader: ${view.leader})`;
-        this.struck.push({ atMs: clock.now, line: describeFault({ atMs: clock.now, fault }) + leader });
+        this.struck.push({ atMs: clock.now, fault, line: describeFault({ atMs: clock.now, fault }) + leader });
         outside.inject(fault);
         group.recorder.look();
       });
     }
     await this.pass(options.seconds, () => false);
     outside.calmNetwork();
+    const [first] = this.struck;
+    if (first !== undefined && options.nodes >= 3 && stalledByIsolation(first, this.clients.calls, group.clock.now)) {
+      this.warnings.warn(
+        'The majority completed no update while one node was isolated. The program does not tolerate that failure, or its elections need a higher --stretch.',
+        first.line.trim(),
+      );
+    }
   }
 
   private async recover(): Promise<void> {

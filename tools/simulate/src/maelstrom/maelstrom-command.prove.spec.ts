@@ -33,7 +33,7 @@ describe("a program that speaks Maelstrom's protocol", () => {
     const file = join(folder, 'run.jsonl');
 
     const { exitCode, output } = await judge(
-      '--faults all --seconds 6 --stretch 1 --seed 5',
+      '--faults all --seconds 6 --stretch 1 --seed 6',
       '--record',
       file,
       'python3',
@@ -61,6 +61,7 @@ describe("a program that speaks Maelstrom's protocol", () => {
   it('may use a service before init_ok, passes with warnings, and leaves its stderr and the history', async () => {
     const logs = join(folder, 'logs');
     const onInit = `console.error('starting', body.node_id);
+      reply({ type: 'error', in_reply_to: 7 });
       globalThis.ready = () => reply({ type: 'init_ok' });
       send({ src: dest, dest: 'lin-tso', body: { type: 'ts', msg_id: 1 } });`;
     const code = `if (src === 'lin-tso') return ready();

@@ -71,5 +71,5 @@ export function staleReadSentence({ read, newerWrite, witness }: StaleRead): str
       ? `${witness.node} had acknowledged the write of ${newer}`
       : `${witness.node} had returned the newer value ${newer}`;
   const result = stale === undefined ? 'found no value' : `returned ${stale}`;
-  return `stale read of key ${read.request['key']}: ${read.node} ${result}, although ${proof} ${leadMs.toFixed(1)} ms before the read began`;
+  return `stale read of key ${read.request['key']}: ${read.node} ${result}, although ${proof} (${leadMs.toFixed(1)} ms before the read began)`;
 }
