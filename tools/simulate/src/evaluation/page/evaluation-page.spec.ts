@@ -104,6 +104,19 @@ describe('the page of an evaluation', () => {
     }
   });
 
+  it('explains the difference between the orders in the headline and in the stores', () => {
+    const withOrders = (...counts: number[]): string =>
+      evaluationPage({
+        ...evaluation,
+        stores: counts.map((orders) => ({ name: 'store', verify: { ...verify, orders } })),
+      });
+
+    expect(withOrders(20, 14)).toContain(
+      'contain 34 orders in total. The headline counts the 24 orders of the measured runs. The other 10 are from the warm-up',
+    );
+    expect(withOrders(16, 8)).not.toContain('warm-up');
+  });
+
   it('leaves the name of a toy text', () => {
     expect(html).toContain('&lt;b onclick=&quot;x&quot;&gt;=SUM(1)&lt;/b&gt; is in the cache');
     expect(html).not.toContain('<b ');

@@ -37,7 +37,7 @@ ${tiles(headFigures(evaluation, runs))}
     body: [
       ...(calm.length > 0 ? [comparison(calm)] : []),
       ...(disturbed.runs.length > 0 ? [disturbance(disturbed), cacheContents(disturbed)] : []),
-      records(stores),
+      records(evaluation, runs),
       provenance(evaluation),
     ],
   });
@@ -184,7 +184,8 @@ ${timeline({
   );
 }
 
-function records(stores: Evaluation['stores']): Markup {
+function records(evaluation: Evaluation, runs: readonly RunReport[]): Markup {
+  const { stores } = evaluation;
   const agree = stores.every(({ verify }) => new Set(verify.replicas.map(({ hash }) => hash)).size === 1);
   return section(
     'Are the replicas’ records the same afterwards?',
@@ -204,8 +205,23 @@ ${table(
       markup`<code>${replica.hash.slice(0, 12)}</code>`,
     ]),
   ),
-)}`,
+)}${orderTotals(evaluation, runs)}`,
   );
+}
+
+/** Explains why the stores have more orders than the headline counts. */
+function orderTotals({ stores, interrupted }: Evaluation, runs: readonly RunReport[]): Markup | undefined {
+  const stored = stores.reduce((sum, { verify }) => sum + verify.orders, 0);
+  const measured = runs.reduce((sum, { orders }) => sum + orders.placed, 0);
+  if (stored <= measured) return undefined;
+  const [all, counted, others] = [stored, measured, stored - measured].map((count) => count.toLocaleString('en'));
+  const causes = [
+    'the warm-up, which is not measured',
+    ...(runs.some(({ orders }) => orders.unresolved > 0) ? ['requests whose outcome remained unknown'] : []),
+    ...(interrupted ? ['a measurement that was interrupted'] : []),
+  ];
+  return markup`
+<p>The stores contain ${all} orders in total. The headline counts the ${counted} orders of the measured runs. The other ${others} are from ${causes.join(', or from ')}.</p>`;
 }
 
 function provenance({ machine, seed, again, clients, startedAtMs, tookMs, exitCode }: Evaluation): Markup {
