@@ -12,6 +12,7 @@ export {
   servedNobody,
 } from './fleet/fleet-report.js';
 export { latencyCharts, latencyTable, milliseconds, type RunSeries } from './fleet/latency-charts.js';
+export type { RequirementId, RequirementResult } from './fleet/requirement-result.js';
 export { CourseRecorder, type CourseSlice, lengthOf, type Pause, type RunCourse } from './fleet/run-course.js';
 export { verdict } from './fleet/verdict.js';
 export { markup, Markup, type Part } from './page/markup.js';

@@ -4,19 +4,21 @@ import { page, section } from '../page/page.js';
 import { courseParts, courseRows, secondsOf } from './course-rows.js';
 import type { FleetReport, RunReport } from './fleet-report.js';
 import { latencyCharts, latencyTable } from './latency-charts.js';
+import type { RequirementResult } from './requirement-result.js';
 import { verdict } from './verdict.js';
 
 const problemsShownMax = 200;
 
 /** The report of a fleet of shoppers as one page that needs nothing else. */
 export function fleetPage(report: FleetReport): string {
-  const { ok, runs, url, seed } = report;
+  const { ok, runs, url, seed, requirements } = report;
   const series = [{ circumstance: '', runs }];
   return page({
     title: 'What the shoppers noticed',
     lead: markup`<p class="verdict ${ok ? 'good' : 'bad'}">${verdict(report)}</p>${problems(runs)}
 <p class="soft">${runs[0]?.clients ?? 0} shoppers at <code>${url}</code>, seed ${seed}.</p>`,
     body: [
+      ...(requirements === undefined ? [] : [section('Requirements', markup`${requirements.map(requirement)}`)]),
       section(
         'Latency',
         markup`<p>Half of all answers came faster than p50, and one of a hundred took longer than p99.</p>
@@ -38,6 +40,13 @@ ${runs.length > 1 ? markup`<div class="charts">${latencyCharts(series)}</div>` :
           ]),
     ],
   });
+}
+
+function requirement({ title, status, detail, examples }: RequirementResult): Markup {
+  const label = { passed: 'Passed', failed: 'FAILED', 'not-checked': 'Not checked' }[status];
+  const items = examples.map((example) => markup`<li>${example}</li>`);
+  return markup`<p><strong>${label}: ${title}.</strong> ${detail}</p>
+${items.length > 0 ? markup`<ul class="${status === 'failed' ? 'problems' : 'soft'}">${items}</ul>` : undefined}`;
 }
 
 /** Everything that an answer of the store was wrong in. */

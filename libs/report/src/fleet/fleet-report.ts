@@ -1,3 +1,4 @@
+import type { RequirementResult } from './requirement-result.js';
 import type { RunCourse } from './run-course.js';
 
 /** Percentiles of one kind of request, in ms; all null when there was none. */
@@ -14,6 +15,8 @@ export interface Mismatch {
   readonly client: string;
   readonly number: number;
   readonly detail: string;
+  /** True if the store was unavailable, so the order was not compared and may well be intact. */
+  readonly unavailable?: boolean;
 }
 
 /** All sessions of one probability together. */
@@ -38,9 +41,11 @@ export interface RunReport {
     readonly failed: number;
     /** Orders without an outcome after all retries; the journal keeps their keys. */
     readonly unresolved: number;
+    /** Orders with an unknown outcome that were not retried, because the store has no idempotency keys. */
+    readonly unknown?: number;
     /** Left open by an earlier run and settled in this one. */
     readonly resumed: number;
-    /** Placed, and not compared with the store's answer because the run was interrupted. */
+    /** Placed, and not compared with the store's answer because the run was interrupted or the store stayed down. */
     readonly unverified: number;
   };
   readonly retries: number;
@@ -53,8 +58,8 @@ export interface RunReport {
 
 export interface FleetReport {
   /**
-   * Every acknowledged order was found again as recorded, none is left without an outcome, no answer was wrong, and the
-   * store served somebody. Also true when nothing was ordered; `orders` says why.
+   * Every acknowledged order was found again as recorded, none is left without an outcome, no answer was wrong, no
+   * requirement failed, and the store served somebody. Also true when nothing was ordered; `orders` says why.
    */
   readonly ok: boolean;
   readonly url: string;
@@ -66,6 +71,10 @@ export interface FleetReport {
   /** Visits of all sessions and probabilities together. */
   readonly visitsPlanned: number;
   readonly runs: readonly RunReport[];
+  /** The result for each requirement, over all runs. Absent in the reports of earlier releases. */
+  readonly requirements?: readonly RequirementResult[];
+  /** Whether the clients retried orders with an unknown outcome. Absent in the reports of earlier releases. */
+  readonly idempotencyKeys?: boolean;
 }
 
 /**
@@ -84,6 +93,7 @@ export function isWrong({ mismatches, wrongAnswers }: Pick<RunReport, 'mismatche
 
 /** Whether no visit got an answer, or every order that reached the store failed for want of a leader. */
 export function servedNobody({ queries, failedQueries, orders }: RunReport): boolean {
-  const tookNoOrder = orders.failed > 0 && orders.placed + orders.refused + orders.unresolved === 0;
+  const tookNoOrder =
+    orders.failed + (orders.unknown ?? 0) > 0 && orders.placed + orders.refused + orders.unresolved === 0;
   return tookNoOrder || (queries > 0 && failedQueries === queries);
 }

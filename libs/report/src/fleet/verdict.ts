@@ -1,13 +1,17 @@
 import { servedNobody, type FleetReport, type RunReport } from './fleet-report.js';
 
 /** Says in a few sentences whether the orders were as recorded, why there were none, and what else was wrong. */
-export function verdict({ runs, interrupted, visitsPlanned }: FleetReport): string {
+export function verdict({ runs, interrupted, visitsPlanned, requirements = [] }: FleetReport): string {
   const total = (count: (run: RunReport) => number): number => runs.reduce((sum, run) => sum + count(run), 0);
   const placed = total(({ orders }) => orders.placed);
   const unresolved = total(({ orders }) => orders.unresolved);
   const wrongAnswers = total((run) => run.wrongAnswers.length);
   const runsOut = runs.filter(servedNobody).length;
+  const unknown = total(({ orders }) => orders.unknown ?? 0);
+  const failed = requirements.filter(({ status }) => status === 'failed').length;
+  const notChecked = requirements.filter(({ status }) => status === 'not-checked').length;
   const troubles = [
+    ...(failed > 0 ? [`${failed} of ${requirements.length} requirements FAILED`] : []),
     ...(unresolved > 0 ? [`${unresolved} ${unresolved === 1 ? 'order has' : 'orders have'} no outcome yet`] : []),
     ...(wrongAnswers > 0 ? [`${wrongAnswers} ${wrongAnswers === 1 ? 'answer was' : 'answers were'} wrong`] : []),
     ...(runsOut > 0
@@ -18,12 +22,15 @@ export function verdict({ runs, interrupted, visitsPlanned }: FleetReport): stri
     ...(interrupted ? [`Interrupted after ${total(({ queries }) => queries)} of ${visitsPlanned} visits.`] : []),
     placed === 0 ? whyNone(total) : howTheyMatch(placed, total),
     ...(troubles.length > 0 ? [`But ${troubles.join(', and ')}.`] : []),
+    ...(unknown > 0 ? [`The outcome of ${unknown} ${unknown === 1 ? 'order' : 'orders'} is unknown.`] : []),
+    ...(notChecked > 0 ? [`${notChecked} of ${requirements.length} requirements could not be checked.`] : []),
   ].join(' ');
 }
 
 function howTheyMatch(placed: number, total: (count: (run: RunReport) => number) => number): string {
-  const wrong = total(({ mismatches }) => mismatches.length);
-  const unverified = total(({ orders }) => orders.unverified);
+  const unavailable = total(({ mismatches }) => mismatches.filter((each) => each.unavailable === true).length);
+  const wrong = total(({ mismatches }) => mismatches.length) - unavailable;
+  const unverified = total(({ orders }) => orders.unverified) + unavailable;
   if (wrong > 0) return `NOT all orders match their records: ${wrong} of ${placed} do not.`;
   if (unverified > 0)
     return `${placed - unverified} of ${placed} orders match their records; the others could not be verified in time.`;
