@@ -1,0 +1,203 @@
+import { describe, expect, it } from '@jest/globals';
+import type { RequirementId, RequirementResult } from '@toystore/report';
+import { Prng } from '../random/prng.js';
+import { type ModelOptions, type PlantedBug, simulateHistory } from '../testing/model-store.js';
+import { checkHistory } from './check-history.js';
+import { HistoryLog } from './history-log.js';
+import type { History, OrderEvent, ReadEvent, RestockRule } from './history.js';
+
+const soldOut: RestockRule = { kind: 'sold-out' };
+const never: RestockRule = { kind: 'never' };
+const seeds = (count: number): number[] => Array.from({ length: count }, (_, seed) => seed);
+const failures = (results: readonly RequirementResult[]): readonly RequirementResult[] =>
+  results.filter(({ status }) => status === 'failed');
+const statusOf = (history: History, id: RequirementId, rule: RestockRule = soldOut): string | undefined =>
+  checkHistory(history, rule).find((result) => result.id === id)?.status;
+
+function correctStore(seed: number, restock: ModelOptions['restock']): ModelOptions {
+  const prng = Prng.forPart(seed, 1);
+  const pick = <T>(...choices: T[]): T => choices[prng.below(choices.length)] as T;
+  const stock = restock === 'when-low' ? pick(20, 100) : pick(3, 20, 100);
+  return {
+    seed,
+    restock,
+    stock,
+    // A refill of a toy that is not sold out is tolerated only if it restores the highest stock.
+    level: restock === 'top-up' || restock === 'when-low' ? stock : pick(stock, 2, 7, 100),
+    clients: pick(1, 2, 5, 12),
+    visits: pick(5, 40),
+    toys: pick(1, 3),
+    outsiders: pick(0, 0, 1),
+    unknownPercent: pick(0, 0, 15),
+    numberStep: pick(1, 1, 2),
+  };
+}
+
+describe('checkHistory with a simulated store', () => {
+  it.each<[ModelOptions['restock'], (level: number) => readonly RestockRule[]]>([
+    ['never', (level) => [soldOut, never, { kind: 'sold-out', level }]],
+    ['immediately', (level) => [soldOut, { kind: 'sold-out', level }]],
+    ['periodically', (level) => [soldOut, { kind: 'sold-out', level }]],
+    ['when-low', () => [soldOut, { kind: 'any' }]],
+    ['top-up', () => [soldOut, { kind: 'any' }]],
+  ])('never accuses a correct store that restocks %s', (restock, rulesFor) => {
+    // A failure prints the options, and `simulateHistory(options)` replays it.
+    const accusations = seeds(60).flatMap((seed) => {
+      const options = correctStore(seed, restock);
+      const history = simulateHistory(options);
+      return rulesFor(options.level).flatMap((rule) =>
+        failures(checkHistory(history, rule)).map((result) => ({ options, rule, result })),
+      );
+    });
+
+    expect(accusations.slice(0, 2)).toEqual([]);
+  });
+
+  it('finds other shoppers in a store that counts in steps', () => {
+    const options = { seed: 43, clients: 12, visits: 40, toys: 3, stock: 20, level: 100, outsiders: 1, numberStep: 2 };
+
+    const history = simulateHistory({ ...options, restock: 'immediately' });
+
+    expect(failures(checkHistory(history, { kind: 'sold-out', level: 100 }))).toEqual([]);
+  });
+
+  const busy = { clients: 5, visits: 60, toys: 3, stock: 60, level: 60, restock: 'periodically' } as const;
+
+  it.each(seeds(5))('passes the safety requirements of a correct store that sells out (seed %i)', (seed) => {
+    const results = checkHistory(simulateHistory({ ...busy, seed }), soldOut);
+
+    expect(results.filter(({ status }) => status !== 'passed').map(({ id }) => id)).toEqual(['recovery']);
+  });
+
+  it.each<[PlantedBug, RequirementId, RestockRule, Partial<ModelOptions>]>([
+    ['cache-never-invalidated', 'fresh-stock', soldOut, {}],
+    ['cache-never-invalidated', 'fresh-stock', soldOut, { unknownPercent: 10 }],
+    ['cache-never-invalidated', 'fresh-stock', never, { outsiders: 1, restock: 'never', stock: 1_000, clients: 12 }],
+    ['invalidates-after-responding', 'fresh-stock', soldOut, {}],
+    ['no-stock-check', 'no-overselling', soldOut, { toys: 6, stock: 20 }],
+    ['no-stock-check-clamped', 'no-overselling', soldOut, { toys: 12, stock: 20, restock: 'never' }],
+    ['check-then-act-clamped', 'no-overselling', never, { toys: 12, stock: 20, clients: 12, restock: 'never' }],
+    [
+      'check-then-act-clamped',
+      'no-overselling',
+      { kind: 'sold-out', level: 60 },
+      { toys: 12, stock: 20, clients: 12, restock: 'never' },
+    ],
+    ['number-reused', 'unique-order-numbers', soldOut, {}],
+    ['order-lost', 'durable-orders', soldOut, {}],
+  ])('reports the bug %s as a violation of %s only, with %j and %j', (bug, id, rule, more) => {
+    const failed = seeds(4).map((seed) =>
+      failures(checkHistory(simulateHistory({ ...busy, ...more, seed, bug }), rule)).map((result) => result.id),
+    );
+
+    expect(failed).toEqual(seeds(4).map(() => [id]));
+  });
+});
+
+const read = (quantity: number, sentMs: number): ReadEvent => ({ toy: 'Tux', quantity, sentMs, endedMs: sentMs + 1 });
+const sale = (number: number, quantity: number, sentMs: number, more: Partial<OrderEvent> = {}): OrderEvent => ({
+  ...read(quantity, sentMs),
+  outcome: { kind: 'placed', number },
+  metOutage: false,
+  ...more,
+});
+const unknown = (quantity: number, sentMs: number): OrderEvent =>
+  sale(0, quantity, sentMs, { outcome: { kind: 'unknown' }, metOutage: true });
+
+/** Starts with order 0, of another toy. */
+function history(reads: ReadEvent[], orders: OrderEvent[], more: Partial<History> = {}): History {
+  return { ...new HistoryLog(0).complete([]), reads, orders: [sale(0, 1, 0, { toy: 'Fox' }), ...orders], ...more };
+}
+
+describe('checkHistory with a directed history', () => {
+  const stale = [read(50, 5), read(20, 10), read(20, 30)];
+
+  it('passes nothing without observations', () => {
+    const results = checkHistory(new HistoryLog(0).complete([]), soldOut);
+
+    expect(new Set(results.map(({ status }) => status))).toEqual(new Set(['not-checked']));
+  });
+
+  it('names the two reads and the order that prove a read stale', () => {
+    expect(failures(checkHistory(history(stale, [sale(1, 3, 20)]), soldOut))).toMatchObject([
+      {
+        id: 'fresh-stock',
+        examples: [expect.stringMatching(/had 20 .* order 1 for 3 items.* 20 instead of at most 17/)],
+      },
+    ]);
+  });
+
+  it.each<[string, History]>([
+    ['the read was sent before the acknowledgement', history(stale, [sale(1, 3, 20, { endedMs: 30 })])],
+    ['an order with an unknown outcome may have sold the toy out', history(stale, [unknown(17, 12), sale(1, 3, 20)])],
+    ['an order with an unknown outcome may have been rolled back', history(stale, [unknown(3, 7), sale(1, 3, 20)])],
+    ['an earlier run may have placed the order', history(stale, [sale(1, 3, -Infinity, { endedMs: 21 })])],
+    ['another shopper was there', history(stale, [sale(2, 3, 20)], { otherOrders: [{ number: 1 }] })],
+    ['a single refill explains it', history([read(20, 10), read(20, 30)], [sale(1, 3, 20)])],
+    ['only one read follows an order', history([read(20, 10), read(17, 30)], [sale(1, 3, 20)])],
+  ])('does not decide on stale reads when %s', (_, observed) => {
+    expect(statusOf(observed, 'fresh-stock')).toBe('not-checked');
+  });
+
+  it.each<[string, RestockRule]>([
+    ['not-checked', soldOut],
+    ['failed', never],
+    ['failed', { kind: 'sold-out', level: 100 }],
+    ['passed', { kind: 'sold-out', level: 2 }],
+    ['not-checked', { kind: 'any' }],
+  ])('reports %s when 5 of 3 items are sold and the restock rule is %j', (status, rule) => {
+    const observed = history([read(3, 10), read(0, 40)], [sale(1, 3, 20), sale(2, 2, 20)]);
+
+    expect(statusOf(observed, 'no-overselling', rule)).toBe(status);
+  });
+
+  it.each<[string, number, History['otherOrders']]>([
+    ['failed', 0, []],
+    ['failed', 1, []],
+    ['not-checked', 1, [{ number: 0 }]],
+    ['not-checked', 8, []],
+  ])(
+    'reports %s when the first orders exceed the stock, from number %i with the others %j',
+    (status, first, otherOrders) => {
+      const orders = [sale(first, 3, 20), sale(first + 1, 3, 20)];
+      const observed = history([read(3, 10), read(0, 40)], [], { orders, otherOrders });
+
+      expect(statusOf(observed, 'no-overselling', { kind: 'sold-out', level: 100 })).toBe(status);
+    },
+  );
+
+  it('does not pass the stock limit when orders are rejected although there is enough stock', () => {
+    const rejected = sale(0, 1, 40, { outcome: { kind: 'rejected' } });
+
+    expect(statusOf(history([read(20, 10), read(17, 30)], [sale(1, 3, 20), rejected]), 'no-overselling')).toBe(
+      'not-checked',
+    );
+  });
+
+  it('does not count an order as lost when the store was unavailable', () => {
+    const mismatches = [{ client: 'client-1', number: 0, detail: 'no response', unavailable: true }];
+
+    expect(statusOf(history([], [], { mismatches }), 'durable-orders')).toBe('not-checked');
+  });
+
+  it.each([
+    ['passed', [unknown(1, 10), sale(1, 1, 20)]],
+    ['not-checked', [sale(1, 1, 10), unknown(1, 20)]],
+  ])('reports recovery as %s, depending on whether an order follows the outage', (status, orders) => {
+    expect(statusOf(history([], orders), 'recovery')).toBe(status);
+  });
+
+  it('fails the API requirement for an unusable response', () => {
+    expect(statusOf(history([], [], { wrongAnswers: ['not JSON'] }), 'valid-responses')).toBe('failed');
+  });
+
+  it('ignores the sales after the last read that fitted into the history', () => {
+    const log = new HistoryLog(0, 1);
+    log.read(read(3, 10));
+    log.read(read(100, 20));
+    log.order(sale(1, 5, 30));
+
+    expect(log.complete([])).toMatchObject({ reads: [{ quantity: 3 }], readsOmitted: 1 });
+    expect(statusOf(log.complete([]), 'no-overselling', never)).toBe('not-checked');
+  });
+});

@@ -1,0 +1,41 @@
+import type { RequirementId, RequirementResult } from '@toystore/report';
+import { checkFreshStock } from './fresh-stock.js';
+import type { Finding, History, RestockRule } from './history.js';
+import { checkDurableOrders, checkRecovery, checkUniqueNumbers } from './order-checks.js';
+import { checkOverselling } from './overselling.js';
+import { toyTimelines } from './toy-timeline.js';
+import { counted } from './wording.js';
+
+const examplesMax = 3;
+
+/** Checks every requirement against a recorded history. The function is pure. */
+export function checkHistory(history: History, restock: RestockRule): readonly RequirementResult[] {
+  const timelines = toyTimelines(history, restock);
+  return [
+    result('valid-responses', 'Responses follow the API', checkResponses(history)),
+    result('durable-orders', 'Acknowledged orders can be read back unchanged', checkDurableOrders(history)),
+    result('unique-order-numbers', 'No order number is given twice', checkUniqueNumbers(history)),
+    result(
+      'fresh-stock',
+      'No read shows the stock from before an acknowledged order',
+      checkFreshStock(history, timelines, restock),
+    ),
+    result('no-overselling', 'Nothing is sold beyond the stock', checkOverselling(history, timelines, restock)),
+    result('recovery', 'The store accepts orders again after an outage', checkRecovery(history)),
+  ];
+}
+
+function result(id: RequirementId, title: string, { status, detail, examples = [] }: Finding): RequirementResult {
+  return { id, title, status, detail, examples: examples.slice(0, examplesMax) };
+}
+
+function checkResponses({ reads, readsOmitted, orders, wrongAnswers }: History): Finding {
+  if (wrongAnswers.length > 0) {
+    const detail = `The client could not use ${counted(wrongAnswers.length, 'response')}.`;
+    return { status: 'failed', detail, examples: [...new Set(wrongAnswers)] };
+  }
+  if (reads.length === 0) return { status: 'not-checked', detail: 'No query returned a toy.' };
+  const decided = orders.filter(({ outcome }) => outcome.kind === 'placed' || outcome.kind === 'rejected').length;
+  const detail = `The responses to ${counted(reads.length + readsOmitted, 'read')} and ${counted(decided, 'order')} were valid.`;
+  return { status: 'passed', detail };
+}

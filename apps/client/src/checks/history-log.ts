@@ -1,0 +1,43 @@
+import type { RunReport } from '@toystore/report';
+import type { History, HistoryRecorder, OrderEvent, ReadEvent } from './history.js';
+
+/** Bounds the memory of a long run, and the time that the checks take after it. */
+const readsMaxDefault = 200_000;
+
+/** Collects the observations of all sessions. */
+export class HistoryLog implements HistoryRecorder {
+  private readonly reads: ReadEvent[] = [];
+  private readonly orders: OrderEvent[] = [];
+  private readsOmitted = 0;
+
+  constructor(
+    private readonly startMs: number,
+    private readonly readsMax: number = readsMaxDefault,
+  ) {}
+
+  read(event: ReadEvent): void {
+    if (this.reads.length < this.readsMax) this.reads.push(this.sinceStart(event));
+    else this.readsOmitted += 1;
+  }
+
+  order(event: OrderEvent): void {
+    this.orders.push(this.sinceStart(event));
+  }
+
+  /** Returns the history, with what the sessions of `runs` found when they read their orders back. */
+  complete(runs: readonly RunReport[]): History {
+    return {
+      reads: this.reads,
+      readsOmitted: this.readsOmitted,
+      orders: this.orders,
+      mismatches: runs.flatMap(({ mismatches }) => mismatches),
+      unverified: runs.reduce((sum, { orders }) => sum + orders.unverified, 0),
+      wrongAnswers: runs.flatMap(({ wrongAnswers }) => wrongAnswers),
+      otherOrders: [],
+    };
+  }
+
+  private sinceStart<T extends ReadEvent | OrderEvent>(event: T): T {
+    return { ...event, sentMs: event.sentMs - this.startMs, endedMs: event.endedMs - this.startMs };
+  }
+}

@@ -1,0 +1,71 @@
+import type { Mismatch, RequirementResult } from '@toystore/report';
+
+/** A request's times, in ms on one clock for all clients. `sentMs` precedes the first try and `endedMs` follows the last. */
+interface Interval {
+  readonly sentMs: number;
+  readonly endedMs: number;
+}
+
+/** A successful `GET /products/:name`. */
+export interface ReadEvent extends Interval {
+  readonly toy: string;
+  /** The stock that the response showed. */
+  readonly quantity: number;
+}
+
+/** An order with all its retries. `sentMs` is `-Infinity` if an earlier run sent the first try. */
+export interface OrderEvent extends Interval {
+  readonly toy: string;
+  readonly quantity: number;
+  readonly outcome:
+    | { readonly kind: 'placed'; readonly number: number }
+    /** The store declined the order, usually because the stock was too low. */
+    | { readonly kind: 'rejected' }
+    /** The store was unavailable and certainly did not place the order. */
+    | { readonly kind: 'failed' }
+    /** The order may take effect at any time after `sentMs`, or never. */
+    | { readonly kind: 'unknown' };
+  /** Whether a try failed because the store was unavailable. */
+  readonly metOutage: boolean;
+}
+
+/** Receives the observations of a session. */
+export interface HistoryRecorder {
+  read(event: ReadEvent): void;
+  order(event: OrderEvent): void;
+}
+
+/** An order number that no client was given. `content` is absent if the lookup failed, so that the order may exist. */
+export interface OtherOrder {
+  readonly number: number;
+  readonly content?: { readonly toy: string; readonly quantity: number };
+}
+
+/** Everything that the clients observed. Times count from the start of the first run. */
+export interface History {
+  /** The checks stay sound if reads are missing. */
+  readonly reads: readonly ReadEvent[];
+  /** The number of reads that were not recorded because the history was full. */
+  readonly readsOmitted: number;
+  /** Every order of every client. */
+  readonly orders: readonly OrderEvent[];
+  readonly mismatches: readonly Mismatch[];
+  /** The number of acknowledged orders that the clients did not try to read back. */
+  readonly unverified: number;
+  readonly wrongAnswers: readonly string[];
+  /** The orders that the store has, or may have, under the numbers that `numbersToLookUp` returns. */
+  readonly otherOrders: readonly OtherOrder[];
+  /** The final order for far more than the stock, if the client sent one. */
+  readonly oversized?: Pick<OrderEvent, 'toy' | 'quantity'> & { readonly isPlaced: boolean };
+}
+
+/** How the store restocks. The stock checks never report an increase that the rule permits. */
+export type RestockRule =
+  /** A toy is refilled some time after it has sold out. If `level` is given, the checks rely on exactly that rule. */
+  | { readonly kind: 'sold-out'; readonly level?: number }
+  | { readonly kind: 'never' }
+  /** The stock may increase at any time. */
+  | { readonly kind: 'any' };
+
+/** The result of one check. */
+export type Finding = Pick<RequirementResult, 'status' | 'detail'> & { readonly examples?: readonly string[] };

@@ -1,0 +1,96 @@
+import type { History, OrderEvent, OtherOrder } from './history.js';
+
+/** How many gaps are looked up in addition to those that the clients' own orders can explain. */
+const spareLookupsCount = 50;
+const spareFollowingCount = 4;
+const rejectedLookupsMax = 1_000;
+
+/**
+ * Returns the order numbers that would reveal other shoppers: the first gaps between the numbers that the clients were
+ * given, and a few numbers outside their range. A gap alone proves nothing, because a store may count in steps or
+ * spend numbers on rejected orders. Other shoppers of a store with random numbers remain undetected.
+ */
+export function numbersToLookUp({ orders }: History): { gaps: readonly number[]; outside: readonly number[] } {
+  const given = new Set(orders.flatMap(numberOf));
+  const recent = numbersOfThisRun(orders);
+  const [lowest, highest] = [recent[0], recent.at(-1)];
+  if (lowest === undefined || highest === undefined) return { gaps: [], outside: [] };
+  const step = recent.reduce((divisor, number) => greatestCommonDivisor(divisor, number - lowest), 0);
+  const unused = (range: { from: number; to: number; count: number }): readonly number[] => {
+    const found = new Set<number>();
+    // Two clients that take turns look like a store that counts in steps of 2, so consecutive numbers are tried as well.
+    for (const stride of [1, step || 1]) {
+      let left = range.count;
+      for (let number = range.from; number < range.to && left > 0; number += stride) {
+        if (given.has(number)) continue;
+        found.add(number);
+        left -= 1;
+      }
+    }
+    return [...found];
+  };
+  const countOf = (kind: OrderEvent['outcome']['kind']): number =>
+    orders.filter(({ outcome }) => outcome.kind === kind).length;
+  const unknown = countOf('unknown');
+  const gapsCount = unknown + Math.min(countOf('rejected'), rejectedLookupsMax) + spareLookupsCount;
+  return {
+    gaps: unused({ from: lowest, to: highest, count: gapsCount }),
+    outside: [
+      ...(lowest === 1 ? [0] : []),
+      ...unused({ from: highest, to: Number.MAX_SAFE_INTEGER, count: unknown + spareFollowingCount }),
+    ],
+  };
+}
+
+/**
+ * Returns the time from which {@link firstOutsideOrder} covers all other shoppers. Order numbers do not reveal whether an
+ * order before the clients' first one was placed during the run, unless the store has no such order.
+ */
+export function coveredSinceMs({ orders, otherOrders }: History): number {
+  const [lowest = Infinity] = numbersOfThisRun(orders);
+  if (lowest <= 1 && otherOrders.every(({ number }) => number > lowest)) return -Infinity;
+  return orders.filter(isSaleOfThisRun).reduce((first, { endedMs }) => Math.min(first, endedMs), Infinity);
+}
+
+/** An order that was resumed from an earlier run may have an old number. */
+function isSaleOfThisRun({ outcome, sentMs }: OrderEvent): boolean {
+  return outcome.kind === 'placed' && sentMs > -Infinity;
+}
+
+function numbersOfThisRun(orders: readonly OrderEvent[]): readonly number[] {
+  return orders
+    .filter(isSaleOfThisRun)
+    .flatMap(numberOf)
+    .sort((a, b) => a - b);
+}
+
+function numberOf({ outcome }: OrderEvent): readonly number[] {
+  return outcome.kind === 'placed' ? [outcome.number] : [];
+}
+
+function greatestCommonDivisor(a: number, b: number): number {
+  return b === 0 ? a : greatestCommonDivisor(b, a % b);
+}
+
+/** Returns the first order during the run that no client placed, allowing for orders with an unknown outcome. */
+export function firstOutsideOrder({ orders, otherOrders }: History): OtherOrder | undefined {
+  const unknown = orders.filter(({ outcome }) => outcome.kind === 'unknown');
+  const [lowest = -Infinity] = numbersOfThisRun(orders);
+  return otherOrders.find(({ number, content }) => {
+    if (number < lowest) return false;
+    const offset = unknown.findIndex(
+      ({ toy, quantity }) => toy.toLowerCase() === content?.toy.toLowerCase() && quantity === content.quantity,
+    );
+    if (offset >= 0) unknown.splice(offset, 1);
+    return offset < 0;
+  });
+}
+
+/** Explains why the stock checks cannot decide when other shoppers are present. */
+export function otherShoppersNote({ number, content }: OtherOrder): string {
+  const evidence =
+    content === undefined
+      ? `The client could not find out who placed order ${number}`
+      : `The store has order ${number}, which this client did not place`;
+  return `${evidence}, so another shopper may have sold the toy out and caused a restock. Run one client process at a time.`;
+}

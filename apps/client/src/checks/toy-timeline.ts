@@ -1,0 +1,171 @@
+import type { History, OrderEvent, ReadEvent, RestockRule } from './history.js';
+import { coveredSinceMs } from './other-shoppers.js';
+
+/**
+ * How many reads before the latest one each baseline lies. One baseline is enough for soundness. Older ones reveal a
+ * stock that is wrong in the latest read as well.
+ */
+const baselineOffsets = [0, 1, 2, 4, 8, 16, 32];
+
+/** The reads and orders of one toy, indexed by time. Events with equal times count as concurrent. */
+export class ToyTimeline {
+  /** Sorted by `sentMs`. */
+  readonly reads: readonly ReadEvent[];
+  /** Sorted by `sentMs`. */
+  readonly orders: readonly OrderEvent[];
+  /** The acknowledged orders, sorted by `endedMs`. */
+  readonly sales: readonly OrderEvent[];
+  /** The highest stock that any read showed. */
+  readonly peak: number;
+  /** The read that ended first, which precedes all orders of this run. */
+  readonly opening: ReadEvent | undefined;
+  private readonly baselines: readonly ReadEvent[];
+  private readonly allOrders: OverlapIndex;
+  private readonly unplacedOrders: OverlapIndex;
+
+  /** Only reads that were sent after `baselinesAfterMs` serve as baselines. */
+  constructor(
+    readonly toy: string,
+    events: { reads: readonly ReadEvent[]; orders: readonly OrderEvent[]; baselinesAfterMs: number },
+  ) {
+    this.reads = sorted(events.reads, ({ sentMs }) => sentMs);
+    this.orders = sorted(events.orders, ({ sentMs }) => sentMs);
+    this.sales = sorted(this.orders.filter(isPlaced), ({ endedMs }) => endedMs);
+    this.peak = this.reads.reduce((peak, { quantity }) => Math.max(peak, quantity), 0);
+    this.baselines = sorted(
+      this.reads.filter(({ sentMs, quantity }) => sentMs > events.baselinesAfterMs && quantity >= 0),
+      ({ endedMs }) => endedMs,
+    );
+    this.opening = sorted(this.reads, ({ endedMs }) => endedMs).find(({ quantity }) => quantity >= 0);
+    this.allOrders = new OverlapIndex(this.orders);
+    this.unplacedOrders = new OverlapIndex(this.orders.filter((order) => !isPlaced(order)));
+  }
+
+  /** Returns some of the reads that ended before `ms`, the latest first. */
+  baselinesBefore(ms: number): readonly ReadEvent[] {
+    const count = countWhile(this.baselines, ({ endedMs }) => endedMs < ms);
+    return baselineOffsets.flatMap((offset) => this.baselines[count - 1 - offset] ?? []);
+  }
+
+  /** Whether the checks may accuse the store on the basis of {@link opening}. */
+  get opensWithBaseline(): boolean {
+    return this.opening === this.baselines[0];
+  }
+
+  firstReadAfter(ms: number): ReadEvent | undefined {
+    return this.reads[countWhile(this.reads, ({ sentMs }) => sentMs <= ms)];
+  }
+
+  lastSaleBefore(ms: number): OrderEvent | undefined {
+    return this.sales[countWhile(this.sales, ({ endedMs }) => endedMs < ms) - 1];
+  }
+
+  /** Returns the sales that certainly took effect after `baseline` and no later than the acknowledgement of `last`. */
+  salesSince(baseline: ReadEvent, last: OrderEvent): readonly OrderEvent[] {
+    const from = countWhile(this.sales, ({ endedMs }) => endedMs <= baseline.endedMs);
+    const to = countWhile(this.sales, ({ endedMs }) => endedMs <= last.endedMs);
+    return this.sales.slice(from, to).filter(({ sentMs }) => sentMs > baseline.endedMs);
+  }
+
+  /** Returns the orders that may have reduced the stock after `baseline` and by `ms`. */
+  ordersSince(baseline: ReadEvent, ms: number): readonly OrderEvent[] {
+    return this.allOrders.overlapping(baseline.sentMs, ms);
+  }
+
+  /** Returns the total quantity of {@link ordersSince}. */
+  soldAtMost(baseline: ReadEvent, ms: number): number {
+    return this.allOrders.quantity(baseline.sentMs, ms);
+  }
+
+  /** Returns how many items `baseline` may show as sold that the store puts back when it rolls an order back. */
+  refundable(baseline: ReadEvent): number {
+    return this.unplacedOrders.quantity(baseline.sentMs, baseline.endedMs);
+  }
+}
+
+/** Splits a history by toy. */
+export function toyTimelines(history: History, restock: RestockRule): readonly ToyTimeline[] {
+  const { reads, readsOmitted, orders } = history;
+  // Before this time, another shopper may sell a toy out unnoticed and so cause a restock.
+  const baselinesAfterMs = restock.kind === 'never' ? -Infinity : coveredSinceMs(history);
+  const byToy = new Map<string, { reads: ReadEvent[]; orders: OrderEvent[] }>();
+  for (const read of reads) {
+    const events = byToy.get(read.toy) ?? { reads: [], orders: [] };
+    byToy.set(read.toy, events);
+    events.reads.push(read);
+  }
+  // An order that was sent after the last recorded read affects none of the reads, and has no recent baseline.
+  const untilMs = readsOmitted > 0 ? reads.reduce((last, { endedMs }) => Math.max(last, endedMs), 0) : Infinity;
+  for (const order of orders) if (order.sentMs <= untilMs) byToy.get(order.toy)?.orders.push(order);
+  return [...byToy].map(([toy, events]) => new ToyTimeline(toy, { ...events, baselinesAfterMs }));
+}
+
+export function totalQuantity(orders: readonly OrderEvent[]): number {
+  return orders.reduce((sum, { quantity }) => sum + quantity, 0);
+}
+
+export function isPlaced({ outcome }: OrderEvent): boolean {
+  return outcome.kind === 'placed';
+}
+
+/** Finds the orders that can take effect within a period. */
+class OverlapIndex {
+  private readonly byEnd: readonly OrderEvent[];
+  private readonly sentSums: readonly number[];
+  private readonly endedSums: readonly number[];
+
+  /** `bySent` is sorted by `sentMs`. */
+  constructor(private readonly bySent: readonly OrderEvent[]) {
+    this.byEnd = sorted(bySent, lastEffectMs);
+    this.sentSums = prefixSums(bySent);
+    this.endedSums = prefixSums(this.byEnd);
+  }
+
+  quantity(fromMs: number, toMs: number): number {
+    return (this.sentSums[this.sentBy(toMs)] ?? 0) - (this.endedSums[this.endedBefore(fromMs)] ?? 0);
+  }
+
+  overlapping(fromMs: number, toMs: number): readonly OrderEvent[] {
+    const sent = this.sentBy(toMs);
+    const count = sent - this.endedBefore(fromMs);
+    const found: OrderEvent[] = [];
+    for (let offset = sent - 1; offset >= 0 && found.length < count; offset -= 1) {
+      const order = this.bySent[offset] as OrderEvent;
+      if (lastEffectMs(order) >= fromMs) found.push(order);
+    }
+    return found;
+  }
+
+  private sentBy(ms: number): number {
+    return countWhile(this.bySent, ({ sentMs }) => sentMs <= ms);
+  }
+
+  private endedBefore(ms: number): number {
+    return countWhile(this.byEnd, (order) => lastEffectMs(order) < ms);
+  }
+}
+
+function lastEffectMs({ outcome, endedMs }: OrderEvent): number {
+  return outcome.kind === 'unknown' ? Infinity : endedMs;
+}
+
+function prefixSums(orders: readonly OrderEvent[]): readonly number[] {
+  let sum = 0;
+  return [0, ...orders.map(({ quantity }) => (sum += quantity))];
+}
+
+/** Sorts by comparison, because the difference of two infinite keys is NaN. */
+function sorted<T>(items: readonly T[], keyOf: (item: T) => number): readonly T[] {
+  return [...items].sort((a, b) => Number(keyOf(a) > keyOf(b)) - Number(keyOf(a) < keyOf(b)));
+}
+
+/** Returns the length of the prefix for which `holds` is true, by binary search. */
+function countWhile<T>(items: readonly T[], holds: (item: T) => boolean): number {
+  let [low, high] = [0, items.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (holds(items[middle] as T)) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
