@@ -1,5 +1,6 @@
+export type { HistoryRecorder, OrderEvent, ReadEvent, RestockRule } from './checks/history.js';
 export { runFleet, type FleetOptions } from './fleet/run-fleet.js';
-export { StoreUnreachableError } from './fleet/store-unreachable-error.js';
+export { StoreUnreachableError } from './store/store-unreachable-error.js';
 export { parseProbabilities } from './plan/probabilities.js';
 export { planSession, type PlanOptions, type Visit } from './plan/session-plan.js';
 export { Prng } from './random/prng.js';
@@ -11,7 +12,7 @@ export {
   type OrderRecords,
 } from './records/order-records.js';
 export { RecordsError } from './records/records-error.js';
-export type { FleetReport, LatencySummary, Mismatch, RunReport } from '@toystore/report';
+export type { FleetReport, LatencySummary, Mismatch, RequirementResult, RunReport } from '@toystore/report';
 export { LatencyRecorder } from './report/latency.js';
 export { retryPolicyDefault, type RetryPolicy } from './session/retry-policy.js';
 export {

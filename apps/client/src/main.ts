@@ -8,7 +8,7 @@ import { clientProgram, type ClientArguments } from './cli/program.js';
 import { openProgress } from './cli/progress.js';
 import { ReportFileError, reportFile } from './cli/report-file.js';
 import { runFleet } from './fleet/run-fleet.js';
-import { StoreUnreachableError } from './fleet/store-unreachable-error.js';
+import { StoreUnreachableError } from './store/store-unreachable-error.js';
 import { RecordsError } from './records/records-error.js';
 import { reportText } from './report/report-text.js';
 
@@ -21,6 +21,10 @@ async function run({
   out,
   json,
   html,
+  toys,
+  restock,
+  idempotencyKeys,
+  pause: pauseMs,
   seed = randomInt(2 ** 32),
 }: ClientArguments): Promise<void> {
   const progress = openProgress({
@@ -42,6 +46,10 @@ async function run({
       seconds,
       probs,
       seed,
+      toys,
+      restock,
+      idempotencyKeys,
+      pauseMs,
       out: folderFor(out),
       onVisit: () => progress.advance(),
       signal: interrupts.signal,
@@ -50,7 +58,8 @@ async function run({
     writePage?.(fleetPage(report));
     process.stdout.write(`${json === true ? JSON.stringify(report) : reportText(report)}\n`);
     // What was found wrong says more than that there was no time to look for more.
-    process.exitCode = report.runs.some(isWrong) ? 1 : (interrupts.exitCode ?? (report.ok ? 0 : 1));
+    const hasFailed = report.requirements?.some(({ status }) => status === 'failed') === true;
+    process.exitCode = hasFailed || report.runs.some(isWrong) ? 1 : (interrupts.exitCode ?? (report.ok ? 0 : 1));
   } catch (error) {
     progress.stop();
     if (!isRefusal(error)) throw error;

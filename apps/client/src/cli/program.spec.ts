@@ -62,7 +62,26 @@ describe('client command line', () => {
     });
   });
 
+  it('reads the options for other implementations of the assignment', async () => {
+    expect(await parse('--toys', 'Tux, Toy car', '--restock', '100', '--pause', '20')).toMatchObject({
+      toys: ['Tux', 'Toy car'],
+      restock: { kind: 'sold-out', level: 100 },
+      pause: 20,
+    });
+  });
+
   it.each([
+    [[], undefined],
+    [['--idempotency-keys'], true],
+    [['--no-idempotency-keys'], false],
+  ])('reads %j as idempotency keys: %s', async (args, expected) => {
+    expect((await parse(...args))?.idempotencyKeys).toBe(expected);
+  });
+
+  it.each([
+    ['--toys', 'Tux,'],
+    ['--restock', '0'],
+    ['--restock', 'sometimes'],
     ['--clients', '0'],
     ['--clients', 'five'],
     ['--requests', '-1'],

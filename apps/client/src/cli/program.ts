@@ -1,4 +1,5 @@
 import { Command, InvalidArgumentError } from 'commander';
+import type { RestockRule } from '../checks/history.js';
 import { parseProbabilities } from '../plan/probabilities.js';
 
 /** What the command line asks for. */
@@ -15,17 +16,24 @@ export interface ClientArguments {
   readonly json?: boolean;
   /** Where the report goes as a page. */
   readonly html?: string;
+  readonly toys?: readonly string[];
+  readonly restock?: RestockRule;
+  /** Undefined when the client is to detect whether the store has idempotency keys. */
+  readonly idempotencyKeys?: boolean;
+  /** The pause after each visit, in ms. */
+  readonly pause?: number;
 }
 
 const clientsMax = 1_000;
 const requestsMax = 1_000_000;
 const secondsMax = 86_400;
+const pauseMsMax = 60_000;
 const seedMax = 0xffff_ffff;
 
 export function clientProgram(run: (options: ClientArguments) => Promise<void>): Command {
   return new Command('toystore-client')
     .description(
-      'Shopper sessions against a running toy store. Each client queries its orders before it leaves and compares them with its own record.',
+      'Shopper sessions against a running toy store. Each client queries its orders before it leaves and compares them with its own record. The result is summarized by requirement.',
     )
     .option(
       '--clients <count>',
@@ -52,6 +60,22 @@ export function clientProgram(run: (options: ClientArguments) => Promise<void>):
       ['http://127.0.0.1:8080'],
     )
     .option(
+      '--toys <names>',
+      'the toys to query and order, separated by commas (default: all of GET /products)',
+      toyNames,
+    )
+    .option(
+      '--restock <rule>',
+      'how the store restocks, for the stock checks: the level to which it refills a sold-out toy, "never" or "any" (default: sold-out toys, to an unknown level)',
+      restockRule,
+    )
+    .option(
+      '--idempotency-keys',
+      "retry an order with an unknown outcome, because the store honors Idempotency-Key (default: only for this project's store)",
+    )
+    .option('--no-idempotency-keys', 'never retry an order with an unknown outcome')
+    .option('--pause <ms>', 'wait after each query and its order (default: 0)', wholeNumber(0, pauseMsMax))
+    .option(
       '--seed <number>',
       'repeat the sessions of that seed (default: a fresh one, which the report names)',
       wholeNumber(0, seedMax),
@@ -65,7 +89,7 @@ export function clientProgram(run: (options: ClientArguments) => Promise<void>):
     .option('--html <file>', 'write the report as a page with charts, too')
     .addHelpText(
       'after',
-      '\nExit code: 0 when every order matches its record, also when there was none; 1 when one does not or has no outcome, or no store answers; 2 for a wrong command line; 130 when interrupted (Ctrl-C) with nothing wrong until then.',
+      '\nExit code: 0 when every order matches its record, also when there was none; 1 when one does not or has no outcome although it was retried, when a requirement failed, or when no store answers; 2 for a wrong command line; 130 when interrupted (Ctrl-C) with nothing wrong until then.',
     )
     .showHelpAfterError('(see: --help)')
     .exitOverride()
@@ -85,6 +109,18 @@ function probabilities(text: string): readonly number[] {
   const probs = parseProbabilities(text);
   if (probs === undefined) throw new InvalidArgumentError('It must be a number from 0 to 1, or a sweep like 0..1:0.2.');
   return probs;
+}
+
+function toyNames(text: string): readonly string[] {
+  const names = text.split(',').map((name) => name.trim());
+  if (names.includes('')) throw new InvalidArgumentError('It must be names separated by commas, like Tux,Whale.');
+  return [...new Set(names)];
+}
+
+function restockRule(text: string): RestockRule {
+  if (text === 'never' || text === 'any') return { kind: text };
+  if (/^[1-9]\d{0,8}$/.test(text)) return { kind: 'sold-out', level: Number(text) };
+  throw new InvalidArgumentError('It must be a stock level like 100, "never" or "any".');
 }
 
 function storeUrls(text: string): readonly [string, ...string[]] {

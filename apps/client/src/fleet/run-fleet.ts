@@ -1,6 +1,7 @@
-import { ConnectionFailedError, StoreClient, UndiciTransport, UnexpectedAnswerError } from '@toystore/contracts';
 import { CourseRecorder, type FleetReport, isRunOk, type RunReport } from '@toystore/report';
 import { randomUUID } from 'node:crypto';
+import { HistoryLog } from '../checks/history-log.js';
+import type { RestockRule } from '../checks/history.js';
 import { planSession } from '../plan/session-plan.js';
 import { Prng } from '../random/prng.js';
 import { FileOrderRecords } from '../records/file-order-records.js';
@@ -9,8 +10,9 @@ import { LatencyRecorder } from '../report/latency.js';
 import { summarizeRun } from '../report/summarize-run.js';
 import { retryPolicyDefault, type RetryPolicy } from '../session/retry-policy.js';
 import { type Interruption, runSession, type SessionClock, type SessionReport } from '../session/run-session.js';
+import { StoreConnector } from '../store/store-connector.js';
+import { checkStore } from './check-store.js';
 import { TimedInterruption } from './interruption.js';
-import { StoreUnreachableError } from './store-unreachable-error.js';
 
 export interface FleetOptions {
   /** The store's public address, `http://host:port`, or those of several frontends of one store: clients take turns. */
@@ -27,6 +29,14 @@ export interface FleetOptions {
   readonly seed: number;
   /** Folder for each client's order file and journal; nothing is kept when it is left out. */
   readonly out?: string | undefined;
+  /** The toys to query and order. Default: all toys of `GET /products`. */
+  readonly toys?: readonly string[] | undefined;
+  /** What the stock checks assume about restocks. Default: sold-out toys are refilled to an unknown level. */
+  readonly restock?: RestockRule | undefined;
+  /** Whether the store deduplicates orders by `Idempotency-Key`. Default: true only for this project's store. */
+  readonly idempotencyKeys?: boolean | undefined;
+  /** The pause after each visit, in ms. Default 0. */
+  readonly pauseMs?: number | undefined;
   readonly retry?: RetryPolicy;
   /** Called after every visit of every session. */
   readonly onVisit?: () => void;
@@ -39,8 +49,9 @@ export interface FleetOptions {
   readonly wrapUpMs?: number;
 }
 
-const listDeadlineMs = 10_000;
 const wrapUpMsDefault = 5_000;
+/** Each unavailable order costs all retries, so a store that stays down would otherwise delay the report for hours. */
+const readBackFailuresMax = 2;
 
 const systemClock: SessionClock = {
   now: () => performance.now(),
@@ -63,38 +74,54 @@ function sinceEpoch(clockMs: number): number {
 }
 
 /**
- * Runs the sessions of every probability against a real store.
+ * Runs the sessions of every probability against a real store, and checks the requirements against what they observed.
  *
- * Rejects with {@link StoreUnreachableError} when the store does not answer at the start; failures after that are
+ * Rejects with a `StoreUnreachableError` when the store does not answer at the start; failures after that are
  * counted in the report.
  */
 export async function runFleet(options: FleetOptions): Promise<FleetReport> {
   const { clients, requests, probs, signal, wrapUpMs = wrapUpMsDefault } = options;
   const interruption = new TimedInterruption({ signal, wrapUpMs });
+  const connector = new StoreConnector({
+    toys: options.toys,
+    idempotencyKeys: options.idempotencyKeys,
+    retry: options.retry ?? retryPolicyDefault,
+    clock: systemClock,
+    stop: interruption.stop,
+  });
+  const history = new HistoryLog(systemClock.now());
   const runs: RunReport[] = [];
   try {
     for (const [part, prob] of probs.entries()) {
       if (part > 0 && interruption.stop.aborted) break;
-      runs.push(await runOne(options, { part, prob, interruption }));
+      runs.push(await runOne(options, { part, prob, interruption, connector, history }));
     }
+    const requirements = await checkStore(history.complete(runs), {
+      connection: connector.connect({ url: urlsOf(options)[0], client: 'checker' }),
+      restock: options.restock ?? { kind: 'sold-out' },
+      interruption,
+    });
+    return {
+      ok: runs.every(isRunOk) && requirements.every(({ status }) => status !== 'failed'),
+      url: urlsOf(options).join(','),
+      seed: options.seed,
+      out: options.out ?? null,
+      interrupted: interruption.stop.aborted,
+      visitsPlanned: clients * requests * probs.length,
+      runs,
+      requirements,
+      idempotencyKeys: connector.idempotencyKeys,
+    };
   } finally {
     interruption.close();
   }
-  return {
-    ok: runs.every(isRunOk),
-    url: urlsOf(options).join(','),
-    seed: options.seed,
-    out: options.out ?? null,
-    interrupted: interruption.stop.aborted,
-    visitsPlanned: clients * requests * probs.length,
-    runs,
-  };
 }
 
 async function runOne(
   options: FleetOptions,
-  { part, prob, interruption }: Pick<ClientRun, 'part' | 'prob' | 'interruption'>,
+  run: Pick<ClientRun, 'part' | 'prob' | 'interruption' | 'connector' | 'history'>,
 ): Promise<RunReport> {
+  const { prob } = run;
   const { clients, requests } = options;
   const query = new LatencyRecorder();
   const order = new LatencyRecorder();
@@ -103,7 +130,7 @@ async function runOne(
   const closesAtMs = startMs + (options.seconds ?? Infinity) * 1_000;
   const ends = await Promise.allSettled(
     Array.from({ length: clients }, (_, client) =>
-      runClient(options, { part, prob, interruption, number: client + 1, query, order, course, closesAtMs }),
+      runClient(options, { ...run, number: client + 1, query, order, course, closesAtMs }),
     ),
   );
   // Only now: a session that could not start must not cut the others off from checking their orders.
@@ -129,6 +156,8 @@ interface ClientRun {
   readonly part: number;
   readonly prob: number;
   readonly interruption: Interruption;
+  readonly connector: StoreConnector;
+  readonly history: HistoryLog;
   readonly number: number;
   readonly query: LatencyRecorder;
   readonly order: LatencyRecorder;
@@ -138,22 +167,16 @@ interface ClientRun {
 
 async function runClient(
   options: FleetOptions,
-  { part, prob, interruption, number, query, order, course, closesAtMs }: ClientRun,
+  { part, prob, interruption, connector, history, number, query, order, course, closesAtMs }: ClientRun,
 ): Promise<SessionReport> {
   const client = `client-${number}`;
   const urls = urlsOf(options);
   const url = urls[(number - 1) % urls.length] ?? urls[0];
-  const transport = new UndiciTransport({ baseUrl: url, connections: 1, receiver: 'the store' });
-  const store = new StoreClient(transport, { sessionId: `${client}-${randomUUID().slice(0, 8)}` });
   const records = await openRecords(options, client);
+  const connection = connector.connect({ url, client });
   try {
     // At the very start a refused connection means that no store is there; later, that it is being restarted.
-    const products = await listProducts(store, {
-      url,
-      retry: options.retry ?? retryPolicyDefault,
-      failFast: part === 0,
-      stop: interruption.stop,
-    });
+    const products = await connection.toys({ failFast: part === 0 });
     const visits = planSession(Prng.forPart(options.seed, part, number), {
       requests: products === undefined ? 0 : options.requests,
       prob,
@@ -171,11 +194,20 @@ async function runClient(
       visited: () => options.onVisit?.(),
     };
     return await runSession(
-      { store, records, clock: systemClock, observer, newKey: randomUUID },
-      { client, visits, interruption, closesAtMs, ...(options.retry && { retry: options.retry }) },
+      { store: connection.store(), records, clock: systemClock, observer, newKey: randomUUID, history },
+      {
+        client,
+        visits,
+        interruption,
+        closesAtMs,
+        idempotencyKeys: connector.idempotencyKeys,
+        pauseMs: options.pauseMs ?? 0,
+        ...(!connection.isOwnStore() && { readBackFailuresMax }),
+        ...(options.retry && { retry: options.retry }),
+      },
     );
   } finally {
-    await Promise.all([records.close(), transport.close()]);
+    await Promise.all([records.close(), connection.close()]);
   }
 }
 
@@ -190,42 +222,4 @@ async function openRecords(options: FleetOptions, client: string): Promise<Order
   return out === undefined
     ? new MemoryOrderRecords()
     : FileOrderRecords.open({ folder: out, client, store: new URL(url).origin });
-}
-
-/** Undefined when the run was to end before the store answered. */
-async function listProducts(
-  store: StoreClient,
-  options: { url: string; retry: RetryPolicy; failFast: boolean; stop: AbortSignal },
-): Promise<readonly string[] | undefined> {
-  for (let retries = 0; ; retries += 1) {
-    const answer = await store
-      .products({ deadlineMs: listDeadlineMs, signal: options.stop })
-      .catch((error: Error) => error);
-    if ('kind' in answer && answer.kind === 'products') {
-      if (answer.products.length === 0) throw new StoreUnreachableError(options.url, 'it has no products');
-      return answer.products.map(({ name }) => name);
-    }
-    if (options.stop.aborted) return undefined;
-    const isNobodyThere = (answer instanceof ConnectionFailedError && answer.definite) || isAnotherServer(answer);
-    if (retries >= options.retry.retriesMax || (isNobodyThere && options.failFast)) {
-      throw answer instanceof Error
-        ? new StoreUnreachableError(options.url, reasonOf(answer), { cause: answer })
-        : new StoreUnreachableError(options.url, answer.detail);
-    }
-    await systemClock.sleep(options.retry.retryDelayMs, options.stop);
-  }
-}
-
-/** A gateway in front of a store that restarts answers with 5xx. */
-function isAnotherServer(answer: object): boolean {
-  return answer instanceof UnexpectedAnswerError && answer.status < 500;
-}
-
-/** The system's own words where there are some: what was or was not sent does not matter for a list of products. */
-function reasonOf(error: Error): string {
-  if (error instanceof UnexpectedAnswerError)
-    return `what answers there is no toy store (GET /products: status ${error.status})`;
-  const { code } = (error.cause ?? {}) as { readonly code?: unknown };
-  if (typeof code === 'string' && code.startsWith('ERR_SSL')) return `it does not speak https (${code}); try http://`;
-  return error.cause instanceof Error ? error.cause.message : error.message;
 }

@@ -1,4 +1,10 @@
-import { type FleetReport, type LatencySummary, type RunReport, verdict } from '@toystore/report';
+import {
+  type FleetReport,
+  type LatencySummary,
+  type RequirementResult,
+  type RunReport,
+  verdict,
+} from '@toystore/report';
 
 const linesShownMax = 20;
 
@@ -31,7 +37,7 @@ export function reportText(report: FleetReport): string {
     String(run.orders.soldOut),
     String(run.orders.refused),
     String(run.orders.failed),
-    String(run.orders.unresolved),
+    String(run.orders.unresolved + (run.orders.unknown ?? 0)),
     String(run.retries),
     String(run.mismatches.length + run.wrongAnswers.length),
   ]);
@@ -39,7 +45,37 @@ export function reportText(report: FleetReport): string {
   const shown = problems.slice(0, linesShownMax);
   if (problems.length > shown.length)
     shown.push(`  … and ${problems.length - shown.length} more (all of them: --json)`);
-  return [alignColumns([head, ...rows]), ...shown, `${verdict(report)} ${provenance(report)}`].join('\n');
+  return [
+    alignColumns([head, ...rows]),
+    ...shown,
+    ...requirementLines(report),
+    `${verdict(report)} ${provenance(report)}`,
+  ].join('\n');
+}
+
+const statusLabels: Readonly<Record<RequirementResult['status'], string>> = {
+  passed: 'passed',
+  failed: 'FAILED',
+  'not-checked': 'not checked',
+};
+
+function requirementLines({ requirements, idempotencyKeys }: FleetReport): readonly string[] {
+  if (requirements === undefined) return [];
+  const indent = ' '.repeat(13);
+  return [
+    '',
+    ...requirements.flatMap(({ status, title, detail, examples }) => [
+      `${statusLabels[status].padEnd(indent.length)}${title}`,
+      `${indent}${detail}`,
+      ...examples.map((example) => `${indent}- ${example}`),
+    ]),
+    '',
+    ...(idempotencyKeys === false
+      ? [
+          'The client assumed that the store has no idempotency keys, and never resent an order with an unknown outcome.',
+        ]
+      : []),
+  ];
 }
 
 function latencyCells({ count, p50Ms, p95Ms, p99Ms, maxMs }: LatencySummary): readonly string[] {

@@ -28,6 +28,7 @@ export function summarizeRun(facts: RunFacts, sessions: readonly SessionReport[]
       refused: total(({ refused }) => refused),
       failed: total(({ failed }) => failed),
       unresolved: total(({ unresolved }) => unresolved),
+      unknown: total(({ unknown }) => unknown ?? 0),
       resumed: total(({ resumed }) => resumed),
       unverified: total(({ unverified }) => unverified),
     },

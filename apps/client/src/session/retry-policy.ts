@@ -22,13 +22,16 @@ export type OrderConclusion =
 export function decideAfterAttempt(
   attempt: OrderAttempt,
   history: { retries: number; mayBePlaced: boolean },
-  policy: RetryPolicy,
+  policy: RetryPolicy & { readonly idempotencyKeys?: boolean },
 ):
   | { readonly kind: 'retry'; readonly afterMs: number; readonly mayBePlaced: boolean }
   | { readonly kind: 'done'; readonly outcome: OrderConclusion } {
   if (attempt.kind !== 'retryable') return { kind: 'done', outcome: attempt };
   // A later refusal of service says nothing about a try that broke off before it.
   const mayBePlaced = history.mayBePlaced || !attempt.definite;
+  // Without idempotency keys, the store would treat the retry as a second order.
+  if (mayBePlaced && policy.idempotencyKeys === false)
+    return { kind: 'done', outcome: { kind: 'unresolved', detail: attempt.detail } };
   if (history.retries < policy.retriesMax) return { kind: 'retry', afterMs: policy.retryDelayMs, mayBePlaced };
   return { kind: 'done', outcome: { kind: mayBePlaced ? 'unresolved' : 'failed', detail: attempt.detail } };
 }

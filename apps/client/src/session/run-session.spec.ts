@@ -252,6 +252,19 @@ describe('runSession', () => {
     expect(clock.sleeps).toEqual([]);
   });
 
+  it('pauses after each visit', async () => {
+    const clock = new FakeClock();
+    const store = new StoreClient(new MemoryTransport(new FakeStore().answer));
+    const observer = { queried: () => undefined, ordered: () => undefined, visited: () => undefined };
+
+    await runSession(
+      { store, records: new MemoryOrderRecords(), clock, observer, newKey: () => 'key' },
+      { client: 'client-1', visits: [look('tux'), buy('tux')], pauseMs: 50 },
+    );
+
+    expect(clock.sleeps).toEqual([50, 50]);
+  });
+
   it('writes an attempt down before it sends it', async () => {
     const store = new FakeStore();
     const records = new MemoryOrderRecords();

@@ -1,5 +1,6 @@
 import type { ProductView, StoreClient, Unavailable } from '@toystore/contracts';
 import type { Mismatch } from '@toystore/report';
+import type { HistoryRecorder, OrderEvent } from '../checks/history.js';
 import type { Visit } from '../plan/session-plan.js';
 import type { AcknowledgedOrder, IntendedOrder, OrderRecords } from '../records/order-records.js';
 import { readFailure, readOrderAnswer, type OrderAttempt } from './attempt-outcome.js';
@@ -37,6 +38,8 @@ export interface SessionPorts {
   readonly observer: SessionObserver;
   /** A fresh idempotency key, never given before to any session. */
   readonly newKey: () => string;
+  /** Receives the observations that the requirement checks need. All sessions that share it must share `clock`. */
+  readonly history?: HistoryRecorder;
 }
 
 export interface SessionOptions {
@@ -48,6 +51,12 @@ export interface SessionOptions {
   readonly interruption?: Interruption;
   /** When the clock says so no further visit begins, in ms. */
   readonly closesAtMs?: number;
+  /** Whether the store deduplicates orders by key. If false, an order with an unknown outcome is never resent. Default true. */
+  readonly idempotencyKeys?: boolean;
+  /** The pause after each visit, in ms. Default 0. */
+  readonly pauseMs?: number;
+  /** The session stops reading its orders back after this many consecutive ones were unavailable. Default: no limit. */
+  readonly readBackFailuresMax?: number;
 }
 
 /** Ends a session early, in two steps. */
@@ -74,9 +83,11 @@ export interface SessionReport {
   readonly refused: number;
   readonly failed: number;
   readonly unresolved: number;
+  /** Orders with an unknown outcome that were not retried, because the store has no idempotency keys. */
+  readonly unknown?: number;
   /** Attempts of an earlier run that now have an outcome. */
   readonly resumed: number;
-  /** Orders that were not checked because the session was interrupted. */
+  /** Orders that were not checked because the session was interrupted or reached `readBackFailuresMax`. */
   readonly unverified: number;
   readonly retries: number;
   /** Orders whose answer differs from the record, or which could not be checked. */
@@ -104,6 +115,10 @@ class Session {
   private readonly tryDeadlineMs: number;
   private readonly interruption: Interruption | undefined;
   private readonly closesAtMs: number;
+  private readonly idempotencyKeys: boolean;
+  private readonly pauseMs: number;
+  private readonly readBackFailuresMax: number;
+  private readBackFailures = 0;
   private readonly placed: AcknowledgedOrder[] = [];
   private readonly mismatches: Mismatch[] = [];
   private readonly wrongAnswers: string[] = [];
@@ -118,6 +133,7 @@ class Session {
     refused: 0,
     failed: 0,
     unresolved: 0,
+    unknown: 0,
     resumed: 0,
     unverified: 0,
     retries: 0,
@@ -132,6 +148,9 @@ class Session {
       tryDeadlineMs = tryDeadlineMsDefault,
       interruption,
       closesAtMs = Infinity,
+      idempotencyKeys = true,
+      pauseMs = 0,
+      readBackFailuresMax = Infinity,
     }: SessionOptions,
   ) {
     this.client = client;
@@ -140,10 +159,13 @@ class Session {
     this.tryDeadlineMs = tryDeadlineMs;
     this.interruption = interruption;
     this.closesAtMs = closesAtMs;
+    this.idempotencyKeys = idempotencyKeys;
+    this.pauseMs = pauseMs;
+    this.readBackFailuresMax = readBackFailuresMax;
   }
 
   async run(): Promise<SessionReport> {
-    for (const order of this.ports.records.pending()) {
+    for (const order of this.idempotencyKeys ? this.ports.records.pending() : []) {
       if (this.isStopped) break;
       await this.resume(order);
     }
@@ -151,6 +173,7 @@ class Session {
       if (this.isStopped || this.ports.clock.now() >= this.closesAtMs) break;
       await this.visit(visit);
       this.ports.observer.visited();
+      if (this.pauseMs > 0) await this.ports.clock.sleep(this.pauseMs, this.interruption?.stop);
     }
     for (const order of this.placed) await this.check(order);
     return { client: this.client, ...this.counts, mismatches: this.mismatches, wrongAnswers: this.wrongAnswers };
@@ -169,7 +192,8 @@ class Session {
   }
 
   private async resume(order: IntendedOrder): Promise<void> {
-    const outcome = await this.place(order);
+    // The earlier run may have placed the order, so its sale can predate everything that this run observes.
+    const outcome = await this.place(order, -Infinity);
     if (outcome.kind !== 'unresolved') this.counts.resumed += 1;
     await this.note(order, outcome);
   }
@@ -187,9 +211,12 @@ class Session {
     // On disk before it is sent: after a crash the same key is sent again, never a second order.
     await this.ports.records.intend(intended);
     const startMs = this.ports.clock.now();
-    const outcome = await this.place(intended);
+    const outcome = await this.place(intended, startMs);
     this.ports.observer.ordered(this.ports.clock.now() - startMs, outcome.kind);
     await this.note(intended, outcome);
+    // The session pauses as it would before a retry, so that it does not use up its visits during a failover.
+    if (outcome.kind === 'unresolved' && !this.idempotencyKeys)
+      await this.ports.clock.sleep(this.retry.retryDelayMs, this.interruption?.stop);
   }
 
   private async lookAt(name: string): Promise<ProductView | undefined> {
@@ -199,18 +226,36 @@ class Session {
     if (answer.kind === 'unavailable' && this.isStopped) return undefined;
     this.ports.observer.queried(this.ports.clock.now() - startMs);
     this.counts.queries += 1;
-    if (answer.kind === 'product') return answer.product;
+    if (answer.kind === 'product') {
+      const { quantity } = answer.product;
+      this.ports.history?.read({ toy: name, quantity, sentMs: startMs, endedMs: this.ports.clock.now() });
+      return answer.product;
+    }
     if (answer.kind === 'absent') this.counts.notFound += 1;
     else this.counts.failedQueries += 1;
     return undefined;
   }
 
-  private async place(order: IntendedOrder): Promise<OrderConclusion> {
+  private async place(order: IntendedOrder, sentMs: number): Promise<OrderConclusion> {
     let history = { retries: 0, mayBePlaced: false };
     for (;;) {
       const attempt = await this.tryToPlace(order);
-      const next = decideAfterAttempt(attempt, history, this.isGivenUp ? { ...this.retry, retriesMax: 0 } : this.retry);
-      if (next.kind === 'done') return next.outcome;
+      const next = decideAfterAttempt(attempt, history, {
+        ...this.retry,
+        ...(this.isGivenUp && { retriesMax: 0 }),
+        idempotencyKeys: this.idempotencyKeys,
+      });
+      if (next.kind === 'done') {
+        this.ports.history?.order({
+          toy: order.name,
+          quantity: order.quantity,
+          sentMs,
+          endedMs: this.ports.clock.now(),
+          outcome: recordedOutcome(next.outcome),
+          metOutage: history.retries > 0 || (attempt.kind === 'retryable' && !this.isGivenUp),
+        });
+        return next.outcome;
+      }
       await this.pauseBeforeRetry(this.interruption?.giveUp);
       history = { retries: history.retries + 1, mayBePlaced: next.mayBePlaced };
     }
@@ -247,8 +292,8 @@ class Session {
         this.counts.failed += 1;
         return records.giveUp(order.key);
       case 'unresolved':
-        // Stays in the journal: the next run asks again with the same key.
-        this.counts.unresolved += 1;
+        // The order stays in the journal. If the store has idempotency keys, the next run resends it with the same key.
+        this.counts[this.idempotencyKeys ? 'unresolved' : 'unknown'] += 1;
         return;
       case 'wrong':
         this.wrongAnswers.push(`order of ${order.quantity} ${order.name}: ${outcome.detail}`);
@@ -257,18 +302,22 @@ class Session {
   }
 
   private async check(order: AcknowledgedOrder): Promise<void> {
-    const answer = this.isGivenUp
-      ? undefined
-      : await this.query(
-          (options) => this.ports.store.order(order.number, { ...options, include: 'cost' }),
-          this.interruption?.giveUp,
-        );
+    const answer =
+      this.isGivenUp || this.readBackFailures >= this.readBackFailuresMax
+        ? undefined
+        : await this.query(
+            (options) => this.ports.store.order(order.number, { ...options, include: 'cost' }),
+            this.interruption?.giveUp,
+          );
     if (answer === undefined || (answer.kind === 'unavailable' && this.isGivenUp)) {
       this.counts.unverified += 1;
       return;
     }
     const detail = compareWithRecord(order, answer);
-    if (detail !== undefined) this.mismatches.push({ client: this.client, number: order.number, detail });
+    const unavailable = answer.kind === 'unavailable';
+    this.readBackFailures = unavailable ? this.readBackFailures + 1 : 0;
+    if (detail === undefined) return;
+    this.mismatches.push({ client: this.client, number: order.number, detail, ...(unavailable && { unavailable }) });
   }
 
   /** Asks until there is an answer, the retries are used up or the signal fires; then the last failure is an `unavailable`. */
@@ -292,5 +341,19 @@ class Session {
   private async pauseBeforeRetry(signal: AbortSignal | undefined): Promise<void> {
     this.counts.retries += 1;
     await this.ports.clock.sleep(this.retry.retryDelayMs, signal);
+  }
+}
+
+function recordedOutcome(conclusion: OrderConclusion): OrderEvent['outcome'] {
+  switch (conclusion.kind) {
+    case 'placed':
+      return { kind: 'placed', number: conclusion.orderNumber };
+    case 'refused':
+      return { kind: 'rejected' };
+    case 'failed':
+      return { kind: 'failed' };
+    case 'unresolved':
+    case 'wrong':
+      return { kind: 'unknown' };
   }
 }

@@ -39,7 +39,7 @@ export class FakeStore {
         ? problem(404, 'order-not-found')
         : ok({ ...order, ...(withCost && { cost: this.costs.get(order.number) }) });
     }
-    return id === 'ghost' ? problem(404, 'unknown-product') : ok(this.product(decodeURIComponent(id)));
+    return products.includes(id) ? ok(this.product(id)) : problem(404, 'unknown-product');
   };
 
   private product(name: string): { name: string; price: number; quantity: number } {

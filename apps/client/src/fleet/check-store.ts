@@ -1,0 +1,79 @@
+import type { RequirementResult } from '@toystore/report';
+import { randomUUID } from 'node:crypto';
+import { checkHistory } from '../checks/check-history.js';
+import type { History, OtherOrder, RestockRule } from '../checks/history.js';
+import { firstOutsideOrder, numbersToLookUp } from '../checks/other-shoppers.js';
+import { readFailure } from '../session/attempt-outcome.js';
+import type { Interruption } from '../session/run-session.js';
+import type { ShopperApi } from '../store/assignment-store.js';
+import type { StoreConnection } from '../store/store-connector.js';
+
+export interface CheckOptions {
+  /** The connection for the final requests. `checkStore` closes it. */
+  readonly connection: Pick<StoreConnection, 'store' | 'isOwnStore' | 'close'>;
+  readonly restock: RestockRule;
+  readonly interruption: Interruption;
+}
+
+/** By how much the oversized order exceeds the highest stock seen. No restock is assumed to be this large. */
+const oversizeMargin = 1_000_000_000;
+const int32Max = 2 ** 31 - 1;
+const deadlineMs = 10_000;
+
+/** Makes the requests that the checks need after the sessions have ended, and checks the requirements. */
+export async function checkStore(recorded: History, options: CheckOptions): Promise<readonly RequirementResult[]> {
+  const { connection, restock, interruption } = options;
+  try {
+    let history = recorded;
+    let results = checkHistory(history, restock);
+    // Other shoppers can only excuse a suspicious stock, so the lookups are unnecessary if there is none.
+    if (results.some(({ id, examples }) => (id === 'fresh-stock' || id === 'no-overselling') && examples.length > 0))
+      history = { ...history, otherOrders: await findOtherOrders(history, options) };
+    // This project's store receives only the orders that the command line asks for, because it may be in production.
+    if (!connection.isOwnStore() && !interruption.stop.aborted) {
+      const oversized = await sendOversizedOrder(history, connection.store(), interruption.stop);
+      if (oversized !== undefined) history = { ...history, oversized };
+    }
+    if (history !== recorded) results = checkHistory(history, restock);
+    return results;
+  } finally {
+    await connection.close();
+  }
+}
+
+async function findOtherOrders(history: History, { connection, interruption }: CheckOptions): Promise<OtherOrder[]> {
+  const { gaps, outside } = numbersToLookUp(history);
+  const found: OtherOrder[] = [];
+  for (const number of [...gaps, ...outside]) {
+    const answer = await connection
+      .store()
+      .order(number, { deadlineMs, signal: interruption.giveUp })
+      .catch(readFailure);
+    if (answer.kind === 'absent') continue;
+    if (answer.kind === 'order') {
+      found.push({ number, content: { toy: answer.order.name, quantity: answer.order.quantity } });
+      if (firstOutsideOrder({ ...history, otherOrders: found }) !== undefined) return found;
+      continue;
+    }
+    // Many stores fail on a number outside their list of orders. That is no reason to suspect another shopper.
+    if (outside.includes(number) && !connection.isOwnStore() && !interruption.giveUp.aborted) continue;
+    found.push({ number });
+    if (number > 0) return found;
+  }
+  return found;
+}
+
+/** Orders far more than the store can have. The order is sent once, and only if the sessions placed an order. */
+async function sendOversizedOrder(
+  { orders, reads }: History,
+  store: ShopperApi,
+  signal: AbortSignal,
+): Promise<History['oversized']> {
+  const toy = orders.find(({ outcome }) => outcome.kind === 'placed')?.toy;
+  const quantity = reads.reduce((peak, read) => Math.max(peak, read.quantity), 0) + oversizeMargin;
+  if (toy === undefined || quantity > int32Max) return undefined;
+  const answer = await store
+    .placeOrder({ key: randomUUID(), name: toy, quantity, deadlineMs, signal })
+    .catch(readFailure);
+  return { toy, quantity, isPlaced: answer.kind === 'placed' };
+}

@@ -1,0 +1,168 @@
+import {
+  ConnectionFailedError,
+  headerNames,
+  type HttpTransport,
+  productPath,
+  StoreClient,
+  UndiciTransport,
+  UnexpectedAnswerError,
+} from '@toystore/contracts';
+import { randomUUID } from 'node:crypto';
+import { readFailure } from '../session/attempt-outcome.js';
+import type { RetryPolicy } from '../session/retry-policy.js';
+import type { SessionClock } from '../session/run-session.js';
+import { AssignmentStore, type KeepAlive, type ShopperApi } from './assignment-store.js';
+import { StoreUnreachableError } from './store-unreachable-error.js';
+
+export interface ConnectorOptions {
+  readonly toys: readonly string[] | undefined;
+  readonly idempotencyKeys: boolean | undefined;
+  readonly retry: RetryPolicy;
+  readonly clock: SessionClock;
+  readonly stop: AbortSignal;
+}
+
+/** One client's connection to the store. */
+export interface StoreConnection {
+  /**
+   * Identifies the store and returns the toys to shop for, or undefined if the run was interrupted first. With `failFast`,
+   * a refused connection is not retried. Rejects with a {@link StoreUnreachableError}.
+   */
+  toys(options: { readonly failFast: boolean }): Promise<readonly string[] | undefined>;
+  /** Returns the client that suits the store, which is known once `toys` has resolved on any connection. */
+  store(): ShopperApi;
+  isOwnStore(): boolean;
+  close(): Promise<void>;
+}
+
+interface Link {
+  readonly url: string;
+  readonly transport: HttpTransport;
+  readonly sessionId: string;
+  readonly store: () => ShopperApi;
+}
+
+const deadlineMs = 10_000;
+const absentToy = 'no-such-toy';
+const ownProblemType = 'urn:toystore:problem:';
+
+/**
+ * Connects the clients to a store, and finds out whether it is this project's store or another implementation of the
+ * assignment. It requests a toy that does not exist, because only this project's error responses have its problem types.
+ */
+export class StoreConnector {
+  /** Undefined until the store has responded to the request that identifies it. */
+  private kind: 'own' | 'other' | undefined;
+  private identification: Promise<void> | undefined;
+  private hasServed = false;
+  private readonly keepAlive: KeepAlive = { isReliable: true };
+
+  constructor(private readonly options: ConnectorOptions) {}
+
+  /** Whether an order with an unknown outcome may be resent. */
+  get idempotencyKeys(): boolean {
+    return this.options.idempotencyKeys ?? this.kind === 'own';
+  }
+
+  connect({ url, client }: { readonly url: string; readonly client: string }): StoreConnection {
+    const transport = new UndiciTransport({ baseUrl: url, connections: 1, receiver: 'the store' });
+    const sessionId = `${client}-${randomUUID().slice(0, 8)}`;
+    const own = new StoreClient(transport, { sessionId });
+    const other = new AssignmentStore(transport, this.keepAlive);
+    const link: Link = { url, transport, sessionId, store: () => (this.kind === 'own' ? own : other) };
+    return {
+      toys: ({ failFast }) => this.findToys(link, { failFast }),
+      store: link.store,
+      isOwnStore: () => this.kind === 'own',
+      close: () => transport.close(),
+    };
+  }
+
+  private async findToys(link: Link, { failFast }: { failFast: boolean }): Promise<readonly string[] | undefined> {
+    const { retry, stop, clock, toys } = this.options;
+    if (toys !== undefined && this.hasServed) return toys;
+    for (let retries = 0; ; retries += 1) {
+      const found = await this.tryToFindToys(link).catch((error: unknown) => {
+        if (error instanceof StoreUnreachableError) throw error;
+        return error as Error;
+      });
+      if (!(found instanceof Error)) return found;
+      if (stop.aborted) return undefined;
+      const isNobodyThere = (found instanceof ConnectionFailedError && found.definite) || isAnotherServer(found);
+      if (retries >= retry.retriesMax || (isNobodyThere && failFast))
+        throw new StoreUnreachableError(link.url, this.reasonOf(found), { cause: found });
+      await clock.sleep(retry.retryDelayMs, stop);
+    }
+  }
+
+  private async tryToFindToys(link: Link): Promise<readonly string[]> {
+    await this.identify(link);
+    if (this.kind === undefined) {
+      // Either the store is down, or it cannot handle an unknown toy. If it serves toys and then fails again, it is the latter.
+      await this.requestToys(link);
+      await this.identify(link);
+      this.kind ??= 'other';
+    }
+    const toys = await this.requestToys(link);
+    this.hasServed = true;
+    return toys;
+  }
+
+  /** Concurrent callers share one request. */
+  private async identify({ transport, sessionId }: Link): Promise<void> {
+    if (this.kind !== undefined) return;
+    this.identification ??= transport
+      .request({
+        method: 'GET',
+        path: productPath(absentToy),
+        headers: { [headerNames.sessionId]: sessionId },
+        deadlineMs,
+        signal: this.options.stop,
+      })
+      .then(({ status, body }) => {
+        if (body.includes(ownProblemType)) this.kind ??= 'own';
+        // A gateway in front of a store that is restarting responds with 5xx, which identifies nothing.
+        else if (status < 500 && status !== 429) this.kind ??= 'other';
+      }, readFailure)
+      .then(() => (this.identification = undefined));
+    await this.identification;
+  }
+
+  private async requestToys({ url, store }: Link): Promise<readonly string[]> {
+    const { toys, stop: signal } = this.options;
+    if (toys === undefined) {
+      const answer = await store().products({ deadlineMs, signal });
+      if (answer.kind === 'unavailable') throw new Error(answer.detail);
+      if (answer.products.length === 0) throw new StoreUnreachableError(url, 'it has no products');
+      return answer.products.map(({ name }) => name);
+    }
+    let unavailable: string | undefined;
+    for (const toy of toys) {
+      const answer = await store().product(toy, { deadlineMs, signal });
+      if (answer.kind === 'product') return toys;
+      if (answer.kind === 'unavailable') unavailable = answer.detail;
+    }
+    if (unavailable !== undefined) throw new Error(unavailable);
+    throw new StoreUnreachableError(url, `it has none of the toys ${toys.join(', ')}; check the spelling in --toys`);
+  }
+
+  /** Prefers the message of the cause, because it does not matter here whether the request was sent. */
+  private reasonOf(error: Error): string {
+    const hint = 'if it has only the three routes of the assignment, name its toys with --toys';
+    const needsHint = this.options.toys === undefined && this.kind !== 'own';
+    if (error instanceof UnexpectedAnswerError) {
+      if (this.options.toys !== undefined) return error.message;
+      const reason = `what answers there is no toy store with a list of toys (GET /products: status ${error.status})`;
+      return needsHint ? `${reason}; ${hint}` : reason;
+    }
+    const { code } = (error.cause ?? {}) as { readonly code?: unknown };
+    if (typeof code === 'string' && code.startsWith('ERR_SSL')) return `it does not speak https (${code}); try http://`;
+    const reason = error.cause instanceof Error ? error.cause.message : error.message;
+    return needsHint && this.kind === 'other' ? `GET /products failed (${reason}); ${hint}` : reason;
+  }
+}
+
+/** A gateway in front of a store that restarts answers with 5xx. */
+function isAnotherServer(error: Error): boolean {
+  return error instanceof UnexpectedAnswerError && error.status < 500;
+}
