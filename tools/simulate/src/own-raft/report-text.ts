@@ -12,7 +12,9 @@ import { stages } from './stages.js';
 import { breachText, section } from './verdict-text.js';
 
 const stepsShown = 12;
-const scenarioStepsShown = 24;
+const scenarioStepsShown = 60;
+const scenarioHeading =
+  'The last steps ("not heard": the scenario did not deliver it; earlier undelivered requests are left out)';
 
 export function scenarioLine({ name, result, promise }: ScenarioVerdict): string {
   return `${name.padEnd(34)}${result === 'failed' ? `FAILED  ${promise}` : result}`;
@@ -46,30 +48,25 @@ export function stageLine({ stage, schedules, failures, cutShort }: StageVerdict
 
 function story({ plan, recording, printed }: JobResult): string {
   const events = (recording?.events ?? []).filter(({ kind }) => kind !== 'broken' && kind !== 'end');
-  // A scenario's notes say what it does. It may start its nodes several times, and only the last start matters.
-  const start = events.map((event) => event.kind === 'note' && event.text.startsWith(startNote)).lastIndexOf(true);
-  const steps =
-    plan === undefined
-      ? events.slice(Math.max(0, start)).filter(isRelevant)
-      : events.filter(({ kind }) => kind !== 'note');
+  const lines = (steps: readonly RecordedEvent[]): string[] =>
+    steps.map((event) => `${timeOf(event)}  ${wordsOf(event)}`);
+  const output = section('The last output', printed);
+  if (plan === undefined) return section(scenarioHeading, lines(scenarioSteps(events))) + output;
+  const faults = plan.faults.length === 0 ? ['none'] : plan.faults.map(describeFault);
   return [
-    plan === undefined
-      ? ''
-      : section(
-          `Faults that it takes, in a group of ${plan.group.priorities.length}`,
-          plan.faults.length === 0 ? ['none'] : plan.faults.map(describeFault),
-        ),
-    section(
-      'The last steps',
-      steps
-        .slice(plan === undefined ? -scenarioStepsShown : -stepsShown)
-        .map((event) => `${timeOf(event)}  ${wordsOf(event)}`),
-    ),
-    section('The last output', printed),
+    section(`Faults that it takes, in a group of ${plan.group.priorities.length}`, faults),
+    section('The last steps', lines(events.filter(({ kind }) => kind !== 'note').slice(-stepsShown))),
+    output,
   ].join('');
 }
 
-/** Scenarios withhold most messages, and those change nothing. */
-function isRelevant(event: RecordedEvent): boolean {
-  return event.kind !== 'message' || event.heardMs !== null || event.isAnswer;
+/** A scenario may start its nodes several times, and only the last start matters. */
+function scenarioSteps(events: readonly RecordedEvent[]): readonly RecordedEvent[] {
+  const start = events.map((event) => event.kind === 'note' && event.text.startsWith(startNote)).lastIndexOf(true);
+  const steps = events.slice(Math.max(0, start));
+  const isUndelivered = (event: RecordedEvent): boolean =>
+    event.kind === 'message' && event.heardMs === null && !event.isAnswer;
+  return steps
+    .filter((event, offset) => !isUndelivered(event) || offset >= steps.length - stepsShown)
+    .slice(-scenarioStepsShown);
 }

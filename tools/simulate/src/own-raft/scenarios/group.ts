@@ -51,7 +51,8 @@ export class Group {
     this.inFlight = [];
     this.progress = new ProgressWatch();
     this.recorder?.declare('replica', this.ids);
-    this.note(`${startNote} ${logs.length === 1 ? 'one node' : `${logs.length} nodes`} from prepared disks.`);
+    const disks = logs.map((terms, offset) => `r${offset + 1} [${terms.join(' ')}]`);
+    this.note(`${startNote} with these logs, shown by the terms of their entries: ${disks.join(', ')}.`);
     const currentTerm = Math.max(0, ...logs.flat());
     for (const [offset, terms] of logs.entries()) {
       const log = terms.map((term, at) => ({ term, command: `x${at + 1}.${term}` }));

@@ -1,6 +1,6 @@
 import type { Prng } from '@quorumkit/raft/testing';
 import { NodeRules } from '../adapter/node-rules.js';
-import { paperWords } from '../adapter/paper-words.js';
+import { entriesText, paperWords } from '../adapter/paper-words.js';
 import { checkEntry, checkMessage, checkNode, checkProposed, checkState, shown } from '../adapter/shapes.js';
 import type { StudentProgram } from '../adapter/student-core.js';
 import { broken } from '../broken.js';
@@ -97,7 +97,10 @@ export class Machine {
     this.rules.sending(message);
     const unsaved = this.unsavedBasisOf(to, message);
     if (unsaved !== undefined)
-      broken('Persisted Before Sent', `${id} sends ${paperWords(message).text} before it has saved ${unsaved}`);
+      broken(
+        'Persisted Before Sent',
+        `${id} sends ${paperWords(message).text}, but has not saved ${unsaved}. Its disk has term ${this.disk.currentTerm}, votedFor ${this.disk.votedFor} and the log ${entriesText(this.disk.log)}`,
+      );
   }
 
   private unsavedBasisOf(to: string, message: Message): string | undefined {
