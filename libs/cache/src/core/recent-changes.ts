@@ -40,6 +40,7 @@ export function noteChange(changes: RecentChanges, key: CacheKey): void {
 
 export function noteChangeOfEverything(changes: RecentChanges): void {
   changes.everythingAt = nextTick(changes);
+  changes.anyGroupAt = changes.everythingAt;
 }
 
 /** Whether the key, the key that it is a variant of, or its collection has changed after the tick. */

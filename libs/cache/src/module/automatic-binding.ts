@@ -22,6 +22,11 @@ export class AutomaticBinding {
     if (cache.runtime.database === undefined) return;
     const routes = survey.cachedRoutes().filter(({ caches }) => caches.length === 0);
     if (routes.length === 0) return;
+    // Nest runs request-scoped global interceptors after all others, so hits would skip them and share their results.
+    if (this.application.getGlobalRequestInterceptors().length > 0)
+      return new Logger('CoherentCache').warn(
+        `These routes are not cached, because the application has a request-scoped global interceptor: ${routes.map(({ name }) => name).join(', ')}. Add @UseInterceptors(CacheInterceptor) to their controllers`,
+      );
     const interceptor = new CacheInterceptor(cache, this.adapterHost, this.reflector);
     interceptor.onlyRoutes = new Set(routes.map(({ options }) => options));
     this.application.addGlobalInterceptor(interceptor);

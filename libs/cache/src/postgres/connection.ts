@@ -18,9 +18,13 @@ export class Connection {
 
   constructor(given: string | object) {
     const config: PoolConfig = typeof given === 'string' ? { connectionString: given } : given;
-    this.server = serverOf(new pg.Client(config));
+    // `pg` makes `ssl.key` non-enumerable, which would hide it from an ORM that copies the same options later.
+    const ssl = config.ssl instanceof Object && {
+      ssl: Object.defineProperties({}, Object.getOwnPropertyDescriptors(config.ssl)),
+    };
+    this.server = serverOf(new pg.Client({ ...config, ...ssl }));
     this.pool = new pg.Pool({
-      ...{ application_name: 'quorumkit_cache', connectionTimeoutMillis: connectTimeoutMs, ...config },
+      ...{ application_name: 'quorumkit_cache', connectionTimeoutMillis: connectTimeoutMs, ...config, ...ssl },
       // The options of an existing pool hide the password from the spread.
       ...(config.password !== undefined && { password: config.password }),
       ...{ min: 0, max: 2, idleTimeoutMillis: 30_000, allowExitOnIdle: true },

@@ -1,3 +1,4 @@
+import { groupsPerEntryMax } from '../serving/group-keys.js';
 import type { Catalog, Doubt, Resolution } from './catalog.js';
 import { readsMax, type Read, type ReadScope } from './tracking/read-scope.js';
 
@@ -65,6 +66,12 @@ export function dependenciesOf(load: FinishedLoad, catalog: Catalog, server: str
   // A declaration replaces the analysis where the analysis cannot tell.
   const isWaived = ({ reason }: Doubt): boolean =>
     load.declared !== undefined && (reason === 'function' || reason === 'unanalysed');
+  // An entry in too many groups would not be stored. The other half is left to the application's own groups.
+  if (tables.size > groupsPerEntryMax / 2) {
+    const firstReadAt = [...tables.values()].reduce((one, other) => Math.min(one, other));
+    tables.clear();
+    tables.set(anyTable, firstReadAt);
+  }
   return { tables, doubt: doubts.find((doubt) => !isWaived(doubt)) };
 }
 

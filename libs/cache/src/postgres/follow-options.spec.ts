@@ -2,6 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 
 import { Cached } from '../interceptor/cached.decorator.js';
 import { parseCacheOptions } from '../serving/parse-cache-options.js';
+import { Connection } from './connection.js';
 import { followPostgres, installSql } from './index.js';
 
 const url = 'postgres://app:secret@127.0.0.1:9/shop';
@@ -24,6 +25,14 @@ describe('the options for following PostgreSQL', () => {
   ])('reject %s without showing the password', (_, use, message) => {
     expect(use).toThrow(message);
     expect(use).not.toThrow(/secret/);
+  });
+
+  it("leave the caller's TLS options as they were", async () => {
+    const ssl = { key: 'secret' };
+
+    await new Connection({ host: '127.0.0.1', port: 9, ssl }).close();
+
+    expect({ ...ssl }).toEqual({ key: 'secret' });
   });
 
   it('give slow handlers a minute', () => {

@@ -1,5 +1,7 @@
 import 'reflect-metadata';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
+import { Scope, type CallHandler } from '@nestjs/common';
+import { APP_INTERCEPTOR } from '@nestjs/core';
 import { hasPostgres, startPostgres, type TestServer } from '@quorumkit/leader/testing';
 import { tap } from 'rxjs';
 
@@ -65,6 +67,27 @@ const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgreli
     await get('price');
 
     expect([(await get('price')).isHit, seen]).toEqual([true, 2]);
+  });
+
+  it('does not bind itself in front of a request-scoped global interceptor', async () => {
+    const useFactory = () => ({ intercept: (_: unknown, next: CallHandler) => next.handle() });
+    const { get } = await bed.start({ providers: [{ provide: APP_INTERCEPTOR, scope: Scope.REQUEST, useFactory }] });
+
+    await get('price');
+
+    expect([(await get('price')).isHit, bed.logged(/request-scoped.*Shop.price/).length]).toEqual([false, 1]);
+  });
+
+  it('caches a load whose table name exists in more schemas than an entry has groups', async () => {
+    const each = `execute format('create schema s%s; create table s%s.toys ()', n, n)`;
+    await bed.sql(
+      `do $$ begin for n in 1..1000 loop ${each}; end loop; end $$; ${postgres.installSql({ tables: 'all' })}`,
+    );
+    const { cache, warm } = await bed.start();
+
+    await warm('price');
+
+    expect(cache.explain('price/index').database?.tables).toEqual(['*']);
   });
 
   it('explains the tables of an entry, what invalidates it, and why a route is not cached', async () => {
@@ -189,6 +212,12 @@ const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgreli
 
       expect((await get('price')).value).toBe(11);
       await expect(bed.sql('delete from quorumkit_cache.changes', 'writer')).rejects.toThrow('permission denied');
+    });
+
+    it("rejects installSql in another role's schema", async () => {
+      await bed.sql('create schema quorumkit_cache');
+
+      await expect(bed.sql(postgres.installSql({ tables: 'all' }), 'test')).rejects.toThrow('belongs to another role');
     });
 
     it('leaves nothing behind after uninstallSql', async () => {

@@ -76,6 +76,10 @@ export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstra
     return this.tracker.current.isInWrite;
   }
 
+  get isInTransaction(): boolean {
+    return this.tracker.current.isInTransaction;
+  }
+
   enterRequest(request: object, next?: () => void): void {
     let scope = this.requests.get(request);
     if (scope === undefined) this.requests.set(request, (scope = new ReadScope(this.tick())));
@@ -110,7 +114,7 @@ export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstra
     const { tables, doubt } = dependenciesOf(
       {
         ...{ scope, own, hasWaited, isScopeUncertain, ignored, declared: terms.tables },
-        since: isRoute ? (terms.since ?? startedAt) : startedAt,
+        since: isRoute ? (terms.since ?? startedAt) : own.since,
         isIgnoringMore: ignored.length > settings.ignoreTables.length,
       },
       follower.feed.catalog,

@@ -23,7 +23,7 @@ export class Maintenance {
     if (!facts.hasChangeLog && !(await this.attempt('install the change log', `${limitWait} ${createChangeLog}`)))
       return false;
     const installed: string[] = [];
-    // One transaction per table: holding several table locks at once could deadlock with the application.
+    // One transaction per table: holding locks on several tables could deadlock with the application.
     for (const table of withoutTrigger.filter(({ isOwned }) => isOwned)) {
       const watch = `set local lock_timeout = '${tableLockTimeout}'; select quorumkit_cache.watch(${Number(table.id)}::oid)`;
       const name = qualifiedName(table);

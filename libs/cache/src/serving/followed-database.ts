@@ -36,6 +36,7 @@ export interface TrackedLoad<T> {
 export interface FollowedDatabase {
   /** Whether the caller is inside a transaction that has written. */
   readonly isInWrite: boolean;
+  readonly isInTransaction: boolean;
   /** Attributes the reads of `next` to the request. Without `next`, those of the rest of the current call. */
   enterRequest(request: object, next?: () => void): void;
   /** True once every commit from before the tick has been applied to the cache. False if that is not possible. */

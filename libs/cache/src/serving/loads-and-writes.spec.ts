@@ -24,6 +24,18 @@ function ownCache(options: OwnDataCacheOptions = {}): CoherentCache {
 }
 
 describe('a write', () => {
+  it('to a group is seen by a caller that joins an older load which then fails', async () => {
+    const cache = ownCache();
+    const mayFail = createGate();
+    const early = cache.wrap('toys/tux', () => mayFail.passed.then(() => Promise.reject(new Error('not found'))));
+
+    cache.invalidate(cacheGroup('toys'));
+    const late = cache.wrap('toys/tux', () => 10);
+    mayFail.open();
+
+    expect(await Promise.all([early.catch(String), late])).toEqual(['Error: not found', 10]);
+  });
+
   it.each<[string, (cache: CoherentCache) => unknown]>([
     ['mutate', (cache) => cache.mutate('toys/tux', () => undefined)],
     ['invalidate', (cache) => cache.invalidate('toys/tux')],

@@ -79,6 +79,8 @@ interface Asked {
 interface Way {
   readonly because: MissReason;
   readonly collapsed: boolean;
+  /** The tick from which the load counts that the caller has joined. */
+  readonly joinedSince?: number | undefined;
   readonly detail?: Extract<ServedAs, { kind: 'forward' }>['detail'];
 }
 
@@ -203,6 +205,9 @@ export class ReadThrough {
     if (currentWrite(this.runtime) !== undefined || database?.isInWrite === true)
       return { decision: loadAlone(state, key, now, 'miss'), detail: 'write' };
     if (asked.isUnconfirmed === true) return { decision: loadAlone(state, key, now, 'miss'), detail: 'database' };
+    // The caller holds a connection, which the load that it would join may be waiting for.
+    if (database?.isInTransaction === true && state.flights.has(key))
+      return { decision: loadAlone(state, key, now, 'miss'), detail: undefined };
     if (asked.letDowns >= letDownsMax) return { decision: loadAlone(state, key, now, 'miss'), detail: 'overtaken' };
     if (instances?.holdOffs.covers(key) === true)
       return { decision: passThrough(state, key, now, 'miss'), detail: 'changing' };
@@ -213,7 +218,11 @@ export class ReadThrough {
 
   /** A load that had started before this request may be too old for it; whatever is found the second time is not. */
   private async joined(ticket: FillTicket, because: MissReason, asked: Asked): Promise<Served> {
-    const served = await this.forwarded(this.outcomeOf(ticket), { because, collapsed: true }, asked);
+    const served = await this.forwarded(
+      this.outcomeOf(ticket),
+      { because, collapsed: true, joinedSince: ticket.since },
+      asked,
+    );
     if (asked.round === 2 || joinSuffices(this.runtime.state, served.entry.version, asked.how.minimum)) return served;
     return await this.answer({ ...asked, round: 2 });
   }
@@ -240,7 +249,11 @@ export class ReadThrough {
       const detail = isUncacheable ? 'uncacheable' : (way.detail ?? (overtaken ? 'overtaken' : undefined));
       return { entry, as: { kind: 'forward', because: way.because, verdict, collapsed: way.collapsed, detail } };
     } catch (error) {
-      const { state, scheduler, counters } = this.runtime;
+      const { state, scheduler, counters, database } = this.runtime;
+      // A failed load has no groups to be judged by, and its error, such as a 404, may predate the caller's arrival.
+      const mayBeStale = way.joinedSince !== undefined && (database !== undefined || anyGroupAt > way.joinedSince);
+      if (mayBeStale && !(error instanceof AnswerForOne || error instanceof FillTimeoutError))
+        return await this.answer({ ...asked, letDowns: letDownsMax });
       const now = scheduler.now();
       // An entry that the database has not confirmed may be stale even while it is fresh.
       const isAllowed = asked.isUnconfirmed !== true || (how.keep?.staleIfErrorMs ?? 0) > 0;

@@ -25,6 +25,10 @@ export const createChangeLog = `${lockForInstall}
 do $$ begin
   if not exists (select from pg_catalog.pg_namespace where nspname = 'quorumkit_cache') then
     create schema quorumkit_cache;
+  elsif exists (select from pg_catalog.pg_namespace
+      where nspname = 'quorumkit_cache' and pg_catalog.pg_get_userbyid(nspowner) <> current_user) then
+    -- That role could replace the tables, and so run its own code with the rights of these functions' owner.
+    raise exception 'The schema quorumkit_cache belongs to another role. Run this as that role. Nothing was changed.';
   end if;
 end $$;
 grant usage on schema quorumkit_cache to public;

@@ -155,7 +155,8 @@ function followKeyword(position: Position, level: Level, near: Near): boolean {
 }
 
 function addName(statement: Statement, { expects }: Position, near: Near): undefined {
-  const { text: name, qualifier } = near(0) as Token;
+  const token = near(0) as Token;
+  const [name, qualifier] = [detached(token.text), token.qualifier && detached(token.qualifier)];
   const opensList = isPunctuation(near(1), '(');
   if (expects === 'target' || (expects === 'relation' && !opensList)) {
     statement.relations.push({ schema: qualifier, name });
@@ -166,4 +167,9 @@ function addName(statement: Statement, { expects }: Position, near: Near): undef
   const startsItem = ['with', 'recursive'].includes(near(-1)?.keyword ?? '') || isPunctuation(near(-1), ',');
   const hasBody = isPunctuation(near(2), '(') || ['not', 'materialized'].includes(near(2)?.text ?? '');
   if (startsItem && (opensList || (near(1)?.keyword === 'as' && hasBody))) statement.localNames.add(name);
+}
+
+/** In V8, a substring keeps the whole text alive, and statements outlive their texts. */
+function detached(name: string): string {
+  return Buffer.from(name).toString();
 }

@@ -82,7 +82,7 @@ export class PgDriver {
   }
 
   /**
-   * The driver completes a call in the context of whoever opened the socket or released the client. So a callback is
+   * The driver completes a call in the context of the code that opened the socket or released the client. So a callback is
    * bound to the caller's scope, and the driver's own promises and sockets get no scope.
    */
   private bound(parameters: unknown[], call: (parameters: unknown[]) => unknown, end?: () => void): unknown {
@@ -116,17 +116,18 @@ export class PgDriver {
     const transaction = this.transactionOf(client, statement);
     const read: Read = {
       ...{ kind: 'statement', statement, server: serverOf(client) },
-      isUncommitted: transaction !== undefined && transaction.writers.size > 0,
+      isUncommitted: transaction?.hasWritten === true,
       // A transaction may read from a snapshot that is as old as itself.
       startedAt: transaction?.startedAt ?? this.tick(),
       endedAt: Infinity,
     };
     if (statement.kind !== 'neutral') scope.add(read);
-    if (transaction !== undefined && this.mayWrite(statement)) {
-      transaction.writers.add(scope);
+    if (transaction !== undefined) {
+      transaction.scopes.add(scope);
       scope.transactions.add(transaction);
+      transaction.hasWritten ||= this.mayWrite(statement);
+      transaction.hasDdl ||= statement.isDdl;
     }
-    if (transaction !== undefined && statement.isDdl) transaction.hasDdl = true;
     return this.bound(parameters, call, () => {
       read.endedAt = this.tick();
       if (statement.isDdl || transaction?.hasDdl === true) this.afterDdl();
@@ -141,12 +142,12 @@ export class PgDriver {
     if (leavesTransactionOpen === false && open !== undefined) transactions.set(client, undefined);
     if (leavesTransactionOpen !== true || open !== undefined) return open;
     if (!transactions.has(client)) client.once('end', () => release(transactions.get(client)));
-    const begun: Transaction = { startedAt: this.tick(), writers: new Set(), hasDdl: false };
+    const begun: Transaction = { startedAt: this.tick(), scopes: new Set(), hasWritten: false, hasDdl: false };
     transactions.set(client, begun);
     return begun;
   }
 }
 
 function release(transaction: Transaction | undefined): void {
-  for (const scope of transaction?.writers ?? []) scope.transactions.delete(transaction as Transaction);
+  for (const scope of transaction?.scopes ?? []) scope.transactions.delete(transaction as Transaction);
 }

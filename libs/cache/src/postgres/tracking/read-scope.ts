@@ -16,8 +16,9 @@ export type Read = { readonly startedAt: number; endedAt: number } & (
 
 export interface Transaction {
   readonly startedAt: number;
-  /** The scopes in which it has written. */
-  readonly writers: Set<ReadScope>;
+  /** The scopes that have run statements in it. */
+  readonly scopes: Set<ReadScope>;
+  hasWritten: boolean;
   hasDdl: boolean;
 }
 
@@ -28,7 +29,7 @@ export const readsMax = 2000;
 export class ReadScope {
   /** The value says whether the read was made by another scope. */
   readonly reads = new Map<Read, 'own' | 'borrowed'>();
-  /** Open transactions that have written. */
+  /** The open transactions in which it has run statements. */
   readonly transactions = new Set<Transaction>();
   /** The tick at which the last forgotten read ended, or 0. */
   forgottenThrough = 0;
@@ -40,7 +41,12 @@ export class ReadScope {
   ) {}
 
   get isInWrite(): boolean {
-    return this.transactions.size > 0 || this.outer?.isInWrite === true;
+    for (const { hasWritten } of this.transactions) if (hasWritten) return true;
+    return this.outer?.isInWrite === true;
+  }
+
+  get isInTransaction(): boolean {
+    return this.transactions.size > 0 || this.outer?.isInTransaction === true;
   }
 
   outermost(except: ReadScope): ReadScope {

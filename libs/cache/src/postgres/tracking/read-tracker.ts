@@ -47,7 +47,7 @@ export class ReadTracker {
     return this.storage.getStore();
   }
 
-  /** Promises that `work` creates without a scope belong to nobody, so waiting for them borrows nothing. */
+  /** Promises that `work` creates without a scope have no owner, so waiting for them borrows nothing. */
   run<T>(scope: ReadScope | undefined, work: () => T): T {
     return this.storage.run(scope, work);
   }

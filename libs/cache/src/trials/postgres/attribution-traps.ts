@@ -33,6 +33,26 @@ async function expectBothFresh(bed: TestBed, shared: () => Promise<unknown>): Pr
   deepStrictEqual(await both(() => bed.read(price)), [11, 11]);
 }
 
+/** A request reads a row, the write commits, and the request then passes the old row to `wrap`. */
+async function expectOldRowNotStored(
+  bed: TestBed,
+  write: string,
+  tables: readonly string[] | undefined,
+): Promise<void> {
+  const writes = [write];
+  const menu = async (): Promise<unknown> => {
+    const row = await bed.read(name);
+    for (const sql of writes.splice(0)) await bed.sql(sql);
+    await cache.wrap('polls/1', () => 1, { tables: [] });
+    return cache.wrap('menus/1', async () => [row, await bed.read(price)], { tables });
+  };
+  const { cache, get } = await bed.start({ routes: { menu } });
+
+  await get('menu');
+
+  deepStrictEqual((await get('menu')).value, ['Bo', 10]);
+}
+
 export const attributionTraps: readonly Trap[] = [
   {
     title: 'a guard reads the row that the handler returns',
@@ -148,6 +168,61 @@ export const attributionTraps: readonly Trap[] = [
       await expectFreshAfter(instance, 'menu', () => bed.sql(`update users set name = 'Bo'`), ['Bo', 10]);
     },
     bugs: [['postgres/followed-postgres.js', 'own.borrow(open.outermost(tracker.background))', ';']],
+  },
+  {
+    title: 'wrap declares a table that its request read before a write',
+    run: (bed) => expectOldRowNotStored(bed, `update users set name = 'Bo'`, ['users']),
+    bugs: [['postgres/followed-postgres.js', ': own.since', ': startedAt']],
+  },
+  {
+    title: 'the cache is emptied between a read and the wrap that uses it',
+    run: (bed) =>
+      expectOldRowNotStored(bed, `update users set name = 'Bo'; truncate quorumkit_cache.changes`, undefined),
+    bugs: [['core/recent-changes.js', 'changes.anyGroupAt = changes.everythingAt;', '']],
+  },
+  {
+    title: 'a caller joins a load that fails for lack of a row which exists by then',
+    async run(bed) {
+      const { cache } = await bed.start();
+      const [hasRead, mayEnd] = [createGate(), createGate()];
+      const find = async (): Promise<unknown> => {
+        const found = await bed.read('select price from toys where id = 3');
+        hasRead.open();
+        await mayEnd.passed;
+        return found ?? Promise.reject(new Error('not found'));
+      };
+      const wrap = (): Promise<unknown> => cache.wrap('toys/3', find).catch(String);
+      const early = wrap();
+      await hasRead.passed;
+
+      await bed.sql('insert into toys values (3, 30)');
+      const late = wrap();
+      await until(() => cache.stats().collapsed === 1);
+      mayEnd.open();
+
+      deepStrictEqual([await early, await late], ['Error: not found', 30]);
+    },
+    bugs: [['serving/read-through.js', 'if (mayBeStale &&', 'if (false &&']],
+  },
+  {
+    title: 'a load waits for the connection of a transaction that calls wrap for the same key',
+    async run(bed) {
+      const { cache } = await bed.start();
+      const pool = bed.newPool({ max: 1 });
+      const client = await pool.connect();
+      await client.query('begin');
+      const waiting = cache.wrap('toys/1', () => bed.read(price, pool));
+      await until(() => pool.waitingCount === 1);
+
+      let inside: unknown;
+      void cache.wrap('toys/1', () => bed.read(price, client)).then((value) => (inside = value));
+      await until(() => inside !== undefined || cache.stats().collapsed > 0);
+      const beforeRelease = inside;
+      await client.query('commit').finally(() => client.release());
+
+      deepStrictEqual([beforeRelease, await waiting], [10, 10]);
+    },
+    bugs: [['serving/read-through.js', 'database?.isInTransaction === true', 'false']],
   },
   {
     title: 'wrap is called inside a transaction that has written',

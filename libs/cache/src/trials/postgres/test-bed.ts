@@ -8,6 +8,7 @@ import {
   type ExecutionContext,
   type INestApplication,
   type LoggerService,
+  type Provider,
 } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
@@ -52,6 +53,7 @@ export interface Setup extends Partial<FollowPostgresOptions> {
   readonly url?: string;
   readonly platform?: 'express' | 'fastify';
   readonly guard?: (request: Request) => Promise<unknown>;
+  readonly providers?: Provider[];
   readonly prepare?: (app: INestApplication) => void;
 }
 
@@ -128,7 +130,7 @@ export class TestBed {
   }
 
   /** Runs a query through the application's pool, and returns the first value. */
-  async read(text: string, pool: Pool | Client = this.pool): Promise<unknown> {
+  async read(text: string, pool: Pick<Pool, 'query'> = this.pool): Promise<unknown> {
     return (await pool.query<unknown[]>({ text, rowMode: 'array' })).rows[0]?.[0];
   }
 
@@ -163,13 +165,14 @@ export class TestBed {
   }
 
   async start(setup: Setup = {}): Promise<Instance> {
-    const { routes = {}, url = this.url, platform = 'express', guard, prepare, ...follow } = setup;
+    const { routes = {}, url = this.url, platform = 'express', guard, prepare, providers = [], ...follow } = setup;
     const { CoherentCache, CoherentCacheModule, followPostgres } = this.build;
     const metrics = new Registry();
     const database = followPostgres(url, { tables: 'all', install: true, ...follow });
     class AppModule {}
     Module({
       imports: [CoherentCacheModule.forRoot({ metrics, database })],
+      providers,
       controllers: [this.controllerOf({ price: 'select price from toys where id = 1', ...routes })],
     })(AppModule);
     const note = (message: unknown): void => void this.log.push(String(message));
