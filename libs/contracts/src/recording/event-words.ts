@@ -20,7 +20,7 @@ export function describeEvent(event: Happening): string {
     case 'vote':
       return `${event.node} votes for ${event.candidate === event.node ? 'itself' : event.candidate} in term ${event.term}`;
     case 'entries':
-      return `${event.node} ${describeEntries(event.index, event.terms)}`;
+      return `${event.node} ${describeEntries(event.index, event.terms)}${event.values?.length ? `: ${event.values.join(', ')}` : ''}`;
     case 'commit':
       return `${event.node} commits up to entry ${event.index}`;
     case 'process':

@@ -20,6 +20,8 @@ export interface Lesson {
   readonly rule: Rule;
   /** Why the rule is there, told along this schedule. */
   readonly why?: string;
+  /** Which events of the runs the recordings omit. */
+  readonly leftOut?: string;
   /** How the schedule was found, in a sentence. */
   readonly found: string;
   /** The text of a recording, which has a `broken` event. */

@@ -23,6 +23,13 @@ describe('a recording', () => {
     expect(readRecording(file)).toEqual({ recording, problems: [] });
   });
 
+  it.each([
+    ['"text":"Vote?"', '"text":"Vote?","label":7', '"label" is 7'],
+    ['"kind":"vote"', '"kind":"entries","index":1,"terms":[1],"values":"x=1"', '"values" is "x=1"'],
+  ])('with %s changed to %s leaves out the line with the malformed optional field', (from, to, problem) => {
+    expect(readRecording(text.replace(from, to)).problems.join()).toContain(problem);
+  });
+
   it('plays its whole lines wherever it is cut', () => {
     for (let length = text.indexOf('\n'); length < text.length - 1; length += 1) {
       const read = readRecording(text.slice(0, length));

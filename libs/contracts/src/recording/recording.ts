@@ -43,6 +43,8 @@ export type Happening =
       readonly topic: (typeof messageTopics)[number];
       readonly isAnswer: boolean;
       readonly text: string;
+      /** A short form of `text` for the message's arrow. */
+      readonly label?: string;
       readonly heardMs: number | null;
       /** A short label that highlights the message in the picture, such as `stale read: 7`. */
       readonly mark?: string;
@@ -51,7 +53,14 @@ export type Happening =
   | { readonly kind: 'role'; readonly node: string; readonly role: string; readonly term: number }
   | { readonly kind: 'vote'; readonly node: string; readonly candidate: string; readonly term: number }
   /** From `index` on, the log holds entries of these terms and no others. */
-  | { readonly kind: 'entries'; readonly node: string; readonly index: number; readonly terms: readonly number[] }
+  | {
+      readonly kind: 'entries';
+      readonly node: string;
+      readonly index: number;
+      readonly terms: readonly number[];
+      /** The command of each entry, such as `x=1`, in the order of `terms`. */
+      readonly values?: readonly string[];
+    }
   | { readonly kind: 'commit'; readonly node: string; readonly index: number }
   | { readonly kind: 'process'; readonly node: string; readonly state: (typeof processStates)[number] }
   /** `oneWay`: only what `from` sends to `to`. */
