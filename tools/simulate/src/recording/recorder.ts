@@ -10,7 +10,7 @@ import {
 
 type Of<Kind extends Happening['kind']> = Omit<Extract<Happening, { kind: Kind }>, 'kind'>;
 
-export type MessageWords = Pick<Of<'message'>, 'topic' | 'isAnswer' | 'text'>;
+export type MessageWords = Pick<Of<'message'>, 'topic' | 'isAnswer' | 'text' | 'label'>;
 
 /** What a replica says of itself. */
 export interface ReplicaSight {
