@@ -1,7 +1,7 @@
 import type { CacheMove } from './small-cache.js';
 import type { RaftMove } from './small-raft.js';
 import type { StoreMove } from './small-store.js';
-import type { SmallWorld } from './small-world.js';
+import type { Detail, SmallWorld } from './small-world.js';
 
 export interface Chapter<Kind extends string = string> {
   /** The planted bug that takes the rule out. Sentence and source are the bug's. */
@@ -11,6 +11,8 @@ export interface Chapter<Kind extends string = string> {
   /** The promise that breaks in the end. A campaign may catch the bug earlier, under another name. */
   readonly harm: string;
   readonly why: string;
+  /** What this lesson is about, although the other lessons of its subject omit it. */
+  readonly detail?: Detail;
 }
 
 export interface Subject {
@@ -18,13 +20,15 @@ export interface Subject {
   /** The campaigns whose planted bugs remove its rules. */
   readonly campaigns: readonly string[];
   readonly world: () => Promise<SmallWorld>;
+  /** Tells the reader which events the recordings omit. */
+  readonly leftOut: (detail: Detail | undefined) => string;
   readonly chapters: readonly Chapter[];
 }
 
 const raft: readonly Chapter<RaftMove['kind']>[] = [
   {
     bug: 'quorum-of-half',
-    moves: ['stand'],
+    moves: ['stand once'],
     harm: 'Election Safety',
     why: 'Any two majorities share a replica, and everything in Raft rests on that one witness. Half of three, rounded down, is one: each replica can elect itself without asking anybody.',
   },
@@ -42,19 +46,19 @@ const raft: readonly Chapter<RaftMove['kind']>[] = [
   },
   {
     bug: 'no-up-to-date-check',
-    moves: ['stand', 'write'],
+    moves: ['stand', 'stand and write'],
     harm: 'Leader Completeness',
     why: 'A leader makes all logs like its own, so it must have every committed entry before it is elected. Every majority has a replica with that entry, and that replica must refuse a candidate that is behind.',
   },
   {
     bug: 'up-to-date-by-length',
-    moves: ['stand', 'write'],
+    moves: ['stand', 'stand and write', 'stand, write and crash'],
     harm: 'Leader Completeness',
-    why: 'A deposed leader that has not heard the news goes on appending entries that nobody takes. Its log grows as long as the others, and still lacks what its successor has committed. Only the term of the last entry tells the two apart.',
+    why: 'A leader can append entries that no follower receives. Its log is then as long as the others, and still lacks what its successor has committed. Only the term of the last entry tells the two apart.',
   },
   {
     bug: 'no-consistency-check',
-    moves: ['stand', 'write'],
+    moves: ['stand', 'stand and write', 'stand and write alone'],
     harm: 'State Machine Safety',
     why: 'A follower may hold an entry of a deposed leader. With each new entry the leader names the one before it, and the follower refuses if its own is of another term. Without that check the wrong entry stays in the log, and is applied.',
   },
@@ -72,19 +76,20 @@ const raft: readonly Chapter<RaftMove['kind']>[] = [
   },
   {
     bug: 'old-term-commit',
-    moves: ['stand and die', 'stand, copy one entry and die'],
+    moves: ['stand', 'stand, write and crash', 'stand, copy old entries and crash'],
     harm: 'Leader Completeness',
-    why: 'Being on a majority is not enough. Voters compare the terms of last entries, so a replica that holds a lone entry of term 2 beats a majority that holds one of term 1, and overwrites it. An old entry is safe only when an entry of the leader’s own term follows it on a majority. In both runs a replica without the entry is elected; with the rule, nobody had called it committed.',
+    why: 'Being on a majority is not enough. Voters compare the terms of last entries, so a replica that holds a lone entry of term 2 beats a majority that holds one of term 1, and overwrites it. An old entry is safe only when an entry of the leader’s own term follows it on a majority. In both runs x=1 is overwritten; with the rule, it had never been committed.',
   },
   {
     bug: 'read-without-quorum',
-    moves: ['stand', 'read'],
+    moves: ['stand and write', 'read'],
     harm: 'Linearizable Reads',
     why: 'A leader cannot know that it still leads: the others may have elected a successor and committed more. Before it answers a read, it asks a majority whether they still follow it.',
   },
   {
     bug: 'read-before-own-term-commit',
-    moves: ['stand', 'stand and read'],
+    moves: ['stand, write, commit notice lost', 'stand and read'],
+    detail: 'no-op entries',
     harm: 'Linearizable Reads',
     why: 'A new leader has every committed entry, but does not know yet which of its entries those are. It learns that by committing one of its own term, and a read has to wait until then.',
   },
@@ -118,6 +123,7 @@ const orders: readonly Chapter<StoreMove['kind']>[] = [
   {
     bug: 'sale recorded as often as it is proposed',
     moves: ['lost entries'],
+    detail: 'replication',
     harm: 'Placed If Sold',
     why: 'A proposal that has timed out is still in the leader’s log, and may yet be committed beside its repetition. Every replica must skip a sale whose number it has applied.',
   },
@@ -180,18 +186,27 @@ export const lecture: readonly Subject[] = [
     title: 'Raft',
     campaigns: ['raft'],
     world: async () => (await import('./small-raft.js')).smallRaft,
+    leftOut: (detail) =>
+      detail === 'no-op entries'
+        ? 'Elections start without a pre-vote. Every new leader appends a no-op entry.'
+        : 'Elections start without a pre-vote. The no-op entry that each new leader appends is not shown, so the log indexes have gaps.',
     chapters: raft,
   },
   {
     title: 'Exactly-once orders',
     campaigns: ['orders'],
     world: async () => (await import('./small-store.js')).smallStore,
+    leftOut: (detail) =>
+      detail === 'replication'
+        ? 'Heartbeats, cache invalidations and earlier log entries are not shown.'
+        : 'Raft’s messages and logs, and cache invalidations, are not shown.',
     chapters: orders,
   },
   {
     title: 'The coherent cache',
     campaigns: ['cache-modules', 'cache'],
     world: async () => (await import('./small-cache.js')).smallCache,
+    leftOut: () => 'The heartbeats that renew the lease are not shown.',
     chapters: cache,
   },
 ];

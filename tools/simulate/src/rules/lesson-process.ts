@@ -21,8 +21,7 @@ const found: Found | undefined =
     : await (chapter === undefined ? searchCampaign() : searchSmallWorld(chapter));
 if (found !== undefined) {
   const { events, ...header } = await record(found.schedule);
-  // The small Raft has no periodic heartbeats: one that it sends confirms a read.
-  const shown = campaign === 'raft' && chapter !== undefined ? events : events.filter((event) => !isHeartbeat(event));
+  const shown = events.filter((event) => !isHeartbeat(event));
   const recording = writeRecording({ ...header, events: shown });
   console.log(JSON.stringify({ ...found, recording }));
 }
@@ -58,6 +57,7 @@ async function record(schedule: unknown): Promise<Recording> {
   if (chapter === undefined) return recordSchedule(await simulationCalled(campaign), schedule, header);
   const world = await subject.world();
   const recorder = new Recorder();
-  await world.play(schedule as typeof world.moves, recorder);
-  return recorder.finish({ ...header, world: 'virtual' });
+  await world.play(schedule as typeof world.moves, recorder, chapter.detail);
+  const recording = recorder.finish({ ...header, world: 'virtual' });
+  return { ...recording, events: world.abridge?.(recording.events, chapter.detail) ?? recording.events };
 }

@@ -12,7 +12,10 @@ export function ruleLines(rules: readonly Rule[]): readonly string[] {
 }
 
 /** What both runs have in common, then both side by side from where they part. */
-export function lessonLines({ rule, why, found, withoutRule, withRule }: Lesson, width: number): readonly string[] {
+export function lessonLines(
+  { rule, why, leftOut, found, withoutRule, withRule }: Lesson,
+  width: number,
+): readonly string[] {
   const [left = [], right = []] = [withoutRule, withRule].map((text) => readRecording(text).recording?.events);
   const parting = left.findIndex((event, offset) => JSON.stringify(event) !== JSON.stringify(right[offset]));
   // What comes before the first note of a chapter only sets the scene for the picture.
@@ -31,6 +34,7 @@ export function lessonLines({ rule, why, found, withoutRule, withRule }: Lesson,
     Breaks: rule.promise,
     Why: why,
     Search: found,
+    Omitted: leftOut,
   };
   return [
     ...Object.entries(about).flatMap(([label, text]) =>

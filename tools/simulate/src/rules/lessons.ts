@@ -78,7 +78,7 @@ export function taughtCalled(typed: string): Taught {
 /** Searches in a process that has the bug, and plays what it found in one that has not. @throws NoScheduleError */
 export async function findLesson(typed: string, signal?: AbortSignal): Promise<Lesson> {
   const taught = taughtCalled(typed);
-  const { mutant, chapter } = taught;
+  const { subject, mutant, chapter } = taught;
   const run = async (edits: Mutant['edits'], ...args: readonly string[]): Promise<Half> => {
     const script = inWorkspace('tools/simulate/dist/rules/lesson-process.js');
     // A bug that this process runs with must be replaced, if only by one without edits.
@@ -91,7 +91,8 @@ export async function findLesson(typed: string, signal?: AbortSignal): Promise<L
   };
   const { schedule, found, recording: withoutRule } = await run(mutant.edits);
   const { recording: withRule } = await run([], JSON.stringify(schedule));
-  return { rule: ruleOf(taught), ...(chapter && { why: chapter.why }), found, withoutRule, withRule };
+  const told = chapter && { why: chapter.why, leftOut: subject.leftOut(chapter.detail) };
+  return { rule: ruleOf(taught), ...told, found, withoutRule, withRule };
 }
 
 function ruleOf({ subject, campaign, mutant: { name, rule, source, sentence, breaks, edits }, chapter }: Taught): Rule {

@@ -1,86 +1,18 @@
 import { InvariantViolation } from '@quorumkit/raft';
-import { bytesOf, type SimulatedReplica } from '@quorumkit/raft/testing';
-import { recordCluster } from '../recording/record-cluster.js';
 import type { Recorder } from '../recording/recorder.js';
-import type { Played, SmallWorld } from './small-world.js';
-import { neverMs, replicaNames, ThreeReplicas, workingDisk } from './three-replicas.js';
-
-/** One move under way. */
-interface Turn {
-  readonly group: ThreeReplicas;
-  readonly actor: SimulatedReplica;
-  /** The others that are not cut off. */
-  readonly peers: readonly SimulatedReplica[];
-}
-
-interface Action {
-  /** Whether it takes a replica that believes it leads, or one that does not. */
-  readonly byLeader: boolean;
-  readonly tell: (actor: string, peers: readonly string[]) => string;
-  readonly act: (turn: Turn) => void;
-}
+import { type Action, actions, restMs, type Turn } from './raft-actions.js';
+import { clientName, RaftClient } from './raft-client.js';
+import { recordReplicas } from './record-replicas.js';
+import type { Detail, Played, SmallWorld } from './small-world.js';
+import { replicaNames, ThreeReplicas } from './three-replicas.js';
 
 /** Longer than any election timeout, so that every move finds all timers due. */
 const moveMs = 2_000;
-/** Everything that a move sets going has come to rest by then. */
-const restMs = 400;
-const secondTryMs = 150;
-
-const actions = {
-  stand: { byLeader: false, tell: (actor) => `${actor} stands for election`, act: stand },
-  write: { byLeader: true, tell: (actor) => `a client writes at ${actor}`, act: write },
-  read: { byLeader: true, tell: (actor) => `a client reads at ${actor}`, act: ({ group, actor }) => group.read(actor) },
-  'two stand': {
-    byLeader: false,
-    tell: (actor, [rival = 'nobody else']) => `${actor} and ${rival} stand at once, and cannot hear each other`,
-    act: (turn) => {
-      const [rival = turn.actor] = turn.peers;
-      turn.group.network.cut(turn.actor.id, rival.id);
-      for (const actor of [turn.actor, rival]) actor.give({ kind: 'tick' });
-    },
-  },
-  'stand and die': {
-    byLeader: false,
-    tell: (actor) => `${actor} stands for election, and dies before any entry of its log gets through`,
-    act: (turn) => standAndDie(turn, 0),
-  },
-  'stand, copy one entry and die': {
-    byLeader: false,
-    tell: (actor) => `${actor} stands for election, and dies when one entry of its log has got through`,
-    act: (turn) => standAndDie(turn, 1),
-  },
-  'stand and read': {
-    byLeader: false,
-    tell: (actor) => `${actor} stands for election, and a client reads there the moment it leads`,
-    act: (turn) => {
-      const { group, actor } = turn;
-      const untilMs = group.clock.now + restMs;
-      stand(turn);
-      while (actor.role !== 'leader' && group.clock.step(untilMs));
-      if (group.harm === undefined) group.read(actor);
-    },
-  },
-  'stand, voters lose power': {
-    byLeader: false,
-    tell: (actor, peers) => `${actor} stands for election, and ${powerFails(peers)}`,
-    act: (turn) => losePower(turn, turn.peers, stand),
-  },
-  'write, followers lose power': {
-    byLeader: true,
-    tell: (actor, peers) => `a client writes at ${actor}, and ${powerFails(peers)}`,
-    act: (turn) => losePower(turn, turn.peers, write),
-  },
-  'write, leader loses power': {
-    byLeader: true,
-    tell: (actor) => `a client writes at ${actor}, and ${powerFails([actor])}`,
-    act: (turn) => losePower(turn, [turn.actor], write),
-  },
-} satisfies Record<string, Action>;
 
 export interface RaftMove {
   readonly kind: keyof typeof actions;
   readonly actor: string;
-  /** Cut off from both others during the move. */
+  /** Partitioned from both others during the move. */
   readonly away?: string | undefined;
 }
 
@@ -94,89 +26,63 @@ export const smallRaft: SmallWorld<RaftMove> = {
     ),
   ),
   movesMax: 5,
-  play(moves, recorder) {
+  play(moves, recorder, detail) {
+    if (recorder !== undefined) return record(moves, recorder, detail);
     try {
-      return play(moves, recorder);
+      return play(new ThreeReplicas(), moves);
     } catch (error) {
       // The core has stopped itself before harm was done.
-      if (error instanceof InvariantViolation && recorder === undefined) return { kind: 'impossible' };
+      if (error instanceof InvariantViolation) return { kind: 'impossible' };
       throw error;
     }
   },
 };
 
-function play(moves: readonly RaftMove[], recorder: Recorder | undefined): Played {
+function record(moves: readonly RaftMove[], recorder: Recorder, detail: Detail | undefined): Played {
+  // Runs are deterministic, so a rehearsal finds the indexes that will hold client writes.
+  const rehearsal = new ThreeReplicas();
+  play(rehearsal, moves);
   const group = new ThreeReplicas();
+  if (moves.some(({ kind }) => 'request' in actions[kind])) recorder.declare('client', [clientName]);
+  const showsAll = detail === 'no-op entries';
+  recordReplicas(group, recorder, {
+    index: (index) => showsAll || rehearsal.writeIndexes.has(index),
+    entry: ({ kind }) => showsAll || kind === 'command',
+  });
+  return play(group, moves, recorder);
+}
+
+function play(group: ThreeReplicas, moves: readonly RaftMove[], recorder?: Recorder): Played {
   const { clock, network, replicas } = group;
-  if (recorder !== undefined) recordCluster(group, recorder);
+  const client = new RaftClient(group, recorder);
   let isPossible = true;
+  let writeCount = 0;
   for (const [offset, { kind, actor: name, away }] of moves.entries()) {
     const startMs = (offset + 1) * moveMs;
+    const endMs = startMs + 2 * restMs;
     clock.runUntil(startMs);
-    const { byLeader, tell, act }: Action = actions[kind];
-    const actor = group.replica(name);
+    const { byLeader, request, tell, act }: Action = actions[kind];
+    if (request === 'write') writeCount += 1;
     const peers = replicas.filter(({ id }) => id !== name && id !== away);
-    const sentence = tell(
+    const turn: Turn = { group, client, actor: group.replica(name), peers, command: `x=${writeCount}` };
+    recorder?.note(
+      `Move ${offset + 1}: ${away === undefined ? '' : `while ${away} is partitioned, `}${tell(turn)}.`,
       name,
-      peers.map(({ id }) => id),
     );
-    recorder?.note(`Move ${offset + 1}: ${away === undefined ? '' : `while ${away} is cut off, `}${sentence}.`, name);
     network.heal();
     network.dropIf = () => false;
     if (away !== undefined) network.partition([away], replicaNames);
     recorder?.look();
-    isPossible = byLeader === (actor.role === 'leader');
-    if (isPossible) act({ group, actor, peers });
+    isPossible = byLeader === (turn.actor.role === 'leader');
+    if (isPossible) act(turn);
     else recorder?.note(`Nothing comes of it: ${name} ${byLeader ? 'does not lead' : 'leads already'}.`, name);
-    while (group.harm === undefined && clock.step(startMs + 2 * restMs));
+    while (group.harm === undefined && clock.step(endMs));
     if (group.harm !== undefined) {
       recorder?.broken(group.harm.promise, group.harm.text);
-      // What is under way still arrives, or it would be shown as lost.
-      clock.runUntil(clock.now + network.conditions.delayMaxMs);
+      // The move is played to its end in both runs, so that their last pictures can be compared.
+      while (recorder !== undefined && clock.step(endMs));
       return { kind: 'broken' };
     }
   }
   return isPossible ? { kind: 'kept', state: group.state } : { kind: 'impossible' };
-}
-
-function stand({ group, actor }: Turn): void {
-  actor.give({ kind: 'tick' });
-  // A replica that has been away learns the term at its first try.
-  group.clock.after(secondTryMs, () => {
-    if (actor.role === 'follower') actor.give({ kind: 'tick' });
-  });
-}
-
-function write({ group, actor }: Turn): void {
-  actor.give({ kind: 'propose', proposals: [{ id: group.clock.now, data: bytesOf('a command') }] });
-}
-
-function standAndDie(turn: Turn, entriesThrough: number): void {
-  let confirmed = 0;
-  turn.group.network.dropIf = ({ message }) => {
-    if (message.kind === 'appendResponse' && message.matchIndex !== undefined) confirmed += 1;
-    return (message.kind === 'appendRequest' || message.kind === 'heartbeatRequest') && confirmed >= entriesThrough;
-  };
-  stand(turn);
-  restartAtRest(turn, turn.actor);
-}
-
-function losePower(turn: Turn, victims: readonly SimulatedReplica[], act: Action['act']): void {
-  for (const victim of victims) {
-    victim.disk.conditions = { syncMinMs: neverMs, syncMaxMs: neverMs };
-    restartAtRest(turn, victim);
-  }
-  act(turn);
-}
-
-function powerFails(victims: readonly string[]): string {
-  return `the power fails at ${victims.join(' and ')} before anything new is on disk there`;
-}
-
-function restartAtRest({ group }: Turn, victim: SimulatedReplica): void {
-  group.clock.after(restMs, () => victim.crash());
-  group.clock.after(1.5 * restMs, () => {
-    victim.disk.conditions = workingDisk;
-    victim.start();
-  });
 }

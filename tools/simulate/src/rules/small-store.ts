@@ -10,6 +10,7 @@ import { describeOrder } from '../recording/call-words.js';
 import type { Recorder } from '../recording/recorder.js';
 import { withVirtualGlobals } from '../world/virtual-globals.js';
 import type { VirtualProcess } from '../world/virtual-process.js';
+import { abridgeOrders } from './abridge-orders.js';
 import type { Played, SmallWorld } from './small-world.js';
 
 const order = { key: 'key-1', name: 'tux', quantity: 1 };
@@ -21,6 +22,8 @@ const lossMs = 200;
 /** By then there is a leader, and the caches have leases. */
 const openingMs = 2_000;
 const endMs = 12_000;
+/** Long enough for the messages in flight to arrive, and for the followers to apply what is committed. */
+const settleMs = 60;
 
 /** The moments of an order's way at which a move can be made. */
 const moments = {
@@ -68,6 +71,7 @@ export const smallStore: SmallWorld<StoreMove> = {
     (Object.keys(moments) as StoreMove['moment'][]).map((moment) => ({ kind, moment })),
   ),
   movesMax: 2,
+  abridge: abridgeOrders,
   play(moves, recorder) {
     Logger.overrideLogger(false);
     const visit = new Visit(recorder);
@@ -125,6 +129,11 @@ class Visit {
     const harm = this.harm();
     if (harm === undefined) return { kind: made === moves.length ? 'kept' : 'impossible' };
     recorder?.broken(...harm);
+    // Without this, the messages in flight would be recorded as lost.
+    for (const untilMs = world.now + settleMs; recorder !== undefined && world.now < untilMs;) {
+      world.violations.length = 0;
+      await world.runUntil(untilMs);
+    }
     return { kind: 'broken' };
   }
 

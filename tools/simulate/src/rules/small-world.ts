@@ -1,4 +1,8 @@
+import type { RecordedEvent } from '@toystore/contracts/recording';
 import type { Recorder } from '../recording/recorder.js';
+
+/** What most lessons omit from their recordings, and a lesson can ask for. */
+export type Detail = 'no-op entries' | 'replication';
 
 /**
  * The real code in a world so small that all short schedules can be tried. A schedule is a list of moves, and a move
@@ -9,7 +13,9 @@ export interface SmallWorld<Move extends { readonly kind: string } = { readonly 
   readonly moves: readonly Move[];
   /** Where a search gives up. */
   readonly movesMax: number;
-  play(moves: readonly Move[], recorder?: Recorder): Played | Promise<Played>;
+  play(moves: readonly Move[], recorder?: Recorder, detail?: Detail): Played | Promise<Played>;
+  /** Removes the events that do not concern the lesson. It changes and adds none. */
+  abridge?(events: readonly RecordedEvent[], detail?: Detail): readonly RecordedEvent[];
 }
 
 export type Played =

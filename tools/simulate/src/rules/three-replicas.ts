@@ -1,4 +1,12 @@
-import { type Envelope, parseRaftOptions, toReplicaId } from '@quorumkit/raft';
+import {
+  entriesOf,
+  type Entry,
+  type Envelope,
+  InvariantViolation,
+  type LogIndex,
+  parseRaftOptions,
+  toReplicaId,
+} from '@quorumkit/raft';
 import {
   calmNetwork,
   type Checker,
@@ -6,6 +14,7 @@ import {
   Prng,
   SimulatedNetwork,
   SimulatedReplica,
+  textOf,
   VirtualClock,
 } from '@quorumkit/raft/testing';
 
@@ -15,6 +24,28 @@ export const workingDisk = { syncMinMs: 2, syncMaxMs: 2 };
 
 const linkMs = 5;
 export const neverMs = 1e9;
+
+/** The sender of the TimeoutNow requests that start elections. It is not a member, and receives nothing. */
+const timer = toReplicaId('timer');
+
+/** A client's command, such as `x=1`, or `no-op`. */
+export function valueOf({ kind, data }: Entry): string {
+  return kind === 'command' ? textOf(data) : 'no-op';
+}
+
+/** The log of a running replica. */
+export function logOf({ raft, status }: SimulatedReplica): readonly Entry[] {
+  return raft === undefined ? [] : entriesOf(raft, 1 as LogIndex, (status.lastLogIndex + 1) as LogIndex);
+}
+
+/** A client write, and the replica that committed it first. */
+interface CommittedWrite {
+  readonly index: number;
+  readonly term: number;
+  readonly value: string;
+  readonly by: string;
+  readonly inTerm: number;
+}
 
 /** Draws the middle of every span, and lets a crash lose all that was not synced. */
 class NoChance extends Prng {
@@ -32,35 +63,36 @@ class NoChance extends Prng {
 }
 
 /**
- * Three replicas of the real core, whose timers fire only when told to, and which send one entry at a time. Unlike
- * `SimulatedCluster`, it lets a vote leave before it is on disk: it waits for the harm that comes of it.
+ * Three replicas of the real core, whose timers fire only when told to, and which send at most two entries at a time.
+ * Unlike `SimulatedCluster`, it lets a vote leave before it is on disk: it waits for the harm that comes of it. Only
+ * client writes count for harm, because no client misses a no-op entry.
  */
 export class ThreeReplicas {
   readonly clock = new VirtualClock();
-  readonly network = new SimulatedNetwork(this.clock, new NoChance(0), ({ from, to, message }) => {
-    if (this.harm === undefined) this.replica(to).give({ kind: 'message', from, message });
-  });
+  readonly network = new SimulatedNetwork(this.clock, new NoChance(0), (envelope) => this.deliver(envelope));
   readonly replicas: readonly SimulatedReplica[];
   readonly listeners: Checker[] = [];
   harm: { readonly promise: string; readonly text: string } | undefined;
+  /** The replica at which a read is waiting for its result. */
+  readingAt: string | undefined;
+  /** The indexes at which any leader has appended a client write. */
+  readonly writeIndexes = new Set<number>();
   private readonly leaders = new Map<number, string>();
-  private readonly committed: {
-    readonly term: number;
-    readonly by: string;
-    readonly inTerm: number;
-    readonly atMs: number;
-  }[] = [];
-  /** By the id of a read: what was committed when it was asked. */
-  private readonly owed: number[] = [];
+  private readonly committed: CommittedWrite[] = [];
+  /** By the id of a read: the last write that was committed when the read began. */
+  private readonly owed: (CommittedWrite | undefined)[] = [];
 
   constructor() {
     this.network.conditions = { ...calmNetwork, delayMinMs: linkMs, delayMaxMs: linkMs };
     const voters = replicaNames.map((name) => ({ id: toReplicaId(name), priority: 1 }));
     this.replicas = voters.map(({ id }) => {
-      const replica = new SimulatedReplica(parseRaftOptions({ id, voters, seed: 1, maxBatchEntries: 1 }), {
+      const options = parseRaftOptions({ id, voters, seed: 1, maxBatchEntries: 2, commitNoticeDelayMs: 0 });
+      const replica = new SimulatedReplica(options, {
         clock: this.clock,
         prng: new NoChance(0),
-        send: (envelope: Envelope) => this.network.send(envelope),
+        send: (envelope: Envelope) => {
+          if (envelope.to !== timer) this.network.send(envelope);
+        },
         observe: (observation) => this.observe(observation),
         stateMachine: undefined,
       });
@@ -77,8 +109,15 @@ export class ThreeReplicas {
     return replica;
   }
 
+  /** Starts an election as in the paper. The core skips its pre-vote on TimeoutNow (dissertation §3.10). */
+  startElection(replica: SimulatedReplica): void {
+    const message = { kind: 'timeoutNowRequest', requestId: 0, term: replica.status.term } as const;
+    replica.give({ kind: 'message', from: timer, message });
+  }
+
   read(replica: SimulatedReplica): void {
-    replica.give({ kind: 'readIndex', id: this.owed.push(this.committed.length) - 1 });
+    this.readingAt = replica.id;
+    replica.give({ kind: 'readIndex', id: this.owed.push(this.committed.at(-1)) - 1 });
     // The core looks at a waiting read in its next step, and no timer brings one here. This input does nothing else.
     replica.give({ kind: 'postponeTakeover' });
   }
@@ -86,8 +125,8 @@ export class ThreeReplicas {
   /** Roles, terms, votes, logs and what was promised, whichever replica has which name. */
   get state(): string {
     const replicas = this.replicas.map((replica) => {
-      const { id, role, term, votedFor, leader, lastLogIndex, commitIndex } = replica.status;
-      const log = Array.from({ length: lastLogIndex }, (_unused, offset) => replica.termAt(offset + 1));
+      const { id, role, term, votedFor, leader, commitIndex } = replica.status;
+      const log = logOf(replica).map(({ term }) => term);
       return JSON.stringify([
         role === 'leader',
         term,
@@ -97,26 +136,49 @@ export class ThreeReplicas {
         log,
       ]);
     });
-    return JSON.stringify([replicas.sort(), [...this.leaders.keys()], this.committed.map(({ term }) => term)]);
+    return JSON.stringify([
+      replicas.sort(),
+      [...this.leaders.keys()],
+      this.committed.map(({ index, term }) => [index, term]),
+    ]);
+  }
+
+  private deliver({ from, to, message }: Envelope): void {
+    try {
+      this.replica(to).give({ kind: 'message', from, message });
+    } catch (error) {
+      if (this.harm === undefined || !(error instanceof InvariantViolation)) throw error;
+      // After the harm, the core's own assertions can fail. Such a replica takes no further step.
+      this.replica(to).pause();
+    }
   }
 
   private observe(observation: Observation): void {
     for (const listener of this.listeners) listener.observe(observation);
     const { replica, before, after, effects } = observation;
     if (after.role === 'leader' && before.role !== 'leader') this.checkLeader(replica, after.term);
-    for (const { index, term } of effects.committed) {
-      const first = (this.committed[index - 1] ??= { term, by: replica.id, inTerm: after.term, atMs: this.clock.now });
-      if (first.term === term) continue;
-      this.harm ??= {
-        promise: 'State Machine Safety',
-        text: `${replica.id} applies an entry ${index} of term ${term}, where ${first.by} has applied one of term ${first.term}. Their states differ from now on.`,
-      };
-    }
+    for (const { index } of effects.accepted) this.writeIndexes.add(index);
+    for (const entry of effects.committed) this.checkApplied(replica, entry);
     for (const { id, index = Infinity } of effects.reads) {
-      if (index >= (this.owed[id] ?? 0)) continue;
+      this.readingAt = undefined;
+      const owed = this.owed[id];
+      if (owed === undefined || index >= owed.index) continue;
       this.harm ??= {
         promise: 'Linearizable Reads',
-        text: `${replica.id} answers as of entry ${index}, but entry ${this.owed[id]} was committed before the client asked.`,
+        text: `${replica.id} serves the read as of index ${index}, but ${owed.value} was committed at index ${owed.index} before the read began.`,
+      };
+    }
+  }
+
+  private checkApplied({ id, status }: SimulatedReplica, entry: Entry): void {
+    if (entry.kind !== 'command') return;
+    const { index, term } = entry;
+    const first = this.committed.find((write) => write.index === index);
+    if (first === undefined) this.committed.push({ index, term, value: valueOf(entry), by: id, inTerm: status.term });
+    else if (first.term !== term) {
+      this.harm ??= {
+        promise: 'State Machine Safety',
+        text: `${id} applies ${valueOf(entry)} at index ${index}, where ${first.by} has applied ${first.value}. Their states differ from now on.`,
       };
     }
   }
@@ -130,11 +192,11 @@ export class ThreeReplicas {
         text: `${other} and ${leader.id} were both elected in term ${term}.`,
       };
     }
-    for (const [offset, entry] of this.committed.entries()) {
-      if (entry.inTerm >= term || leader.termAt(offset + 1) === entry.term) continue;
+    for (const entry of this.committed) {
+      if (entry.inTerm >= term || leader.termAt(entry.index) === entry.term) continue;
       this.harm ??= {
         promise: 'Leader Completeness',
-        text: `${leader.id} leads term ${term} without entry ${offset + 1} of term ${entry.term}, which ${entry.by} committed at ${entry.atMs} ms. Whoever follows this leader loses that entry.`,
+        text: `${leader.id} leads term ${term} without ${entry.value}, which ${entry.by} committed at index ${entry.index}. Every follower of this leader loses that write.`,
       };
     }
   }

@@ -1,0 +1,15 @@
+import type { RecordedEvent } from '@toystore/contracts/recording';
+import type { Detail } from './small-world.js';
+
+/** Keeps the path of the order. Replication stays only on request, and only from the opening note on. */
+export function abridgeOrders(events: readonly RecordedEvent[], detail?: Detail): readonly RecordedEvent[] {
+  const opening = events.findIndex(({ kind }) => kind === 'note');
+  const showsLog = detail === 'replication';
+  return events.filter((event, offset) => {
+    if (event.kind === 'message') return event.topic === 'order' || (showsLog && event.topic === 'entries');
+    if (event.kind === 'entries' || event.kind === 'commit') {
+      return showsLog && offset > opening && event.node !== 'catalog';
+    }
+    return event.kind === 'role' ? event.role !== 'pre-candidate' : event.kind !== 'vote';
+  });
+}

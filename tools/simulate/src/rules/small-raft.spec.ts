@@ -1,0 +1,54 @@
+import { describeEvent, type RecordedEvent } from '@toystore/contracts/recording';
+import { isHeartbeat } from '../recording/event-lines.js';
+import { Recorder } from '../recording/recorder.js';
+import { type RaftMove, smallRaft } from './small-raft.js';
+import type { Detail } from './small-world.js';
+
+async function record(moves: readonly RaftMove[], detail?: Detail): Promise<readonly RecordedEvent[]> {
+  const recorder = new Recorder();
+  await smallRaft.play(moves, recorder, detail);
+  return recorder.finish({ title: '', world: 'virtual' }).events;
+}
+
+const logChanges = (events: readonly RecordedEvent[]): readonly string[] =>
+  events.filter(({ kind }) => kind === 'entries').map(describeEvent);
+const arrows = (events: readonly RecordedEvent[]): readonly string[] =>
+  events.flatMap((event) =>
+    event.kind === 'message' && !isHeartbeat(event)
+      ? [`${event.from} → ${event.to}: ${event.label ?? event.text}`]
+      : [],
+  );
+const write: RaftMove = { kind: 'stand and write', actor: 'r1', away: 'r3' };
+
+describe('a recording of three replicas', () => {
+  it('shows an election as RequestVote and its response only', async () => {
+    const events = await record([{ kind: 'stand', actor: 'r1', away: 'r3' }]);
+
+    expect(arrows(events)).toEqual(['r1 → r2: RequestVote t1', 'r1 → r3: RequestVote t1', 'r2 → r1: vote granted, t1']);
+    expect(logChanges(events)).toEqual([]);
+  });
+
+  it('shows a write with its value at its real index, and acknowledges it after the commit', async () => {
+    const events = await record([write]);
+
+    const lines = events.map(describeEvent);
+    expect(logChanges(events)).toEqual(['r1 has entry 2 of term 1: x=1', 'r2 has entry 2 of term 1: x=1']);
+    expect(lines.slice(lines.indexOf('r1 commits up to entry 2'))).toContain('r1 → client: OK, x=1 is committed');
+  });
+
+  it('shows no-op entries for a lesson that is about them', async () => {
+    expect(logChanges(await record([write], 'no-op entries'))).toContain('r1 has entry 1 of term 1: no-op');
+  });
+
+  it('shows the quorum round between a read and its result', async () => {
+    const events = await record([write, { kind: 'read', actor: 'r1', away: 'r3' }]);
+
+    expect(arrows(events).slice(-5)).toEqual([
+      'client → r1: read x',
+      'r1 → r2: Heartbeat t1: quorum check for the read',
+      'r1 → r3: Heartbeat t1: quorum check for the read',
+      'r2 → r1: my term is 1',
+      'r1 → client: read returns x=1',
+    ]);
+  });
+});
