@@ -97,6 +97,48 @@ const foreign = writeRecording({
     await page.locator('.rule-list a:focus').waitFor();
   });
 
+  /** Opens a lesson, and returns a function that reads the texts of a part of its picture in both halves. */
+  const openLesson = async (rule: string): Promise<(selector: string) => Promise<string[][]>> => {
+    await page.goto(`${url}#${new URLSearchParams({ rule })}`);
+    await page.getByRole('heading', { name: 'With the rule' }).waitFor();
+    return (selector) =>
+      Promise.all([0, 1].map((side) => page.locator('.run').nth(side).locator(selector).allTextContents()));
+  };
+
+  it('shows in aligned logs that only the run without the rule of figure 8 loses a committed write', async () => {
+    const halves = await openLesson('old-term-commit');
+
+    await press('b');
+
+    expect(await halves('.once-committed b')).toEqual([['x=1'], []]);
+    expect(await halves('[data-log] [data-once-committed] b')).toEqual([['x=1', 'x=1'], []]);
+    expect(await halves('[data-log="r2"] .lacks')).toEqual([['lacks x=1'], []]);
+    for (const width of [360, 1280]) {
+      await page.setViewportSize({ width, height: 800 });
+      const cells = await page.locator('.run').first().locator('[data-log] td').all();
+      const lefts = await Promise.all(cells.map(async (cell) => (await cell.boundingBox())?.x));
+      expect([cells.length, new Set(lefts).size, await pageWidth()]).toEqual([3, 1, width]);
+    }
+  });
+
+  it('shows the client of a read, and its quorum round as labelled arrows', async () => {
+    const halves = await openLesson('read-without-quorum');
+
+    await press('End');
+
+    expect(await halves('[data-member="client"] .differs')).toEqual([
+      [expect.stringContaining('read returns x=1')],
+      [expect.stringContaining('read rejected')],
+    ]);
+    expect((await halves('.row-arrow .label'))[1]?.slice(-5)).toEqual([
+      'read x',
+      'Heartbeat t1: quorum check for the read',
+      'Heartbeat t1: quorum check for the read',
+      'my term is 2',
+      'read rejected: not the leader',
+    ]);
+  });
+
   it('lists the rules when the address names none of them', async () => {
     await page.goto(`${url}#rule=nonsense`);
 

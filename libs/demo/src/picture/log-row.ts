@@ -3,6 +3,11 @@ import type { MessageTrace } from '@toystore/contracts';
 /** Colours that follow each other when terms do. */
 const tones = 5;
 
+/** The value of `data-tone` that colours an entry of this term. */
+export function toneOf(term: number): string {
+  return String(term % tones);
+}
+
 /** The last entries of a replica's log, each in the colour of its term; those that are not committed are hollow. */
 export function showLog(
   row: HTMLElement,
@@ -14,7 +19,7 @@ export function showLog(
   row.replaceChildren(
     ...entries.map(({ index, term }) => {
       const entry = document.createElement('i');
-      entry.dataset['tone'] = String(term % tones);
+      entry.dataset['tone'] = toneOf(term);
       entry.dataset['term'] = String(term);
       entry.dataset['index'] = String(index);
       if (index > commitIndex) entry.dataset['open'] = '';

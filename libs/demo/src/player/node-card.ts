@@ -8,7 +8,7 @@ const valuesShownMax = 3;
 const valueWords = { cache: 'caches ', stock: 'stock of ', order: '' } as const;
 
 /** Fills a member's card with what a recording says of the node. */
-export function showNode(card: HTMLElement, { name }: RecordedNode, state: NodeState): void {
+export function showNode(card: HTMLElement, { name, kind }: RecordedNode, state: NodeState): void {
   const { process, role, term, vote, entries, commitIndex, cutFrom } = state;
   card.dataset['member'] = name;
   card.dataset['standing'] = standingOf(state);
@@ -19,10 +19,13 @@ export function showNode(card: HTMLElement, { name }: RecordedNode, state: NodeS
     ...(vote === undefined ? [] : [`voted for ${vote.candidate === name ? 'itself' : vote.candidate}`]),
     ...(cutFrom.size === 0 ? [] : [`✂ cannot reach ${[...cutFrom].join(', ')}`]),
   ]);
-  showLog(part(card, '.entries'), { entries: entries.slice(-entriesShownMax), commitIndex });
+  // The table of logs has a replica's entries.
+  showLog(part(card, '.entries'), { entries: kind === 'replica' ? [] : entries.slice(-entriesShownMax), commitIndex });
+  // A lesson that records values omits no-op entries, so the ends of its logs need not be the real ones.
+  const showsEnds = entries.at(-1)?.value === undefined;
   showTexts(part(card, '.log-facts'), [
-    ...(entries.length === 0 ? [] : [`log ${entries.at(-1)?.index}`]),
-    ...(commitIndex === 0 ? [] : [`committed ${commitIndex}`]),
+    ...(showsEnds && entries.length > 0 ? [`log ${entries.at(-1)?.index}`] : []),
+    ...(showsEnds && commitIndex > 0 ? [`committed ${commitIndex}`] : []),
     ...valueFacts(state),
   ]);
 }

@@ -66,9 +66,10 @@ export class RulesPage {
     byId('rule-sentence').focus();
   }
 
-  private play({ why = '', found, withoutRule, withRule }: Lesson): void {
+  private play({ why = '', leftOut = '', found, withoutRule, withRule }: Lesson): void {
     showText(byId('rule-why'), why);
     showText(byId('found'), found);
+    showText(byId('left-out'), leftOut);
     const read = [
       { heading: 'Without the rule', ...readRecording(withoutRule) },
       { heading: 'With the rule', ...readRecording(withRule) },

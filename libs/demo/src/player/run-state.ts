@@ -1,4 +1,17 @@
-import type { PlayedEvent } from './timeline.js';
+import type { RecordedNode } from '@toystore/contracts/recording';
+import type { Message, PlayedEvent } from './timeline.js';
+
+export interface LogEntry {
+  readonly index: number;
+  readonly term: number;
+  /** The entry's command, if the recording has it. */
+  readonly value?: string | undefined;
+}
+
+/** An entry, and the term of the leader that committed it first. */
+export interface CommittedEntry extends LogEntry {
+  readonly inTerm: number;
+}
 
 /** One node after some events. */
 export class NodeState {
@@ -8,7 +21,9 @@ export class NodeState {
   vote: { readonly candidate: string; readonly term: number } | undefined;
   commitIndex = 0;
   /** May have gaps, as after a snapshot. */
-  readonly entries: { readonly index: number; readonly term: number }[] = [];
+  readonly entries: LogEntry[] = [];
+  /** Of a client: the messages that it sent and received. */
+  readonly messages: Message[] = [];
   /** The latest last. */
   readonly values = {
     cache: new Map<string, string>(),
@@ -21,7 +36,15 @@ export class NodeState {
 
 /** A run after some events. Going backwards is applying fewer of them to a new one. */
 export class RunState {
+  /** By index: the first entry that a leader committed there. It outlasts crashes and overwritten logs. */
+  readonly onceCommitted = new Map<number, CommittedEntry>();
+  isBroken = false;
   private readonly nodes = new Map<string, NodeState>();
+  private readonly kinds: ReadonlyMap<string, RecordedNode['kind']>;
+
+  constructor(declared: readonly RecordedNode[] = []) {
+    this.kinds = new Map(declared.map(({ name, kind }) => [name, kind]));
+  }
 
   of(name: string): NodeState {
     const node = this.nodes.get(name) ?? new NodeState();
@@ -34,7 +57,25 @@ export class RunState {
       const change = event.kind === 'cut' ? 'add' : 'delete';
       this.of(event.from).cutFrom[change](event.to);
       if (!event.oneWay) this.of(event.to).cutFrom[change](event.from);
-    } else if ('node' in event && event.node !== undefined) applyTo(this.of(event.node), event);
+    } else if (event.kind === 'message') {
+      const ends = event.heardMs === null ? [event.from] : [event.from, event.to];
+      for (const name of ends) if (this.kinds.get(name) === 'client') this.of(name).messages.push(event);
+    } else if (event.kind === 'broken') this.isBroken = true;
+    else if ('node' in event && event.node !== undefined) {
+      // A catalog has a log of its own, whose indexes are unrelated to those of the replicas.
+      if (event.kind === 'commit' && this.kinds.get(event.node) === 'replica')
+        this.markCommitted(this.of(event.node), event.index);
+      applyTo(this.of(event.node), event);
+    }
+  }
+
+  /** Only a leader's commit counts: a follower's recorded log may be that of its disk, which lags its commit index. */
+  private markCommitted({ role, term: inTerm, entries }: NodeState, commitIndex: number): void {
+    if (role !== 'leader' || inTerm === undefined) return;
+    const known = entries.findLastIndex(({ index }) => index <= commitIndex && this.onceCommitted.has(index));
+    for (const entry of entries.slice(known + 1)) {
+      if (entry.index <= commitIndex) this.onceCommitted.set(entry.index, { ...entry, inTerm });
+    }
   }
 }
 
@@ -50,7 +91,9 @@ function applyTo(node: NodeState, event: PlayedEvent): void {
       return;
     case 'entries':
       while ((node.entries.at(-1)?.index ?? -1) >= event.index) node.entries.pop();
-      event.terms.forEach((term, offset) => node.entries.push({ index: event.index + offset, term }));
+      event.terms.forEach((term, offset) =>
+        node.entries.push({ index: event.index + offset, term, value: event.values?.[offset] }),
+      );
       return;
     case 'commit':
       node.commitIndex = event.index;

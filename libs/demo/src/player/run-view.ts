@@ -2,9 +2,13 @@ import type { RecordedNode, Recording } from '@toystore/contracts/recording';
 import { memberCard } from '../picture/member-card.js';
 import { byId, copyOf, element, part, showText } from '../picture/page-elements.js';
 import { nodesOf } from '../recording/index.js';
+import { showClient } from './client-card.js';
+import { columnsMax, latestIndexes } from './log-grid.js';
+import { showLogs } from './log-table.js';
 import { showNode } from './node-card.js';
 import { RunChart } from './run-chart.js';
 import { RunState } from './run-state.js';
+import { SequenceChart } from './sequence-chart.js';
 import { type PlayedEvent, type Step, timeWords, wordsOf } from './timeline.js';
 
 export interface Run {
@@ -12,18 +16,26 @@ export interface Run {
   readonly recording: Recording;
 }
 
-/** One run at one step: what happens, the message trace, a card for each node. */
+/** One run at one step: what happens, the messages, the logs, a card for each node. */
 export class RunView {
   readonly element = copyOf(byId<HTMLTemplateElement>('run'));
   private readonly events: readonly (PlayedEvent | undefined)[];
   private readonly cards: ReadonlyMap<RecordedNode, HTMLElement>;
-  private readonly chart: RunChart;
+  private readonly chart: RunChart | SequenceChart;
+  private readonly nodes: readonly RecordedNode[];
+  private readonly replicas: readonly string[];
+  /** Every log index of every run. If they are few, the table shows them all from the first step on. */
+  private readonly indexes: readonly number[];
 
   /** @param side which of a step's events are this run's */
   constructor({ heading, recording: { nodes, events } }: Run, steps: readonly Step[], side: number) {
     const lanes = nodes.map(({ name }) => name);
     this.events = steps.map((step) => step.events[side]);
-    this.chart = new RunChart(lanes, this.events, steps);
+    const isPaired = steps[0]?.events.length === 2;
+    this.nodes = nodes;
+    this.replicas = nodes.filter(({ kind }) => kind === 'replica').map(({ name }) => name);
+    this.indexes = indexesOf(steps, this.replicas);
+    part(this.element, '.logs').hidden = this.indexes.length === 0;
     const stateful = new Set(
       steps.flatMap((step) =>
         step.events.flatMap((event) =>
@@ -34,12 +46,17 @@ export class RunView {
       ),
     );
     this.cards = new Map(
-      nodes.filter(({ kind, name }) => kind === 'replica' || stateful.has(name)).map((node) => [node, memberCard()]),
+      nodes
+        .filter(({ kind, name }) => kind === 'replica' || (kind === 'client' && isPaired) || stateful.has(name))
+        .map((node) => [node, memberCard()]),
     );
     part(this.element, '.members').append(...this.cards.values());
     part(this.element, '.lane-names').append(
       ...lanes.map((name) => Object.assign(element('li', '', name), { title: name })),
     );
+    this.chart = isPaired
+      ? new SequenceChart(part(this.element, '.trace-lanes'), lanes, steps, side)
+      : new RunChart(lanes, this.events, steps);
     for (const selector of ['h2', 'figcaption']) showText(part(this.element, selector), heading);
 
     const broken = events.find((event) => event.kind === 'broken');
@@ -51,15 +68,20 @@ export class RunView {
 
   show(at: number): void {
     const past = this.events.slice(0, at + 1).filter((event) => event !== undefined);
-    const state = new RunState();
+    const state = new RunState(this.nodes);
     for (const event of past) state.apply(event);
     const event = this.events[at];
     const acting = event?.kind === 'arrival' ? event.message.to : event && nodesOf(event)[0];
     for (const [node, card] of this.cards) {
-      showNode(card, node, state.of(node.name));
+      if (node.kind === 'client' && this.chart instanceof SequenceChart)
+        showClient(card, node.name, state.of(node.name));
+      else showNode(card, node, state.of(node.name));
       card.toggleAttribute('data-current', node.name === acting);
     }
-    this.chart.draw(part<SVGSVGElement>(this.element, 'svg'), at);
+    const indexes = this.indexes.length <= columnsMax ? this.indexes : latestIndexes(state, this.replicas);
+    showLogs(part(this.element, '.logs table'), state, this.replicas, indexes);
+    if (this.chart instanceof SequenceChart) this.chart.draw(at);
+    else this.chart.draw(part<SVGSVGElement>(this.element, 'svg'), at);
 
     // A run that is over goes on showing how it ended.
     const last = past.at(-1);
@@ -72,7 +94,7 @@ export class RunView {
   /** Marks what a card says that the same node's card in the other run does not. */
   markDifferences(other: RunView): void {
     const factsOf = (card: HTMLElement | undefined): readonly Element[] => [
-      ...(card?.querySelectorAll('.facts span') ?? []),
+      ...(card?.querySelectorAll('.badge, .facts span') ?? []),
     ];
     const twins = new Map([...other.cards].map(([{ name }, card]) => [name, card]));
     for (const [{ name }, card] of this.cards) {
@@ -80,4 +102,15 @@ export class RunView {
       for (const fact of factsOf(card)) fact.classList.toggle('differs', !said.includes(fact.textContent));
     }
   }
+}
+
+function indexesOf(steps: readonly Step[], replicas: readonly string[]): readonly number[] {
+  const indexes = steps.flatMap(({ events }) =>
+    events.flatMap((event) =>
+      event?.kind === 'entries' && replicas.includes(event.node)
+        ? event.terms.map((_term, offset) => event.index + offset)
+        : [],
+    ),
+  );
+  return [...new Set(indexes)].sort((one, other) => one - other);
 }

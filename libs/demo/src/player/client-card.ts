@@ -1,0 +1,18 @@
+import { part, showText, showTexts } from '../picture/page-elements.js';
+import type { NodeState } from './run-state.js';
+
+const messagesShownMax = 6;
+
+/** Fills a card with the client's requests and responses. They are numbered, because their order can be the lesson. */
+export function showClient(card: HTMLElement, name: string, { messages }: NodeState): void {
+  const responseCount = messages.filter(({ to }) => to === name).length;
+  const openCount = messages.length - 2 * responseCount;
+  card.dataset['member'] = name;
+  card.dataset['standing'] = 'client';
+  showText(part(card, '.member-name'), name);
+  showText(part(card, '.badge'), openCount > 0 ? `${openCount} without response` : 'not waiting');
+  const lines = messages.map(
+    ({ from, to, text }, offset) => `${offset + 1}. ${from === name ? `to ${to}` : `from ${from}`}: ${text}`,
+  );
+  showTexts(part(card, '.member-facts'), lines.slice(-messagesShownMax));
+}

@@ -1,0 +1,53 @@
+import { describe, expect, it } from '@jest/globals';
+import type { Happening } from '@toystore/contracts/recording';
+import { cellOf, latestIndexes } from './log-grid.js';
+import { RunState } from './run-state.js';
+
+function after(...happenings: Happening[]): RunState {
+  const state = new RunState([
+    { name: 'a', kind: 'replica' },
+    { name: 'b', kind: 'replica' },
+    { name: 'catalog', kind: 'catalog' },
+  ]);
+  for (const happening of happenings) state.apply({ atMs: 0, ...happening });
+  return state;
+}
+const leads = (node: string, term: number): Happening => ({ kind: 'role', node, role: 'leader', term });
+const has = (node: string, ...terms: number[]): Happening => ({ kind: 'entries', node, index: 1, terms });
+const commits = (node: string, index: number): Happening => ({ kind: 'commit', node, index });
+const broken: Happening = { kind: 'broken', promise: 'Leader Completeness', text: '' };
+const committedByA = [leads('a', 3), has('a', 1), commits('a', 1)];
+
+describe('the table of logs', () => {
+  it('keeps the mark on a committed entry after the only replica that knew of the commit has crashed', () => {
+    const state = after(...committedByA, { kind: 'process', node: 'a', state: 'dead' });
+
+    expect(cellOf(state, 'a', 1)).toMatchObject({ isCommitted: false, wasCommitted: true });
+  });
+
+  it('keeps the first committed entry of an index when a later leader commits another', () => {
+    const state = after(...committedByA, leads('b', 4), has('b', 2), commits('b', 1));
+
+    expect(state.onceCommitted.get(1)).toMatchObject({ term: 1, inTerm: 3 });
+  });
+
+  it.each([
+    ['a later leader', [leads('b', 4), broken], 1],
+    ['a replica that has applied another entry', [commits('b', 1), broken], 1],
+    ['a deposed leader', [leads('b', 2), broken], undefined],
+    ['a follower that lags', [broken], undefined],
+    ['a follower whose disk lags its commit index', [commits('b', 1)], undefined],
+  ])('decides whether %s lacks a committed entry', (_who, events, term) => {
+    expect(cellOf(after(...committedByA, has('b', 2), ...events), 'b', 1).lacks?.term).toBe(term);
+  });
+
+  it('marks nothing for the commit of a follower or of a catalog', () => {
+    const state = after(has('b', 1), commits('b', 1), leads('catalog', 1), has('catalog', 1), commits('catalog', 1));
+
+    expect(state.onceCommitted.size).toBe(0);
+  });
+
+  it('has columns for the last six indexes of the longest log', () => {
+    expect(latestIndexes(after(has('a', 1, 1, 1, 1, 1, 1, 1, 1), has('b', 1)), ['a', 'b'])).toEqual([3, 4, 5, 6, 7, 8]);
+  });
+});

@@ -1,0 +1,40 @@
+import type { LogEntry, RunState } from './run-state.js';
+
+/** One replica's log at one index. */
+export interface LogCell {
+  /** Undefined: the log has no entry there. */
+  readonly entry: LogEntry | undefined;
+  /** This replica's commit index covers the entry. */
+  readonly isCommitted: boolean;
+  /** A leader has committed this entry, whether or not any replica still knows that. */
+  readonly wasCommitted: boolean;
+  /** The committed entry that this replica must have here and does not. Set only after a guarantee has broken. */
+  readonly lacks: LogEntry | undefined;
+}
+
+export const columnsMax = 6;
+
+export function cellOf(state: RunState, name: string, index: number): LogCell {
+  const { entries, commitIndex, role, term = 0 } = state.of(name);
+  const entry = entries.findLast((each) => each.index === index);
+  const committed = state.onceCommitted.get(index);
+  const isCommitted = entry !== undefined && index <= commitIndex;
+  const wasCommitted = entry !== undefined && entry.term === committed?.term;
+  // A follower may lag or hold a stale entry. A later leader may not, nor may a replica that has applied the index.
+  const isCompacted = entry === undefined && index < (entries.at(-1)?.index ?? 0);
+  const mustHave = isCommitted || (role === 'leader' && term > (committed?.inTerm ?? Infinity) && !isCompacted);
+  const lacks = state.isBroken && mustHave && !wasCommitted ? committed : undefined;
+  return { entry, isCommitted, wasCommitted, lacks };
+}
+
+/** The highest indexes that a log holds or that were committed, in ascending order. */
+export function latestIndexes(state: RunState, names: readonly string[]): readonly number[] {
+  const held = names.flatMap((name) =>
+    state
+      .of(name)
+      .entries.slice(-columnsMax)
+      .map(({ index }) => index),
+  );
+  const indexes = new Set([...held, ...[...state.onceCommitted.keys()].slice(-columnsMax)]);
+  return [...indexes].sort((one, other) => one - other).slice(-columnsMax);
+}
