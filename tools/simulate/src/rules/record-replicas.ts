@@ -4,19 +4,16 @@ import { raftWords } from '../recording/raft-words.js';
 import type { MessageWords, Recorder } from '../recording/recorder.js';
 import { logOf, replicaNames, type ThreeReplicas, valueOf } from './three-replicas.js';
 
-/** What a lesson shows of the logs. */
-export interface Shown {
-  readonly index: (index: number) => boolean;
-  readonly entry: (entry: Entry) => boolean;
-}
+/** Whether a lesson shows a log entry. */
+type IsShown = (entry: Entry) => boolean;
 
 /**
- * Records the replicas of a lesson with the values of their entries. It omits the entries that are not shown, and
- * the commits and messages that concern no index that is shown. What it records keeps its real indexes, terms and times.
+ * Records the replicas of a lesson with the values of their entries. It omits the entries that are not shown, and the
+ * commits and messages that only concern those. What it records keeps its real indexes, terms and times.
  */
-export function recordReplicas(group: ThreeReplicas, recorder: Recorder, shown: Shown): void {
+export function recordReplicas(group: ThreeReplicas, recorder: Recorder, isShown: IsShown): void {
   const { clock, network, replicas, listeners } = group;
-  const looks = replicas.map((replica) => watchReplica(replica, recorder, shown));
+  const looks = replicas.map((replica) => watchReplica(replica, recorder, isShown));
   recorder.now = () => clock.now;
   recorder.declare('replica', replicaNames);
   recorder.watch(() => {
@@ -32,10 +29,10 @@ export function recordReplicas(group: ThreeReplicas, recorder: Recorder, shown: 
       }
     },
   });
-  recordMessages(group, recorder, shown);
+  recordMessages(group, recorder, isShown);
 }
 
-function recordMessages(group: ThreeReplicas, recorder: Recorder, shown: Shown): void {
+function recordMessages(group: ThreeReplicas, recorder: Recorder, isShown: IsShown): void {
   const inFlight = new WeakMap<Envelope, () => void>();
   /** The topics of the requests that are shown, by sender and request id. A response is shown if its request is. */
   const topics = new Map<string, MessageWords['topic']>();
@@ -43,11 +40,15 @@ function recordMessages(group: ThreeReplicas, recorder: Recorder, shown: Shown):
     const { from, to, message } = envelope;
     const words = raftWords(message, valueOf);
     const key = `${words.isAnswer ? to : from} ${message.requestId}`;
-    const isReadRound = message.kind === 'heartbeatRequest' && group.readingAt === from;
+    // A heartbeat with a new commit index announces it, even while a read is waiting.
+    const isReadRound =
+      message.kind === 'heartbeatRequest' &&
+      !recorder.hasChanged(from, `commit sent to ${to}`, message.commitIndex, 0) &&
+      group.readingAt === from;
     // Players hide the topic `heartbeat`. No heartbeat is periodic here: each confirms a read or announces a commit.
     if (isReadRound) topics.set(key, 'other');
     else if (!words.isAnswer) {
-      if (concerns(envelope, shown)) topics.set(key, words.topic === 'heartbeat' ? 'entries' : words.topic);
+      if (concerns(group, envelope, isShown)) topics.set(key, words.topic === 'heartbeat' ? 'entries' : words.topic);
       else topics.delete(key);
     }
     const topic = topics.get(key);
@@ -61,14 +62,16 @@ function recordMessages(group: ThreeReplicas, recorder: Recorder, shown: Shown):
   };
 }
 
-function concerns({ message }: Envelope, shown: Shown): boolean {
-  if (message.kind === 'heartbeatRequest') return shown.index(message.commitIndex);
-  if (message.kind !== 'appendRequest') return true;
-  return shown.index(message.prevLogIndex) || message.entries.some(({ index }) => shown.index(index));
+/** A request concerns the entries that it carries, and the entry of the sender's log that it names. */
+function concerns(group: ThreeReplicas, { from, message }: Envelope, isShown: IsShown): boolean {
+  const isShownAt = (index: number): boolean =>
+    logOf(group.replica(from)).some((entry) => entry.index === index && isShown(entry));
+  if (message.kind === 'heartbeatRequest') return isShownAt(message.commitIndex);
+  return message.kind !== 'appendRequest' || isShownAt(message.prevLogIndex) || message.entries.some(isShown);
 }
 
 /** @returns a function that records what has changed at the replica since its last call. */
-function watchReplica(replica: SimulatedReplica, recorder: Recorder, shown: Shown): () => void {
+function watchReplica(replica: SimulatedReplica, recorder: Recorder, isShown: IsShown): () => void {
   const { id: node } = replica;
   let recorded: readonly Entry[] = [];
   return () => {
@@ -82,7 +85,7 @@ function watchReplica(replica: SimulatedReplica, recorder: Recorder, shown: Show
       recorder.note(`${node} stops, because one of its assertions has failed.`, node);
     }
     recorder.role(node, status);
-    const log = logOf(replica).filter(shown.entry);
+    const log = logOf(replica).filter(isShown);
     const lost = recorded.find(({ index, term }, offset) => log[offset]?.index !== index || log[offset].term !== term);
     const added = log.slice(lost === undefined ? recorded.length : recorded.indexOf(lost));
     if (lost !== undefined && added[0]?.index !== lost.index)

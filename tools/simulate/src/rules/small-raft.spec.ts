@@ -40,6 +40,25 @@ describe('a recording of three replicas', () => {
     expect(logChanges(await record([write], 'no-op entries'))).toContain('r1 has entry 1 of term 1: no-op');
   });
 
+  it('omits the replication of a no-op entry that takes the index of a lost write', async () => {
+    const events = await record([
+      { kind: 'stand', actor: 'r1', away: 'r3' },
+      { kind: 'write, followers lose power', actor: 'r1', away: 'r3' },
+      { kind: 'stand', actor: 'r2', away: 'r1' },
+    ]);
+
+    expect(arrows(events).at(-1)).toBe('r3 → r2: vote granted, t2');
+  });
+
+  it('tells a commit notice from the quorum round of a waiting read', async () => {
+    const events = await record([{ kind: 'stand and read', actor: 'r1', away: 'r3' }], 'no-op entries');
+
+    expect(arrows(events).filter((arrow) => arrow.startsWith('r1 → r2: Heartbeat'))).toEqual([
+      'r1 → r2: Heartbeat t1, commit 1',
+      'r1 → r2: Heartbeat t1: quorum check for the read',
+    ]);
+  });
+
   it('shows the quorum round between a read and its result', async () => {
     const events = await record([write, { kind: 'read', actor: 'r1', away: 'r3' }]);
 

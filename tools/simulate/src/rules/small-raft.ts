@@ -39,16 +39,9 @@ export const smallRaft: SmallWorld<RaftMove> = {
 };
 
 function record(moves: readonly RaftMove[], recorder: Recorder, detail: Detail | undefined): Played {
-  // Runs are deterministic, so a rehearsal finds the indexes that will hold client writes.
-  const rehearsal = new ThreeReplicas();
-  play(rehearsal, moves);
   const group = new ThreeReplicas();
   if (moves.some(({ kind }) => 'request' in actions[kind])) recorder.declare('client', [clientName]);
-  const showsAll = detail === 'no-op entries';
-  recordReplicas(group, recorder, {
-    index: (index) => showsAll || rehearsal.writeIndexes.has(index),
-    entry: ({ kind }) => showsAll || kind === 'command',
-  });
+  recordReplicas(group, recorder, ({ kind }) => kind === 'command' || detail === 'no-op entries');
   return play(group, moves, recorder);
 }
 

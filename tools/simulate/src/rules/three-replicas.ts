@@ -75,8 +75,6 @@ export class ThreeReplicas {
   harm: { readonly promise: string; readonly text: string } | undefined;
   /** The replica at which a read is waiting for its result. */
   readingAt: string | undefined;
-  /** The indexes at which any leader has appended a client write. */
-  readonly writeIndexes = new Set<number>();
   private readonly leaders = new Map<number, string>();
   private readonly committed: CommittedWrite[] = [];
   /** By the id of a read: the last write that was committed when the read began. */
@@ -157,7 +155,6 @@ export class ThreeReplicas {
     for (const listener of this.listeners) listener.observe(observation);
     const { replica, before, after, effects } = observation;
     if (after.role === 'leader' && before.role !== 'leader') this.checkLeader(replica, after.term);
-    for (const { index } of effects.accepted) this.writeIndexes.add(index);
     for (const entry of effects.committed) this.checkApplied(replica, entry);
     for (const { id, index = Infinity } of effects.reads) {
       this.readingAt = undefined;
