@@ -41,6 +41,12 @@ describe('the table of logs', () => {
     expect(cellOf(after(...committedByA, has('b', 2), ...events), 'b', 1).lacks?.term).toBe(term);
   });
 
+  it('does not take the gap that a snapshot leaves for a missing entry', () => {
+    const state = after(...committedByA, leads('b', 4), { kind: 'entries', node: 'b', index: 5, terms: [3] }, broken);
+
+    expect(cellOf(state, 'b', 1)).toMatchObject({ isCompacted: true, lacks: undefined });
+  });
+
   it('marks nothing for the commit of a follower or of a catalog', () => {
     const state = after(has('b', 1), commits('b', 1), leads('catalog', 1), has('catalog', 1), commits('catalog', 1));
 

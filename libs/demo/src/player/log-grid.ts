@@ -4,6 +4,8 @@ import type { LogEntry, RunState } from './run-state.js';
 export interface LogCell {
   /** Undefined: the log has no entry there. */
   readonly entry: LogEntry | undefined;
+  /** The log continues beyond this index, but the recording has no entry here, as after a snapshot. */
+  readonly isCompacted?: boolean;
   /** This replica's commit index covers the entry. */
   readonly isCommitted: boolean;
   /** A leader has committed this entry, whether or not any replica still knows that. */
@@ -24,7 +26,7 @@ export function cellOf(state: RunState, name: string, index: number): LogCell {
   const isCompacted = entry === undefined && index < (entries.at(-1)?.index ?? 0);
   const mustHave = isCommitted || (role === 'leader' && term > (committed?.inTerm ?? Infinity) && !isCompacted);
   const lacks = state.isBroken && mustHave && !wasCommitted ? committed : undefined;
-  return { entry, isCommitted, wasCommitted, lacks };
+  return { entry, isCompacted, isCommitted, wasCommitted, lacks };
 }
 
 /** The highest indexes that a log holds or that were committed, in ascending order. */

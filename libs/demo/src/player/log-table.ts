@@ -38,8 +38,9 @@ function row(className: string, name: string, cells: readonly HTMLElement[]): HT
   return element('tr', className, Object.assign(element('th', '', name), { scope: 'row', title: name }), ...cells);
 }
 
-function draw({ entry, isCommitted, wasCommitted, lacks }: LogCell): HTMLElement {
-  const cell = element('td', '');
+function draw({ entry, isCompacted, isCommitted, wasCommitted, lacks }: LogCell): HTMLElement {
+  const cell = element('td', '', isCompacted === true ? '⋯' : '');
+  if (isCompacted === true) cell.title = 'Not recorded, for example because a snapshot covers it';
   if (entry !== undefined) {
     const box = element('span', 'entry', element('b', '', entry.value ?? ''), element('small', '', `t${entry.term}`));
     box.dataset['tone'] = toneOf(entry.term);
