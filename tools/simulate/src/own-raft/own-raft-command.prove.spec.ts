@@ -80,8 +80,8 @@ describe('the results for a teacher', () => {
   it('have the same total for a file that does not load', async () => {
     const { output } = await judge([['class Server', 'const = 1; class Server']], '--json');
 
-    expect(JSON.parse(output)).toMatchObject({ score: { passed: 0, total: 52 }, mostSpecific: { promise: 'Loads' } });
-    expect(manual).toContain('of 52');
+    expect(JSON.parse(output)).toMatchObject({ score: { passed: 0, total: 53 }, mostSpecific: { promise: 'Loads' } });
+    expect(manual).toContain('of 53');
   });
 });
 

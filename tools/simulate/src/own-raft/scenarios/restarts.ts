@@ -1,5 +1,16 @@
 import { entriesText } from '../adapter/paper-words.js';
-import { ask, campaign, commits, elect, hasLogOf, isGrant, replicate, vote } from './moves.js';
+import {
+  appendRequest,
+  ask,
+  campaign,
+  commits,
+  elect,
+  hasLogOf,
+  isGrant,
+  replicate,
+  requestFor,
+  vote,
+} from './moves.js';
 import type { Scenario } from './scenario.js';
 
 export const restarts: readonly Scenario[] = [
@@ -18,6 +29,19 @@ export const restarts: readonly Scenario[] = [
           `${id} voted for r1 in term 1, and after a restart votes for r2 in the same term`,
         );
       }
+    },
+  },
+  {
+    name: 'term-survives-restart',
+    promise: 'State Survives Restarts',
+    rule: 'A node saves a higher term before it replies, even if it rejects the request (figure 2).',
+    run(group) {
+      group.start([1], [], [1]);
+      elect(group, 'r1', 'r3');
+      group.request(requestFor(group, appendRequest(group, 'r1', 'r2'), 1, 1));
+      group.restart('r2');
+      const { currentTerm } = group.node('r2');
+      group.expect(currentTerm === 2, `r2 has replied in term 2, but restarts in term ${currentTerm}`);
     },
   },
   {

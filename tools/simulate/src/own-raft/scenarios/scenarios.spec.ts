@@ -50,7 +50,8 @@ const mistakes: [mistake: string, scenario: string, promise: string, ...changes:
   ['saves the log as a follower only when its length has changed', 'follower-commits', 'Persisted Before Sent', ['let index = request.prevLogIndex;', 'const lengthBefore = this.log.length;\n    let index = request.prevLogIndex;'], ['this.save();\n    this.commitIndex =', 'if (this.log.length !== lengthBefore) this.save();\n    this.commitIndex =']],
   ['overwrites a conflicting entry but keeps the entries after it', 'conflicts-are-replaced', 'Log Matching', ['this.log.length = index - 1;\n      this.log.push(entry);', 'this.log[index - 1] = entry;']],
   ['takes a success to acknowledge the latest request sent instead of the one answered', 'reply-confirms-its-own-request', 'Durable Majority', ['for (const [peer, { nextIndex }] of this.followers) {', 'for (const [peer, progress] of this.followers) {\n      const { nextIndex } = progress;\n      progress.sentThrough = Math.min(this.log.length, nextIndex - 1 + entriesPerMessageMax);'], ['Math.max(follower.matchIndex, reply.matchIndex);', 'Math.max(follower.matchIndex, follower.sentThrough);']],
-  ['lets commitIndex fall back when a request ends before it', 'commit-index-never-falls', 'Follower Commit', ['this.commitIndex = Math.max(this.commitIndex, Math.min(request.leaderCommit, index));', 'if (request.leaderCommit > this.commitIndex) this.commitIndex = Math.min(request.leaderCommit, index);']],
+  ['sets commitIndex at every request', 'commit-index-never-falls', 'Follower Commit', ['this.commitIndex = Math.max(this.commitIndex, Math.min(request.leaderCommit, index));', 'this.commitIndex = Math.min(request.leaderCommit, index);']],
+  ['saves a higher term only with a vote or an entry', 'term-survives-restart', 'State Survives Restarts', ['this.votedFor = null;\n    this.save();', 'this.votedFor = null;']],
 ];
 
 describe('the scenarios', () => {
