@@ -59,7 +59,7 @@ export interface RunReport {
 export interface FleetReport {
   /**
    * Every acknowledged order was found again as recorded, none is left without an outcome, no answer was wrong, no
-   * requirement failed, and the store served somebody. Also true when nothing was ordered; `orders` says why.
+   * requirement failed, and the store served a request. Also true when nothing was ordered; `orders` says why.
    */
   readonly ok: boolean;
   readonly url: string;
