@@ -8,6 +8,6 @@ export default [
     ['audit', 'cluster', 'debits', 'faults', 'lab', 'sales'], // messages between the store's processes
     ['orders', 'products', 'problem'], // messages that shoppers see
     ['validation'],
-    ['interrupts', 'money', 'recording', 'routes', 'transport', 'unreachable'],
+    ['interrupts', 'money', 'recording', 'routes', 'settings', 'transport', 'unreachable'],
   ]),
 ];

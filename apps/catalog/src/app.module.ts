@@ -5,7 +5,7 @@ import { nodeFileOps } from '@quorumkit/leader/internal';
 import { IncomingCallsModule } from '@toystore/cluster';
 import { HttpPipelineModule, isFlagOn, openDataFolder, ServiceModule } from '@toystore/service';
 import { AuditModule } from './audit/audit.module.js';
-import { type CatalogConfig, catalogConfig, envFilePath, schema } from './config/catalog.config.js';
+import { type CatalogConfig, catalogConfig, schema } from './config/catalog.config.js';
 import { CorrectionsModule } from './corrections/corrections.module.js';
 import { FaultInjectionModule } from './faults/fault-injection.module.js';
 import { InvalidationModule } from './invalidation/invalidation.module.js';
@@ -20,7 +20,7 @@ import { ToysModule } from './toys/toys.module.js';
 /** The catalog, which owns the stock. All of its routes are internal. */
 @Module({
   imports: [
-    ConfigModule.forRoot({ isGlobal: true, envFilePath, load: [catalogConfig] }),
+    ConfigModule.forRoot({ isGlobal: true, ignoreEnvFile: true, load: [catalogConfig] }),
     ScheduleModule.forRoot(),
     ServiceModule.forRootAsync({
       inject: [catalogConfig.KEY],

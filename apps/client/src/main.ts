@@ -1,9 +1,11 @@
 #!/usr/bin/env node
 import { Interrupts } from '@toystore/contracts';
+import { loadSettingsFiles, SettingsFileError } from '@toystore/contracts/settings';
 import { fleetPage, isWrong } from '@toystore/report';
 import { CommanderError } from 'commander';
 import { randomInt } from 'node:crypto';
 import { join } from 'node:path';
+import { defaultUrl } from './cli/default-url.js';
 import { clientProgram, type ClientArguments } from './cli/program.js';
 import { openProgress } from './cli/progress.js';
 import { ReportFileError, reportFile } from './cli/report-file.js';
@@ -89,9 +91,11 @@ function folderFor(out: ClientArguments['out']): string | undefined {
 }
 
 try {
-  await clientProgram(run).parseAsync();
+  loadSettingsFiles(new URL('../../../', import.meta.url));
+  await clientProgram(run, defaultUrl(process.env)).parseAsync();
 } catch (error) {
+  if (error instanceof SettingsFileError) process.stderr.write(`${error.message}\n`);
   // Commander has already printed its message. The exit code is 2 for an invalid command line, and 0 for --help.
-  if (!(error instanceof CommanderError)) throw error;
-  process.exitCode = error.exitCode === 0 ? 0 : 2;
+  else if (!(error instanceof CommanderError)) throw error;
+  process.exitCode = error instanceof CommanderError && error.exitCode === 0 ? 0 : 2;
 }

@@ -4,7 +4,7 @@ import { ScheduleModule } from '@nestjs/schedule';
 import { HttpPipelineModule, isFlagOn, ServiceModule } from '@toystore/service';
 import { cacheFacts } from './cache/cache-facts.js';
 import { cacheRefusal } from './cache/cache-refusal.js';
-import { envFilePath, type FrontendConfig, frontendConfig, schema } from './config/frontend.config.js';
+import { type FrontendConfig, frontendConfig, schema } from './config/frontend.config.js';
 import { DocsModule } from './docs/docs.module.js';
 import { NominationModule } from './nomination/nomination.module.js';
 import { ObservationModule } from './observation/observation.module.js';
@@ -16,7 +16,7 @@ import { StorefrontModule } from './storefront/storefront.module.js';
 /** Everything that shoppers can reach. Internal routes belong in `InternalModule`, which has its own port. */
 @Module({
   imports: [
-    ConfigModule.forRoot({ isGlobal: true, envFilePath, load: [frontendConfig] }),
+    ConfigModule.forRoot({ isGlobal: true, ignoreEnvFile: true, load: [frontendConfig] }),
     ScheduleModule.forRoot(),
     ServiceModule.forRootAsync({ inject: [frontendConfig.KEY], useFactory: (config: FrontendConfig) => config }),
     HttpPipelineModule.forRoot({ kind: 'public', toProblem: cacheRefusal, answerFacts: cacheFacts }),
@@ -34,7 +34,6 @@ export class AppModule {}
 
 /** Imports the lab page only if it is enabled, so that the service also runs without `@toystore/demo` installed. */
 async function labPage(): Promise<DynamicModule> {
-  await ConfigModule.envVariablesLoaded;
   if (!isFlagOn(schema.hasLabPage)(process.env)) return { module: class Absent {} };
   return { module: (await import('@toystore/demo/lab-page')).LabPageModule };
 }

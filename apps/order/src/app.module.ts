@@ -4,7 +4,7 @@ import { nodeFileOps } from '@quorumkit/leader/internal';
 import { IncomingCallsModule } from '@toystore/cluster';
 import { HttpPipelineModule, isFlagOn, openDataFolder, ServiceModule } from '@toystore/service';
 import { AuditModule } from './audit/audit.module.js';
-import { envFilePath, type OrderConfig, orderConfig, schema } from './config/order.config.js';
+import { type OrderConfig, orderConfig, schema } from './config/order.config.js';
 import { FaultInjectionModule } from './faults/fault-injection.module.js';
 import { OrdersModule } from './orders/orders.module.js';
 import { ProjectionModule } from './projection/projection.module.js';
@@ -13,7 +13,7 @@ import { ReplicationModule } from './replication/replication.module.js';
 /** One replica of the order group. All of its routes are internal. */
 @Module({
   imports: [
-    ConfigModule.forRoot({ isGlobal: true, envFilePath, load: [orderConfig] }),
+    ConfigModule.forRoot({ isGlobal: true, ignoreEnvFile: true, load: [orderConfig] }),
     ServiceModule.forRootAsync({
       inject: [orderConfig.KEY],
       useFactory: async (config: OrderConfig) => {
@@ -37,7 +37,6 @@ export class AppModule {}
  * Imports the message trace only if it is enabled, so that the service also runs without `@toystore/demo` installed.
  */
 async function messageTrace(): Promise<DynamicModule> {
-  await ConfigModule.envVariablesLoaded;
   if (!isFlagOn(schema.hasMessageTrace)(process.env)) return { module: class Absent {} };
   return { module: (await import('@toystore/demo/message-trace')).MessageTraceModule };
 }

@@ -11,7 +11,7 @@ export { InternalCallGuard, OpenRoute, senderOf } from './auth/internal-call.gua
 export { streamCallerOf } from './auth/stream-caller.js';
 export { type RefusalReason, UnauthenticatedCallError } from './auth/unauthenticated-call-error.js';
 export { readChallenge } from './auth/www-authenticate.js';
-export { readTextFile } from './config/read-text-file.js';
+export { listenerUrl, readTextFile, settingsFilesIn as envFilesIn } from '@toystore/contracts/settings';
 export { type CatalogFields, catalogFields, catalogsOf, soleCatalogId } from './config/catalog-settings.js';
 export { type CommonFields, commonFields } from './config/common-fields.js';
 export { currencyField } from './config/currency-field.js';
@@ -41,7 +41,8 @@ export {
   readConfig,
   refuseSettings,
 } from './config/read-config.js';
-export { envFilesIn, storeHome } from './config/store-home.js';
+export { loadSettings } from './config/load-settings.js';
+export { storeHome } from './config/store-home.js';
 export type { DiskFaults } from './faults/disk-faults.js';
 export { FaultBoard, type FaultBoardOptions, FaultRefusedError } from './faults/fault-board.js';
 export { FaultsController } from './faults/faults.controller.js';
@@ -51,7 +52,6 @@ export { HealthModule } from './health/health.module.js';
 export { Readiness, type ReadinessCheck, type ReadinessReport, type ReadinessResult } from './health/readiness.js';
 export { drainServer, endOnShutdown } from './http/drain.js';
 export { DtoPipe, parseBody } from './http/dto.pipe.js';
-export { listenerUrl } from './http/listener-url.js';
 export { readJson } from './http/read-json.js';
 export { rawBodyOf, rawTargetOf } from './auth/raw-body.js';
 export type { FastPath, ServerLimits } from './http/server-factory.js';

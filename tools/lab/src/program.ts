@@ -4,6 +4,7 @@ import type { StoreLocation } from './hints/commands-for-store.js';
 import { endProcess } from './cli/end-process.js';
 import { printFailure } from './cli/output.js';
 import { labProgram } from './cli/program.js';
+import { loadLabSettings, readMembersFile } from './cli/settings-files.js';
 import { sendCommand } from './control/control-client.js';
 
 const stdout = (text: string): void => void process.stdout.write(`${text}\n`);
@@ -19,9 +20,8 @@ export async function main(): Promise<void> {
   const program = labProgram({
     send: sendCommand,
     sendToMembers: async (file, command) => {
-      const { readEnvironmentFile } = await import('./store/environment-file.js');
       const { runOnMembers } = await import('./store/member-store.js');
-      return runOnMembers(readEnvironmentFile(file), command, stderr);
+      return runOnMembers(readMembersFile(file), command, stderr);
     },
     // These modules are imported lazily, because the services' libraries take half a second to load and other commands
     // do not need them.
@@ -32,6 +32,11 @@ export async function main(): Promise<void> {
     stderr,
     onStore: (named) => (store = named),
     exitCode: (code) => (process.exitCode = code),
+  });
+
+  // Only these commands start the user's store. The others reach it through its lab, which has loaded the settings.
+  program.hook('preSubcommand', (_, command) => {
+    if (['up', 'import'].includes(command.name())) for (const notice of loadLabSettings()) stderr(notice);
   });
 
   try {

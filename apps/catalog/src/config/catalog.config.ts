@@ -6,7 +6,6 @@ import {
   currencyField,
   durationMs,
   engineFields,
-  envFilesIn,
   type Environment,
   flag,
   integer,
@@ -15,6 +14,7 @@ import {
   type MemberSetting,
   oneOf,
   optionalText,
+  loadSettings,
   readConfig,
   refuseSettings,
   type SettingProblem,
@@ -77,14 +77,13 @@ export type CatalogConfig = ConfigOf<typeof schema> & {
 };
 
 const checkout = new URL('../../../../', import.meta.url);
-
-/** The files that `ConfigModule` reads. Environment variables take precedence over them. */
-export const envFilePath: string[] = envFilesIn(checkout);
+const requireValidSettingsFiles = loadSettings(checkout);
 
 /** Inject the `CatalogConfig` with `@Inject(catalogConfig.KEY)`. */
-export const catalogConfig = registerAs('catalog', (): CatalogConfig =>
-  readCatalogConfig(process.env, storeHome(checkout)),
-);
+export const catalogConfig = registerAs('catalog', (): CatalogConfig => {
+  requireValidSettingsFiles();
+  return readCatalogConfig(process.env, storeHome(checkout));
+});
 
 /**
  * Reads the catalog's settings. Default paths are resolved against `home`. With `MEMBERS`, the default port and data

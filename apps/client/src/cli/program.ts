@@ -30,7 +30,11 @@ const secondsMax = 86_400;
 const pauseMsMax = 60_000;
 const seedMax = 0xffff_ffff;
 
-export function clientProgram(run: (options: ClientArguments) => Promise<void>): Command {
+/** @param localUrl The address of the store if the command line names none. */
+export function clientProgram(
+  run: (options: ClientArguments) => Promise<void>,
+  localUrl = 'http://127.0.0.1:8080',
+): Command {
   return new Command('toystore-client')
     .description(
       'Runs shopper sessions against a running toy store. At the end of its session, each client reads its orders back and compares them with its own records. The result is summarized by requirement.',
@@ -57,7 +61,7 @@ export function clientProgram(run: (options: ClientArguments) => Promise<void>):
       '--url <urls>',
       "the store's URL, or the comma-separated URLs of its frontends, which are assigned to clients round-robin",
       storeUrls,
-      ['http://127.0.0.1:8080'],
+      [localUrl],
     )
     .option(
       '--toys <names>',
@@ -93,6 +97,10 @@ export function clientProgram(run: (options: ClientArguments) => Promise<void>):
     )
     .showHelpAfterError('(see: --help)')
     .exitOverride()
+    .hook('preAction', (command) => {
+      if (command.getOptionValueSource('url') === 'default' && !URL.canParse(localUrl))
+        command.error('error: the settings HOST and PORT are not a valid address. Correct them, or use --url.');
+    })
     .action(run);
 }
 

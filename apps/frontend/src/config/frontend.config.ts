@@ -8,7 +8,6 @@ import {
   type ConfigOf,
   currencyField,
   durationMs,
-  envFilesIn,
   type Environment,
   flag,
   integer,
@@ -16,6 +15,7 @@ import {
   members,
   optionalText,
   port,
+  loadSettings,
   readConfig,
   refuseSettings,
   shutdownDelay,
@@ -50,14 +50,13 @@ export const schema = {
 export type FrontendConfig = ConfigOf<typeof schema> & { readonly clusterSecretPath: string };
 
 const checkout = new URL('../../../../', import.meta.url);
-
-/** The files that `ConfigModule` reads. Environment variables take precedence over them. */
-export const envFilePath: string[] = envFilesIn(checkout);
+const requireValidSettingsFiles = loadSettings(checkout);
 
 /** Inject the `FrontendConfig` with `@Inject(frontendConfig.KEY)`. */
-export const frontendConfig = registerAs('frontend', (): FrontendConfig =>
-  readFrontendConfig(process.env, storeHome(checkout)),
-);
+export const frontendConfig = registerAs('frontend', (): FrontendConfig => {
+  requireValidSettingsFiles();
+  return readFrontendConfig(process.env, storeHome(checkout));
+});
 
 /**
  * Reads the frontend's settings. If `DATA_DIR` is not set, the default data folder is resolved against `home`.

@@ -7,12 +7,12 @@ import {
   type ConfigOf,
   durationMs,
   engineFields,
-  envFilesIn,
   type Environment,
   flag,
   integer,
   localReplicas,
   members,
+  loadSettings,
   readConfig,
   refuseSettings,
   shutdownDelay,
@@ -51,12 +51,13 @@ export type OrderConfig = ConfigOf<typeof schema> & {
 };
 
 const checkout = new URL('../../../../', import.meta.url);
-
-/** The files that `ConfigModule` reads. Environment variables take precedence over them. */
-export const envFilePath: string[] = envFilesIn(checkout);
+const requireValidSettingsFiles = loadSettings(checkout);
 
 /** Inject the `OrderConfig` with `@Inject(orderConfig.KEY)`. */
-export const orderConfig = registerAs('order', (): OrderConfig => readOrderConfig(process.env, storeHome(checkout)));
+export const orderConfig = registerAs('order', (): OrderConfig => {
+  requireValidSettingsFiles();
+  return readOrderConfig(process.env, storeHome(checkout));
+});
 
 /**
  * Reads the settings of one replica. `PORT` defaults to the port of the replica's URL in `MEMBERS`. `DATA_DIR` defaults

@@ -11,8 +11,3 @@ export function storeHome(checkout: URL, workingDirectory: string = process.cwd(
   const hasData = ['var', 'toys.csv'].some((name) => existsSync(join(workingDirectory, 'data', name)));
   return hasData ? workingDirectory : fileURLToPath(checkout);
 }
-
-/** The checkout's `.env.local` and `.env`, which `nx serve` reads too. Such files in the working directory are not read. */
-export function envFilesIn(checkout: URL): string[] {
-  return ['.env.local', '.env'].map((name) => join(fileURLToPath(checkout), name));
-}

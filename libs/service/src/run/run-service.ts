@@ -6,7 +6,7 @@ import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 
 import { Readiness } from '../health/readiness.js';
 import { drainServer } from '../http/drain.js';
-import { listenerUrl } from '../http/listener-url.js';
+import { listenerUrl } from '@toystore/contracts/settings';
 import { markDraining } from '../http/server-factory.js';
 import { createJsonLogger, JsonLogger } from '../log/json-logger.js';
 import { BeforeShutdown } from '../module/before-shutdown.js';

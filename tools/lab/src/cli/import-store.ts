@@ -11,22 +11,29 @@ import { typedPath } from './typed-path.js';
 async function tryImport(file: string): Promise<ImportReport> {
   const dataDir = await mkdtemp(join(tmpdir(), 'toystore-import-'));
   try {
-    return await importStore({ file, dataDir, engine: '' });
+    return await importInto(dataDir, { file }, { ENGINE: '', STORE_NAME: '' });
   } finally {
     await rm(dataDir, { recursive: true, force: true });
   }
 }
 
 /** Imports the file into a new store, which runs only until it has been verified. */
-export const importStore: ImportStore = async ({ file, engine, catalogs, dryRun, ...options }) => {
-  if (dryRun) return tryImport(file);
-  const dataDir = resolve(options.dataDir);
+export const importStore: ImportStore = ({ dataDir, engine, dryRun, ...options }) =>
+  dryRun
+    ? tryImport(options.file)
+    : importInto(resolve(dataDir), options, engine === undefined ? {} : { ENGINE: engine });
+
+async function importInto(
+  dataDir: string,
+  { file, catalogs }: { readonly file: string; readonly catalogs?: number | undefined },
+  engine: Readonly<Record<string, string>>,
+): Promise<ImportReport> {
   const store = await startStore({
     port: 'free',
     dataDir,
     importFrom: file,
     // The check must not change the stock: the store may be meant to run without restocking.
-    env: { ...storeSettings(process.env, typedPath), RESTOCK: 'off', ...(engine !== undefined && { ENGINE: engine }) },
+    env: { ...storeSettings(process.env, typedPath), RESTOCK: 'off', ...engine },
     ...(catalogs !== undefined && { catalogs }),
   });
   try {
@@ -41,4 +48,4 @@ export const importStore: ImportStore = async ({ file, engine, catalogs, dryRun,
   } finally {
     await store.stop();
   }
-};
+}

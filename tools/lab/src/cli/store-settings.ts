@@ -1,7 +1,7 @@
 import { LabError } from '../lab-error.js';
 
 /** The variables that the lab sets for each process, with the explanation shown to a user who sets one. */
-const decidedByTheLab: Readonly<Record<string, string>> = {
+export const decidedByTheLab: Readonly<Record<string, string>> = {
   NODE_ID: 'the lab assigns each process its own id',
   DATA_DIR: 'each process uses its own subfolder of --data-dir',
   INTERNAL_PORT: 'the internal port is the frontend’s port (--port) plus 1',
@@ -14,14 +14,14 @@ const decidedByTheLab: Readonly<Record<string, string>> = {
 /** The variables that the lab itself also needs in order to call the processes. */
 const hosts = ['HOST', 'INTERNAL_HOST'] as const;
 /** Relative paths start at the user's folder, not at the working directory of the processes. */
-const paths = [
+export const pathVariables: readonly string[] = [
   'TOYS_CSV',
   'CLUSTER_SECRET_FILE',
   'ENGINE_PASSWORD_FILE',
   'ENGINE_CA_FILE',
   'ENGINE_CERT_FILE',
   'ENGINE_KEY_FILE',
-] as const;
+];
 
 /**
  * Returns the settings in the user's environment that the lab has to know or resolve. The processes inherit all other
@@ -40,5 +40,5 @@ export function storeSettings(env: NodeJS.ProcessEnv, pathOf: (path: string) => 
   }
   const given = (variables: readonly string[], read = (value: string): string => value): [string, string][] =>
     variables.flatMap((variable) => (env[variable] ? [[variable, read(env[variable])]] : []));
-  return Object.fromEntries([...given(hosts), ...given(paths, pathOf)]);
+  return Object.fromEntries([...given(hosts), ...given(pathVariables, pathOf)]);
 }

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { listenerUrl } from '@toystore/service';
+import { listenerUrl, withoutSettingsFiles } from '@toystore/contracts/settings';
 import { areModulesWanted } from '@toystore/service/launch';
 import { portBlock, type CatalogPort, type FrontendPorts } from './port-block.js';
 import type { StoreLink } from './store-links.js';
@@ -104,6 +104,7 @@ export function storeTopology({
     return !isUnbundled && existsSync(launcher) ? launcher : join(repoRoot, 'apps', app, 'dist', 'main.js');
   };
   const commonEnv = (name: string, nodeId: string, port: number): Record<string, string> => ({
+    ...withoutSettingsFiles,
     NODE_ID: nodeId,
     HOST: hosts.internal,
     PORT: String(port),

@@ -2,7 +2,6 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Environment } from '@toystore/service';
 import { readEnvironmentFile } from './environment-file.js';
 
 describe('readEnvironmentFile', () => {
@@ -10,9 +9,9 @@ describe('readEnvironmentFile', () => {
   beforeEach(() => void (folder = mkdtempSync(join(tmpdir(), 'lab-env-'))));
   afterEach(() => rmSync(folder, { recursive: true }));
 
-  function read(content: string | Buffer): Environment {
+  function read(content: string | Buffer, format: 'systemd' | 'dotenv' = 'systemd') {
     writeFileSync(join(folder, 'store.env'), content);
-    return readEnvironmentFile(join(folder, 'store.env'));
+    return readEnvironmentFile(join(folder, 'store.env'), format);
   }
 
   const utf16 = (text: string): Buffer => Buffer.from(text, 'utf16le');
@@ -29,6 +28,7 @@ describe('readEnvironmentFile', () => {
     ['a repeated name', 'A=0\nB=ü\nA=1'],
   ])('reads every setting of a file with %s', (_, content) => {
     expect(read(content)).toEqual({ A: '1', B: 'ü' });
+    expect(read(content, 'dotenv')).toEqual({ A: '1', B: 'ü' });
   });
 
   it.each([
@@ -44,6 +44,19 @@ describe('readEnvironmentFile', () => {
     [' # none', ''],
   ])('reads the value %s', (written, value) => {
     expect(read(`A=${written}\nB=2`)).toEqual({ A: value, B: '2' });
+  });
+
+  it.each([
+    ['A=off#comment', 'off'],
+    ['A: off', 'off'],
+    ['A="se#cret" # comment', 'se#cret'],
+    ['A=$HOME', '$HOME'],
+    [String.raw`A="a\nb\\c\"d"`, 'a\nb\\\\c\\"d'],
+    [String.raw`A='a\nb'`, String.raw`a\nb`],
+    [String.raw`A="C:\toys\"`, 'C:\\toys\\'],
+    ['A=C:\\toys\\', 'C:\\toys\\'],
+  ])('reads %s as dotenv does', (line, value) => {
+    expect(read(`${line}\nB=2`, 'dotenv')).toEqual({ A: value, B: '2' });
   });
 
   it.each<[string | Buffer, string]>([
@@ -63,6 +76,8 @@ describe('readEnvironmentFile', () => {
   });
 
   it('names a file that cannot be read', () => {
-    expect(() => readEnvironmentFile('/no/such/store.env')).toThrow(/settings in \/no\/such\/store.env cannot be read/);
+    expect(() => readEnvironmentFile('/no/such/store.env', 'systemd')).toThrow(
+      /settings in \/no\/such\/store.env cannot be read/,
+    );
   });
 });

@@ -1,0 +1,34 @@
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, sep } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { loadLabSettings } from './settings-files.js';
+
+describe('loadLabSettings', () => {
+  let checkout: string;
+  beforeEach(() => void (checkout = mkdtempSync(join(tmpdir(), 'lab-settings-'))));
+  afterEach(() => rmSync(checkout, { recursive: true }));
+
+  function load(content: string, env: NodeJS.ProcessEnv = {}) {
+    writeFileSync(join(checkout, '.env.local'), content);
+    return { env, notices: loadLabSettings(env, pathToFileURL(checkout + sep)) };
+  }
+
+  it('resolves a path in the file against the checkout, and leaves a typed path to the command', () => {
+    const { env } = load('TOYS_CSV=my.csv\nENGINE_CA_FILE=other.pem', { ENGINE_CA_FILE: 'ca.pem' });
+
+    expect(env).toEqual({ TOYS_CSV: join(checkout, 'my.csv'), ENGINE_CA_FILE: 'ca.pem' });
+  });
+
+  it('skips a setting of a single process with a notice, and an empty setting without one', () => {
+    const { env, notices } = load('DATA_DIR=/srv/order-1\nPORT=\nRESTOCK=off');
+
+    expect(env).toEqual({ RESTOCK: 'off' });
+    expect(notices).toEqual([expect.stringMatching(/^DATA_DIR in .*\.env\.local is not used: .*--data-dir/)]);
+  });
+
+  it('reports an invalid line as an invalid command', () => {
+    expect(() => load('RESTOCK off')).toThrow(expect.objectContaining({ code: 'invalid-command', exitCode: 2 }));
+  });
+});

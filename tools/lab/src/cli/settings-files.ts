@@ -1,0 +1,44 @@
+import { resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import {
+  loadSettingsFiles,
+  readEnvironmentFile,
+  SettingsFileError,
+  settingsFilesIn,
+} from '@toystore/contracts/settings';
+import { LabError } from '../lab-error.js';
+import { decidedByTheLab, pathVariables } from './store-settings.js';
+
+const thisCheckout = new URL('../../../../', import.meta.url);
+
+/**
+ * Adds the checkout's settings files to `env`, for a command that starts a store. The files may also configure a
+ * process that is started by hand, so a setting that the lab assigns per process is skipped instead of rejected.
+ *
+ * @returns A notice for each skipped setting.
+ */
+export function loadLabSettings(env: NodeJS.ProcessEnv = process.env, checkout: URL = thisCheckout): string[] {
+  const notices: string[] = [];
+  for (const [variable, file] of asLabError(() => loadSettingsFiles(checkout, env))) {
+    const value = env[variable];
+    const reason = Object.hasOwn(decidedByTheLab, variable) ? decidedByTheLab[variable] : undefined;
+    if (value && reason) notices.push(`${variable} in ${file} is not used: ${reason}.`);
+    if (!value || reason) Reflect.deleteProperty(env, variable);
+    else if (pathVariables.includes(variable)) env[variable] = resolve(fileURLToPath(checkout), value);
+  }
+  return notices;
+}
+
+/** Reads the file of `--env` in the format in which the store's processes have read it. */
+export function readMembersFile(path: string): Record<string, string> {
+  const format = settingsFilesIn(thisCheckout).includes(path) ? 'dotenv' : 'systemd';
+  return asLabError(() => readEnvironmentFile(path, format));
+}
+
+function asLabError<T>(read: () => T): T {
+  try {
+    return read();
+  } catch (cause) {
+    throw cause instanceof SettingsFileError ? new LabError('invalid-command', cause.message, { cause }) : cause;
+  }
+}
