@@ -116,6 +116,12 @@ export interface RaftOptions {
    */
   readonly campaignsAtStart?: boolean | undefined;
   /**
+   * How long a replica that has just started postpones its first campaign for each voter with a higher priority, which
+   * may still be starting. The replica votes in the meantime. The wait ends as soon as the replica has contact with a
+   * leader, or rejects a candidate that lacks entries, so it does not delay a failover. The default is 0.
+   */
+  readonly priorityWaitMs?: number | undefined;
+  /**
    * The maximum number of reads that wait for a quorum to confirm leadership. Further reads are returned as not
    * confirmed. The default is 100000, and the minimum is 1.
    */
@@ -177,6 +183,7 @@ const defaults = {
   storageStallMs: 2000,
   driverHandsOver: false,
   campaignsAtStart: false,
+  priorityWaitMs: 0,
   maxPendingReads: 100_000,
   snapshotChunkBytes: 1024 * 1024,
   maxSnapshotBytes: 1024 * 1024 * 1024,
@@ -196,6 +203,7 @@ const integerRanges: readonly (readonly [keyof RaftOptions, number, number])[] =
   ['commitNoticeDelayMs', 0, 3_600_000],
   ['campaignRetryMs', 1, 3_600_000],
   ['priorityTakeoverStableMs', 0, Number.MAX_SAFE_INTEGER],
+  ['priorityWaitMs', 0, 3_600_000],
   ['storageStallMs', 0, Number.MAX_SAFE_INTEGER],
   ['slowFsyncMs', 0, Number.MAX_SAFE_INTEGER],
   ['maxPendingReads', 1, Number.MAX_SAFE_INTEGER],

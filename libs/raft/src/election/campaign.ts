@@ -41,7 +41,7 @@ export function tickCampaign(raft: RaftState): void {
     if (raft.now >= campaign.hopeUntil) giveUp(raft, campaign);
     askForVotes(raft, campaign);
   }
-  if (raft.now < election.campaignAt) return;
+  if (raft.now < election.dueAt) return;
   if (campaign?.kind === 'vote' && !isOwnVoteDurable(raft)) {
     // The RequestVote messages are still waiting for the disk. A new election would have to wait for the same disk.
     election.restart(raft.now);
@@ -55,7 +55,7 @@ export function tickCampaign(raft: RaftState): void {
 
 export function campaignDeadline(raft: RaftState): number {
   return Math.min(
-    raft.election.campaignAt,
+    raft.election.dueAt,
     raft.campaign?.kind === 'vote' ? raft.campaign.askAgainAt : Number.POSITIVE_INFINITY,
   );
 }

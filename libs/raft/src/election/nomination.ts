@@ -70,6 +70,7 @@ function objectionToHint(raft: RaftState, observedTerm: Term): string | undefine
 function objectionToCampaign(raft: RaftState): string | undefined {
   if (raft.role === 'candidate') return 'its election is already in progress';
   if (!raft.mayCampaign) return 'this replica is not a voter';
+  if (raft.election.isInStartWait(raft.now)) return 'it is waiting for a replica with a higher priority to start';
   const waitMs = raft.election.nominatedAt + raft.options.electionTimeoutMinMs - raft.now;
   return waitMs > 0 ? `nominated less than ${raft.options.electionTimeoutMinMs} ms ago` : undefined;
 }

@@ -11,7 +11,7 @@ import type { RaftState } from '../state.js';
 export function answerPreVote(raft: RaftState, from: ReplicaId, request: PreVoteRequest): void {
   const objection = objectionToPreVote(raft, request);
   if (objection === undefined) raft.election.deferTo(raft.now, from);
-  else if (isHoldingBackFor(raft, request)) raft.election.waitNoLonger(raft.now, from);
+  else if (isHoldingBackFor(raft, request)) campaignInsteadOf(raft, from);
   if (objection !== undefined)
     raft.trace({ kind: 'voteRefused', term: request.term, candidate: from, why: `pre-vote: ${objection}` });
   raft.sendAtOnce(from, {
@@ -30,6 +30,16 @@ function isHoldingBackFor(raft: RaftState, request: PreVoteRequest): boolean {
   const isLeaderless = raft.role === 'follower' && raft.leader === undefined && !hasLiveLeader(raft);
   if (!raft.isVoter || raft.hasLostStore) return false;
   return isLeaderless && request.term > raft.term && !raft.log.isUpToDate(request);
+}
+
+/**
+ * Stops waiting for a candidate that lacks entries. If the wait followed a start, the candidate has only missed the end
+ * of the log before the group stopped, so it may take over as soon as it has caught up.
+ */
+function campaignInsteadOf({ election, takeoverPatience, now }: RaftState, candidate: ReplicaId): void {
+  if (election.isInStartWait(now)) takeoverPatience.waive(candidate, now);
+  election.endStartWait();
+  election.waitNoLonger(now, candidate);
 }
 
 function objectionToPreVote(raft: RaftState, request: PreVoteRequest): string | undefined {

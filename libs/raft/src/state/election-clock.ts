@@ -43,13 +43,24 @@ export class ElectionClock {
   /** The voters, best rank first. The list is empty if this replica may not campaign. */
   private ranking: readonly ReplicaId[] = [];
   private ownPriority = 0;
+  /** The number of voters with a higher priority. */
+  private outrankedBy = 0;
+  /** The end of the wait that follows a start. See `priorityWaitMs`. */
+  private startWaitUntil = Number.NEGATIVE_INFINITY;
 
   constructor(
     private readonly options: RaftOptions,
     private readonly prng: Prng,
   ) {}
 
+  /** When the next campaign is due, including the wait that follows a start. */
+  get dueAt(): number {
+    return Math.max(this.campaignAt, this.startWaitUntil);
+  }
+
   start(now: number): void {
+    const waitMs = this.outrankedBy * (this.options.priorityWaitMs ?? 0);
+    if (waitMs > 0) this.startWaitUntil = now + waitMs;
     // The only voter of a group does not have to wait for a leader.
     if (this.ranking.length === 1) this.campaignAt = now;
     else this.restart(this.options.campaignsAtStart === true ? now - this.options.electionTimeoutMinMs : now);
@@ -62,6 +73,7 @@ export class ElectionClock {
     const ranked = [...voters].sort((left, right) => right.priority - left.priority || (left.id < right.id ? -1 : 1));
     this.ranking = ranked.map((voter) => voter.id);
     this.ownPriority = voters.find((voter) => voter.id === this.options.id)?.priority ?? 0;
+    this.outrankedBy = voters.filter((voter) => voter.priority > this.ownPriority).length;
     if (this.ranking.length === 0) this.campaignAt = Number.POSITIVE_INFINITY;
   }
 
@@ -77,7 +89,17 @@ export class ElectionClock {
     if (this.ranking.length > 0) this.campaignAt = now + this.drawTimeout();
   }
 
+  /** Whether this replica still leaves the first election after its start to voters with a higher priority. */
+  isInStartWait(now: number): boolean {
+    return now < this.startWaitUntil;
+  }
+
+  endStartWait(): void {
+    this.startWaitUntil = Number.NEGATIVE_INFINITY;
+  }
+
   heardLeader(now: number, leader: ReplicaId): void {
+    this.endStartWait();
     this.leaderContactAt = now;
     this.heardFrom = leader;
     this.leaderlessSince = undefined;

@@ -20,6 +20,7 @@ const doublingsMax = 5;
 export class TakeoverPatience {
   private readonly refusals = new Map<ReplicaId, { readonly count: number; readonly lastAt: number }>();
   private offeredTo: ReplicaId | undefined;
+  private waived: { readonly peer: ReplicaId; readonly until: number } | undefined;
 
   /** @param stableMs The stable period of a follower that has never failed to take over. */
   constructor(private readonly stableMs: number) {}
@@ -30,6 +31,12 @@ export class TakeoverPatience {
    */
   offered(peer: ReplicaId): void {
     this.offeredTo = peer;
+    this.waived = undefined;
+  }
+
+  /** Lets the peer take over without a stable period, once and only during the next `stableMs`. */
+  waive(peer: ReplicaId, now: number): void {
+    this.waived = { peer, until: now + this.stableMs };
   }
 
   /** Records that the peer was offered leadership because of its priority and did not take over. */
@@ -49,6 +56,7 @@ export class TakeoverPatience {
   }
 
   neededMs(peer: ReplicaId, now: number): number {
+    if (this.waived?.peer === peer && now < this.waived.until) return 0;
     return this.stableMs * 2 ** Math.min(doublingsMax, this.refusalsOf(peer, now));
   }
 

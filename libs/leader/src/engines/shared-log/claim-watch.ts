@@ -22,6 +22,9 @@ export class ClaimWatch {
   private isWished = false;
   private hasLeaderEnded = false;
   private notBefore = 0;
+  /** Until this time, this member leaves the log to members with a higher priority that may still be starting. */
+  private startWaitUntil = -Infinity;
+  private hasCaughtUp = false;
   private claimedTerm = 0;
   /** The lease duration of the leader that wrote the last record. */
   private leaderLeaseMs = 0;
@@ -49,12 +52,13 @@ export class ClaimWatch {
   objectionToClaim(now: number, { hasLeader }: { readonly hasLeader: boolean }): string | undefined {
     const silentMs = now - this.movedAt;
     if (hasLeader && silentMs < (2 * this.leaseMs) / 3) return `the leader wrote ${Math.round(silentMs)} ms ago`;
+    if (now < this.startWaitUntil) return 'it is waiting for a member with a higher priority to start';
     return this.aside ? 'it is currently not suitable as leader' : undefined;
   }
 
   /** Returns the next time at which a claim may become due, after a read that found no new slots. */
   nextLookAfter(askedAt: number, now: number): number {
-    const instants = [this.dueAt, this.notBefore, (this.vacantAt ?? Infinity) + reluctanceMs];
+    const instants = [this.dueAt, this.notBefore, this.startWaitUntil, (this.vacantAt ?? Infinity) + reluctanceMs];
     return Math.max(now + 1, Math.min(...instants.filter((instant) => instant > askedAt)));
   }
 
@@ -66,6 +70,7 @@ export class ClaimWatch {
    */
   isOpen(askedAt: number): boolean {
     if (this.aside || askedAt < this.notBefore) return false;
+    if (askedAt < this.startWaitUntil) return false;
     const { self } = this.options;
     // If the last claim is this process's own, there is no need to wait, because it knows that it no longer leads.
     const isOwnTurn = this.isWished || this.successor === self.id || this.claimedBy === self.bootId;
@@ -73,6 +78,19 @@ export class ClaimWatch {
     if (!(this.hasLeaderEnded || this.successor === anybody || askedAt >= this.dueAt)) return false;
     this.vacantAt ??= askedAt;
     return !this.isReluctant || askedAt >= this.vacantAt + reluctanceMs;
+  }
+
+  started(waitUntil: number): void {
+    this.startWaitUntil = waitUntil;
+  }
+
+  /**
+   * Called after each read that found no new slots. The wait after a start applies only to a log that is new or was
+   * released. Any other log has a leader, whose failure must not take longer to repair.
+   */
+  caughtUp(): void {
+    this.hasCaughtUp = true;
+    if (this.successor === undefined) this.startWaitUntil = -Infinity;
   }
 
   moved(now: number): void {
@@ -85,6 +103,7 @@ export class ClaimWatch {
   }
 
   follow(record: LogRecord): void {
+    if (this.hasCaughtUp) this.startWaitUntil = -Infinity;
     const isRelease = record.kind === 'release';
     this.successor = isRelease ? (record.to ?? anybody) : undefined;
     this.claimedBy = isRelease ? undefined : record.by.bootId;

@@ -23,6 +23,8 @@ export interface SharedLogTuning {
 
 export interface SharedLogMemberOptions extends SharedLogTuning {
   readonly self: Claimant;
+  /** How long this member leaves a log that is vacant at its start to members with a higher priority, in ms. */
+  readonly startWaitMs?: number;
   /** Returns a random number in [0, 1). */
   readonly random: () => number;
   readonly newSlotId: () => SlotId;
@@ -141,6 +143,7 @@ export class SharedLogMember {
         return;
       case 'opened':
         this.open = true;
+        this.watch.started(now + (this.options.startWaitMs ?? 0));
         this.restore(input.snapshot);
         return this.sawNews(now);
       case 'slotsRead':
@@ -243,6 +246,7 @@ export class SharedLogMember {
   }
 
   private foundNothing(now: number): void {
+    this.watch.caughtUp();
     if (this.watch.isOpen(this.readAskedAt)) this.claim(now);
     else if (this.wokenAt >= this.readAskedAt) this.readAt = now;
     else this.readAt = Math.min(now + this.options.pollMs, this.watch.nextLookAfter(this.readAskedAt, now));

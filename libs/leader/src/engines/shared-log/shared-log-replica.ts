@@ -120,7 +120,7 @@ export class SharedLogReplica implements GroupEngine {
 
   private takePart(host: EngineHost, snapshot: Awaited<ReturnType<SharedLog['loadSnapshot']>>): void {
     const { engine, clock, bootId, sighted } = this.settings;
-    const { name, auth, self, raft } = host.config;
+    const { name, auth, self, members, raft } = host.config;
     const contact = new LeaderContact({
       group: name,
       auth,
@@ -135,6 +135,7 @@ export class SharedLogReplica implements GroupEngine {
         self: { id: self.id, url: self.url, priority: self.priority, bootId, fingerprint },
         leaseMs: engine.leaseMs,
         pollMs: engine.leaseMs / pollsInLease,
+        startWaitMs: members.filter(({ priority }) => priority > self.priority).length * (raft.priorityWaitMs ?? 0),
         batchBytesMax,
         queueBytesMax: raft.maxUncommittedBytes,
         random: Math.random,

@@ -36,6 +36,13 @@ export interface GroupOptions {
    */
   readonly electionTimeoutMs?: readonly [min: number, max: number];
   /**
+   * How long this member waits after its start, in ms, for each of the `members` with a higher priority before it seeks
+   * leadership. When the whole group starts, the member with the highest priority then leads first, even if it starts
+   * more slowly. The wait ends when the member has contact with a leader, so it does not delay a failover. Defaults to
+   * 0.
+   */
+  readonly priorityWaitMs?: number;
+  /**
    * What to do if the log is corrupted in a way that a crash during its last write does not explain.
    *
    * - `refetch` (the default) moves the files to `damaged-<group>-<time>-<id>` and downloads everything from the

@@ -179,6 +179,7 @@ function raftOptionsOf(options: GroupOptions, seed: number, problems: string[]):
       heartbeatIntervalMs,
       electionTimeoutMinMs,
       electionTimeoutMaxMs,
+      priorityWaitMs: options.priorityWaitMs,
       seed,
       ...tuning,
     });

@@ -12,6 +12,7 @@ export type RaftTuning = Partial<
     | 'heartbeatIntervalMs'
     | 'electionTimeoutMinMs'
     | 'electionTimeoutMaxMs'
+    | 'priorityWaitMs'
     | 'slowFsyncMs'
     | 'driverHandsOver'
   >

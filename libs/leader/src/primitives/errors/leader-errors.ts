@@ -272,7 +272,7 @@ export class TransferFailedError extends LeaderError {
     readonly term: number,
   ) {
     super(
-      `Replica ${replica} still leads in term ${term}: ${target ?? 'no other member'} did not take over. Check that the target is running and reachable.`,
+      `Replica ${replica} still leads in term ${term}: ${target === undefined ? 'no other member took over' : `${target} did not take over`}. Check that the target is running and reachable.`,
     );
   }
 }
