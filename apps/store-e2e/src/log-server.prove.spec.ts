@@ -2,6 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { hasPostgres, startPostgres } from '@quorumkit/leader/internal/testing';
+import { startStore } from '@toystore/lab';
 import { startStoreUnderTest, until } from './store-under-test.js';
 
 interface Ready {
@@ -9,9 +10,11 @@ interface Ready {
 }
 
 (hasPostgres ? describe : describe.skip)('a store whose PostgreSQL is away', () => {
-  it('says so in readiness and status, in its log once, and goes on when it is back', async () => {
+  it('reports the outage, resumes afterwards, and never starts empty under another name', async () => {
     const server = await startPostgres();
-    const { store, shop, dataDir, stop } = await startStoreUnderTest({ env: { ENGINE: server.url } });
+    const { store, shop, dataDir, stop } = await startStoreUnderTest({
+      env: { ENGINE: server.url, STORE_NAME: 'toystore' },
+    });
     try {
       const members = (await store.status()).services.filter(({ kind }) => kind !== 'frontend');
       const readiness = (): Promise<string[]> =>
@@ -39,6 +42,14 @@ interface Ready {
         const log = await readFile(join(dataDir, name, 'service.log'), 'utf8');
         expect(log.split('does not take part').length - 1).toBeLessThan(4);
       }
+
+      await store.stop();
+      await expect(startStore({ dataDir, env: { ENGINE: server.url, STORE_NAME: 'other' } })).rejects.toThrow(
+        /has no store named other/,
+      );
+      // A store that has no store-name file uses the processes' default name.
+      const again = await startStore({ dataDir, env: { ENGINE: server.url } });
+      expect(await again.verify().finally(() => again.stop())).toMatchObject({ ok: true, orders: 1 });
     } finally {
       await stop();
       await server.dispose();

@@ -72,6 +72,7 @@ const leaseMsWithStandBys = 1_000;
 export type CatalogConfig = ConfigOf<typeof schema> & {
   readonly clusterSecretPath: string;
   readonly catalogCsvPath: string;
+  readonly isStoreNameSet: boolean;
   /** Whether other catalog processes replicate the stock and can take over as leader. */
   readonly hasStandBys: boolean;
 };
@@ -109,6 +110,7 @@ export function readCatalogConfig(env: Environment, home = ''): CatalogConfig {
     toysCsvPath: env['TOYS_CSV'] ? config.toysCsvPath : join(home, config.toysCsvPath),
     clusterSecretPath: config.clusterSecretFile ?? join(dataDir, '..', 'cluster-secret'),
     catalogCsvPath: join(dataDir, 'catalog.csv'),
+    isStoreNameSet: Boolean(env['STORE_NAME']),
   });
 }
 

@@ -1,7 +1,7 @@
 import { Module } from '@nestjs/common';
 import { LeaderModule, type LeaderModuleOptions } from '@quorumkit/leader';
 import type { InjectedFaults } from '@toystore/cluster';
-import { storeEngine } from '@toystore/cluster/engine';
+import { engineOfMember } from '@toystore/cluster/engine';
 import { toyListBytesMax } from '@toystore/contracts';
 import { HmacAuthenticator, METRICS_REGISTRY } from '@toystore/service';
 import type { Registry } from 'prom-client';
@@ -34,7 +34,7 @@ async function leaderOptions(
   faults?: InjectedFaults,
 ): Promise<LeaderModuleOptions> {
   const { nodeId, members, dataDir } = config;
-  const engine = await storeEngine(config);
+  const engine = await engineOfMember(config, { group: 'catalog', csvPath: config.catalogCsvPath });
   return {
     metrics,
     groups: [

@@ -48,6 +48,7 @@ export const schema = {
 export type OrderConfig = ConfigOf<typeof schema> & {
   readonly clusterSecretPath: string;
   readonly ordersCsvPath: string;
+  readonly isStoreNameSet: boolean;
 };
 
 const checkout = new URL('../../../../', import.meta.url);
@@ -80,6 +81,7 @@ export function readOrderConfig(env: Environment, home = ''): OrderConfig {
     port: isSet(env['PORT']) ? config.port : Number(new URL(self?.url ?? '').port),
     clusterSecretPath: config.clusterSecretFile ?? join(dataDir, '..', 'cluster-secret'),
     ordersCsvPath: join(dataDir, 'orders.csv'),
+    isStoreNameSet: isSet(env['STORE_NAME']),
   });
 }
 

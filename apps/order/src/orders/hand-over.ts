@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Injectable, type OnModuleInit } from '@nestjs/common';
-import { LeaderGroups } from '@quorumkit/leader';
+import { LeaderGroups, TransferFailedError } from '@quorumkit/leader';
 import { SettlementWaiters } from '@toystore/domain/order';
 import { BeforeShutdown, JsonLogger } from '@toystore/service';
 
@@ -26,7 +26,11 @@ export class HandOver implements OnModuleInit {
   }
 
   private async run(): Promise<void> {
-    await this.groups.find('orders')?.handOver((what, error) => this.logger.warn(`${what}: ${String(error)}`));
+    await this.groups.find('orders')?.handOver((what, error) => {
+      // This is the normal case for the last replica of a store that stops.
+      if (error instanceof TransferFailedError) this.logger.log('stopping as leader, because no replica took over');
+      else this.logger.warn(`${what}: ${String(error)}`);
+    });
     const deadline = performance.now() + successionMsMax;
     while (this.waiters.count > 0 && performance.now() < deadline) await sleep(pollMs);
   }

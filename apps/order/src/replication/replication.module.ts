@@ -1,7 +1,7 @@
 import { Module } from '@nestjs/common';
 import { LeaderModule, type LeaderModuleOptions, raft } from '@quorumkit/leader';
 import type { PortDecorators } from '@quorumkit/leader/internal';
-import { storeEngine } from '@toystore/cluster/engine';
+import { engineOfMember } from '@toystore/cluster/engine';
 import { OBSERVER, type Observer } from '@toystore/domain/observer';
 import { HmacAuthenticator, METRICS_REGISTRY } from '@toystore/service';
 import type { Registry } from 'prom-client';
@@ -15,6 +15,9 @@ import { observedPorts } from './observed-ports.js';
  * costs more, because it is sent over the network.
  */
 const snapshotEveryBytes = { inFolder: 2 * 1024 * 1024, onServer: 16 * 1024 * 1024 };
+
+/** On a busy machine, replicas that are started together become ready up to a few seconds apart. */
+const priorityWaitMs = 5_000;
 
 /** This process's member of the group `orders`: leader election and the replicated log. */
 @Module({
@@ -43,7 +46,7 @@ async function leaderOptions(
   faults?: PortDecorators,
 ): Promise<LeaderModuleOptions> {
   const { nodeId, members, dataDir, takeoverStableMs } = config;
-  const server = await storeEngine(config);
+  const server = await engineOfMember(config, { group: 'orders', csvPath: config.ordersCsvPath });
   return {
     metrics,
     groups: [
@@ -52,6 +55,7 @@ async function leaderOptions(
         nodeId,
         members,
         dataDir,
+        priorityWaitMs,
         // Signs outgoing calls. The application's global guard verifies incoming ones.
         auth: authenticator.calling,
         engine: server ?? raft({ priorityTakeoverStableMs: takeoverStableMs, campaignsAtStart: true }),

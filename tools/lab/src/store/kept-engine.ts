@@ -15,12 +15,12 @@ export function requireKeptEngine(
   if (!engine && isOnServer && !isInFolders)
     throw new LabError(
       'invalid-command',
-      `The store in ${dataDir} keeps its orders on a server, so starting it without --engine would create an empty store. Nothing was started. Specify the server: npm start -- --engine URL`,
+      `The store in ${dataDir} keeps its orders on a server, so starting it without --engine or ENGINE would create an empty store. Nothing was started. Specify the server: npm start -- --engine URL`,
     );
   if (engine && !name && isInFolders && !isOnServer)
     throw new LabError(
       'invalid-command',
-      `The store in ${dataDir} keeps its orders in that folder, so starting it with --engine would create an empty store on the server. Nothing was started. Start it without --engine, or move it: npm run lab -- export FILE --down, then npm run lab -- import FILE --data-dir DIR --engine URL`,
+      `The store in ${dataDir} keeps its orders in that folder, so starting it with --engine or ENGINE would create an empty store on the server. Nothing was started. Start it without them (ENGINE may be in .env.local), or move it: npm run lab -- export FILE --down, then npm run lab -- import FILE --data-dir DIR --engine URL`,
     );
 }
 

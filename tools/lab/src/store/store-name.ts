@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 /**
@@ -22,5 +22,8 @@ export function engineEnvironment(
   dataDir: string,
 ): Readonly<Record<string, string>> {
   const { ENGINE: engine, STORE_NAME: name } = env;
-  return engine ? { ENGINE: engine, STORE_NAME: name || storeNameOf(dataDir) } : {};
+  if (!engine) return {};
+  // The processes of such a store got `ENGINE` without the lab, and have used their default name.
+  const isUnnamed = !existsSync(join(dataDir, 'store-name')) && existsSync(join(dataDir, 'catalog', 'catalog.csv'));
+  return { ENGINE: engine, STORE_NAME: name || (isUnnamed ? '' : storeNameOf(dataDir)) };
 }

@@ -170,7 +170,10 @@ export class Supervisor {
   async stopAll(graceMs = 10_000): Promise<void> {
     for (const kind of stopOrder) {
       const ofKind = [...this.processes.values()].filter(({ spec }) => spec.kind === kind);
-      await Promise.all(ofKind.map((managed) => managed.stop(graceMs)));
+      // The replicas are listed by ascending priority. The last one to stop has the whole log, so it can win the first
+      // election after the next start.
+      if (kind === 'order') for (const managed of ofKind) await managed.stop(graceMs);
+      else await Promise.all(ofKind.map((managed) => managed.stop(graceMs)));
     }
   }
 
