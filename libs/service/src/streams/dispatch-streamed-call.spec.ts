@@ -41,20 +41,22 @@ describe('a call on a stream', () => {
       [201, { a: '1', b: '2' }, ''],
     ],
     ['headers as a list', (_, response) => response.writeHead(204, 'Done', ['A', '1']).end(), [204, { a: '1' }, '']],
+    ['headers as pairs', (_, response) => response.writeHead(200, [['A', '1']]).end(), [200, { a: '1' }, '']],
     ['a piped body', (_, response) => Readable.from(['a', Buffer.from('b')]).pipe(response), [200, {}, 'ab']],
     ['a response that is destroyed', (_, response) => response.destroy(), [500, {}, '']],
   ])('returns %s', async (_what, listener, expected) => {
     expect(await call(listener)).toEqual(expected);
   });
 
-  it('neither resumes nor closes the connection, which other calls share', async () => {
+  it('neither resumes, corks nor closes the connection, which other calls share', async () => {
     connection.pause();
 
     await call((request, response) => {
       request.resume().destroy();
+      response.cork();
       response.end();
     }, 'unread');
 
-    expect([connection.isPaused(), connection.destroyed]).toEqual([true, false]);
+    expect([connection.isPaused(), connection.writableCorked, connection.destroyed]).toEqual([true, 0, false]);
   });
 });

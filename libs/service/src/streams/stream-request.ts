@@ -20,6 +20,19 @@ export interface ArrivedCall {
 export class StreamRequest extends IncomingMessage {
   readonly [streamCallerKey]: string;
 
+  static {
+    // The inherited getter returns only the headers that Node's parser has counted.
+    Object.defineProperty(this.prototype, 'headersDistinct', {
+      get(this: StreamRequest): NodeJS.Dict<string[]> {
+        const distinct = Object.create(null) as NodeJS.Dict<string[]>;
+        const { rawHeaders } = this;
+        for (let at = 0; at < rawHeaders.length; at += 2)
+          (distinct[String(rawHeaders[at])] ??= []).push(String(rawHeaders[at + 1]));
+        return distinct;
+      },
+    });
+  }
+
   constructor({ caller, connection, head, body }: ArrivedCall) {
     super(connection as Socket);
     const [method, url, headers] = JSON.parse(head) as [string, string, IncomingHttpHeaders];
@@ -37,6 +50,7 @@ export class StreamRequest extends IncomingMessage {
       this.push(body);
     }
     this.push(null);
+    for (const name in headers) this.rawHeaders.push(name, String(headers[name]));
   }
 
   /** The whole body is buffered. The inherited method would resume the connection, which other calls share. */

@@ -1,32 +1,70 @@
 import { type OutgoingHttpHeader, type OutgoingHttpHeaders, ServerResponse } from 'node:http';
+import type { Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
 
 import type { ArrivedCall, StreamRequest } from './stream-request.js';
 
 type Headers = OutgoingHttpHeaders | OutgoingHttpHeader[];
 type Callback = () => void;
 
-/** Collects what an application writes to its response, and sends it as one frame on the stream when it ends. */
+/**
+ * Collects what an application writes to its response, and sends it as one frame on the stream when it ends. Middleware
+ * sees the same properties and events as over HTTP.
+ */
 export class StreamResponse extends ServerResponse {
+  /** The responses of each connection that have not ended. */
+  private static readonly pending = new WeakMap<Duplex, Set<StreamResponse>>();
+
+  /** Node derives `closed` from this property. */
+  declare private _closed: boolean;
+  declare socket: Socket | null;
   private readonly chunks: Uint8Array[] = [];
+  private readonly pending: Set<StreamResponse>;
   private sentHeaders: OutgoingHttpHeaders | undefined;
+  private isFlushed = false;
+
+  static {
+    // Since Node 24, the inherited getter reads a private flag.
+    Object.defineProperty(this.prototype, 'writableFinished', {
+      get(this: StreamResponse): boolean {
+        return this.isFlushed;
+      },
+    });
+  }
 
   constructor(
     request: StreamRequest,
     private readonly call: ArrivedCall,
   ) {
     super(request);
+    // `assignSocket` would let Node write HTTP to the connection.
+    this.socket = request.socket;
+    this.pending = StreamResponse.pendingOn(call.connection).add(this);
+  }
+
+  private static pendingOn(connection: Duplex): Set<StreamResponse> {
+    const known = this.pending.get(connection);
+    if (known !== undefined) return known;
+    const responses = new Set<StreamResponse>();
+    this.pending.set(connection, responses);
+    // Middleware such as on-finished adds listeners to the connection for each call in flight, which is not a leak.
+    connection.setMaxListeners(0);
+    connection.once('close', () => responses.forEach((response) => response.emitClose()));
+    return responses;
   }
 
   override writeHead(status: number, messageOrHeaders?: string | Headers, headers?: Headers): this {
-    const given = typeof messageOrHeaders === 'string' ? headers : messageOrHeaders;
-    const all = this.getHeaders();
-    // Node also accepts a flat list of names and values.
-    if (Array.isArray(given))
-      for (let at = 0; at < given.length; at += 2) all[String(given[at]).toLowerCase()] = given[at + 1];
-    else for (const name in given) all[name.toLowerCase()] = given[name];
-    this.statusCode = status;
-    this.sentHeaders = all;
+    // Node validates the headers, makes them immutable, and sets `headersSent` and `statusMessage`. It writes nothing.
+    super.writeHead(status, messageOrHeaders as string | undefined, headers);
+    const given = typeof messageOrHeaders === 'string' ? headers : (headers ?? messageOrHeaders);
+    const stored = this.getHeaders();
+    // Node stores the given headers only if `setHeader` was called before.
+    this.sentHeaders = given === undefined ? stored : Object.assign(byLowerCaseName(given), stored);
     return this;
+  }
+
+  override flushHeaders(): void {
+    if (!this.headersSent) this.writeHead(this.statusCode);
   }
 
   override write(chunk: unknown, encoding?: unknown, callback?: unknown): boolean {
@@ -49,14 +87,29 @@ export class StreamResponse extends ServerResponse {
     return this;
   }
 
-  /** Over HTTP the caller would see a broken connection. Here it receives 500, which also leaves the outcome unknown. */
+  /**
+   * Over HTTP the caller would see a broken connection. Here it receives 500, which also leaves the outcome unknown.
+   * Middleware sees that 500 finish, because it would otherwise wait for the shared connection to close.
+   */
   override destroy(): this {
-    if (!this.finished) this.send('[500,{}]');
+    if (this.finished || this.destroyed) return this;
+    this.statusCode = 500;
+    this.send('[500,{}]');
+    this.destroyed = true;
     return this;
   }
 
+  /** The response is buffered anyway. The inherited method would block the connection, which other calls share. */
+  override cork(): void {
+    return undefined;
+  }
+
+  override uncork(): void {
+    return undefined;
+  }
+
   private collect(chunk: unknown, encoding: unknown): void {
-    if (this.sentHeaders === undefined) this.writeHead(this.statusCode);
+    if (!this.headersSent) this.writeHead(this.statusCode);
     if (chunk instanceof Uint8Array) this.chunks.push(chunk);
     else if (typeof chunk === 'string')
       this.chunks.push(Buffer.from(chunk, typeof encoding === 'string' ? (encoding as BufferEncoding) : 'utf8'));
@@ -65,13 +118,39 @@ export class StreamResponse extends ServerResponse {
   private send(head: string, body?: Uint8Array): void {
     // Node derives `writableEnded` from this property.
     this.finished = true;
+    // The connection has closed, so the response never finishes.
+    if (this.destroyed) return;
+    this.pending.delete(this);
     this.call.answer(head, body);
+    this.emit('prefinish');
     // As over HTTP, 'finish' means that the response has left the process. A stream writes before the next turn.
     setImmediate(() => {
+      // Node discards an unread body, so that the request also ends and closes.
+      if (!this.req.readableDidRead) this.req.resume();
+      this.socket = null;
+      this.isFlushed = true;
       this.emit('finish');
-      this.emit('close');
+      this.emitClose();
     });
   }
+
+  private emitClose(): void {
+    this.destroyed = true;
+    this._closed = true;
+    this.emit('close');
+  }
+}
+
+/** Accepts the three forms that `writeHead` accepts: an object, a flat list of names and values, and a list of pairs. */
+function byLowerCaseName(given: Headers): OutgoingHttpHeaders {
+  const headers: OutgoingHttpHeaders = {};
+  if (!Array.isArray(given)) {
+    for (const name in given) headers[name.toLowerCase()] = given[name];
+    return headers;
+  }
+  const list = Array.isArray(given[0]) ? given.flat() : given;
+  for (let at = 0; at < list.length; at += 2) headers[String(list[at]).toLowerCase()] = list[at + 1];
+  return headers;
 }
 
 function isCallback(value: unknown): value is Callback {
