@@ -12,7 +12,14 @@ export {
   type OrderRecords,
 } from './records/order-records.js';
 export { RecordsError } from './records/records-error.js';
-export type { FleetReport, LatencySummary, Mismatch, RequirementResult, RunReport } from '@toystore/report';
+export type {
+  FailedRequest,
+  FleetReport,
+  LatencySummary,
+  Mismatch,
+  RequirementResult,
+  RunReport,
+} from '@toystore/report';
 export { LatencyRecorder } from './report/latency.js';
 export { retryPolicyDefault, type RetryPolicy } from './session/retry-policy.js';
 export {

@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 import { Interrupts } from '@toystore/contracts';
 import { loadSettingsFiles, SettingsFileError } from '@toystore/contracts/settings';
-import { fleetPage, isWrong } from '@toystore/report';
+import { describeFailedRequest, fleetPage, isWrong } from '@toystore/report';
 import { CommanderError } from 'commander';
 import { randomInt } from 'node:crypto';
 import { join } from 'node:path';
@@ -12,6 +12,7 @@ import { ReportFileError, reportFile } from './cli/report-file.js';
 import { runFleet } from './fleet/run-fleet.js';
 import { StoreUnreachableError } from './store/store-unreachable-error.js';
 import { RecordsError } from './records/records-error.js';
+import { printable } from './report/printable.js';
 import { reportText } from './report/report-text.js';
 
 async function run({
@@ -56,11 +57,12 @@ async function run({
       pauseMs,
       out: folderFor(out),
       onVisit: () => progress.advance(),
+      onFirstFailure: (failure) => progress.print(['First failed request:', ...describeFailedRequest(failure)]),
       signal: interrupts.signal,
     });
     progress.stop();
     writePage?.(fleetPage(report));
-    process.stdout.write(`${json === true ? JSON.stringify(report) : reportText(report)}\n`);
+    process.stdout.write(`${json === true ? printable(JSON.stringify(report)) : reportText(report)}\n`);
     // A detected failure takes precedence over an interruption in the exit code.
     const hasFailed = report.requirements?.some(({ status }) => status === 'failed') === true;
     process.exitCode = hasFailed || report.runs.some(isWrong) ? 1 : (interrupts.exitCode ?? (report.ok ? 0 : 1));

@@ -1,6 +1,7 @@
 export { type ChartLine, lineChart, type LineChart, type Tone } from './chart/line-chart.js';
 export { legend, type Span, timeline, type Timeline, type TimelineRow } from './chart/timeline.js';
 export { courseParts, courseRows, secondsOf, startOf } from './fleet/course-rows.js';
+export { describeFailedRequest, type FailedRequest } from './fleet/failed-request.js';
 export { fleetPage, problems } from './fleet/fleet-page.js';
 export {
   type FleetReport,

@@ -191,6 +191,20 @@ describe('checkHistory with a directed history', () => {
     expect(statusOf(history([], [], { wrongAnswers: ['not JSON'] }), 'valid-responses')).toBe('failed');
   });
 
+  const rejected = (quantity: number, sentMs = 20): OrderEvent =>
+    sale(0, quantity, sentMs, { outcome: { kind: 'rejected' } });
+
+  it.each<[string, string, ReadEvent[], OrderEvent[]]>([
+    ['failed', 'the stock covered a rejected order', [read(2, 10)], [rejected(3), rejected(2)]],
+    ['failed', 'the only order that the stock covered failed', [read(2, 10)], [rejected(3), unknown(1, 30)]],
+    ['passed', 'every order exceeded the stock', [read(2, 10)], [rejected(3)]],
+    ['passed', 'another shopper bought the stock', [read(9, 10), read(0, 30)], [rejected(3)]],
+    ['passed', 'an earlier run sent the rejected order', [read(9, 10)], [rejected(3, -Infinity)]],
+    ['passed', 'an interruption aborted the order', [read(9, 10)], [{ ...unknown(1, 20), isAborted: true }]],
+  ])('reports the API requirement as %s when nothing was placed and %s', (status, _, reads, orders) => {
+    expect(statusOf(history(reads, [], { orders }), 'valid-responses')).toBe(status);
+  });
+
   it('ignores the sales after the last read that fitted into the history', () => {
     const log = new HistoryLog(0, 1);
     log.read(read(3, 10));

@@ -3,7 +3,7 @@ import { checkFreshStock } from './fresh-stock.js';
 import type { Finding, History, RestockRule } from './history.js';
 import { checkDurableOrders, checkRecovery, checkUniqueNumbers } from './order-checks.js';
 import { checkOverselling } from './overselling.js';
-import { toyTimelines } from './toy-timeline.js';
+import { isPlaced, toyTimelines } from './toy-timeline.js';
 import { counted } from './wording.js';
 
 const examplesMax = 3;
@@ -29,13 +29,36 @@ function result(id: RequirementId, title: string, { status, detail, examples = [
   return { id, title, status, detail, examples: examples.slice(0, examplesMax) };
 }
 
-function checkResponses({ reads, readsOmitted, orders, wrongAnswers }: History): Finding {
+function checkResponses(history: History): Finding {
+  const { reads, readsOmitted, orders, wrongAnswers } = history;
   if (wrongAnswers.length > 0) {
     const detail = `The client could not use ${counted(wrongAnswers.length, 'response')}.`;
     return { status: 'failed', detail, examples: [...new Set(wrongAnswers)] };
   }
+  if (failsEveryOrder(history)) {
+    const detail = `No order succeeded (${orders.length} sent), and a lack of stock does not explain it. See the failed requests.`;
+    return { status: 'failed', detail };
+  }
   if (reads.length === 0) return { status: 'not-checked', detail: 'No query returned a toy.' };
   const decided = orders.filter(({ outcome }) => outcome.kind === 'placed' || outcome.kind === 'rejected').length;
   const detail = `The responses to ${counted(reads.length + readsOmitted, 'read')} and ${counted(decided, 'order')} were valid.`;
-  return { status: 'passed', detail };
+  const undecided = orders.length - decided;
+  return {
+    status: 'passed',
+    detail: undecided > 0 ? `${detail} ${counted(undecided, 'other order')} failed.` : detail,
+  };
+}
+
+/** Whether no order was placed, although at least one should have been. */
+function failsEveryOrder({ reads, orders }: History): boolean {
+  if (orders.some(isPlaced)) return false;
+  // The lowest stock counts, because another shopper may have bought the toy between a read and an order.
+  const lowestStock = new Map<string, number>();
+  for (const { toy, quantity } of reads) lowestStock.set(toy, Math.min(quantity, lowestStock.get(toy) ?? quantity));
+  return orders.some(({ toy, quantity, outcome, sentMs, isAborted }) =>
+    outcome.kind === 'rejected'
+      ? // The rejection of an earlier run's order may date from that run.
+        sentMs > -Infinity && quantity <= (lowestStock.get(toy) ?? 0)
+      : isAborted !== true,
+  );
 }

@@ -27,6 +27,8 @@ export interface OrderEvent extends Interval {
     | { readonly kind: 'unknown' };
   /** Whether a try failed because the store was unavailable. */
   readonly metOutage: boolean;
+  /** True if the client was interrupted and stopped waiting for the outcome. */
+  readonly isAborted?: boolean;
 }
 
 /** Receives the observations of a session. */

@@ -10,13 +10,7 @@ export function checkDurableOrders({ orders, mismatches, unverified }: History):
     const detail = `The store lost or changed ${different.length} of ${counted(placed, 'order')}.`;
     return { status: 'failed', detail, examples: different.map((mismatch) => mismatch.detail) };
   }
-  if (placed === 0) {
-    const isRejecting = orders.some(({ outcome }) => outcome.kind === 'rejected');
-    const hint = isRejecting
-      ? ' If the toys were in stock, check that POST /orders accepts "name" and "quantity".'
-      : '';
-    return { status: 'not-checked', detail: `No order was acknowledged.${hint}` };
-  }
+  if (placed === 0) return { status: 'not-checked', detail: 'No order was acknowledged.' };
   const unread = unverified + mismatches.length;
   if (unread > 0) {
     const detail = `${unread} of ${counted(placed, 'order')} could not be read back. Keep the store running until the client ends.`;
@@ -48,6 +42,7 @@ export function checkUniqueNumbers({ orders }: History): Finding {
  * know whether enough replicas were running.
  */
 export function checkRecovery({ orders }: History): Finding {
+  if (!orders.some(isPlaced)) return { status: 'not-checked', detail: 'No order was acknowledged.' };
   const affected = orders.filter(({ metOutage }) => metOutage);
   if (affected.length === 0) {
     const detail = 'No order was affected by an outage. Either no process was killed, or the store hid the failover.';
@@ -55,9 +50,12 @@ export function checkRecovery({ orders }: History): Finding {
   }
   const lastSentMs = affected.reduce((last, { sentMs }) => Math.max(last, sentMs), -Infinity);
   const recovered = orders.filter((order) => isPlaced(order) && order.sentMs >= lastSentMs).length;
-  const outage = `${counted(affected.length, 'order')} encountered an outage`;
+  const outage = `${counted(affected.length, 'order')} failed or needed a retry`;
   if (recovered > 0)
-    return { status: 'passed', detail: `${outage}, and the store acknowledged ${recovered} after the last one began.` };
+    return {
+      status: 'passed',
+      detail: `${outage}, and the store acknowledged ${recovered} after the last of them was sent.`,
+    };
   const detail = `${outage}, and the store acknowledged none after the last one. Either it did not recover, or the run ended too early.`;
   return { status: 'not-checked', detail };
 }

@@ -3,11 +3,13 @@ import { SingleBar } from 'cli-progress';
 /** A progress bar of the completed visits. It is shown only on a terminal. */
 export interface Progress {
   advance(): void;
+  /** Prints lines above the bar. */
+  print(lines: readonly string[]): void;
   stop(): void;
 }
 
 export function openProgress({ total, visible }: { total: number; visible: boolean }): Progress {
-  if (!visible) return { advance: () => undefined, stop: () => undefined };
+  if (!visible) return { advance: () => undefined, print: () => undefined, stop: () => undefined };
   const bar = new SingleBar({
     stream: process.stderr,
     format: '{bar} {value}/{total} visits, {duration_formatted}',
@@ -15,5 +17,13 @@ export function openProgress({ total, visible }: { total: number; visible: boole
     clearOnComplete: true,
   });
   bar.start(total, 0);
-  return { advance: () => bar.increment(), stop: () => bar.stop() };
+  return {
+    advance: () => bar.increment(),
+    print: (lines) => {
+      process.stderr.cursorTo(0);
+      process.stderr.clearLine(0);
+      process.stderr.write(`${lines.join('\n  ')}\n`);
+    },
+    stop: () => bar.stop(),
+  };
 }

@@ -172,6 +172,102 @@ describe('runFleet with another implementation of the assignment', () => {
   });
 });
 
+describe('runFleet with a store whose requests fail', () => {
+  const raw = (status: number, body: string | Buffer): PeerAnswer => ({
+    kind: 'answer',
+    status,
+    body: Buffer.from(body),
+  });
+  const failOrders = (fault: () => PeerAnswer): void => {
+    respond = (call) => (call.method === 'POST' ? fault() : store.answer(call));
+  };
+
+  it.each<[string, PeerAnswer, string]>([
+    ['500 with JSON', error(500), 'status 500: {"error":{"code":500,"message":"no"}}'],
+    ['400 although the toy is in stock', raw(400, 'missing field qty'), 'status 400: missing field qty'],
+    ['404 with HTML', raw(404, '<h1>\n  Not Found</h1>'), 'status 404: <h1> Not Found</h1>'],
+    ['405 without a body', raw(405, ''), 'status 405: (empty body)'],
+    ['429', raw(429, 'slow down'), 'status 429: slow down'],
+    ['200 with an error', raw(200, '{"error":"no"}'), 'status 200: {"error":"no"}'],
+    ['200 without an order number', raw(200, 'done'), 'status 200: done'],
+    ['binary data', raw(502, Buffer.alloc(64, 0xff)), 'status 502: (64 bytes of binary data)'],
+    ['a huge body', raw(500, 'x'.repeat(100_000)), `status 500: ${'x'.repeat(600)}…`],
+    ['escape sequences', raw(500, 'a\u001b[2J\u009b\u202e red text'), 'status 500: a\\u001b[2J\\u009b\\u202e red text'],
+    ['a closed connection', { kind: 'break_connection' }, 'the connection closed without a complete response'],
+    ['half a response', { kind: 'break_answer' }, 'the connection closed without a complete response'],
+  ])('fails the store and shows the response once when every order receives %s', async (_, fault, shown) => {
+    failOrders(() => fault);
+    const announced: unknown[] = [];
+
+    const report = await shop({ clients: 2, requests: 3, onFirstFailure: (failure) => announced.push(failure) });
+
+    const text = reportText(report);
+    expect([report.ok, withStatus(report, 'failed')]).toEqual([false, ['valid-responses']]);
+    expect(report.failedRequests).toHaveLength(1);
+    expect(announced).toEqual([{ ...report.failedRequests?.[0], count: 1 }]);
+    expect(text).toMatch(/^ {2}POST \/orders {"name":"Tux","quantity":\d} \(and \d+ similar\)$/m);
+    expect(text.split(`\n    ${shown}`)).toHaveLength(2);
+    expect(text).not.toMatch(/encountered an outage|served no client/);
+    expect(text.length).toBeLessThan(4_000);
+  });
+
+  it('groups failures that differ only in ids, and limits the number of groups', async () => {
+    const bodies = ['trace a1f', 'trace 9c2', 'lock', 'disk', 'heap', 'pool'];
+    failOrders(() => raw(500, bodies.shift() ?? ''));
+
+    expect((await shop({ requests: 6 })).failedRequests).toMatchObject([
+      { status: 500, body: 'trace a1f', count: 2 },
+      { body: 'lock', count: 1 },
+      { body: 'disk', count: 3 },
+    ]);
+  });
+
+  it('keeps text from the store inert in the terminal and on the page', async () => {
+    store.faults.push(raw(500, '<script>alert(1)</script>'));
+    store.afterOrder = () => store.orders.forEach((order) => (order.name = `\u001b[2J${'x'.repeat(100_000)}`));
+
+    const report = await shop({ requests: 2 });
+
+    expect(fleetPage(report)).toContain('status 500: &lt;script&gt;alert(1)&lt;/script&gt;');
+    expect(reportText(report)).toContain('returns');
+    expect(reportText(report)).not.toMatch(/(?!\n)\p{Cc}|x{1000}/u);
+  });
+
+  it.each([500, 400])('lists an occasional %i without failing the store', async (status) => {
+    let orders = 0;
+    respond = (call) => (call.method === 'POST' && (orders += 1) === 2 ? error(status) : store.answer(call));
+
+    expect(await shop({ requests: 3 })).toMatchObject({ ok: true, failedRequests: [{ status, count: 1 }] });
+  });
+
+  it('lists failed product reads and order look-ups', async () => {
+    Object.assign(store, { readsOrders: false, unknownToy: error(503) });
+
+    const { failedRequests } = await shop({ toys: ['Tux', 'Fox'], requests: 8 });
+
+    expect(failedRequests).toMatchObject([
+      { request: 'GET /products/Fox', status: 503 },
+      { request: 'GET /orders/0', status: 500 },
+    ]);
+  });
+
+  it('shows the response when no toy can be read at the start', async () => {
+    respond = ({ path }) => (path === '/products/Tux' ? raw(500, 'no such table') : error(404));
+
+    await expect(shop({ toys: ['Tux', 'Fox'] })).rejects.toThrow('GET /products/Tux\n  status 500: no such table');
+  });
+
+  it.each<[string, number, Partial<FleetOptions>]>([
+    ['no order is planned', 40, { probs: [0] }],
+    ['the toy is sold out', 0, {}],
+    ['concurrent shoppers buy the last items', 12, { clients: 5 }],
+  ])('reports no failure when %s', async (_, stock, options) => {
+    store.stock = stock;
+
+    expect(await shop(options)).toMatchObject({ ok: true, failedRequests: [] });
+  });
+});
+
 describe("runFleet with this project's store", () => {
   it('detects idempotency keys although a gateway fails the first request, and sends no extra order', async () => {
     const own = new FakeStore();

@@ -1,4 +1,4 @@
-import { CourseRecorder, type FleetReport, isRunOk, type RunReport } from '@toystore/report';
+import { CourseRecorder, type FailedRequest, type FleetReport, isRunOk, type RunReport } from '@toystore/report';
 import { randomUUID } from 'node:crypto';
 import { HistoryLog } from '../checks/history-log.js';
 import type { RestockRule } from '../checks/history.js';
@@ -10,6 +10,7 @@ import { LatencyRecorder } from '../report/latency.js';
 import { summarizeRun } from '../report/summarize-run.js';
 import { retryPolicyDefault, type RetryPolicy } from '../session/retry-policy.js';
 import { type Interruption, runSession, type SessionClock, type SessionReport } from '../session/run-session.js';
+import { FailureWatch } from '../store/failure-watch.js';
 import { StoreConnector } from '../store/store-connector.js';
 import { checkStore } from './check-store.js';
 import { TimedInterruption } from './interruption.js';
@@ -43,6 +44,8 @@ export interface FleetOptions {
   readonly retry?: RetryPolicy;
   /** Called after every visit of every session. */
   readonly onVisit?: () => void;
+  /** Called as soon as the first request has failed. The report lists all failures. */
+  readonly onFirstFailure?: (failure: FailedRequest) => void;
   /**
    * Ends the run early. No further visit starts, the orders placed so far are verified for at most `wrapUpMs`, and the
    * report is marked as interrupted.
@@ -93,11 +96,12 @@ export async function runFleet(options: FleetOptions): Promise<FleetReport> {
     stop: interruption.stop,
   });
   const history = new HistoryLog(systemClock.now());
+  const failures = new FailureWatch(options.onFirstFailure);
   const runs: RunReport[] = [];
   try {
     for (const [part, prob] of probs.entries()) {
       if (part > 0 && interruption.stop.aborted) break;
-      runs.push(await runOne(options, { part, prob, interruption, connector, history }));
+      runs.push(await runOne(options, { part, prob, interruption, connector, history, failures }));
     }
     const requirements = await checkStore(history.complete(runs), {
       connection: connector.connect({ url: urlsOf(options)[0], client: 'checker' }),
@@ -113,6 +117,7 @@ export async function runFleet(options: FleetOptions): Promise<FleetReport> {
       visitsPlanned: clients * requests * probs.length,
       runs,
       requirements,
+      failedRequests: failures.list(),
       idempotencyKeys: connector.idempotencyKeys,
     };
   } finally {
@@ -122,7 +127,7 @@ export async function runFleet(options: FleetOptions): Promise<FleetReport> {
 
 async function runOne(
   options: FleetOptions,
-  run: Pick<ClientRun, 'part' | 'prob' | 'interruption' | 'connector' | 'history'>,
+  run: Pick<ClientRun, 'part' | 'prob' | 'interruption' | 'connector' | 'history' | 'failures'>,
 ): Promise<RunReport> {
   const { prob } = run;
   const { clients, requests } = options;
@@ -162,6 +167,7 @@ interface ClientRun {
   readonly interruption: Interruption;
   readonly connector: StoreConnector;
   readonly history: HistoryLog;
+  readonly failures: FailureWatch;
   readonly number: number;
   readonly query: LatencyRecorder;
   readonly order: LatencyRecorder;
@@ -171,13 +177,13 @@ interface ClientRun {
 
 async function runClient(
   options: FleetOptions,
-  { part, prob, interruption, connector, history, number, query, order, course, closesAtMs }: ClientRun,
+  { part, prob, interruption, connector, history, failures, number, query, order, course, closesAtMs }: ClientRun,
 ): Promise<SessionReport> {
   const client = `client-${number}`;
   const urls = urlsOf(options);
   const url = urls[(number - 1) % urls.length] ?? urls[0];
   const records = await openRecords(options, client);
-  const connection = connector.connect({ url, client });
+  const connection = connector.connect({ url, client, failures });
   try {
     // In the first run, a refused connection means that there is no store. In later runs, it means that the store is
     // restarting.

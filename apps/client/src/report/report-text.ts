@@ -1,16 +1,19 @@
 import {
+  describeFailedRequest,
   type FleetReport,
   type LatencySummary,
   type RequirementResult,
   type RunReport,
   verdict,
 } from '@toystore/report';
+import { printable } from './printable.js';
 
-const linesShownMax = 20;
+const problemsShownMax = 5;
+const failuresShownMax = 10;
 
 /**
- * Formats the report as text: one table row per probability, followed by the problems, the requirements and the
- * verdict.
+ * Formats the report as text: one table row per probability, followed by the problems, the failed requests, the
+ * requirements and the verdict.
  */
 export function reportText(report: FleetReport): string {
   const head = [
@@ -44,16 +47,31 @@ export function reportText(report: FleetReport): string {
     String(run.retries),
     String(run.mismatches.length + run.wrongAnswers.length),
   ]);
-  const problems = report.runs.flatMap(problemLines);
-  const shown = problems.slice(0, linesShownMax);
-  if (problems.length > shown.length)
-    shown.push(`  … and ${problems.length - shown.length} more (use --json to list all)`);
+  const { runs, failedRequests = [] } = report;
+  const problems = [
+    ...runs.flatMap(({ mismatches }) => mismatches.map(({ client, detail }) => `  ${client}: ${detail}`)),
+    // The failed requests include the invalid responses, in groups.
+    ...(failedRequests.length > 0 ? [] : runs.flatMap(invalidResponseLines)),
+  ];
+  const failures = failedRequests.map((failure) =>
+    describeFailedRequest(failure).map((line, at) => `${at === 0 ? '  ' : '    '}${line}`),
+  );
   return [
-    alignColumns([head, ...rows]),
-    ...shown,
+    ...alignColumns([head, ...rows]),
+    ...firstOf(problems, problemsShownMax),
+    ...runs.flatMap(unresolvedLines),
+    ...(failures.length > 0 ? ['', 'Failed requests, the earliest first:'] : []),
+    ...firstOf(failures, failuresShownMax).flat(),
     ...requirementLines(report),
     `${verdict(report)} ${provenance(report)}`,
-  ].join('\n');
+  ]
+    .map(printable)
+    .join('\n');
+}
+
+function firstOf<T>(items: readonly T[], countMax: number): readonly (T | string)[] {
+  if (items.length <= countMax) return items;
+  return [...items.slice(0, countMax), `  … and ${items.length - countMax} more (use --json to list all)`];
 }
 
 const statusLabels: Readonly<Record<RequirementResult['status'], string>> = {
@@ -85,21 +103,21 @@ function latencyCells({ count, p50Ms, p95Ms, p99Ms, maxMs }: LatencySummary): re
   return [String(count), ...[p50Ms, p95Ms, p99Ms, maxMs].map((ms) => (ms === null ? '–' : ms.toFixed(1)))];
 }
 
-function problemLines({ mismatches, wrongAnswers, orders }: RunReport): readonly string[] {
-  return [
-    ...mismatches.map(({ client, detail }) => `  ${client}: ${detail}`),
-    ...wrongAnswers.map((detail) => `  invalid response: ${detail}`),
-    ...(orders.unresolved > 0
-      ? [`  ${orders.unresolved} orders have no outcome yet; run again with the same --out to resolve them`]
-      : []),
-  ];
+function invalidResponseLines({ wrongAnswers }: RunReport): readonly string[] {
+  return wrongAnswers.map((detail) => `  invalid response: ${detail}`);
+}
+
+function unresolvedLines({ orders }: RunReport): readonly string[] {
+  return orders.unresolved > 0
+    ? [`  ${orders.unresolved} orders have no outcome yet; run again with the same --out to resolve them`]
+    : [];
 }
 
 function provenance({ seed, out }: FleetReport): string {
   return `Seed ${seed}.${out === null ? '' : ` Records: ${out}.`}`;
 }
 
-function alignColumns(rows: readonly (readonly string[])[]): string {
+function alignColumns(rows: readonly (readonly string[])[]): readonly string[] {
   const widths = (rows[0] ?? []).map((_, column) => Math.max(...rows.map((row) => row[column]?.length ?? 0)));
-  return rows.map((row) => row.map((cell, column) => cell.padStart(widths[column] ?? 0)).join('  ')).join('\n');
+  return rows.map((row) => row.map((cell, column) => cell.padStart(widths[column] ?? 0)).join('  '));
 }

@@ -137,7 +137,7 @@ describe('reportText', () => {
     [
       'why nothing was ordered',
       { ...none, soldOut: 4, refused: 1 },
-      /No order was placed, so there was none to verify: 5 wanted to order, 4 found the toy sold out, 1 requested more than was in stock\./,
+      /No order was placed, so there was none to verify: 5 wanted to order, 4 found the toy sold out, 1 had the order rejected\./,
     ],
     ['that nobody wanted to order', { ...none, wanted: 0 }, /No shopper tried to order/],
     ['what is wrong besides', { unresolved: 1 }, /All 4 orders match their records\. But 1 order has no outcome yet\./],

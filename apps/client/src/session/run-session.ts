@@ -3,6 +3,7 @@ import type { Mismatch } from '@toystore/report';
 import type { HistoryRecorder, OrderEvent } from '../checks/history.js';
 import type { Visit } from '../plan/session-plan.js';
 import type { AcknowledgedOrder, IntendedOrder, OrderRecords } from '../records/order-records.js';
+import { excerpt } from '../report/printable.js';
 import { readFailure, readOrderAnswer, type OrderAttempt } from './attempt-outcome.js';
 import { compareWithRecord } from './order-check.js';
 import { decideAfterAttempt, retryPolicyDefault, type OrderConclusion, type RetryPolicy } from './retry-policy.js';
@@ -258,6 +259,7 @@ class Session {
           endedMs: this.ports.clock.now(),
           outcome: recordedOutcome(next.outcome),
           metOutage: history.retries > 0 || (attempt.kind === 'retryable' && !this.isGivenUp),
+          ...(attempt.kind === 'retryable' && this.isGivenUp && { isAborted: true }),
         });
         return next.outcome;
       }
@@ -301,7 +303,7 @@ class Session {
         this.counts[this.idempotencyKeys ? 'unresolved' : 'unknown'] += 1;
         return;
       case 'wrong':
-        this.wrongAnswers.push(`order of ${order.quantity} ${order.name}: ${outcome.detail}`);
+        this.wrongAnswers.push(excerpt(`order of ${order.quantity} ${order.name}: ${outcome.detail}`));
         return records.giveUp(order.key);
     }
   }
@@ -322,7 +324,12 @@ class Session {
     const unavailable = answer.kind === 'unavailable';
     this.readBackFailures = unavailable ? this.readBackFailures + 1 : 0;
     if (detail === undefined) return;
-    this.mismatches.push({ client: this.client, number: order.number, detail, ...(unavailable && { unavailable }) });
+    this.mismatches.push({
+      client: this.client,
+      number: order.number,
+      detail: excerpt(detail),
+      ...(unavailable && { unavailable }),
+    });
   }
 
   /**
@@ -342,7 +349,7 @@ class Session {
 
   private readQueryFailure(error: unknown): Unavailable {
     const failure = readFailure(error);
-    if (failure.kind === 'wrong') this.wrongAnswers.push(failure.detail);
+    if (failure.kind === 'wrong') this.wrongAnswers.push(excerpt(failure.detail));
     return { kind: 'unavailable', detail: failure.detail, retryAfterMs: undefined };
   }
 

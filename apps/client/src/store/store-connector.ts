@@ -1,7 +1,6 @@
 import {
   ConnectionFailedError,
   headerNames,
-  type HttpTransport,
   productPath,
   StoreClient,
   UndiciTransport,
@@ -12,6 +11,9 @@ import { readFailure } from '../session/attempt-outcome.js';
 import type { RetryPolicy } from '../session/retry-policy.js';
 import type { SessionClock } from '../session/run-session.js';
 import { AssignmentStore, type KeepAlive, type ShopperApi } from './assignment-store.js';
+import type { Failure } from './failure-log.js';
+import type { FailureWatch } from './failure-watch.js';
+import { RecordingTransport } from './recording-transport.js';
 import { StoreUnreachableError } from './store-unreachable-error.js';
 
 export interface ConnectorOptions {
@@ -37,9 +39,19 @@ export interface StoreConnection {
 
 interface Link {
   readonly url: string;
-  readonly transport: HttpTransport;
+  readonly transport: RecordingTransport;
   readonly sessionId: string;
   readonly store: () => ShopperApi;
+}
+
+/** A toy was unavailable. It keeps the response, because the requests for other toys follow it. */
+class UnavailableError extends Error {
+  constructor(
+    detail: string,
+    readonly failure: Failure | undefined,
+  ) {
+    super(detail);
+  }
 }
 
 const deadlineMs = 10_000;
@@ -64,15 +76,26 @@ export class StoreConnector {
     return this.options.idempotencyKeys ?? this.kind === 'own';
   }
 
-  connect({ url, client }: { readonly url: string; readonly client: string }): StoreConnection {
-    const transport = new UndiciTransport({ baseUrl: url, connections: 1, receiver: 'the store' });
+  /** If `failures` is given, it records the failed requests of the connection's `store()`. */
+  connect({
+    url,
+    client,
+    failures,
+  }: {
+    readonly url: string;
+    readonly client: string;
+    readonly failures?: FailureWatch;
+  }): StoreConnection {
+    const transport = new RecordingTransport(
+      new UndiciTransport({ baseUrl: url, connections: 1, receiver: 'the store' }),
+    );
     const sessionId = `${client}-${randomUUID().slice(0, 8)}`;
     const own = new StoreClient(transport, { sessionId });
     const other = new AssignmentStore(transport, this.keepAlive);
     const link: Link = { url, transport, sessionId, store: () => (this.kind === 'own' ? own : other) };
     return {
       toys: ({ failFast }) => this.findToys(link, { failFast }),
-      store: link.store,
+      store: () => failures?.watch(link.store(), transport) ?? link.store(),
       isOwnStore: () => this.kind === 'own',
       close: () => transport.close(),
     };
@@ -90,7 +113,10 @@ export class StoreConnector {
       if (stop.aborted) return undefined;
       const isNobodyThere = (found instanceof ConnectionFailedError && found.definite) || isAnotherServer(found);
       if (retries >= retry.retriesMax || (isNobodyThere && failFast))
-        throw new StoreUnreachableError(link.url, this.reasonOf(found), { cause: found });
+        throw new StoreUnreachableError(link.url, this.reasonOf(found), {
+          cause: found,
+          failure: found instanceof UnavailableError ? found.failure : link.transport.lastFailure(),
+        });
       await clock.sleep(retry.retryDelayMs, stop);
     }
   }
@@ -128,7 +154,7 @@ export class StoreConnector {
     await this.identification;
   }
 
-  private async requestToys({ url, store }: Link): Promise<readonly string[]> {
+  private async requestToys({ url, store, transport }: Link): Promise<readonly string[]> {
     const { toys, stop: signal } = this.options;
     if (toys === undefined) {
       const answer = await store().products({ deadlineMs, signal });
@@ -136,14 +162,16 @@ export class StoreConnector {
       if (answer.products.length === 0) throw new StoreUnreachableError(url, 'it has no products');
       return answer.products.map(({ name }) => name);
     }
-    let unavailable: string | undefined;
+    let unavailable: UnavailableError | undefined;
     for (const toy of toys) {
       const answer = await store().product(toy, { deadlineMs, signal });
       if (answer.kind === 'product') return toys;
-      if (answer.kind === 'unavailable') unavailable = answer.detail;
+      if (answer.kind === 'unavailable') unavailable ??= new UnavailableError(answer.detail, transport.lastFailure());
     }
-    if (unavailable !== undefined) throw new Error(unavailable);
-    throw new StoreUnreachableError(url, `it has none of the toys ${toys.join(', ')}; check the spelling in --toys`);
+    if (unavailable !== undefined) throw unavailable;
+    throw new StoreUnreachableError(url, `it has none of the toys ${toys.join(', ')}; check the spelling in --toys`, {
+      failure: transport.lastFailure(),
+    });
   }
 
   /** Prefers the message of the cause, because it does not matter here whether the request was sent. */

@@ -1,3 +1,7 @@
+import { describeFailedRequest } from '@toystore/report';
+import { excerpt } from '../report/printable.js';
+import type { Failure } from './failure-log.js';
+
 /** The product list could not be fetched, so no session was started. */
 export class StoreUnreachableError extends Error {
   override readonly name = 'StoreUnreachableError';
@@ -5,9 +9,15 @@ export class StoreUnreachableError extends Error {
   readonly definite = true;
   readonly url: string;
 
-  constructor(url: string, detail: string, options?: ErrorOptions) {
+  constructor(url: string, detail: string, options?: ErrorOptions & { readonly failure?: Failure | undefined }) {
+    const failure = options?.failure;
+    const response =
+      failure === undefined || failure.body === null ? [] : describeFailedRequest({ ...failure, count: 1 });
     super(
-      `No store serves products at ${url}: ${detail.replace(/\.$/, '')}. Nothing was ordered. Start a store (npm start), or pass its URL with --url.`,
+      [
+        `No store serves products at ${url}: ${excerpt(detail).replace(/\.$/, '')}. Nothing was ordered. Start a store (npm start), or pass its URL with --url.`,
+        ...response,
+      ].join('\n  '),
       options,
     );
     this.url = url;

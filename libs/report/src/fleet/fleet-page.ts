@@ -2,6 +2,7 @@ import { timeline } from '../chart/timeline.js';
 import { markup, type Markup } from '../page/markup.js';
 import { page, section } from '../page/page.js';
 import { courseParts, courseRows, secondsOf } from './course-rows.js';
+import { describeFailedRequest, type FailedRequest } from './failed-request.js';
 import type { FleetReport, RunReport } from './fleet-report.js';
 import { latencyCharts, latencyTable } from './latency-charts.js';
 import type { RequirementResult } from './requirement-result.js';
@@ -11,13 +12,16 @@ const problemsShownMax = 200;
 
 /** Renders the report of a fleet of shoppers as a self-contained HTML page. */
 export function fleetPage(report: FleetReport): string {
-  const { ok, runs, url, seed, requirements } = report;
+  const { ok, runs, url, seed, requirements, failedRequests = [] } = report;
+  // The failed requests include the invalid responses, in groups.
+  const ungrouped = failedRequests.length > 0 ? runs.map((run) => ({ ...run, wrongAnswers: [] })) : runs;
   const series = [{ circumstance: '', runs }];
   return page({
     title: 'What the shoppers noticed',
-    lead: markup`<p class="verdict ${ok ? 'good' : 'bad'}">${verdict(report)}</p>${problems(runs)}
+    lead: markup`<p class="verdict ${ok ? 'good' : 'bad'}">${verdict(report)}</p>${problems(ungrouped)}
 <p class="soft">${runs[0]?.clients ?? 0} shoppers at <code>${url}</code>, seed ${seed}.</p>`,
     body: [
+      ...(failedRequests.length === 0 ? [] : [section('Failed requests', failureList(failedRequests))]),
       ...(requirements === undefined ? [] : [section('Requirements', markup`${requirements.map(requirement)}`)]),
       section(
         'Latency',
@@ -40,6 +44,14 @@ ${runs.length > 1 ? markup`<div class="charts">${latencyCharts(series)}</div>` :
           ]),
     ],
   });
+}
+
+function failureList(failures: readonly FailedRequest[]): Markup {
+  const items = failures.map((failure) => {
+    const [request, ...outcome] = describeFailedRequest(failure);
+    return markup`<li><strong>${request}</strong>${outcome.map((line) => markup`<br>${line}`)}</li>`;
+  });
+  return markup`<ul class="problems">${items}</ul>`;
 }
 
 function requirement({ title, status, detail, examples }: RequirementResult): Markup {

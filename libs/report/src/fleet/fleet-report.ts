@@ -1,3 +1,4 @@
+import type { FailedRequest } from './failed-request.js';
 import type { RequirementResult } from './requirement-result.js';
 import type { RunCourse } from './run-course.js';
 
@@ -74,6 +75,8 @@ export interface FleetReport {
   readonly runs: readonly RunReport[];
   /** The result for each requirement, over all runs. Absent in the reports of earlier releases. */
   readonly requirements?: readonly RequirementResult[];
+  /** The failed requests of all runs, grouped, with the earliest first. Absent in the reports of earlier releases. */
+  readonly failedRequests?: readonly FailedRequest[];
   /** Whether the clients retried orders with an unknown outcome. Absent in the reports of earlier releases. */
   readonly idempotencyKeys?: boolean;
 }

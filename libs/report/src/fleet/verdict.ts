@@ -9,7 +9,10 @@ export function verdict({ runs, interrupted, visitsPlanned, requirements = [] }:
   const placed = total(({ orders }) => orders.placed);
   const unresolved = total(({ orders }) => orders.unresolved);
   const wrongAnswers = total((run) => run.wrongAnswers.length);
-  const runsOut = runs.filter(servedNobody).length;
+  const runsOut = runs.filter(servedNobody);
+  const unserved = runsOut.some((run) => run.failedQueries < run.queries)
+    ? 'acknowledged no order'
+    : 'served no client';
   const unknown = total(({ orders }) => orders.unknown ?? 0);
   const failed = requirements.filter(({ status }) => status === 'failed').length;
   const notChecked = requirements.filter(({ status }) => status === 'not-checked').length;
@@ -17,8 +20,8 @@ export function verdict({ runs, interrupted, visitsPlanned, requirements = [] }:
     ...(failed > 0 ? [`${failed} of ${requirements.length} requirements FAILED`] : []),
     ...(unresolved > 0 ? [`${unresolved} ${unresolved === 1 ? 'order has' : 'orders have'} no outcome yet`] : []),
     ...(wrongAnswers > 0 ? [`${wrongAnswers} ${wrongAnswers === 1 ? 'response was' : 'responses were'} invalid`] : []),
-    ...(runsOut > 0
-      ? [`the store served no client${runs.length > 1 ? ` in ${runsOut} of ${runs.length} runs` : ''}`]
+    ...(runsOut.length > 0
+      ? [`the store ${unserved}${runs.length > 1 ? ` in ${runsOut.length} of ${runs.length} runs` : ''}`]
       : []),
   ];
   return [
@@ -45,8 +48,8 @@ function whyNone(total: (count: (run: RunReport) => number) => number): string {
   if (wanted === 0) return 'No shopper tried to order, so there was no order to verify.';
   const reasons = [
     [total(({ orders }) => orders.soldOut), 'found the toy sold out'],
-    [total(({ orders }) => orders.refused), 'requested more than was in stock'],
-    [total(({ orders }) => orders.failed), 'found no leader to take the order'],
+    [total(({ orders }) => orders.refused), 'had the order rejected'],
+    [total(({ orders }) => orders.failed), 'found the store unavailable'],
     [total(({ orders }) => orders.unseen), 'could not read the toy'],
   ] as const;
   const given = reasons.flatMap(([count, what]) => (count > 0 ? [`${count} ${what}`] : []));
