@@ -1,3 +1,4 @@
+import { notRunText, type NotRun } from './not-run.js';
 import type { ScenarioVerdict } from './run-scenarios.js';
 import type { StageVerdict } from './run-stage.js';
 import type { Stage } from './stages.js';
@@ -35,16 +36,25 @@ export function scoreOf(grades: readonly Grade[]): { readonly passed: number; re
   return { passed: grades.filter(({ failure }) => failure === undefined).length, total: grades.length };
 }
 
-export function junitXml(grades: readonly Grade[]): string {
+export function junitXml(grades: readonly Grade[], notRun: NotRun): string {
   const { passed, total } = scoreOf(grades);
-  const counts = `name="own-raft" tests="${total}" failures="${total - passed}" errors="0"`;
+  const skipped = (['scenarios', 'stages'] as const).flatMap((suite) =>
+    notRun[suite].map((name) => `${caseHead(suite, name)}><skipped message="Not selected"/></testcase>`),
+  );
+  const counts = `name="own-raft" tests="${total + skipped.length}" failures="${total - passed}" errors="0" skipped="${skipped.length}"`;
   const cases = grades.map(({ suite, name, failure }) => {
-    const head = `    <testcase classname="own-raft.${suite}" name="${escaped(name)}"`;
+    const head = caseHead(suite, name);
     if (failure === undefined) return `${head}/>`;
     return `${head}><failure message="${escaped(failure.promise)}">${escaped(failure.text)}</failure></testcase>`;
   });
-  const lines = [`<testsuites ${counts}>`, `  <testsuite ${counts}>`, ...cases, '  </testsuite>', '</testsuites>'];
+  const missing = notRunText(notRun);
+  const body = [...cases, ...skipped, ...(missing === undefined ? [] : [`    <system-out>${missing}</system-out>`])];
+  const lines = [`<testsuites ${counts}>`, `  <testsuite ${counts}>`, ...body, '  </testsuite>', '</testsuites>'];
   return `<?xml version="1.0" encoding="UTF-8"?>\n${lines.join('\n')}\n`;
+}
+
+function caseHead(suite: Grade['suite'], name: string): string {
+  return `    <testcase classname="own-raft.${suite}" name="${escaped(name)}"`;
 }
 
 /** The text may contain a student's values. XML cannot represent most control characters at all. */

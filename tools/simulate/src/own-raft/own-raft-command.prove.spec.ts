@@ -47,7 +47,8 @@ describe('the exercise', () => {
       '50',
     );
 
-    expect(output).toContain('Your Raft upheld every guarantee.');
+    expect(output).toContain('Score: 54 of 54\nNot run: 150 of the 200 schedules of stage elections, 150 of');
+    expect(output).toContain('Your Raft passed the tests that ran');
     expect(exitCode).toBe(0);
   });
 });
@@ -62,7 +63,7 @@ describe('the results for a teacher', () => {
 
     const { output, exitCode } = await judge([...mends, thrower], '--stage', 'scenarios', '--json', '--junit', file);
 
-    const { score, scenarios, mostSpecific } = JSON.parse(output);
+    const { score, scenarios, mostSpecific, notRun } = JSON.parse(output);
     const passed = scenarios.filter(({ result }: { result: string }) => result === 'passed').length;
     const xml = readFileSync(file, 'utf8');
     expect([exitCode, score, mostSpecific.scenario]).toEqual([
@@ -71,17 +72,19 @@ describe('the results for a teacher', () => {
       'one-vote-per-term',
     ]);
     expect([xml.split('<testcase ').length - 1, xml.split('</failure>').length - 1]).toEqual([
-      score.total,
+      score.total + 3,
       score.total - passed,
     ]);
+    expect(notRun).toEqual({ scenarios: [], stages: ['calm', 'elections', 'replication'], schedules: {} });
+    expect([...xml.matchAll(/name="(\w+)"><skipped /g)].map(([, name]) => name)).toEqual(notRun.stages);
     expect(xml).toContain('&#60;/failure&#62;  &#38; &#34;');
   });
 
   it('have the same total for a file that does not load', async () => {
     const { output } = await judge([['class Server', 'const = 1; class Server']], '--json');
 
-    expect(JSON.parse(output)).toMatchObject({ score: { passed: 0, total: 53 }, mostSpecific: { promise: 'Loads' } });
-    expect(manual).toContain('of 53');
+    expect(JSON.parse(output)).toMatchObject({ score: { passed: 0, total: 54 }, mostSpecific: { promise: 'Loads' } });
+    expect(manual).toContain('of 54');
   });
 });
 

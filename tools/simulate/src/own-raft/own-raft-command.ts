@@ -11,12 +11,13 @@ import {
 } from '../recording/recording-options.js';
 import { mostSpecific, type Place } from './findings.js';
 import { gradesOf, junitXml, scoreOf } from './grades.js';
+import { notRunOf, notRunText, passedText, type Selection } from './not-run.js';
 import { findingText, scenarioLine, stageLine } from './report-text.js';
 import { runScenarios } from './run-scenarios.js';
 import { explain, runStage, type StageVerdict } from './run-stage.js';
 import { Sandbox } from './sandbox/sandbox.js';
 import { scenarios } from './scenarios/all-scenarios.js';
-import { drawStage, stages, type Stage } from './stages.js';
+import { defaultSchedules, drawStage, schedulesOf, stages, type Stage } from './stages.js';
 import { commandLine } from './verdict-text.js';
 
 interface Options extends RecordingOptions {
@@ -31,15 +32,12 @@ interface Options extends RecordingOptions {
   readonly json?: true;
 }
 
-/** Without faults, schedules differ in little but the size of the group. */
-const calmSchedulesMax = 20;
-
 export function define(command: Command): void {
   withRecordingOptions(command)
     .argument('<file>', 'a TypeScript or JavaScript file that exports createNode (docs/your-own-raft.md)')
     .addOption(new Option('--stage <name>', 'run only this stage').choices(['scenarios', ...Object.keys(stages)]))
     .addOption(new Option('--scenario <name>', 'run only this scenario').conflicts('stage'))
-    .option('--schedules <n>', 'how many schedules a stage runs', wholeNumberFrom(1, 1_000_000), 200)
+    .option('--schedules <n>', 'how many schedules a stage runs', wholeNumberFrom(1, 1_000_000), defaultSchedules)
     .option('--seed <n>', 'seed of the first schedule', seedNumber, 1)
     .option('--minutes <n>', 'start no further schedule of a stage after this time', positiveNumber, 5)
     .option('--hang-seconds <n>', 'how long one call into your code may take', positiveNumber, 3)
@@ -82,6 +80,7 @@ async function run(typed: string, options: Options): Promise<void> {
   const again = commandLine(['own-raft', typed, ...selection]);
   const grades = gradesOf(directed, chosen.stages, random);
   const score = scoreOf(grades);
+  const notRun = notRunOf(chosen, random);
   process.exitCode = finding === undefined ? 0 : 1;
   if (options.json)
     console.log(
@@ -91,13 +90,16 @@ async function run(typed: string, options: Options): Promise<void> {
         mostSpecific: finding,
         scenarios: directed,
         stages: random,
+        notRun,
       }),
     );
   else {
     console.log(`\nScore: ${score.passed} of ${score.total}`);
-    console.log(finding === undefined ? 'Your Raft upheld every guarantee.' : findingText(finding, explained, again));
+    const missing = notRunText(notRun);
+    if (missing !== undefined) console.log(missing);
+    console.log(finding === undefined ? passedText(notRun) : findingText(finding, explained, again));
   }
-  if (options.junit !== undefined) writeReport(typedPath(options.junit), junitXml(grades));
+  if (options.junit !== undefined) writeReport(typedPath(options.junit), junitXml(grades, notRun));
   if (!wantsRecording(options)) return;
   if (explained?.recording === undefined) console.error('There is no recording: it was lost with the process.');
   else await deliverRecording({ ...explained.recording, command: again }, options);
@@ -108,10 +110,7 @@ function typedPath(typed: string): string {
   return resolve(process.env['INIT_CWD'] ?? '', typed);
 }
 
-function choose({ stage, scenario }: Options): {
-  readonly scenarios: typeof scenarios;
-  readonly stages: readonly Stage[];
-} {
+function choose({ stage, scenario }: Options): Selection {
   if (stage === 'scenarios') return { scenarios, stages: [] };
   if (stage !== undefined) return { scenarios: [], stages: [stage] };
   if (scenario === undefined) return { scenarios, stages: Object.keys(stages) as Stage[] };
@@ -136,7 +135,7 @@ function writeReport(file: string, text: string): void {
 async function runStages(sandbox: Sandbox, chosen: readonly Stage[], options: Options): Promise<StageVerdict[]> {
   const verdicts = [];
   for (const stage of chosen) {
-    const schedules = stage === 'calm' ? Math.min(options.schedules, calmSchedulesMax) : options.schedules;
+    const schedules = schedulesOf(stage, options.schedules);
     const endAt = performance.now() + options.minutes * 60_000;
     const verdict = await runStage(sandbox, stage, { seed: options.seed, schedules, endAt });
     verdicts.push(verdict);

@@ -34,7 +34,7 @@ export const ownRaftPromises = {
   'Candidate Steps Down': 'A candidate that receives AppendEntries of its term becomes a follower (§5.2).',
   'Accurate Messages': "The terms, indexes and entries in a message are those of its sender's state (figure 2).",
   'Followers Catch Up':
-    "A leader lowers nextIndex after a rejection, and sends entries until the follower's log equals its own (§5.3).",
+    "A leader lowers nextIndex after a rejection, and resends entries until the follower's log equals its own (§5.3).",
   'Commits Advance':
     'A leader commits an entry of its term once a majority has it, and sends that index as leaderCommit (§5.3).',
   'State Survives Restarts': 'currentTerm, votedFor and the log are saved, and are read back at the start (figure 2).',

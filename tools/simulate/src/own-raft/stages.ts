@@ -10,6 +10,15 @@ export const stages = {
 
 export type Stage = keyof typeof stages;
 
+export const defaultSchedules = 200;
+/** Without faults, schedules differ in little but the size of the group. */
+const calmSchedulesMax = 20;
+
+/** How many schedules the stage runs for a value of `--schedules`. */
+export function schedulesOf(stage: Stage, requested: number): number {
+  return stage === 'calm' ? Math.min(requested, calmSchedulesMax) : requested;
+}
+
 /** Faults that need more than figure 2 of the paper: membership, hand-overs, hints. */
 const beyondFigure2: readonly FaultKind[] = [
   'loseStore',

@@ -4,6 +4,15 @@ const setNextIndex = 'follower.nextIndex = Math.max(follower.matchIndex, reply.m
 const decrement = 'follower.nextIndex = reply.success ? follower.matchIndex + 1 : Math.max(1, follower.nextIndex - 1)';
 const unlimited: Change = ['entriesPerMessageMax = 32', 'entriesPerMessageMax = Infinity'];
 
+/** Heartbeats have no entries. `replicate(peer)` sends entries to one follower, and `replicate('all')` to all. */
+// prettier-ignore
+export const emptyHeartbeats: readonly Change[] = [
+  ['replicate(): void {\n', 'replicate(to?: string): void { if (!to)'],
+  ['const prevLogIndex =', "if (to && to !== 'all' && to !== peer) continue; const prevLogIndex ="],
+  ['entries: this.log.slice(', 'entries: !to ? [] : this.log.slice('],
+  ['this.save();\n    this.replicate();', "this.save(); this.replicate('all');"],
+];
+
 /** Changes to the solved exercise that keep it correct. The tester must pass each of them. */
 // prettier-ignore
 export const correctVariants: Readonly<Record<string, readonly Change[]>> = {
@@ -49,6 +58,19 @@ export const correctVariants: Readonly<Record<string, readonly Change[]>> = {
     ["this.role = 'leader';", "this.role = 'leader'; this.repliedAt = new Map(this.host.peers.map((peer) => [peer, this.host.now()]));"],
     ['if (reply.success) follower.matchIndex', 'this.repliedAt.set(peer, this.host.now()); if (reply.success) follower.matchIndex'],
     ['const now = this.host.now();', "const now = this.host.now(); if (this.role === 'leader' && !this.isMajority(1 + [...this.repliedAt.values()].filter((at) => now - at < 2 * this.host.electionTimeoutMs).length)) { this.role = 'follower'; this.resetElectionTimer(); }"],
+  ],
+  'sends empty heartbeats, and entries whenever a reply shows that the follower is behind': [
+    ...emptyHeartbeats,
+    [setNextIndex, `${setNextIndex}; if (follower.nextIndex <= this.log.length) this.replicate(peer)`],
+  ],
+  'sends empty heartbeats, and resends entries on a slower timer': [
+    ...emptyHeartbeats,
+    ['private electionAt = 0;', 'private electionAt = 0; resendAt = 0;'],
+    [setNextIndex, `const { nextIndex } = follower; ${setNextIndex}; if (follower.nextIndex !== nextIndex && follower.nextIndex <= this.log.length) this.replicate(peer)`],
+    ['this.startElection();', "this.startElection(); if (this.role === 'leader' && now >= this.resendAt) { this.resendAt = now + 5 * this.host.heartbeatMs; this.replicate('all'); }"],
+  ],
+  'queues all its messages until the end of a tick': [
+    ['return new Server(host);', 'const queue = []; const node = new Server({ ...host, send: (to, message) => queue.push([to, message]) }); const tick = node.tick.bind(node); node.tick = () => { tick(); for (const [to, message] of queue.splice(0)) if (message.term === node.currentTerm) host.send(to, message); }; return node;'],
   ],
   'counts ticks instead of reading the clock': [
     ['private electionAt = 0;', 'private electionAt = 0; ticks = 0;'],

@@ -1,7 +1,9 @@
-import { electionTimeoutMs, heartbeatMs } from './machine.js';
+import type { Group } from './group.js';
+import { electionTimeoutMs, heartbeatMs, tickMs } from './machine.js';
 import {
   appendRequest,
   ask,
+  awaitLeadership,
   campaign,
   elect,
   electionStartMsMax,
@@ -12,6 +14,27 @@ import {
   voteRequest,
 } from './moves.js';
 import type { Scenario } from './scenario.js';
+
+/** Elects r1, which must announce itself in the call that makes it the leader. */
+function expectFirstHeartbeats(group: Group): void {
+  campaign(group, 'r1');
+  const request = voteRequest(group, 'r1', 'r2');
+  const voter = group.machine('r2');
+  const requestedAt = voter.now;
+  const reply = group.request(request);
+  if (!isGrant(reply)) return group.blocked('r2 does not vote for r1');
+  // A program that delays even its replies sends all messages at its ticks.
+  const waitMs = voter.now > requestedAt ? tickMs : 0;
+  group.deliver(reply);
+  awaitLeadership(group, 'r1');
+  for (const peer of ['r2', 'r3']) {
+    const sent = group.take('r1', peer, 'AppendEntries', waitMs);
+    if (sent === undefined)
+      return group.fail(`r1 becomes the leader, but sends ${peer} no AppendEntries at that moment`);
+    const response = group.request(sent);
+    if (response !== undefined) group.deliver(response);
+  }
+}
 
 export const elections: readonly Scenario[] = [
   {
@@ -144,10 +167,10 @@ export const elections: readonly Scenario[] = [
   {
     name: 'heartbeats',
     promise: 'Stable Leader',
-    rule: 'A leader sends AppendEntries to every peer when it is elected, repeats it while idle, and starts no election (§5.2).',
+    rule: 'A leader sends AppendEntries to every peer as soon as it is elected, repeats it while idle, and starts no election (§5.2).',
     run(group) {
       group.startEmpty(3);
-      elect(group, 'r1', 'r2');
+      expectFirstHeartbeats(group);
       const node = group.node('r1');
       const until = group.machine('r1').now + electionStartMsMax;
       for (let round = 0; round < 200 && group.machine('r1').now < until; round++) {

@@ -1,4 +1,5 @@
 import type { Group } from './group.js';
+import { heartbeatMs } from './machine.js';
 import {
   appendRequest,
   commits,
@@ -20,13 +21,13 @@ function expectUncommitted(group: Group, index: number, holders: string): void {
   );
 }
 
-function expectCaughtUp(group: Group, follower: string): void {
+function expectCaughtUp(group: Group, follower: string, circumstance = ''): void {
   const reply = tryToCatchUp(group, 'r1', follower);
   if (reply !== undefined) group.deliver(reply);
   const pair = ['r1', follower].map((id) => [id, group.node(id)] as const);
   group.expect(
     reply !== undefined && hasLogOf(group, follower, 'r1'),
-    [`${follower} does not get the log of the leader r1`, ...group.progress.explain(pair)].join('\n'),
+    [`${follower} does not get the log of the leader r1${circumstance}`, ...group.progress.explain(pair)].join('\n'),
   );
 }
 
@@ -52,6 +53,26 @@ function leadTwice(group: Group, confirmed: 'in time' | 'late'): number {
 }
 
 export const leaders: readonly Scenario[] = [
+  {
+    name: 'lost-entries-are-resent',
+    promise: 'Followers Catch Up',
+    rule: 'A leader resends the entries that a follower has not confirmed, for example with each heartbeat, even if no new command arrives (§5.3, §5.5).',
+    run(group) {
+      for (const reached of [[], ['r3']]) {
+        group.startEmpty(3);
+        elect(group, 'r1', 'r2');
+        // Entries must arrive when nothing is lost, or else the mistake is not in resending them.
+        group.propose('r1');
+        replicate(group, 'r1', 'r2');
+        const index = group.propose('r1');
+        replicate(group, 'r1', ...reached);
+        group.tickUntil('r1', 3 * heartbeatMs);
+        group.takeAll('r1');
+        group.note('The messages from r1 to r2 were lost. From now on, they arrive.');
+        expectCaughtUp(group, 'r2', `: the AppendEntries with entry ${index} was lost, and no later one delivers it`);
+      }
+    },
+  },
   {
     name: 'commands-are-replicated',
     promise: 'Followers Catch Up',

@@ -44,7 +44,13 @@ export function elect(group: Group, id: string, ...voters: readonly string[]): v
   const highest = Math.max(node.currentTerm, ...voters.map((voter) => group.node(voter).currentTerm));
   while (node.currentTerm <= highest) campaign(group, id);
   for (const voter of voters) group.deliver(vote(group, id, voter));
-  if (!group.tickUntil(id, 20, () => node.role === 'leader')) group.blocked(`${id} does not become the leader`);
+  awaitLeadership(group, id);
+}
+
+/** A candidate may count its votes at a tick rather than at a reply. */
+export function awaitLeadership(group: Group, id: string): void {
+  if (!group.tickUntil(id, 20, () => group.node(id).role === 'leader'))
+    group.blocked(`${id} does not become the leader`);
 }
 
 export function appendRequest(group: Group, leader: string, follower: string): Sent<AppendEntries> {

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from '@jest/globals';
-import { correctVariants } from '../../testing/correct-rafts.js';
+import { correctVariants, emptyHeartbeats } from '../../testing/correct-rafts.js';
 import { manual, mends, starterWith, type Change } from '../../testing/exercise.js';
 import { runJob } from '../sandbox/run-job.js';
 import { StudentFiles } from '../sandbox/student-files.js';
@@ -28,6 +28,8 @@ const upToDate =
   'request.lastLogTerm === lastTerm ? request.lastLogIndex >= this.log.length : request.lastLogTerm > lastTerm';
 const logCheck = 'if (this.termAt(request.prevLogIndex) !== request.prevLogTerm)';
 const followLeader = "this.role = 'follower';\n    this.resetElectionTimer();";
+const firstHeartbeat = 'matchIndex: 0 }]));\n    this.replicate();';
+const afterReply = 'reply.matchIndex) + 1;';
 
 // prettier-ignore
 const mistakes: [mistake: string, scenario: string, promise: string, ...changes: Change[]][] = [
@@ -52,6 +54,17 @@ const mistakes: [mistake: string, scenario: string, promise: string, ...changes:
   ['takes a success to acknowledge the latest request sent instead of the one answered', 'reply-confirms-its-own-request', 'Durable Majority', ['for (const [peer, { nextIndex }] of this.followers) {', 'for (const [peer, progress] of this.followers) {\n      const { nextIndex } = progress;\n      progress.sentThrough = Math.min(this.log.length, nextIndex - 1 + entriesPerMessageMax);'], ['Math.max(follower.matchIndex, reply.matchIndex);', 'Math.max(follower.matchIndex, follower.sentThrough);']],
   ['sets commitIndex at every request', 'commit-index-never-falls', 'Follower Commit', ['this.commitIndex = Math.max(this.commitIndex, Math.min(request.leaderCommit, index));', 'this.commitIndex = Math.min(request.leaderCommit, index);']],
   ['saves a higher term only with a vote or an entry', 'term-survives-restart', 'State Survives Restarts', ['this.votedFor = null;\n    this.save();', 'this.votedFor = null;']],
+  ['sends its first heartbeat only at a later tick', 'heartbeats', 'Stable Leader', [firstHeartbeat, 'matchIndex: 0 }]));']],
+  ['waits for heartbeatMs before its first heartbeat', 'heartbeats', 'Stable Leader', [firstHeartbeat, 'matchIndex: 0 }])); this.heartbeatAt = this.host.now() + this.host.heartbeatMs;']],
+  ['sends its first heartbeat only to its voters', 'heartbeats', 'Stable Leader', [firstHeartbeat, 'matchIndex: 0 }])); this.replicate(this.votes);'], ['replicate(): void {', 'replicate(only?: Set<string>): void {'], ['const prevLogIndex =', 'if (only?.has(peer) === false) continue; const prevLogIndex =']],
+  ['sends its first heartbeat to the followers of its previous term', 'heartbeats', 'Stable Leader', [firstHeartbeat, 'matchIndex: 0 }]));'], ["this.role = 'leader';", "this.role = 'leader'; this.replicate();"]],
+  ['sends entries only when a command is proposed', 'lost-entries-are-resent', 'Followers Catch Up', ...emptyHeartbeats],
+  ['sends empty heartbeats from the end of its log', 'lost-entries-are-resent', 'Followers Catch Up', ...emptyHeartbeats, ['= nextIndex - 1;', '= to ? nextIndex - 1 : this.log.length;']],
+  ['sends empty heartbeats with prevLogIndex 0', 'lost-entries-are-resent', 'Followers Catch Up', ...emptyHeartbeats, ['= nextIndex - 1;', '= to ? nextIndex - 1 : 0;']],
+  ['resends entries only after a rejection', 'lost-entries-are-resent', 'Followers Catch Up', ...emptyHeartbeats, [afterReply, `${afterReply} if (!reply.success) this.replicate(peer);`]],
+  ['sends each entry once, with its next heartbeat', 'lost-entries-are-resent', 'Followers Catch Up', ['this.save();\n    this.replicate();', 'this.save();'], ['entries: this.log.slice(', 'entries: this.followers.get(peer).sent === (this.followers.get(peer).sent = `${nextIndex} ${this.log.length}`) ? [] : this.log.slice(']],
+  ['resends entries only until they are committed', 'lost-entries-are-resent', 'Followers Catch Up', ...emptyHeartbeats, ['!to ? []', '!to && this.commitIndex === this.log.length ? []']],
+  ['never sends entries', 'commands-are-replicated', 'Followers Catch Up', ['prevLogIndex + entriesPerMessageMax', 'prevLogIndex']],
 ];
 
 describe('the scenarios', () => {
