@@ -12,6 +12,12 @@ export const faultFamilies = {
 export type FaultFamily = keyof typeof faultFamilies;
 export type LiveRecipe = (typeof faultFamilies)[FaultFamily][number];
 
+/** Returns the families to which none of the recipes belongs. */
+export function familiesWithout(recipes: readonly LiveRecipe[]): readonly FaultFamily[] {
+  const families = Object.keys(faultFamilies) as FaultFamily[];
+  return families.filter((family) => !faultFamilies[family].some((recipe) => recipes.includes(recipe)));
+}
+
 export interface FaultOptions {
   readonly faults: readonly FaultFamily[];
   readonly seconds: number;

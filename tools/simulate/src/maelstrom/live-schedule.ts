@@ -10,7 +10,7 @@ import { stalledByIsolation } from './availability.js';
 import { Clients } from './clients.js';
 import { memoryOfGroups } from './group-memory.js';
 import { checkHistory, describeCall, outcomeOf } from './history.js';
-import { planFaults, type FaultOptions } from './live-faults.js';
+import { familiesWithout, planFaults, type FaultFamily, type FaultOptions, type LiveRecipe } from './live-faults.js';
 import { markStaleRead } from './marked-recording.js';
 import { NodeGroup } from './node-group.js';
 import type { NodeProcess, Program } from './node-process.js';
@@ -39,6 +39,8 @@ export interface LiveOutcome {
   readonly messages: number;
   /** Those that struck before the promise broke, a line each. */
   readonly faults: readonly string[];
+  /** The families of which no fault occurred, whether or not `--faults` names them. */
+  readonly faultsNotTried: readonly FaultFamily[];
   /** The last lines of the node that the breach names. */
   readonly stderr: readonly string[];
   readonly recording: Recording;
@@ -54,7 +56,7 @@ export class LiveSchedule {
   private readonly prng: Prng;
   private readonly group: NodeGroup;
   private readonly clients: Clients;
-  private readonly struck: (TimedFault & { readonly line: string })[] = [];
+  private readonly struck: (TimedFault & { readonly recipe: LiveRecipe; readonly line: string })[] = [];
   private readonly warnings = new Warnings();
   private readonly logs: ScheduleLogs;
   private breach: Breach | undefined;
@@ -148,7 +150,12 @@ export class LiveSchedule {
         const fault = aimFault(planned, view);
         if (fault === undefined) return;
         const leader = view.leader === undefined ? '' : ` (inferred leader: ${view.leader})`;
-        this.struck.push({ atMs: clock.now, fault, line: describeFault({ atMs: clock.now, fault }) + leader });
+        this.struck.push({
+          atMs: clock.now,
+          fault,
+          recipe: planned.recipe,
+          line: describeFault({ atMs: clock.now, fault }) + leader,
+        });
         outside.inject(fault);
         group.recorder.look();
       });
@@ -267,6 +274,7 @@ export class LiveSchedule {
       logs: this.logs.folder,
       messages: replicas.reduce((sum, node) => sum + node.messagesSent, 0),
       faults: this.struck.filter(({ atMs }) => atMs <= (breach?.atMs ?? Infinity)).map(({ line }) => line),
+      faultsNotTried: familiesWithout(this.struck.map(({ recipe }) => recipe)),
       stderr: stderr
         .split('\n')
         .filter(Boolean)

@@ -58,6 +58,18 @@ describe("a program that speaks Maelstrom's protocol", () => {
     expect(output).toContain('Every history was linearizable.');
   });
 
+  it('is not said to have met a fault that a single node cannot meet', async () => {
+    const node = nodeThat("send({ src, dest: 'lin-kv', body })");
+
+    const [text, json] = await Promise.all([
+      judge('--nodes 1 --faults partition', ...node),
+      judge('--nodes 1 --faults partition --json', ...node),
+    ]);
+
+    expect(text.output).toContain('Not tried: partition (more --seconds or --nodes).');
+    expect(JSON.parse(json.output).notRun.faults).toEqual(['partition', 'pause', 'network', 'duplicate', 'kill']);
+  });
+
   it('may use a service before init_ok, passes with warnings, and leaves its stderr and the history', async () => {
     const logs = join(folder, 'logs');
     const onInit = `console.error('starting', body.node_id);

@@ -107,12 +107,13 @@ async function run(executable: string, args: readonly string[], options: Options
     executable,
     ...args,
   ]);
+  const untried = families.filter((family) => schedules.every(({ faultsNotTried }) => faultsNotTried.includes(family)));
   process.exitCode = breach === undefined ? 0 : 1;
   if (!options.json) process.stdout.write(section('Warnings', warningLines(schedules)));
-  if (options.json) console.log(JSON.stringify({ passed: breach === undefined, schedules }));
+  if (options.json)
+    console.log(JSON.stringify({ passed: breach === undefined, schedules, notRun: { faults: untried } }));
   else if (breach === undefined) {
-    const untried = families.filter((family) => !options.faults.includes(family)).join(', ');
-    console.log(`\nEvery history was linearizable.${untried && ` Not tried: ${untried} (--faults all).`}`);
+    console.log(`\nEvery history was linearizable.${untriedText(untried, options.faults)}`);
     if (options.logs !== undefined) console.log(`The history and each node's stderr: ${logs}`);
   } else {
     console.log(breachText('Your program', { seed, ...breach }, maelstromPromises));
@@ -121,6 +122,14 @@ async function run(executable: string, args: readonly string[], options: Options
     console.log(`To watch the same faults in a browser: ${again}`);
   }
   if (wantsRecording(options)) await deliverRecording({ ...recording, command: again }, options);
+}
+
+function untriedText(untried: readonly FaultFamily[], chosen: readonly FaultFamily[]): string {
+  const sentence = (names: readonly string[], remedy: string): string =>
+    names.length === 0 ? '' : ` Not tried: ${names.join(', ')} (${remedy}).`;
+  const omitted = untried.filter((family) => !chosen.includes(family));
+  const unreached = untried.filter((family) => chosen.includes(family));
+  return sentence(omitted, '--faults all') + sentence(unreached, 'more --seconds or --nodes');
 }
 
 function warningLines(schedules: readonly Pick<LiveOutcome, 'warnings'>[]): readonly string[] {
