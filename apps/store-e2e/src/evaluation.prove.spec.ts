@@ -17,7 +17,7 @@ interface Figures {
   readonly verdict: string;
   readonly calm: readonly {
     readonly prob: number;
-    readonly withCache: { readonly latency: { readonly query: { readonly p50Ms: number } } };
+    readonly withCache: { readonly latency: { readonly query: { readonly count: number; readonly p50Ms: number } } };
   }[];
   readonly disturbed: {
     readonly kills: readonly { readonly name: string; readonly wasLeader: boolean; readonly withoutOrdersMs: number }[];
@@ -74,7 +74,13 @@ interface Figures {
     expect(text).toContain(figures.verdict);
     expect(figures.calm.map(({ prob }) => prob)).toEqual([0, 0.2, 0.4, 0.6, 0.8, 1]);
     for (const { prob, withCache } of figures.calm) {
-      const p50 = withCache.latency.query.p50Ms;
+      const { count, p50Ms: p50 } = withCache.latency.query;
+      if (count < 20) {
+        expect(await page.locator('tr', { hasText: new RegExp(`^${prob}, with the cache`) }).innerText()).toContain(
+          'too few samples',
+        );
+        continue;
+      }
       const shown = p50.toLocaleString('en', { maximumFractionDigits: p50 < 10 ? 1 : 0 });
       expect(points).toContain(`p50 at ${prob}: ${shown} ms`);
     }

@@ -1,3 +1,4 @@
+export { type Figure, tooFewSamples } from './chart/figure.js';
 export { type ChartLine, lineChart, type LineChart, type Tone } from './chart/line-chart.js';
 export { legend, type Span, timeline, type Timeline, type TimelineRow } from './chart/timeline.js';
 export { courseParts, courseRows, secondsOf, startOf } from './fleet/course-rows.js';
@@ -15,6 +16,7 @@ export {
 export { latencyCharts, latencyTable, milliseconds, type RunSeries } from './fleet/latency-charts.js';
 export type { RequirementId, RequirementResult } from './fleet/requirement-result.js';
 export { CourseRecorder, type CourseSlice, lengthOf, type Pause, type RunCourse } from './fleet/run-course.js';
+export { hasEnoughSamples, sampleRule, shownPercentile } from './fleet/sample-size.js';
 export { verdict } from './fleet/verdict.js';
 export { markup, Markup, type Part } from './page/markup.js';
 export { page, type PageContents, section, table, type Tile, tiles } from './page/page.js';

@@ -1,6 +1,7 @@
 import { scaleLinear } from 'd3-scale';
 import { line } from 'd3-shape';
 import { markup, type Markup } from '../page/markup.js';
+import { type Figure, tooFewSamples } from './figure.js';
 
 /** Selects the colour of a line, and the dash pattern that distinguishes it in print. */
 export type Tone = 'low' | 'middle' | 'high';
@@ -8,8 +9,8 @@ export type Tone = 'low' | 'middle' | 'high';
 export interface ChartLine {
   readonly name: string;
   readonly tone: Tone;
-  /** The points from left to right. `y` is null where there is no value. */
-  readonly points: readonly (readonly [x: number, y: number | null])[];
+  /** The points from left to right. A `y` that is not a number is left out, and too few samples are noted. */
+  readonly points: readonly (readonly [x: number, y: Figure])[];
 }
 
 export interface LineChart {
@@ -36,14 +37,14 @@ export function lineChart({ title, note, xLabel, xTicks, unit, yMax, lines }: Li
     .domain([0, yMax > 0 ? yMax : 1])
     .nice(4)
     .range([size.height - size.bottom, size.top]);
-  const path = line<readonly [number, number | null]>()
-    .defined(([, value]) => value !== null)
+  const path = line<readonly [number, Figure]>()
+    .defined(([, value]) => typeof value === 'number')
     .x(([at]) => x(at))
-    .y(([, value]) => y(value ?? 0));
+    .y(([, value]) => y(Number(value)));
   const drawn = lines.map(
     ({ name, tone, points }) =>
       markup`<path class="${tone}" d="${path(points) ?? ''}"/>${points.map(([at, value]) =>
-        value === null
+        typeof value !== 'number'
           ? undefined
           : markup`<circle class="${tone}" cx="${round(x(at))}" cy="${round(y(value))}" r="3"><title>${name} at ${at}: ${figure(value)} ${unit}</title></circle>`,
       )}`,
@@ -61,8 +62,18 @@ ${xTicks.map((tick) => markup`<text x="${round(x(tick))}" y="${size.height - 22}
 <text x="${(size.left + size.width - size.right) / 2}" y="${size.height - 4}" text-anchor="middle">${xLabel}</text>
 ${drawn}
 ${namesBeside(lines, y).map(({ name, tone, at }) => markup`<text class="${tone}" x="${size.width - size.right + 2}" y="${round(at)}">${name}</text>`)}
-</svg></figure>
+</svg>${omissions(lines)}</figure>
 `;
+}
+
+/** Lists the points that are left out because they have too few samples. */
+function omissions(lines: readonly ChartLine[]): Markup | undefined {
+  const omitted = lines.flatMap(({ name, points }) => {
+    const places = points.filter(([, value]) => value === tooFewSamples).map(([at]) => at);
+    return places.length === 0 ? [] : [`${name} at ${places.join(', ')}`];
+  });
+  if (omitted.length === 0) return undefined;
+  return markup`<small class="soft">Not drawn, ${tooFewSamples}: ${omitted.join('; ')}.</small>`;
 }
 
 /** Places each label at the end of its line. Where labels would overlap, the higher one moves up. */
@@ -73,7 +84,7 @@ function namesBeside(
   let free = size.height - size.bottom + 4;
   return lines
     .flatMap(({ name, tone, points }) => {
-      const value = points.findLast(([, value]) => value !== null)?.[1];
+      const value = points.findLast(([, value]) => typeof value === 'number')?.[1];
       return typeof value === 'number' ? [{ name, tone, value }] : [];
     })
     .sort((left, right) => left.value - right.value)

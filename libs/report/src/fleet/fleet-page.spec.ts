@@ -6,7 +6,7 @@ import { CourseRecorder } from './run-course.js';
 function run(prob: number, over: Partial<RunReport> = {}): RunReport {
   const course = new CourseRecorder(0);
   course.placed(50, 12);
-  const latency = { count: 20, p50Ms: 1.25, p95Ms: 20, p99Ms: 40, maxMs: 50 };
+  const latency = { count: 100, p50Ms: 1.25, p95Ms: 20, p99Ms: 40, maxMs: 50 };
   const none = { soldOut: 0, unseen: 0, refused: 0, failed: 0, unresolved: 0, resumed: 0, unverified: 0 };
   return {
     prob,
@@ -36,6 +36,23 @@ describe('the page of a fleet', () => {
 
     expect(html).toContain('All 40 orders match their records.');
     for (const point of ['p50 at 0.2: 1.3 ms', 'p95 at 0.4: 20 ms', 'p99 at 0.4: 40 ms']) expect(html).toContain(point);
+  });
+
+  it.each([
+    [19, []],
+    [20, ['p50', 'p95']],
+    [99, ['p50', 'p95']],
+    [100, ['p50', 'p95', 'p99']],
+  ])('shows only the percentiles that %i samples support, and names the others', (count, shown) => {
+    const order = { count, p50Ms: 7_050, p95Ms: 7_095, p99Ms: 7_099, maxMs: 7_100 };
+
+    const html = fleetPage(report([run(0.2), run(0.4, { latency: { ...run(0.4).latency, order } })]));
+
+    const matches = (pattern: RegExp): unknown[] => [...html.matchAll(pattern)].map(([, rank]) => `p${rank}`);
+    expect(matches(/<title>p(\d\d) at 0.4: 7,/g)).toEqual(shown);
+    expect(matches(/<td>70(\d\d)\.0</g)).toEqual(shown);
+    expect(html.split('>too few samples<').length - 1).toBe(3 - shown.length);
+    expect(/Not drawn, too few samples: .*p99 at 0.4\./.test(html)).toBe(shown.length < 3);
   });
 
   it('loads nothing and runs nothing', () => {

@@ -6,6 +6,7 @@ import { describeFailedRequest, type FailedRequest } from './failed-request.js';
 import type { FleetReport, RunReport } from './fleet-report.js';
 import { latencyCharts, latencyTable } from './latency-charts.js';
 import type { RequirementResult } from './requirement-result.js';
+import { sampleRule } from './sample-size.js';
 import { verdict } from './verdict.js';
 
 const problemsShownMax = 200;
@@ -25,7 +26,7 @@ export function fleetPage(report: FleetReport): string {
       ...(requirements === undefined ? [] : [section('Requirements', markup`${requirements.map(requirement)}`)]),
       section(
         'Latency',
-        markup`<p>p50 is the median latency. 1% of the requests took longer than p99.</p>
+        markup`<p>p50 is the median latency. 1% of the requests took longer than p99. ${sampleRule}</p>
 ${runs.length > 1 ? markup`<div class="charts">${latencyCharts(series)}</div>` : undefined}${latencyTable(series)}`,
       ),
       ...(runs.length === 0

@@ -1,7 +1,9 @@
+import { tooFewSamples } from '../chart/figure.js';
 import { type ChartLine, lineChart } from '../chart/line-chart.js';
-import type { Markup } from '../page/markup.js';
+import { markup, type Markup, type Part } from '../page/markup.js';
 import { table } from '../page/page.js';
 import type { LatencySummary, RunReport } from './fleet-report.js';
+import { shownPercentile } from './sample-size.js';
 
 /** Runs with different order probabilities under the same conditions. */
 export interface RunSeries {
@@ -15,9 +17,9 @@ const kinds = [
   { kind: 'order', title: 'Orders' },
 ] as const;
 const percentiles = [
-  { name: 'p50', tone: 'low', of: ({ p50Ms }: LatencySummary) => p50Ms },
-  { name: 'p95', tone: 'middle', of: ({ p95Ms }: LatencySummary) => p95Ms },
-  { name: 'p99', tone: 'high', of: ({ p99Ms }: LatencySummary) => p99Ms },
+  { percentile: 50, tone: 'low' },
+  { percentile: 95, tone: 'middle' },
+  { percentile: 99, tone: 'high' },
 ] as const;
 
 /**
@@ -26,7 +28,10 @@ const percentiles = [
  */
 export function latencyCharts(series: readonly RunSeries[]): readonly Markup[] {
   return kinds.flatMap(({ kind, title }) => {
-    const yMax = Math.max(...series.flatMap(({ runs }) => runs.map(({ latency }) => latency[kind].p99Ms ?? 0)));
+    const figures = series
+      .flatMap(({ runs }) => runs)
+      .flatMap(({ latency }) => percentiles.map(({ percentile }) => shownPercentile(latency[kind], percentile)));
+    const yMax = Math.max(...figures.filter((ms) => typeof ms === 'number'));
     return series.map(({ circumstance, runs }) =>
       lineChart({
         title: [title, circumstance].filter((part) => part !== '').join(', '),
@@ -34,10 +39,10 @@ export function latencyCharts(series: readonly RunSeries[]): readonly Markup[] {
         xTicks: runs.map(({ prob }) => prob),
         unit: 'ms',
         yMax,
-        lines: percentiles.map(({ name, tone, of }): ChartLine => ({
-          name,
+        lines: percentiles.map(({ percentile, tone }): ChartLine => ({
+          name: `p${percentile}`,
           tone,
-          points: byProbability(runs).map(({ prob, latency }) => [prob, of(latency[kind])]),
+          points: byProbability(runs).map(({ prob, latency }) => [prob, shownPercentile(latency[kind], percentile)]),
         })),
       }),
     );
@@ -65,8 +70,12 @@ function byProbability(runs: readonly RunReport[]): readonly RunReport[] {
   return runs.toSorted((one, other) => one.prob - other.prob);
 }
 
-function cells(count: number, latency: LatencySummary): readonly string[] {
-  return [count.toLocaleString('en'), ...percentiles.map(({ of }) => milliseconds(of(latency)))];
+function cells(count: number, latency: LatencySummary): readonly Part[] {
+  const figures = percentiles.map(({ percentile }) => shownPercentile(latency, percentile));
+  return [
+    count.toLocaleString('en'),
+    ...figures.map((ms) => (ms === tooFewSamples ? markup`<small class="soft">${ms}</small>` : milliseconds(ms))),
+  ];
 }
 
 export function milliseconds(value: number | null): string {

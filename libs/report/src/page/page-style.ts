@@ -26,6 +26,7 @@ p { max-width: 44rem; }
 .verdict { padding: 0.75rem 1rem; border-radius: 12px; font-weight: 600; max-width: none; overflow-wrap: anywhere; }
 .verdict.good { background: var(--good-back); color: var(--good); }
 .verdict.bad { background: var(--bad-back); color: var(--bad); }
+.verdict.warning { border: 2px solid var(--middle); }
 .tiles { display: grid; gap: 0.75rem; grid-template-columns: repeat(auto-fit, minmax(9.5rem, 1fr)); }
 .tile { display: flex; flex-direction: column-reverse; justify-content: flex-end; padding: 0.8rem 1rem; border: 1px solid var(--line); border-radius: 12px; background: var(--card); }
 .tile dd { font-size: 1.6rem; font-weight: 650; line-height: 1.25; letter-spacing: -0.02em; font-variant-numeric: tabular-nums; }
@@ -33,7 +34,7 @@ p { max-width: 44rem; }
 .tile.good dd { color: var(--good); }
 .tile.bad dd { color: var(--bad); }
 .charts { display: grid; gap: 1.5rem; grid-template-columns: repeat(auto-fit, minmax(min(19rem, 100%), 1fr)); }
-figure { display: grid; gap: 0.35rem; min-width: 0; break-inside: avoid; }
+figure { display: grid; align-content: start; gap: 0.35rem; min-width: 0; break-inside: avoid; }
 figcaption { font-weight: 600; line-height: 1.35; }
 figcaption small { display: block; font-size: 0.875rem; font-weight: 400; }
 svg { display: block; width: 100%; height: auto; font: 12px system-ui, -apple-system, 'Segoe UI', Roboto, sans-serif; font-variant-numeric: tabular-nums; }
@@ -56,6 +57,7 @@ table { width: 100%; border-collapse: collapse; font-size: 0.9rem; font-variant-
 th, td { padding: 0.4rem 0.6rem; border-bottom: 1px solid var(--line); text-align: right; vertical-align: baseline; white-space: nowrap; }
 thead th { min-width: 4.6em; color: var(--soft-ink); font-weight: 600; white-space: normal; vertical-align: bottom; }
 th:first-child { padding-left: 0; text-align: left; } td:last-child, th:last-child { padding-right: 0; }
+td small { display: block; line-height: 1.1; white-space: normal; }
 tbody th { font-weight: 500; }
 td.text, th.text { text-align: left; }
 ul.problems { margin: 0; padding-left: 1.2rem; color: var(--bad); overflow-wrap: anywhere; }

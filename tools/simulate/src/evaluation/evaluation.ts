@@ -38,6 +38,8 @@ export interface Machine {
   readonly store: string;
   /** Processes that wanted to run when it began, on average of a minute: above the number of cores the figures say little. */
   readonly loadBefore: number;
+  /** CPU usage just before the run, 0 to 1. The load average lags by a minute, and is always 0 on Windows. */
+  readonly cpuShareBefore: number;
 }
 
 /** One share of orders, with the cache and without it. */
@@ -47,6 +49,8 @@ export interface CalmPair {
   readonly withoutCache: RunReport;
   /** Share of the queries that the cache answered, 0 to 1; null when there was none. */
   readonly hitShare: number | null;
+  /** The number of queries from which `hitShare` is computed. */
+  readonly lookUps: number;
 }
 
 export interface Kill {

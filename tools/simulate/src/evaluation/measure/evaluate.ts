@@ -47,7 +47,7 @@ const warmUpSeconds = 1;
 export async function evaluate(options: EvaluationOptions): Promise<Evaluation> {
   const { seed, clients, stop } = options;
   const startedAtMs = Date.now();
-  const machine = thisMachine();
+  const machine = await thisMachine();
   const steps = new Steps(options);
   const folder = await mkdtemp(join(tmpdir(), 'toystore-evaluation-'));
   const found = await inFolder(folder, async () => {
@@ -135,7 +135,7 @@ async function compare(
     const after = await look(withCache.url);
     const uncached = await shopAt(withoutCache, prob);
     if (cached !== undefined && uncached !== undefined)
-      pairs.push({ prob, withCache: cached, withoutCache: uncached, hitShare: hitShare(before, after) });
+      pairs.push({ prob, withCache: cached, withoutCache: uncached, ...cacheUse(before, after) });
   }
   return pairs;
 }
@@ -172,9 +172,10 @@ async function disturb(
   return { runs, kills: outages.map((outage) => describeKill(outage, { runs, sightings })), sightings };
 }
 
-function hitShare(before: Sighting, after: Sighting): number | null {
+function cacheUse(before: Sighting, after: Sighting): Pick<CalmPair, 'hitShare' | 'lookUps'> {
   const lookUps = after.lookUps - before.lookUps;
-  return lookUps === 0 ? null : Math.round(((after.hits - before.hits) / lookUps) * 1_000) / 1_000;
+  const hitShare = lookUps === 0 ? null : Math.round(((after.hits - before.hits) / lookUps) * 1_000) / 1_000;
+  return { hitShare, lookUps };
 }
 
 function verdictOn({

@@ -1,7 +1,12 @@
-import type { Span, TimelineRow } from '@toystore/report';
+import { hasEnoughSamples, type Span, type TimelineRow, tooFewSamples } from '@toystore/report';
 import type { Sighting } from '../evaluation.js';
 
 const lanesMax = 24;
+
+interface Interval {
+  readonly sighting: Sighting;
+  readonly next: Sighting;
+}
 
 /** Which toys were in the cache when, and how many queries it answered. */
 export function cacheRows(sightings: readonly Sighting[], startMs: number): readonly TimelineRow[] {
@@ -10,17 +15,13 @@ export function cacheRows(sightings: readonly Sighting[], startMs: number): read
     const next = sightings[at + 1];
     return next === undefined || next.atMs <= startMs ? [] : [{ sighting, next }];
   });
+  const bars = hitRatioIntervals(steps).map(({ sighting, next }) => ({
+    from: seconds(sighting.atMs),
+    to: seconds(next.atMs),
+    value: (100 * (next.hits - sighting.hits)) / (next.lookUps - sighting.lookUps),
+  }));
   return [
-    {
-      kind: 'bars',
-      label: 'cache hit ratio, %',
-      tone: 'bar',
-      bars: steps.flatMap(({ sighting, next }) => {
-        const lookUps = next.lookUps - sighting.lookUps;
-        const value = lookUps > 0 ? (100 * (next.hits - sighting.hits)) / lookUps : 0;
-        return lookUps > 0 ? [{ from: seconds(sighting.atMs), to: seconds(next.atMs), value }] : [];
-      }),
-    },
+    { kind: 'bars', label: `cache hit ratio, %${bars.length === 0 ? `: ${tooFewSamples}` : ''}`, tone: 'bar', bars },
     {
       kind: 'lanes',
       label: 'toys in the cache',
@@ -37,6 +38,21 @@ export function cacheRows(sightings: readonly Sighting[], startMs: number): read
       })),
     },
   ];
+}
+
+/** Joins consecutive intervals until each has enough queries for a ratio. The remainder joins the last of them. */
+function hitRatioIntervals(steps: readonly Interval[]): readonly Interval[] {
+  const isEnough = ({ sighting, next }: Interval): boolean => hasEnoughSamples(next.lookUps - sighting.lookUps);
+  const joined: Interval[] = [];
+  for (const step of steps.filter(({ sighting, next }) => next.lookUps > sighting.lookUps)) {
+    const last = joined.at(-1);
+    if (last === undefined || isEnough(last)) joined.push(step);
+    else joined.splice(-1, 1, { ...last, next: step.next });
+  }
+  const [previous, remainder] = joined.slice(-2);
+  if (previous !== undefined && remainder !== undefined && !isEnough(remainder))
+    joined.splice(-2, 2, { ...previous, next: remainder.next });
+  return joined.filter(isEnough);
 }
 
 /** The toys that were held most often, as many as can be shown, by name. */

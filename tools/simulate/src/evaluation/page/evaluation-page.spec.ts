@@ -1,6 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
 import { CourseRecorder, type RunReport } from '@toystore/report';
+import { summary } from '../cli/summary.js';
 import type { Evaluation } from '../evaluation.js';
+import { cacheRows } from './cache-lanes.js';
 import { evaluationPage } from './evaluation-page.js';
 
 const startMs = 1_000_000;
@@ -55,10 +57,11 @@ const evaluation: Evaluation = {
     node: 'v20',
     store: '0.1.0',
     loadBefore: 0.1,
+    cpuShareBefore: 0.05,
   },
   calm: [
-    { prob: 0, withCache: run(0, 1), withoutCache: run(0, 4), hitShare: 0.6 },
-    { prob: 1, withCache: run(1, 2), withoutCache: run(1, 5), hitShare: 0.1 },
+    { prob: 0, withCache: run(0, 1), withoutCache: run(0, 4), hitShare: 0.6, lookUps: 100 },
+    { prob: 1, withCache: run(1, 2), withoutCache: run(1, 5), hitShare: 0.1, lookUps: 100 },
   ],
   disturbed: {
     runs: [run(1, 3), run(0, 3, startMs + 2_000)],
@@ -85,6 +88,48 @@ const evaluation: Evaluation = {
   },
   stores: [{ name: 'with a cache', verify }],
 };
+
+describe('an evaluation on a busy machine', () => {
+  const latency = { count: 5, p50Ms: 777, p95Ms: 777, p99Ms: 777, maxMs: 777 };
+  const sparse = { ...run(0, 1), latency: { query: latency, order: latency } };
+  const sightings = (...lookUps: number[]): Evaluation['disturbed']['sightings'] =>
+    lookUps.map((count, at) => ({
+      ...{ atMs: startMs + 1_000 * at, leader: null, held: [], appliedIndexes: {} },
+      ...{ hits: count / 2, lookUps: count },
+    }));
+
+  it('shows no percentile or ratio from too few samples, on the page and in the terminal', () => {
+    const few = {
+      ...evaluation,
+      calm: [{ prob: 0, withCache: sparse, withoutCache: sparse, hitShare: 0.333, lookUps: 3 }],
+      disturbed: { runs: [sparse], kills: [], sightings: sightings(0, 2, 4) },
+    };
+
+    const [html, text] = [evaluationPage(few), summary(few)];
+
+    expect(html + text).not.toMatch(/777|33.3 %|<circle/);
+    expect(html).toContain('no orders</dt><dd>too few samples<');
+    expect(html).toContain('cache hit ratio, %: too few samples');
+    expect(text).toMatch(/too few \/ too few\n.*too few samples/);
+  });
+
+  it('widens each bar of the hit ratio until it has enough samples', () => {
+    expect(cacheRows(sightings(0, 4, 10, 20, 60, 62), startMs)[0]).toMatchObject({
+      bars: [
+        { from: 0, to: 3, value: 50 },
+        { from: 3, to: 5, value: 50 },
+      ],
+    });
+  });
+
+  it.each([{ loadBefore: 7.5 }, { loadBefore: 0, cpuShareBefore: 0.98 }])('begins with a warning at %j', (load) => {
+    const busy = { ...evaluation, machine: { ...evaluation.machine, ...load } };
+
+    expect(evaluationPage(busy)).toMatch(/<\/h1><p[^>]*>Warning: the machine was busy/);
+    expect(summary(busy)).toMatch(/^Warning: the machine was busy/);
+    expect(evaluationPage(evaluation) + summary(evaluation)).not.toMatch(/Warning|too few/);
+  });
+});
 
 describe('the page of an evaluation', () => {
   const html = evaluationPage(evaluation);

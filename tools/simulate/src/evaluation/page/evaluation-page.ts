@@ -1,6 +1,9 @@
 import {
+  type ChartLine,
   courseParts,
   courseRows,
+  type Figure,
+  hasEnoughSamples,
   latencyCharts,
   latencyTable,
   legend,
@@ -11,15 +14,19 @@ import {
   page,
   problems,
   type RunReport,
+  sampleRule,
   secondsOf,
   section,
+  shownPercentile,
   startOf,
   table,
   type Tile,
   tiles,
   timeline,
+  tooFewSamples,
 } from '@toystore/report';
 import type { CalmPair, Evaluation, Kill } from '../evaluation.js';
+import { loadWarning } from '../load-warning.js';
 import { cacheRows } from './cache-lanes.js';
 import { replicaLanes, replicaLegend } from './replica-lanes.js';
 
@@ -28,9 +35,11 @@ export function evaluationPage(evaluation: Evaluation): string {
   const { ok, verdict, calm, disturbed, stores, clients } = evaluation;
   const runs = [...calm.flatMap(({ withCache, withoutCache }) => [withCache, withoutCache]), ...disturbed.runs];
   const violations = stores.flatMap(({ verify }) => verify.violations);
+  const warning = loadWarning(evaluation.machine);
   return page({
     title: 'How the toy store behaves',
-    lead: markup`<p class="verdict ${ok ? 'good' : 'bad'}">${verdict}</p>
+    lead: markup`${warning === undefined ? undefined : markup`<p class="verdict warning">${warning}</p>`}
+<p class="verdict ${ok ? 'good' : 'bad'}">${verdict}</p>
 ${problems(runs)}${violations.length > 0 ? markup`<ul class="problems">${violations.map(({ subject, detail }) => markup`<li>${subject}: ${detail}</li>`)}</ul>` : undefined}
 ${tiles(headFigures(evaluation, runs))}
 <p>${clients} shoppers query toys and order some of them. The share of their queries that are followed by an order goes from 0 to 1. Each shopper records every order and compares its records with the store at the end.</p>`,
@@ -50,6 +59,7 @@ function headFigures({ calm, disturbed }: Evaluation, runs: readonly RunReport[]
     wasLeader && withoutOrdersMs !== null ? [withoutOrdersMs] : [],
   );
   const [browsing] = calm;
+  const hits = browsing === undefined ? null : hitPercent(browsing);
   return [
     { figure: orders.toLocaleString('en'), label: 'orders compared with their records' },
     { figure: wrong.toLocaleString('en'), label: 'lost, duplicated or changed', tone: wrong === 0 ? 'good' : 'bad' },
@@ -57,14 +67,9 @@ function headFigures({ calm, disturbed }: Evaluation, runs: readonly RunReport[]
     ...(silences.length > 0
       ? [{ figure: `${Math.max(...silences)} ms`, label: 'longest time without orders after a leader was killed' }]
       : []),
-    ...(browsing === undefined || browsing.hitShare === null
+    ...(hits === null
       ? []
-      : [
-          {
-            figure: `${percent(browsing.hitShare)} %`,
-            label: 'cache hit ratio when there are no orders',
-          },
-        ]),
+      : [{ figure: hits === tooFewSamples ? hits : `${hits} %`, label: 'cache hit ratio when there are no orders' }]),
   ];
 }
 
@@ -75,7 +80,7 @@ function comparison(calm: readonly CalmPair[]): Markup {
   ];
   return section(
     'With and without the cache',
-    markup`<p>p50 is the median latency. 5 % of the requests took longer than p95, and 1 % took longer than p99.</p>
+    markup`<p>p50 is the median latency. 5 % of the requests took longer than p95, and 1 % took longer than p99. ${sampleRule}</p>
 <div class="charts">${latencyCharts(series)}${savings(calm)}</div>
 ${latencyTable(series)}`,
   );
@@ -85,10 +90,9 @@ ${latencyTable(series)}`,
 function savings(calm: readonly CalmPair[]): readonly Markup[] {
   const xLabel = 'share of queries that are followed by an order';
   const xTicks = calm.map(({ prob }) => prob);
-  const medians = calm.flatMap(({ withCache, withoutCache }) => [
-    withCache.latency.query.p50Ms ?? 0,
-    withoutCache.latency.query.p50Ms ?? 0,
-  ]);
+  const medians = (store: 'withCache' | 'withoutCache'): ChartLine['points'] =>
+    calm.map((pair) => [pair.prob, shownPercentile(pair[store].latency.query, 50)]);
+  const [cached, uncached] = [medians('withCache'), medians('withoutCache')];
   return [
     lineChart({
       title: 'What the cache saves: work',
@@ -101,7 +105,7 @@ function savings(calm: readonly CalmPair[]): readonly Markup[] {
         {
           name: 'hits',
           tone: 'low',
-          points: calm.map(({ prob, hitShare }) => [prob, hitShare === null ? null : percent(hitShare)]),
+          points: calm.map((pair) => [pair.prob, hitPercent(pair)]),
         },
       ],
     }),
@@ -111,14 +115,10 @@ function savings(calm: readonly CalmPair[]): readonly Markup[] {
       xLabel,
       xTicks,
       unit: 'ms',
-      yMax: Math.max(...medians),
+      yMax: Math.max(...[...cached, ...uncached].map(([, ms]) => ms).filter((ms) => typeof ms === 'number')),
       lines: [
-        { name: 'with', tone: 'low', points: calm.map(({ prob, withCache }) => [prob, withCache.latency.query.p50Ms]) },
-        {
-          name: 'none',
-          tone: 'high',
-          points: calm.map(({ prob, withoutCache }) => [prob, withoutCache.latency.query.p50Ms]),
-        },
+        { name: 'with', tone: 'low', points: cached },
+        { name: 'none', tone: 'high', points: uncached },
       ],
     }),
   ];
@@ -176,6 +176,7 @@ function cacheContents({ runs, sightings }: Evaluation['disturbed']): Markup {
     markup`<p>By default, the cache holds seven toys and evicts the least recently used one. A sale removes its toy from the cache before the sale is acknowledged, so no shopper sees stale stock. With fewer orders, the hit ratio is higher.</p>
 ${timeline({
   title: 'The content of the cache',
+  note: 'A bar of the hit ratio is as wide as it takes to collect enough queries.',
   seconds: secondsOf(runs),
   parts: courseParts(runs),
   rows: cacheRows(sightings, startOf(runs)),
@@ -232,7 +233,7 @@ function provenance({ machine, seed, again, clients, startedAtMs, tookMs, exitCo
     ['machine', `${machine.processor}, ${machine.cores} cores, ${Math.round(machine.memoryBytes / 2 ** 30)} GiB`],
     [
       'load before',
-      `${milliseconds(machine.loadBefore)} runnable processes${machine.loadBefore > machine.cores ? ', more than there are cores: all times are longer than on an idle machine' : ''}`,
+      `${milliseconds(machine.loadBefore)} runnable processes, CPU usage ${Math.round(machine.cpuShareBefore * 100)} %`,
     ],
     ['versions', `toy store ${machine.store}, Node.js ${machine.node}, ${machine.system}`],
     ['shoppers', `${clients}, on the same machine as the store`],
@@ -246,8 +247,8 @@ function provenance({ machine, seed, again, clients, startedAtMs, tookMs, exitCo
   );
 }
 
-function percent(share: number): number {
-  return Math.round(share * 1_000) / 10;
+function hitPercent({ hitShare, lookUps }: CalmPair): Figure {
+  return hitShare !== null && hasEnoughSamples(lookUps) ? Math.round(hitShare * 1_000) / 10 : tooFewSamples;
 }
 
 function seconds(ms: number): string {
