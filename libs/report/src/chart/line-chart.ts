@@ -30,6 +30,10 @@ const size = { width: 400, height: 230, left: 44, right: 34, top: 20, bottom: 38
 const nameHeight = 13;
 
 export function lineChart({ title, note, xLabel, xTicks, unit, yMax, lines }: LineChart): Markup {
+  const caption = markup`<figcaption>${title}${note === undefined ? undefined : markup`<small>${note}</small>`}</figcaption>`;
+  const values = lines.flatMap(({ points }) => points.map(([, value]) => value));
+  if (values.includes(tooFewSamples) && !values.some((value) => typeof value === 'number'))
+    return markup`<figure>${caption}<small class="soft">Not drawn: ${tooFewSamples}.</small></figure>\n`;
   const x = scaleLinear()
     .domain([Math.min(...xTicks), Math.max(...xTicks)])
     .range([size.left + 8, size.width - size.right - 8]);
@@ -49,7 +53,7 @@ export function lineChart({ title, note, xLabel, xTicks, unit, yMax, lines }: Li
           : markup`<circle class="${tone}" cx="${round(x(at))}" cy="${round(y(value))}" r="3"><title>${name} at ${at}: ${figure(value)} ${unit}</title></circle>`,
       )}`,
   );
-  return markup`<figure><figcaption>${title}${note === undefined ? undefined : markup`<small>${note}</small>`}</figcaption>
+  return markup`<figure>${caption}
 <svg viewBox="0 0 ${size.width} ${size.height}" role="img" aria-label="${title}: ${lines.map(({ name }) => name).join(', ')}, in ${unit}">
 <text x="${size.left - 8}" y="10" text-anchor="end">${unit}</text>
 ${y

@@ -37,7 +37,10 @@ const clientsMax = 100;
 
 export function defineEvaluate(command: Command): Command {
   return withRecordingOptions(command)
-    .option('--quick', 'run each measurement for one second: finishes within 90 s, with less precise figures')
+    .option(
+      '--quick',
+      'run each measurement for one second: finishes within 90 s on an idle machine, with less precise figures',
+    )
     .option('--clients <count>', 'number of concurrent shoppers', wholeNumberFrom(1, clientsMax), 5)
     .option('--seed <number>', 'repeat the requests and kills of this seed (default: a random seed)', seedUpTo(seedMax))
     .option('--html <file>', 'path of the HTML report', 'data/var/evaluation/report.html')

@@ -109,6 +109,7 @@ describe('an evaluation on a busy machine', () => {
 
     expect(html + text).not.toMatch(/777|33.3 %|<circle/);
     expect(html).toContain('no orders</dt><dd>too few samples<');
+    expect(html).toContain('Queries, with the cache</figcaption><small class="soft">Not drawn: too few samples.');
     expect(html).toContain('cache hit ratio, %: too few samples');
     expect(text).toMatch(/too few \/ too few\n.*too few samples/);
   });
