@@ -4,12 +4,16 @@ import {
   type LatencySummary,
   type RequirementResult,
   type RunReport,
+  sampleRule,
+  shownPercentile,
+  tooFewSamples,
   verdict,
 } from '@toystore/report';
 import { printable } from './printable.js';
 
 const problemsShownMax = 5;
 const failuresShownMax = 10;
+const tooFewMark = '*';
 
 /**
  * Formats the report as text: one table row per probability, followed by the problems, the failed requests, the
@@ -58,6 +62,7 @@ export function reportText(report: FleetReport): string {
   );
   return [
     ...alignColumns([head, ...rows]),
+    ...(rows.flat().includes(tooFewMark) ? [`${tooFewMark} Too few samples. ${sampleRule}`] : []),
     ...firstOf(problems, problemsShownMax),
     ...runs.flatMap(unresolvedLines),
     ...(failures.length > 0 ? ['', 'Failed requests, the earliest first:'] : []),
@@ -99,8 +104,10 @@ function requirementLines({ requirements, idempotencyKeys }: FleetReport): reado
   ];
 }
 
-function latencyCells({ count, p50Ms, p95Ms, p99Ms, maxMs }: LatencySummary): readonly string[] {
-  return [String(count), ...[p50Ms, p95Ms, p99Ms, maxMs].map((ms) => (ms === null ? '–' : ms.toFixed(1)))];
+function latencyCells(latency: LatencySummary): readonly string[] {
+  const figures = [...([50, 95, 99] as const).map((percentile) => shownPercentile(latency, percentile)), latency.maxMs];
+  const cells = figures.map((ms) => (ms === tooFewSamples ? tooFewMark : (ms?.toFixed(1) ?? '–')));
+  return [String(latency.count), ...cells];
 }
 
 function invalidResponseLines({ wrongAnswers }: RunReport): readonly string[] {

@@ -126,6 +126,15 @@ describe('reportText', () => {
     expect(reportText(report(run(session())))).toMatch(/All 4 orders match their records\. Seed 42\./);
   });
 
+  it('shows no percentile of a few requests', () => {
+    const queried = run(session());
+    const query = { ...queried.latency.query, count: 5, p50Ms: 1, p95Ms: 2, p99Ms: 2, maxMs: 2 };
+
+    expect(reportText(report({ ...queried, latency: { ...queried.latency, query } }))).toMatch(
+      / \* +\* +\* .*\n\* Too few samples\./,
+    );
+  });
+
   it('names each order that does not match', () => {
     const text = reportText(report(run(session({ mismatches: [lost] })), { out: '/tmp/o' }));
 
