@@ -12,6 +12,7 @@ import {
 import { type Command, InvalidArgumentError } from 'commander';
 import { unknownOutcome } from '../corrections/correct-toy.js';
 import { LabError } from '../lab-error.js';
+import { unlessInterrupted } from './interrupted-write.js';
 import type { ToysPorts } from './toys-command.js';
 
 type CorrectionOptions = Parameters<ToysPorts['send']>[0] & {
@@ -34,11 +35,7 @@ export function addToyCorrections(toys: Command, { command, send, print }: ToysP
   ): Promise<void> => {
     const correction = correctionOf(action, typedName, options);
     const sent = send(options, { kind: 'correct-toy', correction });
-    const report = await unlessInterrupted(sent, correction).catch((error: unknown) => {
-      // The lab may have ended after it had sent the correction.
-      const isInterrupted = error instanceof LabError && error.code === 'no-store' && !error.definite;
-      throw isInterrupted ? unknownOutcome(correction, 'the lab stopped responding') : error;
-    });
+    const report = await unlessInterrupted(sent, (why) => unknownOutcome(correction, why));
     print(options, report as ToyCorrectionReport, correctionLines);
   };
   command(toys, 'set <name>', 'set the stock of a toy, its price, or both')
@@ -51,15 +48,6 @@ export function addToyCorrections(toys: Command, { command, send, print }: ToysP
     .option('--key <key>', keyHelp, parseKey)
     .addHelpText('after', rollbackHelp)
     .action((name: string, options: CorrectionOptions) => correct('remove', name, options));
-}
-
-/** The store can still apply a correction after Ctrl-C, so the user needs its key to repeat the command safely. */
-function unlessInterrupted(sent: Promise<unknown>, correction: ToyCorrection): Promise<unknown> {
-  return new Promise((resolve, reject) => {
-    const interrupt = (): void => reject(unknownOutcome(correction, 'the command was interrupted'));
-    process.on('SIGINT', interrupt).on('SIGTERM', interrupt);
-    void sent.then(resolve, reject).finally(() => process.off('SIGINT', interrupt).off('SIGTERM', interrupt));
-  });
 }
 
 function correctionOf(

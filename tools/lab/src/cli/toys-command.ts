@@ -4,7 +4,8 @@ import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import type { LabCommand } from '../control/lab-command.js';
 import { LabError, messageOf } from '../lab-error.js';
 import { importLines } from '../toys/import-lines.js';
-import type { ToyExport } from '../toys/toy-list-transfer.js';
+import { type ToyExport, unknownImportOutcome } from '../toys/toy-list-transfer.js';
+import { unlessInterrupted } from './interrupted-write.js';
 import { addToyCorrections } from './toy-corrections.js';
 import { typedPath } from './typed-path.js';
 
@@ -40,9 +41,8 @@ export function addToysCommand(program: Command, { command, send, print }: ToysP
     const list = readList(typedPath(file)).toString('base64');
     const listOptions = listOptionsGiven();
     const kind = listOptions === undefined ? 'import-toys' : 'import-toys-with-options';
-    const report = await send(options, { kind, list, apply: dryRun !== true, encoding, listOptions }).catch(
-      explainEarlierLab,
-    );
+    const sent = send(options, { kind, list, apply: dryRun !== true, encoding, listOptions }).catch(explainEarlierLab);
+    const report = await (dryRun === true ? sent : unlessInterrupted(sent, unknownImportOutcome));
     print(options, report as ToyImportReport, importLines);
   });
   command(toys, 'export <file>', 'write the toys as a list that can be edited and imported again').action(

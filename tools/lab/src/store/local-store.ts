@@ -268,12 +268,12 @@ export class LocalStore {
    * Rejects with `invalid-command` if the list is invalid.
    */
   async importToys(toys: ToyImport): Promise<ToyImportReport> {
-    return importToys(this.peers.peer(await this.leadingCatalog()), toys);
+    return importToys(async () => this.peers.peer(await this.leadingCatalog()), toys);
   }
 
   /** Exports the toys as a list that `importToys` accepts. */
   async exportToys(): Promise<ToyExport> {
-    return exportToys(this.peers.peer(await this.leadingCatalog()));
+    return exportToys(async () => this.peers.peer(await this.leadingCatalog()));
   }
 
   /** Sets the stock or price of a toy, or removes it, once for each `key`. Retries through a catalog failover. */

@@ -71,7 +71,7 @@ export async function runOnMembers(
       case 'import-toys':
       case 'import-toys-with-options': {
         const { list, apply, encoding, listOptions } = command;
-        const report = await importToys(await store.leading('catalog'), {
+        const report = await importToys(() => store.leading('catalog'), {
           list: Buffer.from(list, 'base64'),
           apply,
           encoding,
@@ -80,7 +80,7 @@ export async function runOnMembers(
         return { ...report, currency: environment['CURRENCY'] };
       }
       case 'export-toys':
-        return await exportToys(await store.leading('catalog'));
+        return await exportToys(() => store.leading('catalog'));
       case 'correct-toy':
         return await correctToy(() => store.leading('catalog'), command.correction);
       default:

@@ -1,11 +1,14 @@
-import { type ToyImportReport, toyListReadingLines } from '@toystore/contracts';
+import { toyListReadingLines } from '@toystore/contracts';
 import { type Priced, priceText } from './price-text.js';
+import type { RetriedImportReport } from './toy-list-transfer.js';
 
 /** The maximum number of toys listed per kind of change. `--json` lists all of them. */
 const shownMax = 20;
 
 const unchecked =
   'The store runs an earlier release, which neither reports nor checks ignored columns and skipped rows.';
+const appliedEarlier =
+  'The catalog matches the list. An interrupted earlier attempt may have made the changes, which then count as unchanged.';
 
 const toys = (count: number): string => (count === 1 ? '1 toy' : `${count} toys`);
 
@@ -18,7 +21,8 @@ export function importLines({
   unlisted,
   currency,
   reading,
-}: Priced<ToyImportReport>): string {
+  mayBeAppliedEarlier,
+}: Priced<RetriedImportReport>): string {
   const price = (cents: number): string => priceText(cents, currency);
   const become = (count: number): string => (!applied ? 'would be' : count === 1 ? 'was' : 'were');
   return [
@@ -28,6 +32,7 @@ export function importLines({
     `${toys(repriced.length)} ${become(repriced.length)} repriced${repriced.length > 0 ? ':' : '.'}`,
     ...listed(repriced.map(({ name, fromCents, toCents }) => `${name}: ${price(fromCents)} → ${price(toCents)}`)),
     `Unchanged: ${toys(unchanged)} already at the listed price, ${toys(unlisted)} not in the list, and all existing stock.`,
+    ...(mayBeAppliedEarlier ? [appliedEarlier] : []),
     ...(applied ? [] : ['Nothing was changed. To apply the changes, omit --dry-run.']),
   ].join('\n');
 }

@@ -1,9 +1,6 @@
-import { isDefiniteFailure, type ToyImportReport, type ToyListOptions, type Unavailable } from '@toystore/contracts';
-import { LabError, messageOf } from '../lab-error.js';
-import type { ServicePeer } from '../observation/service-peers.js';
-
-/** An import waits for the disk, and for each cache until it responds or its lease expires. */
-const deadlineMs = 50_000;
+import type { ToyImportReport, ToyListOptions } from '@toystore/contracts';
+import { type FindCatalog, retryOnCatalog } from '../corrections/catalog-retry.js';
+import { LabError } from '../lab-error.js';
 
 export interface ToyImport {
   readonly list: Uint8Array;
@@ -20,24 +17,50 @@ export interface ToyExport {
   readonly list: string;
 }
 
-export async function importToys({ catalog }: ServicePeer, { list, ...how }: ToyImport): Promise<ToyImportReport> {
-  const answer = await catalog.importToys(list, { ...how, deadlineMs }).catch(noAnswer);
-  if (answer.kind === 'report') return answer.report;
-  throw answer.kind === 'refused' ? new LabError('invalid-command', answer.detail) : unavailable(answer);
+export interface RetriedImportReport extends ToyImportReport {
+  /** Set if an earlier attempt had an unknown outcome and the last one found nothing left to change. */
+  readonly mayBeAppliedEarlier?: true;
 }
 
-export async function exportToys({ catalog }: ServicePeer): Promise<ToyExport> {
-  const answer = await catalog.exportToys({ deadlineMs }).catch(noAnswer);
-  if (answer.kind === 'unavailable') throw unavailable(answer);
-  return { list: answer.list };
+/**
+ * Imports a list, and retries through a restart or failover of the catalog. A retry needs no idempotency key, because an
+ * import is atomic, sets absolute prices, and never changes the stock of a toy that exists.
+ */
+export function importToys(
+  findCatalog: FindCatalog<'importToys'>,
+  { list, ...how }: ToyImport,
+): Promise<RetriedImportReport> {
+  return retryOnCatalog<'importToys', RetriedImportReport>(findCatalog, {
+    name: 'import',
+    unknownOutcome: how.apply ? unknownImportOutcome : undefined,
+    send: async (catalog, { remainingMs, mayBeApplied }) => {
+      // An import waits for the disk, and for each cache until it responds or its lease expires.
+      const result = await catalog.importToys(list, { ...how, deadlineMs: remainingMs });
+      if (result.kind === 'refused') return { kind: 'rejected', error: new LabError('invalid-command', result.detail) };
+      // The catalog responds with 503 also if it stops between the commit and the invalidation of the caches.
+      if (result.kind === 'unavailable') return { kind: 'failed', why: result.detail, definite: false };
+      const { report } = result;
+      const isEmpty = report.added.length + report.repriced.length === 0;
+      return { kind: 'done', result: mayBeApplied && isEmpty ? { ...report, mayBeAppliedEarlier: true } : report };
+    },
+  });
 }
 
-function unavailable({ detail }: Unavailable): LabError {
-  return new LabError('no-answer', detail, { definite: false });
+export function exportToys(findCatalog: FindCatalog<'exportToys'>): Promise<ToyExport> {
+  return retryOnCatalog<'exportToys', ToyExport>(findCatalog, {
+    name: 'export',
+    send: async (catalog, { remainingMs }) => {
+      const result = await catalog.exportToys({ deadlineMs: remainingMs });
+      if (result.kind === 'unavailable') return { kind: 'failed', why: result.detail, definite: true };
+      return { kind: 'done', result: { list: result.list } };
+    },
+  });
 }
 
-function noAnswer(cause: unknown): never {
-  const definite = isDefiniteFailure(cause);
-  const effect = definite ? 'Nothing was changed.' : 'The command may have taken effect. It is safe to repeat it.';
-  throw new LabError('no-answer', `The catalog does not respond (${messageOf(cause)}). ${effect}`, { definite, cause });
+export function unknownImportOutcome(why: string): LabError {
+  return new LabError(
+    'no-answer',
+    `It is not known whether the import was applied (${why}). Repeat the command before you correct any of its toys: no stock is added twice.`,
+    { definite: false },
+  );
 }
