@@ -23,3 +23,8 @@ export function messageOf(list: string, options = ''): string {
   const file = parseToys(list, { options: optionsInSetting(options) });
   return file.kind === 'invalid' ? problemLines(file, '').join('\n') : '';
 }
+
+/** Returns the options that the message about a list suggests. */
+export function suggestionsFor(list: string, options = ''): readonly string[] {
+  return messageOf(list, options).match(/(?<=^ {6})--.*(?= {3}\()/gm) ?? [];
+}

@@ -41,6 +41,9 @@ export const headersOf = {
 
 export const kindHeader = /^(?:field type|(?:product |item )?type|item|typ|tipo|rodzaj|soort|タイプ)$/;
 export const optionHeader = /^(?:option ?\d value|option value \d|variant values|options)$/;
+/** These are suggested as options, and not read without one. */
+export const optionLikeHeader =
+  /^(?:varia|option|opci|opcj)\p{L}*$|colou?r|couleur|farbe|kleur|kolor|size|taille|talla|maat|色|サイズ/u;
 /** Square repeats the option values of a variant in this column. */
 export const variantNameHeader = /^variation name$/;
 /** These hold the option value on a variant's row, and the list of all values on its product's row. */
@@ -48,6 +51,13 @@ export const choiceHeader =
   /^(?:product option description ?\d|(?=.*(?:attribut|atribut|eigenschap|atrybut|属性))(?=.*(?:val|wert|waarde|wartos|値)).*)$/;
 /** A WooCommerce variation refers to its product by the value in one of these columns. */
 export const keyHeader = /^(?:id|identyfikator|sku|ugs|artikelnummer)$/;
+/** These columns identify a row or a product. */
+export const identifierHeader =
+  /(?<![a-z])(?:id|identyfikator|sku|ugs|handle|code|ref|reference|nr|number)(?![a-z])|nummer|コード|番号/;
+/** Such a column names the parent of a row, provided that its values identify other rows. */
+export const parentHeader =
+  /^(?!.*[ck]ategor).*(?:parent|variant of|master|eltern|vater|ubergeordnet|hauptartikel|padre|hoofd|nadrzedn|親)/;
+export const locationStockHeader = /^(?:current quantity .+|in stock \[.+\])$/;
 
 /** These columns say whether a product is for sale. */
 export const statusHeader =
@@ -117,4 +127,14 @@ export const discountHeader = anyOf(
   'discount(?!ed|.price) rabat remise reduction descuento sconto korting 割引(?!価格)',
   'off',
 );
+export const salePriceHeader = anyOf(
+  'promo special angebot aanbieding actie oferta discounted セール 特価',
+  'sale offer solde',
+);
+/** The price that a shop shows crossed out. */
+export const formerPriceHeader = anyOf(
+  'compar regular origin previous streich vergleich barre anterior 定価',
+  'list old was before',
+);
+export const negatedHeader = /(?<![a-z])(?:not?|non|nicht|niet|nie)(?![a-z])|(?<![a-z])(?:un|in|de[as]|nie)[a-z]{4}/;
 export const percentHeader = /%|percent|prozent|pourcent|porcent|procent|率/;

@@ -17,11 +17,9 @@ export function problemLines({ problems, reading }: InvalidList, howToPass: stri
       ...fresh.map(({ options, effect }) => `      ${options}   (${effect})`),
     ];
   });
-  const canIgnore = problems.some(({ wanted }) => wanted.includes('ignored'));
   return [
     ...lines,
-    ...(offered.size > 0 ? [howToPass] : []),
-    ...(canIgnore ? ['--ignore-others ignores all columns that are not used.'] : []),
+    ...(offered.size > 0 || problems.some(({ wanted }) => wanted.includes('COLUMN')) ? [howToPass] : []),
     ...(reading === undefined ? [] : toyListReadingLines(reading)),
   ];
 }

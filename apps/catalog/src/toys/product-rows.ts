@@ -1,4 +1,5 @@
 import { keyHeader } from './column-words.js';
+import { groupBy } from './group-by.js';
 import type { ListHeader } from './list-header.js';
 
 /** A row of the file that is not empty. */
@@ -8,15 +9,18 @@ export interface Row {
   readonly cells: readonly string[];
 }
 
-/** `parent` is sold through its variants, and `set` through other products. */
-export type RowKind = 'product' | 'parent' | 'variant' | 'set' | 'attachment';
+/**
+ * A `parent` is sold through its variants, and a `set` through other products. An `inferred-parent` is a parent that no
+ * type column declares.
+ */
+export type RowKind = 'product' | 'parent' | 'inferred-parent' | 'variant' | 'set' | 'attachment';
 
 /** A row with its place in the product that it belongs to. */
 export interface ProductRow {
   readonly row: Row;
   readonly kind: RowKind;
-  /** The row that describes the whole product, if that is another row. It may itself be the first variant. */
-  readonly head: Row | undefined;
+  /** The rows that describe the whole product, nearest first. One of them may itself be the first variant. */
+  readonly ancestors: readonly Row[];
 }
 
 /** The offsets of the columns that relate rows to each other, or -1. */
@@ -66,12 +70,17 @@ function parentsByKey(header: ListHeader, rows: readonly Row[], kind: number): R
 }
 
 /**
- * Links each row to its product: by the parent that it names, by a shared handle, or else by its position after the
- * product's row.
+ * Links each row to its product: by the parent that it names, by a shared handle or id, or else by its position after
+ * the product's row.
  */
 export function productRows(header: ListHeader, rows: readonly Row[], columns: RelatingColumns): readonly ProductRow[] {
   const parents = parentsByKey(header, rows, columns.kind);
   const byHandle = new Map<string, Row>();
+  const [key = -1] = header.matching(keyHeader);
+  const namedByKey = groupBy(
+    rows.filter(({ cells }) => cells[columns.name] && cells[key]),
+    ({ cells }) => cells[key],
+  );
   const withVariants = new Set<Row | undefined>();
   let previous: Row | undefined;
   const linked = rows.map((row): ProductRow => {
@@ -82,19 +91,19 @@ export function productRows(header: ListHeader, rows: readonly Row[], columns: R
     let head: Row | undefined;
     if (isVariant && columns.parent !== -1) head = parents.get(cell(columns.parent));
     else if (handle !== '') head = byHandle.get(handle);
-    else if (isVariant || cell(columns.name) === '') head = previous;
+    else if (cell(columns.name) === '') head = namedByKey.get(cell(key))?.[0] ?? previous;
+    else if (isVariant) head = previous;
     if (head === undefined && !isVariant) {
       previous = row;
       byHandle.set(handle, row);
     }
     if (isVariant) withVariants.add(head);
-    return { row, kind, head };
+    return { row, kind, ancestors: head === undefined ? [] : [head] };
   });
   return linked.map((each) => (withVariants.has(each.row) ? { ...each, kind: 'parent' } : each));
 }
 
 /** Returns a row's cell, or its product's cell if the row's own is empty. */
-export function inheritedCell({ row, head }: ProductRow, offset: number): string {
-  const own = row.cells[offset] ?? '';
-  return own === '' ? (head?.cells[offset] ?? '') : own;
+export function inheritedCell({ row, ancestors }: ProductRow, offset: number): string {
+  return row.cells[offset] || (ancestors.find(({ cells }) => cells[offset])?.cells[offset] ?? '');
 }

@@ -1,17 +1,24 @@
 import type { RowRemark } from '@toystore/contracts';
+import { identifierHeader, parentHeader } from './column-words.js';
 import { folded, matchesPattern } from './folded.js';
-import { inheritedCell, type ProductRow, productRows, type Row } from './product-rows.js';
-import { isForSale } from './status-words.js';
+import { withInferredParents } from './inferred-parents.js';
+import { inheritedCell, type ProductRow, productRows, type Row, type RowKind } from './product-rows.js';
+import { flagOf, isForSale, statusOf } from './status-words.js';
 import { cellOf, cellsOf, type Role, type ToyColumns } from './toy-columns.js';
 import { clipped, quoted } from './toys-problem.js';
 
 /** The rows that become toys, and the others with the reason. */
 export interface RowSelection {
+  readonly all: readonly ProductRow[];
   readonly sold: readonly ProductRow[];
   readonly skipped: readonly RowRemark[];
   /** The rows that only describe a product whose variants have rows of their own. */
-  readonly parents: ReadonlySet<Row>;
+  readonly parents: Parents;
+  /** The parents that are skipped for no other reason than that. */
+  readonly replaced: readonly ProductRow[];
 }
+
+type Parents = ReadonlyMap<Row, RowKind>;
 
 /** Selects the rows that are for sale, according to the status columns and to `--only` and `--skip`. */
 export function selectRows(rows: readonly Row[], columns: ToyColumns): RowSelection {
@@ -19,10 +26,11 @@ export function selectRows(rows: readonly Row[], columns: ToyColumns): RowSelect
   const relating = { name: first('name'), product: first('product'), kind: first('kind'), parent: first('parent') };
   // A row without a name is a variant only in a list that can tell variants apart.
   const hasVariants = (['product', 'kind', 'option', 'variant-name'] as const).some((role) => columns.roles.has(role));
-  const all: readonly ProductRow[] = hasVariants
+  const declared: readonly ProductRow[] = hasVariants
     ? productRows(columns.header, rows, relating)
-    : rows.map((row) => ({ row, kind: 'product', head: undefined }));
-  const parents = new Set(all.filter(({ kind }) => kind === 'parent').map(({ row }) => row));
+    : rows.map((row) => ({ row, kind: 'product', ancestors: [] }));
+  const all = withInferredParents(declared, columns);
+  const parents = new Map(all.filter(isParent).map(({ row, kind }) => [row, kind]));
   const hasDefaultView = rows.some((row) => cellOf(row, columns, 'store-view') === '');
   const sold: ProductRow[] = [];
   const skipped: RowRemark[] = [];
@@ -35,37 +43,61 @@ export function selectRows(rows: readonly Row[], columns: ToyColumns): RowSelect
     if (reason === undefined) sold.push(each);
     else skipped.push({ line: each.row.line, name: clipped(inheritedCell(each, relating.name)), reason });
   }
-  return { sold, skipped, parents };
+  const replaced = all.filter((each) => isParent(each) && whyNotForSale(each, columns, parents) === undefined);
+  return { all, sold, skipped, parents, replaced };
 }
 
-function whyNoToy({ row, kind, head }: ProductRow, columns: ToyColumns): string | undefined {
-  if (kind === 'parent') return 'its variants are imported instead';
+function isParent({ kind }: ProductRow): boolean {
+  return kind === 'parent' || kind === 'inferred-parent';
+}
+
+function whyNoToy(each: ProductRow, columns: ToyColumns): string | undefined {
+  const { row, kind, ancestors } = each;
+  if (isParent(each)) return 'its variants are imported instead';
   const hasStock = cellsOf(row, columns, 'quantity').some((cell) => /[1-9]/.test(cell));
   if (kind === 'set' && !hasStock)
     return `a product of the type ${quoted(cellOf(row, columns, 'kind'))} has no stock of its own`;
   if (kind === 'attachment' && !hasStock) return `it is a row of the type ${quoted(cellOf(row, columns, 'kind'))}`;
   const roles = ['quantity', 'price', 'option', 'variant-name'] as const;
   const isBlank = roles.every((role) => cellsOf(row, columns, role).every((cell) => cell === ''));
-  if (head !== undefined && kind !== 'variant' && isBlank) return 'it only adds an image or details to a product';
+  if (ancestors.length > 0 && kind !== 'variant' && isBlank) return 'it only adds an image or details to a product';
   return undefined;
 }
 
-/** Returns the cells that decide about a row: its own or inherited one, and that of a parent that is not itself sold. */
-export function decidingCells(each: ProductRow, offset: number, parents: ReadonlySet<Row>): readonly string[] {
-  const own = inheritedCell(each, offset);
-  const ofParent = each.head !== undefined && parents.has(each.head) ? (each.head.cells[offset] ?? '') : '';
-  return ofParent === '' || ofParent === own ? [own] : [own, ofParent];
+/**
+ * Returns the cells that decide about a row: its own or inherited one, and those of parents that are not themselves
+ * sold. An inferred parent passes on only a status, so that a filter on its name or id does not remove its variants.
+ */
+export function decidingCells(
+  each: ProductRow,
+  offset: number,
+  columns: ToyColumns,
+  parents: Parents,
+): readonly string[] {
+  if (each.ancestors.length === 0) return [each.row.cells[offset] ?? ''];
+  const has = (role: Role): boolean => columns.roles.get(role)?.includes(offset) === true;
+  if (has('kind') || parentHeader.test(columns.header.words[offset] ?? '')) return [inheritedCell(each, offset)];
+  const isStatus = (value: string): boolean =>
+    has('status') ||
+    (!has('quantity') &&
+      !identifierHeader.test(columns.header.words[offset] ?? '') &&
+      (flagOf(value) ?? statusOf(value)) !== undefined);
+  const ofParents = each.ancestors.flatMap((parent) => {
+    const cell = parent.cells[offset] ?? '';
+    const kind = parents.get(parent);
+    return cell !== '' && kind !== undefined && (kind === 'parent' || isStatus(folded(cell))) ? [cell] : [];
+  });
+  return [inheritedCell(each, offset), ...ofParents];
 }
 
-function whyNotForSale(each: ProductRow, columns: ToyColumns, parents: ReadonlySet<Row>): string | undefined {
+function whyNotForSale(each: ProductRow, columns: ToyColumns, parents: Parents): string | undefined {
   const { header, roles, only, skip } = columns;
   const reason = (offset: number, excludes: (value: string) => boolean): string | undefined => {
-    const cells = roles.get('kind')?.includes(offset)
-      ? [inheritedCell(each, offset)]
-      : decidingCells(each, offset, parents);
+    const cells = decidingCells(each, offset, columns, parents);
     const cell = cells.find((text) => excludes(folded(text)));
     if (cell === undefined) return undefined;
-    const owner = cell === (each.row.cells[offset] ?? '') ? '' : ` for its product on line ${each.head?.line}`;
+    const source = [each.row, ...each.ancestors].find(({ cells }) => (cells[offset] ?? '') === cell);
+    const owner = source === each.row ? '' : ` for its product on line ${source?.line}`;
     return `${header.quoted(offset)} is ${cell === '' ? 'empty' : quoted(cell)}${owner}`;
   };
   for (const offset of roles.get('status') ?? []) {

@@ -1,7 +1,16 @@
-import { choiceHeader, headersOf, kindHeader, optionHeader, statusHeader, variantNameHeader } from './column-words.js';
+import {
+  choiceHeader,
+  headersOf,
+  kindHeader,
+  optionHeader,
+  parentHeader,
+  statusHeader,
+  variantNameHeader,
+} from './column-words.js';
 import { folded } from './folded.js';
 import type { ListHeader } from './list-header.js';
 import type { AssignableRole, ListOptions } from './list-options.js';
+import { keyIndexes, referencesIn } from './parent-references.js';
 import { withoutCurrency } from './price-cell.js';
 import { kindOf, parentColumnIn, type Row } from './product-rows.js';
 import { flagOf } from './status-words.js';
@@ -89,6 +98,16 @@ export function assignColumns(header: ListHeader, rows: readonly Row[], options:
     detect('parent', parentColumnIn(header, rows, kind));
     detect('choice', header.matching(choiceHeader));
   }
+  const parents = header.matching(parentHeader).filter((offset) => !taken.has(offset) && !empty.has(offset));
+  if (!roles.has('parent') && parents.length > 0) {
+    const keys = keyIndexes(header, rows, roles.get('name')?.[0] ?? -1).filter(
+      ({ offset }) => !parents.includes(offset),
+    );
+    // A flag such as "Is parent" has the value 1, which is also an id.
+    const isReference = (offset: number): boolean =>
+      !/^(?:is|has) /.test(header.words[offset] ?? '') && referencesIn(rows, offset, keys).size > 0;
+    detect('parent', parents.filter(isReference).slice(0, 1));
+  }
   for (const role of ['product', 'currency', 'tracking', 'store-view'] as const) detectOne(role);
   // Shopify leaves its tracker column empty for a product whose stock is not tracked.
   const tracker = header.matching(/inventory tracker$/).filter((offset) => !taken.has(offset));
@@ -116,11 +135,10 @@ function assignedByOptions(header: ListHeader, options: ListOptions): Map<Role, 
     if (offsets.length > 1 && !['quantity', 'option', 'sale-price'].includes(role))
       throw new ToyListError({
         where: `${where} matches ${offsets.length} columns`,
-        wanted: 'one column',
-        choices: offsets.slice(0, 5).map((offset) => ({
-          options: header.option('column', offset, { role }),
-          effect: `use column ${offset + 1}`,
-        })),
+        wanted: `one column; name it by its number (${offsets
+          .slice(0, 5)
+          .map((offset) => `#${offset + 1}`)
+          .join(', ')})`,
       });
     roles.set(role, [...new Set([...(roles.get(role) ?? []), ...offsets])]);
   }

@@ -79,7 +79,7 @@ export class ToyFigures {
     if (other !== undefined)
       return wrong(each, 'price', regular, `in ${this.currency}, not ${quoted(other)}: the store has one currency`);
     // A variant with a price of its own does not inherit the sale price of its product.
-    const rows = cellOf(each.row, this.columns, 'price') === '' ? [each.row, each.head] : [each.row];
+    const rows = cellOf(each.row, this.columns, 'price') === '' ? [each.row, ...each.ancestors] : [each.row];
     const isOnSale = flagOf(folded(this.inherited(each, 'on-sale'))) !== false;
     const sale = rows.flatMap((row) => cellsOf(row, this.columns, 'sale-price')).find((cell) => !isZero(cell));
     const base =

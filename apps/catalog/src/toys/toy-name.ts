@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { decodeHTMLStrict } from 'entities';
 import { fromSpreadsheetText, productNameLengthMax } from '@toystore/contracts';
-import type { ProductRow } from './product-rows.js';
-import { cellOf, cellsOf, type ToyColumns } from './toy-columns.js';
+import { inheritedCell, type ProductRow } from './product-rows.js';
+import { cellsOf, type ToyColumns } from './toy-columns.js';
 
 /** A toy's name in two parts, so that shortening keeps what tells variants apart. */
 export interface ToyName {
@@ -16,11 +16,12 @@ const noOption = /^(?:default title|regular)?$/i;
 const graphemes = new Intl.Segmenter('en', { granularity: 'grapheme' });
 
 /** Builds the name of a row's toy. A variant's name ends with the options that its product's name does not mention. */
-export function toyNameOf({ row, head, kind }: ProductRow, columns: ToyColumns): ToyName {
+export function toyNameOf(each: ProductRow, columns: ToyColumns): ToyName {
+  const { row, kind } = each;
   // The store's own lists are never decoded, because a toy may be called "&amp;".
   const text = (cell: string): string =>
     (columns.isPlain ? cell : decodeHTMLStrict(cell).trim()).replace(/[\u00a0\u2007\u202f]/g, ' ').normalize('NFC');
-  const product = text(fromSpreadsheetText(cellOf(row, columns, 'name') || cellOf(head, columns, 'name')));
+  const product = text(fromSpreadsheetText(inheritedCell(each, columns.roles.get('name')?.[0] ?? -1)));
   const optionsIn = (cells: readonly string[]): readonly string[] =>
     cells.flatMap(optionValues).flatMap((cell) => (noOption.test(cell) ? [] : [text(cell)]));
   const variant = optionsIn(cellsOf(row, columns, 'variant-name'));

@@ -1,4 +1,6 @@
 import { parseProductName, productNameLengthMax, productNameRule, type RowRemark } from '@toystore/contracts';
+import { identifierHeader, optionLikeHeader } from './column-words.js';
+import { groupBy } from './group-by.js';
 import type { ListOptions } from './list-options.js';
 import type { ProductRow } from './product-rows.js';
 import { isTotalRow } from './total-row.js';
@@ -22,11 +24,10 @@ export interface ToyRows {
   readonly adjusted: RowRemark[];
 }
 
-const longNames: readonly Choice[] = [
-  { options: '--long-names shorten', effect: `shorten names to ${productNameLengthMax} characters` },
-  { options: '--long-names skip', effect: 'skip the rows with longer names' },
-];
-const skipInvalid: Choice = { options: '--skip-invalid', effect: 'skip the rows that cannot be read' };
+const shorten: Choice = {
+  options: '--long-names shorten',
+  effect: `shorten names to ${productNameLengthMax} characters`,
+};
 
 /** Turns the rows that are for sale into toys, and collects the problems of all rows. */
 export function readToyRows(
@@ -38,7 +39,7 @@ export function readToyRows(
   const fullNames = parts.map(({ product, suffix }) => product + suffix);
   const names = options.longNames === 'shorten' ? shortenedNames(parts) : fullNames;
   const lineOfName = new Map<string, number>();
-  const distinguishing = distinguishingChoices(columns);
+  const distinguishing = distinguishingChoices(rows, fullNames, columns);
 
   for (const [offset, each] of rows.entries()) {
     const { line } = each.row;
@@ -69,8 +70,10 @@ export function readToyRows(
     } else {
       const where = `line ${line}: name ${quoted(columns.isPlain ? cells.name : text)}`;
       const earlier = name === undefined ? undefined : lineOfName.get(name);
-      if (name === undefined)
-        problems.push({ where, wanted: productNameRule, choices: isTooLong(text) ? longNames : [] });
+      if (name === undefined) {
+        const choices = text === '' ? distinguishing : isTooLong(text) ? [shorten] : [];
+        problems.push({ where, wanted: productNameRule, choices });
+      }
       if (earlier !== undefined)
         problems.push({ where, wanted: `different from that of line ${earlier}`, choices: distinguishing });
       problems.push(...[quantity.problem, price.problem].filter((problem) => problem !== undefined));
@@ -82,12 +85,12 @@ export function readToyRows(
       continue;
     }
     if (name !== undefined && !lineOfName.has(name)) lineOfName.set(name, line);
-    result.problems.push(...problems.map((one) => ({ ...one, choices: [...(one.choices ?? []), skipInvalid] })));
+    result.problems.push(...problems);
     if (problem !== undefined || name === undefined || quantity.value === undefined || price.value === undefined)
       continue;
     result.toys.push({ name, quantity: quantity.value, priceCents: price.value });
     if (text !== fullNames[offset]) result.adjusted.push(remark('its name is shortened'));
-    if (each.kind === 'variant' && each.head === undefined)
+    if (each.kind === 'variant' && each.ancestors.length === 0)
       result.adjusted.push(
         remark('its product is not in the list, so it is sold whatever the status of that product is'),
       );
@@ -96,18 +99,29 @@ export function readToyRows(
   return result;
 }
 
-/** Offers the columns that are likely to tell rows with the same name apart. */
-function distinguishingChoices({ header, roles }: ToyColumns): readonly Choice[] {
-  const used = [...roles.values()].flat();
-  return [
-    /varia|option|opci|opcj|colou?r|couleur|farbe|kleur|kolor|size|taille|talla|maat|色|サイズ/,
-    /sku|ugs|refer|^id$/,
-  ]
-    .flatMap((pattern) => header.matching(pattern))
-    .filter((offset) => !used.includes(offset))
+/** Suggests the columns, such as the colour, in which rows with the same name or without a name differ. */
+function distinguishingChoices(
+  rows: readonly ProductRow[],
+  names: readonly string[],
+  { header, roles }: ToyColumns,
+): readonly Choice[] {
+  const excluded = [...[...roles.values()].flat(), ...header.matching(identifierHeader)];
+  const groups = [...groupBy(rows.entries(), ([index]) => names[index])];
+  const differs = (offset: number): boolean =>
+    groups.some(([name, group]) => {
+      const cells = group.map(([, { row }]) => row.cells[offset] ?? '');
+      return cells.some((cell) => cell !== (name === '' ? '' : cells[0]));
+    });
+  const offsets = header
+    .matching(optionLikeHeader)
+    .filter((offset) => !excluded.includes(offset))
     .slice(0, 4)
-    .map((offset) => ({
-      options: header.option('column', offset, { role: 'option' }),
-      effect: `append the value of ${header.quoted(offset)} to each name`,
-    }));
+    .filter(differs);
+  if (offsets.length === 0) return [];
+  return [
+    {
+      options: offsets.map((offset) => header.option('column', offset, { role: 'option' })).join(' '),
+      effect: `append ${offsets.map((offset) => header.quoted(offset)).join(' and ')} to each name`,
+    },
+  ];
 }

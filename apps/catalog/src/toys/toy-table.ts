@@ -1,9 +1,12 @@
 import { CsvError, parse } from 'csv-parse/sync';
 import { toyListColumnsMax } from '@toystore/contracts';
-import { suggests } from './column-words.js';
+import { formerPriceHeader, identifierHeader, suggests } from './column-words.js';
+import { folded } from './folded.js';
 import { ListHeader } from './list-header.js';
 import type { ListOptions } from './list-options.js';
+import { readPriceCell } from './price-cell.js';
 import type { Row } from './product-rows.js';
+import { flagOf } from './status-words.js';
 import { requiredColumns, type RequiredRole, requiredRoles } from './toy-columns.js';
 import { type Choice, quoted, samples, ToyListError, type ToyProblem } from './toys-problem.js';
 
@@ -12,7 +15,7 @@ const separators = [',', ';', '\t'] as const;
 const separatorLine = /^"?sep=(.)"?[,;\t]*(?:\n|$)/i;
 /** The maximum number of rows above the header, such as a title or the date of the export. */
 const rowsAboveMax = 20;
-/** The maximum number of columns that are suggested for a role without a known header. */
+/** The maximum number of columns that are listed for a role without a known header. */
 const candidatesMax = 8;
 
 export interface ToyTable {
@@ -88,11 +91,10 @@ function rejectRepeatedColumn(header: ListHeader, line: number, options: ListOpt
     if (same.length > 1)
       throw new ToyListError({
         where: `line ${line}: the column ${role} is there twice`,
-        wanted: 'chosen by its number',
-        choices: same.slice(0, candidatesMax).map((offset) => ({
-          options: header.option('column', offset, { role }),
-          effect: `use column ${offset + 1}`,
-        })),
+        wanted: `chosen with --column "${role}=COLUMN", where COLUMN is ${same
+          .slice(0, candidatesMax)
+          .map((offset) => `#${offset + 1}`)
+          .join(' or ')}`,
       });
   }
 }
@@ -151,27 +153,38 @@ function noHeader(text: string, candidates: readonly Candidate[], options: ListO
   });
 }
 
-/** Offers the columns whose values fit the role, those with a fitting header first. */
+/** Lists the columns whose values fit the role, and suggests one only if it has no competitor. */
 function missingColumn({ header, line, below }: Candidate, role: RequiredRole, options: ListOptions): ToyProblem {
   const taken = requiredRoles.flatMap((each) => requiredColumns(header, each, options));
-  const fits = (cell: string): boolean => (role === 'name' ? /\p{L}{2}/u : /^\D{0,4}\d[\d\s.,']*\D{0,4}$/).test(cell);
+  const fits = (cell: string): boolean =>
+    role === 'name'
+      ? /\p{L}{2}/u.test(cell) && readPriceCell(cell)?.currency === undefined && flagOf(folded(cell)) === undefined
+      : /^\D{0,4}\d[\d\s.,']*\D{0,4}$/.test(cell);
   const hint = role === 'name' ? /name|title|nom|naam|nazwa|名|item|artic|artik|produ|descr|design/ : suggests[role];
-  const rank = (word: string): number =>
-    (hint.test(word) ? 0 : 2) + (suggests.setting.test(word) || suggests.descriptive.test(word) ? 1 : 0);
-  const choices: Choice[] = header.words
+  const isOther = (word: string): boolean =>
+    [suggests.setting, formerPriceHeader, identifierHeader].some((pattern) => pattern.test(word)) ||
+    (!hint.test(word) && suggests.descriptive.test(word));
+  const fitting = header.words
     .map((word, offset) => {
       const values = [...new Set(below.map(({ cells }) => cells[offset] ?? ''))].filter((cell) => cell !== '');
-      return { offset, rank: rank(word), values };
+      return { offset, word, values };
     })
-    .filter(({ offset, values }) => !taken.includes(offset) && values.some((cell) => fits(cell.slice(0, 80))))
-    .sort((a, b) => a.rank - b.rank)
-    .slice(0, candidatesMax)
-    .map(({ offset, values }) => ({ options: header.option('column', offset, { role }), effect: samples(values) }));
-  if (role === 'quantity') choices.push({ options: '--default-quantity 10', effect: 'give every toy a stock of 10' });
+    .filter(({ offset, values }) => !taken.includes(offset) && values.some((cell) => fits(cell.slice(0, 80))));
+  const plausible = fitting.filter(({ word }) => !isOther(word));
+  const hinted = plausible.filter(({ word }) => hint.test(word));
+  const [sole, competitor] = hinted.length > 0 || role !== 'name' ? hinted : plausible;
+  const choices: Choice[] = [];
+  if (sole !== undefined && competitor === undefined)
+    choices.push({ options: header.option('column', sole.offset, { role }), effect: samples(sole.values) });
+  if (role === 'quantity' && plausible.length === 0)
+    choices.push({ options: '--default-quantity 10', effect: 'give every toy a stock of 10' });
+  const listed = [...new Set([...hinted, ...plausible, ...fitting])]
+    .slice(0, choices.length > 0 ? 0 : candidatesMax)
+    .map(({ offset, values }) => `${header.quoted(offset)} (${samples(values)})`);
   const given = options.columns.find((each) => each.role === role);
   return {
     where: `line ${line}: no column ${given === undefined ? `with the ${role}` : quoted(given.column)} among ${quoted(header.cells.join(', '))}`,
-    wanted: `named with --column "${role}=COLUMN"`,
+    wanted: `named with --column "${role}=COLUMN"${listed.length > 0 ? `; the candidates are ${listed.join(', ')}` : ''}`,
     choices,
   };
 }

@@ -1,4 +1,5 @@
 import { productsMax, type ToyListOptions, type ToyListReading } from '@toystore/contracts';
+import { parentsWithOwnStock, suspectedParents } from './doubtful-parents.js';
 import { type ListOptions, readListOptions } from './list-options.js';
 import { listReading } from './list-reading.js';
 import { decodeList } from './list-text.js';
@@ -62,7 +63,11 @@ function readToys(text: string, options: ListOptions): ToysFile {
     reason: 'it is above the header',
   }));
   const skipped = [...titles, ...selection.skipped];
-  const undecided = options.ignoreOthers ? [] : undecidedColumns(columns, selection);
+  const suspected = options.ignoreOthers ? [] : suspectedParents(columns, selection);
+  const undecided = [
+    ...parentsWithOwnStock(columns, selection),
+    ...(options.ignoreOthers || suspected.length > 0 ? suspected : undecidedColumns(columns, selection)),
+  ];
   if (undecided.length > 0)
     return { kind: 'invalid', problems: shortened(undecided), reading: listReading(columns, { skipped }) };
 
@@ -72,11 +77,7 @@ function readToys(text: string, options: ListOptions): ToysFile {
   const reading = listReading(columns, findings);
   if (problems.length > 0) return { kind: 'invalid', problems: shortened(problems), reading };
   if (toys.length > 0) return { kind: 'valid', toys, reading };
-  const statuses = columns.roles.get('status') ?? [];
-  const choices = statuses
-    .slice(0, problemsMax)
-    .map((offset) => ({ options: header.option('ignore', offset), effect: 'ignore this status' }));
-  const problem = { where: 'every row is skipped', wanted: 'a list with at least one toy for sale', choices };
+  const problem = { where: 'every row is skipped', wanted: 'a list with at least one toy for sale' };
   return { kind: 'invalid', problems: [problem], reading };
 }
 

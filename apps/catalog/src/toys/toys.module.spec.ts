@@ -35,11 +35,11 @@ const savedReport = async (): Promise<unknown> => JSON.parse(await readFile(join
 
 describe('a list with an undecided column', () => {
   it('stops the first start until TOYS_CSV_OPTIONS decides, and saves both reports', async () => {
-    await expect(start({})).rejects.toThrow(/--ignore "Depot stock"[^]*TOYS_CSV_OPTIONS/);
+    await expect(start({})).rejects.toThrow(/"Depot stock" .* second stock[^]*TOYS_CSV_OPTIONS/);
     const stopped = await savedReport();
     const app = await start(bothStocks);
 
-    expect(stopped).toEqual({ usable: false, text: expect.stringContaining('--ignore "Depot stock"') });
+    expect(stopped).toEqual({ usable: false, text: expect.stringContaining('the column "Depot stock"') });
     expect(await savedReport()).toEqual({ usable: true, text: expect.stringContaining('Columns ignored: "SKU".') });
     expect(await app.quantityOf('Top')).toBe(7);
   });
@@ -64,7 +64,10 @@ describe('a list with an undecided column', () => {
       payload: Buffer.from(drums),
     });
 
-    expect(stopped).toMatchObject({ status: 400, body: { detail: expect.stringContaining('--ignore "Depot stock"') } });
+    expect(stopped).toMatchObject({
+      status: 400,
+      body: { detail: expect.stringContaining('the column "Depot stock"') },
+    });
     expect(imported.json()).toMatchObject({ added: [{ name: 'Drum', quantity: 7 }], reading: { currency: 'EUR' } });
   });
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { messageOf, toysOf } from '../testing/read-list.js';
+import { messageOf, suggestionsFor, toysOf } from '../testing/read-list.js';
 
 const listWith = (header: string, values: string): string => {
   const [first, second] = values.split('|');
@@ -32,7 +32,7 @@ describe('a column that the import does not use', () => {
 
     expect(message).toContain(`looks like ${likeness}`);
     expect(message).toContain(`"${values.split('|')[0]}"`);
-    for (const options of [/--ignore ".*"/.exec(message)?.[0], '--ignore-others'])
+    for (const options of ['--ignore #4', '--ignore-others'])
       expect(toysOf(list, options)).toEqual(['Top 3 200', 'Drum 1 500']);
   });
 
@@ -57,6 +57,29 @@ describe('a column that the import does not use', () => {
     expect(messageOf(listWith(header, values))).toBe('');
   });
 
+  it.each([
+    ['Compare to price', '3|6', ['--ignore "Compare to price"']],
+    ['List price', '2|6', ['--ignore "List price"']],
+    ['Sale price', '1|', ['--column "sale-price=Sale price"']],
+    ['Discount', '10%|', ['--column "discount=Discount"']],
+    ['Statut', 'actif|brouillon', ['--only "Statut=actif"']],
+    ['List price', '1|6', []],
+    ['Sale price', '3|4', []],
+    ['Purchase price', '1|2', []],
+    ['Price with tax', '2.40|6', []],
+    ['Discount', '1|2', []],
+    ['Reserved quantity', '2|1', []],
+    ['Not for sale', 'no|yes', []],
+    ['Fragile', 'no|yes', []],
+    ['Status', 'active|seasonal', []],
+    ['Status', 'draft|draft', []],
+  ])('gets a suggestion only if its header "%s" and its values %s agree', (header, values, suggestions) => {
+    const list = listWith(header, values);
+
+    expect(messageOf(list)).toMatch(/lines? \d/);
+    expect(suggestionsFor(list)).toEqual(suggestions);
+  });
+
   it('does not stop the import if it affects only rows that are skipped', () => {
     expect(toysOf('Name,Stock,Price,Sale price,Published\nTop,3,2,,1\nDrum,1,5,4,0\n')).toEqual(['Top 3 200']);
   });
@@ -64,14 +87,14 @@ describe('a column that the import does not use', () => {
   it('asks about an unknown value in a status column, and still skips the known ones', () => {
     const list = 'name,quantity,price,status\nTop,3,2,active\nDrum,1,5,seasonal\nFlute,1,5,draft\n';
 
-    expect(messageOf(list)).toMatch(/unknown meaning \("seasonal"\).*\n +--skip "status=seasonal"/);
+    expect(messageOf(list)).toMatch(/unknown meaning \("seasonal"\) on line 3: .*--skip "COLUMN=VALUE"/);
     expect(toysOf(list, '--skip status=seasonal')).toEqual(['Top 3 200']);
     expect(toysOf(list, '--only status=active --only status=seasonal')).toEqual(['Top 3 200', 'Drum 1 500']);
   });
 
   it.each([
     ['Visible (1 = yes)', '1|0', '--only "Visible (1 = yes)=1"'],
-    ['Status `id` $HOME', 'ok $1|no', '--only "#4=ok *1"'],
+    ['Status `id` $HOME', 'yes|no', '--only "#4=yes"'],
     ["Statut de l'article", 'actif|brouillon', '--only "#4=actif"'],
   ])('suggests an option for "%s" that is safe in a shell and works', (header, values, option) => {
     expect(messageOf(listWith(header, values))).toContain(option);

@@ -1,19 +1,14 @@
+import { type Column, priceChoice, statusChoice, stockChoice } from './column-choices.js';
 import { discountHeader, legend, suggests, withoutTax, withTax } from './column-words.js';
 import { readNumber } from './decimal-number.js';
 import { folded } from './folded.js';
+import { linesOf } from './inferred-parents.js';
 import { readPriceCell } from './price-cell.js';
-import { inheritedCell } from './product-rows.js';
+import { inheritedCell, type ProductRow } from './product-rows.js';
 import { decidingCells, type RowSelection } from './rows-for-sale.js';
 import { flagOf, isForSale, statusOf } from './status-words.js';
 import type { Role, ToyColumns } from './toy-columns.js';
-import { type Choice, quoted, samples, type ToyProblem } from './toys-problem.js';
-
-/** A column with the distinct values that it has in the rows that would be sold. */
-interface Column {
-  readonly offset: number;
-  readonly word: string;
-  readonly cells: readonly string[];
-}
+import { samples, type ToyProblem } from './toys-problem.js';
 
 type Likeness = 'status' | 'price' | 'quantity';
 
@@ -42,20 +37,22 @@ export function undecidedColumns(columns: ToyColumns, { sold, parents }: RowSele
     const isStatus = roles.get('status')?.includes(offset) === true;
     if (used.has(offset) && !isStatus) return [];
     const cells = new Set<string>();
-    for (const each of sold) {
-      if (each.head === undefined) cells.add(each.row.cells[offset] ?? '');
-      else for (const cell of decidingCells(each, offset, parents)) cells.add(cell);
-    }
+    for (const each of sold) for (const cell of decidingCells(each, offset, columns, parents)) cells.add(cell);
     const column = { offset, word, cells: [...cells] };
     if (isStatus) {
       const unknown = column.cells.filter((cell) => isForSale(folded(cell), word) === undefined);
-      const first = sold.find((each) => decidingCells(each, offset, parents).some((cell) => cell === unknown[0]));
-      return first === undefined ? [] : [unknownStatus(column, { unknown, line: first.row.line }, columns)];
+      if (unknown.length === 0) return [];
+      const values = new Set(unknown);
+      const rows = sold.filter((each) =>
+        decidingCells(each, offset, columns, parents).some((cell) => values.has(cell)),
+      );
+      const where = `the status column ${header.quoted(offset)} has values of unknown meaning (${samples(unknown)}) on ${linesOf(rows.map(({ row }) => row))}`;
+      return [{ where, wanted: decisions.status }];
     }
     const likeness = likenessOf(column, columns);
     // Two locations can have the same stock, so only a repeated price is harmless.
     if (likeness === undefined || (likeness === 'price' && !changesPrice(word) && repeats(offset, 'price'))) return [];
-    return [undecided(column, likeness, columns)];
+    return [undecided(column, likeness, columns, sold)];
   });
 }
 
@@ -125,89 +122,33 @@ function isAmount(cell: string): boolean {
   return amount !== undefined && readNumber(amount).kind !== 'none';
 }
 
-const decided = 'used or ignored explicitly';
+const ignored = 'or ignored with --ignore "COLUMN"';
+const decisions: Readonly<Record<Likeness, string>> = {
+  status: `used with --only "COLUMN=VALUE" or --skip "COLUMN=VALUE", ${ignored}`,
+  price: `used with --column "ROLE=COLUMN" as price, sale-price or discount if customers pay it, ${ignored}`,
+  quantity: `used with --column "quantity=COLUMN", once for each column to add up, ${ignored}`,
+};
 const likenessNames: Readonly<Record<Likeness, string>> = {
   status: 'a status or a visibility flag',
   price: 'a second price',
   quantity: 'a second stock count',
 };
 
-function undecided(column: Column, likeness: Likeness, columns: ToyColumns): ToyProblem {
+function undecided(column: Column, likeness: Likeness, columns: ToyColumns, sold: readonly ProductRow[]): ToyProblem {
   const { header } = columns;
   const { offset, cells, word } = column;
   const isUnnamed = likeness === 'quantity' && !suggests.quantity.test(word);
-  const choices = {
-    status: () => statusChoices(column, columns),
-    price: () => priceChoices(column, columns),
-    quantity: () => [...stockChoices(column, columns), ...(isUnnamed ? priceChoices(column, columns) : [])],
-  }[likeness]();
+  const choice = { status: statusChoice, price: priceChoice, quantity: stockChoice }[likeness](column, columns, sold);
   const shown =
     likeness === 'status'
       ? [...new Set([...cells.filter(isExcludingWord), ...cells])]
       : cells.filter((cell) => !nothing.test(cell));
+  const rows = sold.filter((each) => inheritedCell(each, offset) !== '').map(({ row }) => row);
+  const lines = rows.length === 0 ? '' : ` on ${linesOf(rows)}`;
   return {
-    where: `the column ${header.quoted(offset)} (${samples(shown)}) looks like ${likenessNames[likeness]}${isUnnamed ? ' or price' : ''}`,
-    wanted: decided,
-    choices: [...choices, { options: header.option('ignore', offset), effect: 'ignore the column' }],
-  };
-}
-
-function statusChoices({ offset, word, cells }: Column, { header }: ToyColumns): readonly Choice[] {
-  const rank = (cell: string): number => ({ true: 0, undefined: 1, false: 2 })[`${isForSale(folded(cell), word)}`];
-  const ranked = cells.toSorted((a, b) => rank(a) - rank(b));
-  const choice = (name: 'only' | 'skip', value: string): Choice => ({
-    options: header.option(name, offset, { value }),
-    effect: `${name === 'only' ? 'sell only' : 'skip'} the rows in which it is ${value === '' ? 'empty' : quoted(value)}`,
-  });
-  const worst = ranked.at(-1) ?? '';
-  if (cells.length === 1) return [choice('skip', worst)];
-  if (cells.length > statusValuesMax) return [choice('skip', cells.find(isExcludingWord) ?? worst)];
-  const only = ranked.slice(0, 4).map((value) => choice('only', value));
-  return cells.length === 2 ? only : [...only, choice('skip', worst)];
-}
-
-function priceChoices({ offset, word }: Column, { header, empty, roles }: ToyColumns): readonly Choice[] {
-  const as = (role: Role, effect: string): Choice => ({ options: header.option('column', offset, { role }), effect });
-  if (word.includes('surcharge')) return [as('surcharge', 'add it to the price')];
-  if (empty.has(roles.get('price')?.[0] ?? -1)) return [as('price', 'charge this price')];
-  return [
-    ...(discountHeader.test(word) ? [as('discount', 'subtract it from the price')] : []),
-    as('sale-price', 'charge this price in the rows that have one'),
-    as('price', 'charge this price in every row'),
-  ];
-}
-
-function stockChoices({ offset }: Column, { header, roles }: ToyColumns): readonly Choice[] {
-  const option = (each: number): string => header.option('column', each, { role: 'quantity' });
-  const current = roles.get('quantity') ?? [];
-  return [
-    ...(current.length === 0
-      ? []
-      : [{ options: [...current, offset].map(option).join(' '), effect: 'add up the columns' }]),
-    { options: option(offset), effect: 'count this column instead' },
-  ];
-}
-
-function unknownStatus(
-  { offset, cells }: Column,
-  { unknown, line }: { readonly unknown: readonly string[]; readonly line: number },
-  { header }: ToyColumns,
-): ToyProblem {
-  const options = (name: string, values: readonly string[]): string =>
-    values
-      .slice(0, statusValuesMax)
-      .map((value) => header.option(name, offset, { value }))
-      .join(' ');
-  return {
-    where: `the status column ${header.quoted(offset)} has values of unknown meaning (${samples(unknown)}), first on line ${line}`,
-    wanted: decided,
-    choices: [
-      { options: options('skip', unknown), effect: 'skip the rows with these values' },
-      {
-        options: options('only', cells),
-        effect: 'sell the rows with these values; remove those that are not for sale',
-      },
-      { options: header.option('ignore', offset), effect: 'ignore the column, whatever status it shows' },
-    ],
+    where: `the column ${header.quoted(offset)} (${samples(shown)}${lines}) looks like ${likenessNames[likeness]}${isUnnamed ? ' or price' : ''}`,
+    ...(choice === undefined
+      ? { wanted: decisions[likeness] }
+      : { wanted: 'used or ignored explicitly', choices: [choice] }),
   };
 }

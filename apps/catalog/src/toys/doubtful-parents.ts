@@ -1,0 +1,118 @@
+import { identifierHeader } from './column-words.js';
+import { addToGroup, groupBy } from './group-by.js';
+import { describingOptions, linesOf, stockOf } from './inferred-parents.js';
+import { keyIn, keyIndexes, referencesIn } from './parent-references.js';
+import { inheritedCell, type ProductRow, type Row } from './product-rows.js';
+import type { RowSelection } from './rows-for-sale.js';
+import { cellOf, type ToyColumns } from './toy-columns.js';
+import { toyNameOf } from './toy-name.js';
+import { quoted, type ToyProblem } from './toys-problem.js';
+
+/** Only this many characters of a name or an identifier are searched for the name of a parent. */
+const prefixLengthMax = 100;
+
+/** Returns a problem for each inferred parent whose stock is not that of its variants, because it may be a toy too. */
+export function parentsWithOwnStock(columns: ToyColumns, { all, sold, replaced }: RowSelection): readonly ToyProblem[] {
+  const variantsOf = new Map<Row, Row[]>();
+  for (const { row, ancestors } of all.filter(({ kind }) => kind !== 'parent' && kind !== 'inferred-parent'))
+    for (const parent of ancestors) addToGroup(variantsOf, parent, row);
+  const withSoldVariants = new Set(sold.flatMap(({ ancestors }) => ancestors));
+  return replaced.flatMap(({ row, kind }) => {
+    const variants = variantsOf.get(row) ?? [];
+    const [stock, total] = [stockOf(row, columns), totalOf(variants, columns)];
+    if (kind !== 'inferred-parent' || !withSoldVariants.has(row) || !stock || stock === total) return [];
+    return {
+      where: `${describe(row, columns)} has a stock of ${stock}, but its variants on ${linesOf(variants)} have ${total}`,
+      wanted: 'a parent with their total or no stock, or else be listed as one more variant',
+    };
+  });
+}
+
+/** Returns a problem for each sign of a parent that is too weak to act on, and too strong to sell the rows. */
+export function suspectedParents(columns: ToyColumns, selection: RowSelection): readonly ToyProblem[] {
+  const references = unusedReferences(columns, selection);
+  return references.length > 0 ? references : totalsOfSimilarRows(columns, selection.sold);
+}
+
+/** Finds the unused columns whose values all identify rows that have no stock of their own or are not for sale. */
+function unusedReferences(columns: ToyColumns, { all, sold }: RowSelection): readonly ToyProblem[] {
+  const { header, roles, dismissed, empty } = columns;
+  if (roles.has('parent')) return [];
+  const rows = all.map(({ row }) => row);
+  const isSold = new Set(sold.map(({ row }) => row));
+  const keys = keyIndexes(header, rows, roles.get('name')?.[0] ?? -1);
+  const decided = new Set([...[...roles.values()].flat(), ...dismissed, ...empty]);
+  return [...header.cells.keys()].flatMap((offset) => {
+    const resolves = (key: string): boolean =>
+      key === '' || keys.some((index) => index.offset !== offset && index.rows.has(key));
+    if (decided.has(offset) || !rows.every((row) => resolves(keyIn(row, offset)))) return [];
+    const references = referencesIn(rows, offset, keys);
+    const families = [...groupBy(references.keys(), (row) => references.get(row) as Row)];
+    const suspects = families.filter(([parent, variants]) => {
+      const stock = stockOf(parent, columns);
+      const isParent = !isSold.has(parent) || !stock || stock === totalOf(variants, columns);
+      return isParent && keyIn(parent, offset) === '' && variants.some((row) => isSold.has(row));
+    });
+    const [first] = suspects;
+    // Small numbers, such as an age, often equal an id by chance.
+    const isNumeric = [...references.keys()].every((row) => /^\d+$/.test(keyIn(row, offset)));
+    if (first === undefined || (isNumeric && suspects.length < families.length)) return [];
+    return {
+      where: `${describe(first[0], columns)} looks like the parent of ${linesOf(first[1])}, because the column ${header.quoted(offset)} refers to it`,
+      wanted: 'decided with --column "product=COLUMN" if that column names the parent, or else with --ignore "COLUMN"',
+    };
+  });
+}
+
+/** Finds the rows whose name or identifier starts those of several others, and whose stock is their total or missing. */
+function totalsOfSimilarRows(columns: ToyColumns, sold: readonly ProductRow[]): readonly ToyProblem[] {
+  const { header, roles } = columns;
+  const options = describingOptions(columns);
+  const candidates = sold.filter(
+    ({ row, kind }) =>
+      kind === 'product' &&
+      cellOf(row, columns, 'name') !== '' &&
+      options.every((offset) => !row.cells[offset]) &&
+      // The store's own export has three columns and no parents, and must always be accepted.
+      (header.cells.length > 3 || stockOf(row, columns) === undefined),
+  );
+  const toyName = (each: ProductRow): string => Object.values(toyNameOf(each, columns)).join('');
+  const problems = new Map<Row, ToyProblem>();
+  for (const offset of [...(roles.get('name') ?? []), ...header.matching(identifierHeader).slice(0, 3)]) {
+    const keyOf = (each: ProductRow): string => inheritedCell(each, offset).slice(0, prefixLengthMax).toLowerCase();
+    const byKey = groupBy(candidates, keyOf);
+    const similar = new Map<string, ProductRow[]>();
+    for (const each of sold) {
+      const key = keyOf(each);
+      for (const { index } of key.matchAll(/(?<=[\p{L}\p{N}])(?![\p{L}\p{N}])/gu))
+        if (byKey.has(key.slice(0, index))) addToGroup(similar, key.slice(0, index), each);
+    }
+    for (const [key, family] of similar) {
+      if (family.length < 3) continue;
+      const stocks = new Map(family.map(({ row }) => [row, stockOf(row, columns)]));
+      const total = totalOf([...stocks.keys()], columns);
+      const stockedCount = [...stocks.values()].filter((stock) => (stock ?? 0) > 0).length;
+      const parent = byKey.get(key)?.find(({ row }) => {
+        const stock = stocks.get(row);
+        return stock === undefined ? stockedCount >= 2 : stockedCount >= 3 && stock * 2 === total;
+      });
+      // Rows with the same name are reported as duplicates, with the option that distinguishes them.
+      if (parent === undefined || new Set(family.map(toyName)).size < family.length) continue;
+      const variants = [...stocks.keys()].filter((row) => row !== parent.row);
+      const stock = stocks.get(parent.row) === undefined ? 'no stock count' : 'their total stock';
+      problems.set(parent.row, {
+        where: `${describe(parent.row, columns)} looks like the parent of ${linesOf(variants)}, and has ${stock}`,
+        wanted: 'left out of the list, unless it is a toy of its own (docs/toy-lists.md#variants)',
+      });
+    }
+  }
+  return [...problems.values()];
+}
+
+function describe(row: Row, columns: ToyColumns): string {
+  return `line ${row.line}: ${quoted(cellOf(row, columns, 'name'))}`;
+}
+
+function totalOf(rows: readonly Row[], columns: ToyColumns): number {
+  return rows.reduce((sum, row) => sum + (stockOf(row, columns) ?? 0), 0);
+}
