@@ -1,4 +1,4 @@
-import { identifierHeader } from './column-words.js';
+import { identifierHeader, optionHeader, optionLikeHeader, variantNameHeader } from './column-words.js';
 import { addToGroup, groupBy } from './group-by.js';
 import { describingOptions, linesOf, stockOf } from './inferred-parents.js';
 import { keyIn, keyIndexes, referencesIn } from './parent-references.js';
@@ -51,7 +51,7 @@ function unusedReferences(columns: ToyColumns, { all, sold }: RowSelection): rea
     const suspects = families.filter(([parent, variants]) => {
       const stock = stockOf(parent, columns);
       const isParent = !isSold.has(parent) || !stock || stock === totalOf(variants, columns);
-      return isParent && keyIn(parent, offset) === '' && variants.some((row) => isSold.has(row));
+      return isParent && !references.has(parent) && variants.some((row) => isSold.has(row));
     });
     const [first] = suspects;
     // Small numbers, such as an age, often equal an id by chance.
@@ -64,19 +64,21 @@ function unusedReferences(columns: ToyColumns, { all, sold }: RowSelection): rea
   });
 }
 
-/** Finds the rows whose name or identifier starts those of several others, and whose stock is their total or missing. */
+/** Finds the rows whose name or identifier starts those of other rows, and that look like a summary of them. */
 function totalsOfSimilarRows(columns: ToyColumns, sold: readonly ProductRow[]): readonly ToyProblem[] {
   const { header, roles } = columns;
-  const options = describingOptions(columns);
+  const knownOptions = [optionHeader, variantNameHeader].flatMap((known) => header.matching(known));
   const candidates = sold.filter(
     ({ row, kind }) =>
       kind === 'product' &&
       cellOf(row, columns, 'name') !== '' &&
-      options.every((offset) => !row.cells[offset]) &&
+      // A shop system gives a real variant such an option, whatever its stock is.
+      knownOptions.every((offset) => !row.cells[offset]) &&
       // The store's own export has three columns and no parents, and must always be accepted.
       (header.cells.length > 3 || stockOf(row, columns) === undefined),
   );
   const toyName = (each: ProductRow): string => Object.values(toyNameOf(each, columns)).join('');
+  const summaryAmong = summaryFinder(columns);
   const problems = new Map<Row, ToyProblem>();
   for (const offset of [...(roles.get('name') ?? []), ...header.matching(identifierHeader).slice(0, 3)]) {
     const keyOf = (each: ProductRow): string => inheritedCell(each, offset).slice(0, prefixLengthMax).toLowerCase();
@@ -88,25 +90,40 @@ function totalsOfSimilarRows(columns: ToyColumns, sold: readonly ProductRow[]): 
         if (byKey.has(key.slice(0, index))) addToGroup(similar, key.slice(0, index), each);
     }
     for (const [key, family] of similar) {
-      if (family.length < 3) continue;
-      const stocks = new Map(family.map(({ row }) => [row, stockOf(row, columns)]));
-      const total = totalOf([...stocks.keys()], columns);
-      const stockedCount = [...stocks.values()].filter((stock) => (stock ?? 0) > 0).length;
-      const parent = byKey.get(key)?.find(({ row }) => {
-        const stock = stocks.get(row);
-        return stock === undefined ? stockedCount >= 2 : stockedCount >= 3 && stock * 2 === total;
-      });
+      if (family.length < 2) continue;
+      const rows = family.map(({ row }) => row);
+      const parent = summaryAmong(rows, byKey.get(key) ?? []);
       // Rows with the same name are reported as duplicates, with the option that distinguishes them.
       if (parent === undefined || new Set(family.map(toyName)).size < family.length) continue;
-      const variants = [...stocks.keys()].filter((row) => row !== parent.row);
-      const stock = stocks.get(parent.row) === undefined ? 'no stock count' : 'their total stock';
-      problems.set(parent.row, {
-        where: `${describe(parent.row, columns)} looks like the parent of ${linesOf(variants)}, and has ${stock}`,
+      const stock = stockOf(parent, columns) ? 'their total stock' : 'no stock';
+      problems.set(parent, {
+        where: `${describe(parent, columns)} looks like the parent of ${linesOf(rows.filter((row) => row !== parent))}, and has ${stock}`,
         wanted: 'left out of the list, unless it is a toy of its own (docs/toy-lists.md#variants)',
       });
     }
   }
   return [...problems.values()];
+}
+
+/** Returns a function that finds the candidate that has the total stock of the other rows, or none. */
+function summaryFinder(
+  columns: ToyColumns,
+): (rows: readonly Row[], candidates: readonly ProductRow[]) => Row | undefined {
+  const options = describingOptions(columns);
+  const optionLike = columns.header.matching(optionLikeHeader);
+  return (rows, candidates) => {
+    const total = totalOf(rows, columns);
+    const stockedCount = rows.filter((row) => (stockOf(row, columns) ?? 0) > 0).length;
+    const hasOneName = rows.filter((row) => cellOf(row, columns, 'name') !== '').length === 1;
+    const emptyOnce = optionLike.filter((offset) => rows.filter(({ cells }) => !cells[offset]).length === 1);
+    return candidates.find(({ row }) => {
+      const stock = stockOf(row, columns);
+      // A row that alone lacks a colour or a size needs less evidence from its stock.
+      if (emptyOnce.some((offset) => !row.cells[offset])) return !stock || stock * 2 === total;
+      if (!hasOneName && options.some((offset) => row.cells[offset])) return false;
+      return stock === undefined ? stockedCount >= 2 : stockedCount >= 3 && stock * 2 === total;
+    })?.row;
+  };
 }
 
 function describe(row: Row, columns: ToyColumns): string {

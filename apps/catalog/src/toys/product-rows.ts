@@ -33,7 +33,7 @@ export interface RelatingColumns {
 
 const kinds: readonly (readonly [RowKind, RegExp])[] = [
   ['variant', /^(?:variant|variation)(?:,|$)/i],
-  ['parent', /^(?:variable|configurable)(?:,|$)/i],
+  ['parent', /^(?:variable|configurable|parent)(?:,|$)/i],
   ['set', /^(?:grouped|bundle|external)$/i],
   ['attachment', /^(?:image|video|media|rule)$/i],
 ];

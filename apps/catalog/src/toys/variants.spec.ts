@@ -61,6 +61,12 @@ describe('a parent row that no type column declares', () => {
     ['is named and has another stock', 'id,parent,name,price,qty / k,,Kite,2,8 / r,k,Red,2,4 / b,k,Blue,2,5'],
     ['only starts the names', 'name,price,qty,brand / Kite,2,9,A / Kite red,2,4,A / Kite - blue,2,5,A'],
     ['only starts the names and has no stock', 'name,price,quantity / Kite,2, / Kite red,2,4 / Kite blue,2,5'],
+    [
+      'only starts the names and lacks a colour',
+      'name,price,qty,colour / Kite,2,0, / Kite A,2,4,red / Kite B,2,5,blue',
+    ],
+    ['has the only name and a colour', 'name,price,qty,colour / Kite,2,9,all / ,2,4,red / ,2,5,blue'],
+    ['names itself as the group', 'sku,group,name,price,qty / K,K,Kite,2,0 / R,K,Red,2,4 / B,K,Blue,2,5'],
     ['only starts the SKUs', 'sku,name,price,qty / K,Kite,2,9 / K-1,Red,2,4 / K-2,Blue,2,5'],
     ['only shares an id', 'id,name,price,qty / 7,Kite,2,9 / 7,Red,2,4 / 7,Blue,2,5'],
     ['is named in an unknown column', 'id,ylätuote,name,price,qty / 7,,Kite,2,9 / 8,7,Red,2,4 / 9,7,Blue,2,5'],
