@@ -1,5 +1,6 @@
 import { spawnSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from '@jest/globals';
@@ -17,11 +18,26 @@ describe('the npm scripts', () => {
       )
       .flatMap((script) => script.split(' && '));
 
-    // On Windows, `exec` is the file exec.cmd in the root of the workspace.
+    // On Windows, `exec` is the file exec.cmd.
     const portable = /^(exec node|node|npm|nx|prettier)( [\w./:=-]+)+$/;
 
     expect(commands).toContain('node tools/build.mjs');
     expect(commands.filter((command) => !portable.test(command))).toEqual([]);
+  });
+
+  it('have exec.cmd on their PATH after an installation, for a cmd.exe that does not search the working directory', () => {
+    const clone = mkdtempSync(join(tmpdir(), 'toystore-prepare-'));
+    try {
+      for (const file of ['package.json', 'exec.cmd', 'tools/install-exec.mjs', 'tools/packing/prepare.mjs'])
+        cpSync(join(workspace, file), join(clone, file));
+
+      const { status } = spawnSync('npm run prepare', { cwd: clone, shell: true });
+
+      expect(status).toBe(0);
+      expect(readFileSync(join(clone, 'node_modules/.bin/exec.cmd'), 'utf8')).toContain('@%*');
+    } finally {
+      rmSync(clone, { recursive: true });
+    }
   });
 
   it('do not run a command whose --dry-run was taken by npm', () => {
