@@ -9,7 +9,7 @@ import { decideAction, type ProcessStanding, type ProcessState } from './process
 import { requirePausing, sendSignal } from './send-signal.js';
 import { lastLogLines, openServiceLog, rotateServiceLog, serviceLogPath } from './service-log.js';
 
-const orphanGuard = new URL('../../preload/orphan-guard.mjs', import.meta.url).href;
+export const orphanGuard = new URL('../../preload/orphan-guard.mjs', import.meta.url).href;
 
 /** The interval at which the size of a log file is checked, in ms. */
 const logWatchMs = 5_000;

@@ -74,7 +74,8 @@ export function plainLine(line: string): string {
   return [message, ...(typeof failure === 'string' ? [failure.split('\n', 1)[0]] : [])].join(': ');
 }
 
-function fieldsOf(line: string): Readonly<Record<string, unknown>> {
+/** The fields of a JSON log line. Any other line has none. */
+export function fieldsOf(line: string): Readonly<Record<string, unknown>> {
   try {
     return (JSON.parse(line) ?? {}) as Readonly<Record<string, unknown>>;
   } catch (error) {

@@ -13,6 +13,7 @@ const leftOut = [
   /\.tsbuildinfo$/,
   /\.map$/,
   /\/dist\/spec\//,
+  /^tools\/lab\/dist\/serve\//,
   /\/trials\//,
   /\/src\/.*\.ts$/,
   /\/src\/(.*\/)?testing\//,

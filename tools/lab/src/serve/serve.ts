@@ -1,0 +1,63 @@
+import { UndiciTransport } from '@toystore/contracts';
+import { loadLabSettings } from '../cli/settings-files.js';
+import { LabError } from '../lab-error.js';
+import { probeReadiness } from '../observation/observe-service.js';
+import { ServicePeers } from '../observation/service-peers.js';
+import { isPortFree } from '../topology/free-ports.js';
+import type { ServiceSpec } from '../topology/store-topology.js';
+import { unloadNxSettings } from './nx-environment.js';
+import { pollUntil, type ServeContext } from './serve-context.js';
+import { serveProcess } from './served-process.js';
+import { servedStore } from './served-store.js';
+
+/** Runs the processes whose kind or name is `target`, until the task is stopped. */
+export async function serve(target: string, context: ServeContext): Promise<void> {
+  unloadNxSettings(context.checkout, process.env);
+  for (const notice of loadLabSettings()) context.say(notice);
+  const store = servedStore(context.checkout, process.env);
+  const served = store.filter(({ kind, name }) => kind === target || name === target);
+  if (served.length === 0) throw new LabError('unknown-name', `The store has no process named '${target}'.`);
+  for (const spec of served) await requireFreePorts(spec);
+
+  await Promise.all(
+    served.map((spec) =>
+      serveProcess(spec, context, async (ended) => {
+        if (spec.kind === 'frontend' && (await untilOpen(store, ended)))
+          context.say(`The toy store is open: ${spec.url}`);
+      }),
+    ),
+  );
+}
+
+async function requireFreePorts({ name, env }: ServiceSpec): Promise<void> {
+  for (const prefix of ['', 'INTERNAL_']) {
+    const port = env[`${prefix}PORT`];
+    if (port !== undefined && !(await isPortFree(Number(port), env[`${prefix}HOST`])))
+      throw new LabError(
+        'port-taken',
+        `${name} was not started, because another process uses port ${port}. Stop that process, or set another PORT in the environment or in .env.local.`,
+      );
+  }
+}
+
+/** Waits until one process of each kind is ready and orders are accepted. Returns false if `signal` is aborted first. */
+async function untilOpen(store: readonly ServiceSpec[], signal: AbortSignal): Promise<boolean> {
+  // Health routes need no signature.
+  const peers = new ServicePeers(
+    store,
+    ({ url, nodeId }) => new UndiciTransport({ baseUrl: url, receiver: nodeId, connections: 1 }),
+  );
+  try {
+    return await pollUntil(async () => {
+      const results = await Promise.all(
+        store.map(async ({ kind, name }) => ({ kind, readiness: await probeReadiness(peers.peer(name)) })),
+      );
+      const readyKinds = new Set(results.filter(({ readiness }) => readiness.ready).map(({ kind }) => kind));
+      return results.every(
+        ({ kind, readiness }) => readyKinds.has(kind) && !(readiness.ready && readiness.awaitsCatalog),
+      );
+    }, signal);
+  } finally {
+    await peers.close();
+  }
+}

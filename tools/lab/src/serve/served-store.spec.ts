@@ -1,0 +1,49 @@
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { storeNameOf } from '../store/store-name.js';
+import { unloadNxSettings } from './nx-environment.js';
+import { servedStore } from './served-store.js';
+
+let checkout: string;
+beforeEach(() => void (checkout = mkdtempSync(join(tmpdir(), 'lab-serve-'))));
+afterEach(() => rmSync(checkout, { recursive: true }));
+
+describe('servedStore', () => {
+  it.each([
+    [{}, ['8082', '8091', '8092', '8093', '8080']],
+    [{ PORT: '9000' }, ['9002', '9011', '9012', '9013', '9000']],
+  ])('derives the ports from %j', (env, ports) => {
+    expect(servedStore(checkout, env).map((spec) => spec.env['PORT'])).toEqual(ports);
+  });
+
+  it.each(['http', '0', '65535'])('rejects PORT=%s', (PORT) => {
+    expect(() => servedStore(checkout, { PORT })).toThrow(/^PORT must be a whole number/);
+  });
+
+  it('has every catalog of an existing store', () => {
+    for (const name of ['catalog', 'catalog-2', 'catalog-3'])
+      mkdirSync(join(checkout, 'data/var', name), { recursive: true });
+
+    expect(servedStore(checkout, {}).filter(({ kind }) => kind === 'catalog')).toHaveLength(3);
+  });
+
+  it('names a store on a server as npm start does, and then does not start it without the server', () => {
+    const names = servedStore(checkout, { ENGINE: 'etcd://127.0.0.1:1' }).map(({ env }) => env['STORE_NAME']);
+
+    expect(new Set(names)).toEqual(new Set([storeNameOf(join(checkout, 'data/var'))]));
+    expect(() => servedStore(checkout, {})).toThrow('would create an empty store');
+  });
+});
+
+describe('unloadNxSettings', () => {
+  it('removes the values that Nx has read and expanded, and keeps those from the shell', () => {
+    writeFileSync(join(checkout, '.env.local'), 'PORT=9000\nRESTOCK=off\nCLUSTER_SECRET=a$PORT-$USER-$unset');
+    const env = { USER: 'ada', PORT: '9500', RESTOCK: 'off', CLUSTER_SECRET: 'a9500-ada-' };
+
+    unloadNxSettings(checkout, env);
+
+    expect(env).toEqual({ USER: 'ada', PORT: '9500' });
+  });
+});
