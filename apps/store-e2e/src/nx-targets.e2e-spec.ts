@@ -18,7 +18,7 @@ import { tmpdir } from 'node:os';
 import { basename, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { afterAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { findFreeBasePort } from '@toystore/lab';
 import { until } from './store-under-test.js';
 
@@ -62,6 +62,13 @@ function copyCheckout(copy: string): void {
   const parts = ['apps/catalog', 'apps/order', 'apps/frontend', 'libs', 'tools/lab', 'data/toys.csv'];
   for (const part of [...parts, 'tsconfig.base.json'])
     cpSync(join(workspace, part), join(copy, part), { recursive: true, preserveTimestamps: true, filter });
+  // The compiler's state names the packages by relative paths. With the wrong paths, it would check every file again.
+  const packages = relative(copy, realpathSync(join(workspace, 'node_modules')));
+  for (const file of readdirSync(copy, { recursive: true, encoding: 'utf8' })) {
+    if (!file.endsWith('.tsbuildinfo')) continue;
+    const state = readFileSync(join(copy, file), 'utf8');
+    writeFileSync(join(copy, file), state.replaceAll('../node_modules/', `../${packages}/`));
+  }
   const link = (name: string, target: string): void =>
     symlinkSync(target, join(copy, 'node_modules', name), 'junction');
   mkdirSync(join(copy, 'node_modules'));
@@ -81,9 +88,9 @@ function copyCheckout(copy: string): void {
 
 // The tests are the steps of one session. They run the commands of Nx's task graph in a copy of the checkout.
 describe('nx serve frontend [needs a POSIX shell]', () => {
-  const copy = realpathSync(mkdtempSync(join(tmpdir(), 'toystore-serve-')));
-  const source = join(copy, 'apps/frontend/src/products/unknown-product.ts');
   const tasks: ChildProcess[] = [];
+  let copy: string;
+  let source: string;
   let output = '';
   let port: number;
 
@@ -105,6 +112,10 @@ describe('nx serve frontend [needs a POSIX shell]', () => {
     Promise.all(tasks.map((task) => (task.kill('SIGINT') ? once(task, 'exit') : Promise.resolve())));
   const get = async (path: string): Promise<string> => (await fetch(`http://127.0.0.1:${port}${path}`)).text();
 
+  beforeAll(() => {
+    copy = realpathSync(mkdtempSync(join(tmpdir(), 'toystore-serve-')));
+    source = join(copy, 'apps/frontend/src/products/unknown-product.ts');
+  });
   afterAll(async () => {
     await stop();
     rmSync(copy, { recursive: true, force: true });
