@@ -10,6 +10,9 @@ export class OrderForm {
   readonly element: HTMLFormElement;
   private readonly quantity: HTMLInputElement;
   private readonly buy: HTMLButtonElement;
+  // During a rolling upgrade, the markup may come from a release that lacks these elements or the hint.
+  private readonly addNote: HTMLButtonElement | null;
+  private readonly noteField: HTMLElement | null;
 
   constructor(
     template: HTMLTemplateElement,
@@ -29,9 +32,16 @@ export class OrderForm {
     this.quantity = part('.quantity');
     this.buy = part('.buy');
     const hintId = `note-hint-${++formCount}`;
-    // During a rolling upgrade, the markup may come from a release without the hint.
     fragment.querySelector('.note-hint')?.setAttribute('id', hintId);
-    part('.note').setAttribute('aria-describedby', hintId);
+    const note = part<HTMLTextAreaElement>('.note');
+    note.setAttribute('aria-describedby', hintId);
+    this.noteField = fragment.querySelector('.note-field');
+    this.addNote = fragment.querySelector('.add-note');
+    this.addNote?.setAttribute('aria-label', `Add a note for ${name}`);
+    this.addNote?.addEventListener('click', () => {
+      this.showNote('field');
+      note.focus();
+    });
     this.quantity.setAttribute('aria-label', `Quantity of ${name}`);
     this.buy.setAttribute('aria-label', `Buy ${name}`);
     for (const [by, words] of [
@@ -65,6 +75,9 @@ export class OrderForm {
   /** Clears the form for the next purchase. */
   reset(): void {
     this.element.reset();
+    const hadFocus = this.noteField?.contains(document.activeElement);
+    this.showNote('button');
+    if (hadFocus) this.addNote?.focus();
   }
 
   show({
@@ -87,6 +100,12 @@ export class OrderForm {
           : soldOut
             ? 'Sold out'
             : 'Buy';
+  }
+
+  /** Only `reset` hides the field again, so a hidden field is always empty and no note is sent unseen. */
+  private showNote(shown: 'button' | 'field'): void {
+    this.addNote?.toggleAttribute('hidden', shown !== 'button');
+    this.noteField?.toggleAttribute('hidden', shown !== 'field');
   }
 
   /** Returns the entered quantity. If it is invalid, marks and focuses the field and returns undefined. */

@@ -23,7 +23,7 @@ export function blockLookOf(name: string): BlockLook {
   return {
     hue: (hash >>> 4) % 360,
     // A name may be an emoji alone.
-    letter: ((name.match(/[\p{L}\p{N}]/u) ?? name.match(/./u))?.[0] ?? '?').toUpperCase(),
+    letter: (name.match(/[\p{L}\p{N}]/u) ?? name.match(/./u))?.[0] ?? '?',
     charm: charmNames[(hash >>> 2) % charmNames.length] ?? 'star',
   };
 }
