@@ -37,8 +37,15 @@ const patienceMs = 60_000;
     const boughtAtMs = performance.now();
     await toy.getByRole('spinbutton').fill('2');
     await toy.getByText('€25.99').waitFor();
-    const note = toy.getByLabel('Note');
-    await note.fill('<b>for Ada</b>');
+    const note = toy.getByLabel('Note (optional)');
+    const addNote = toy.getByRole('button', { name: 'Add a note' });
+    const shownParts = (): Promise<boolean[]> =>
+      Promise.all([addNote, note, toy.getByText('Anyone can read this note')].map((part) => part.isVisible()));
+    expect(await shownParts()).toEqual([true, false, false]);
+    await addNote.press('Enter');
+    // Nothing can hide the note again before it is sent.
+    expect(await shownParts()).toEqual([false, true, true]);
+    await page.keyboard.type('<b>for Ada</b>');
     await note.press('Enter');
     await note.pressSequentially('Bo');
     const hint = toy.locator(`#${await note.getAttribute('aria-describedby')}`);
@@ -55,6 +62,7 @@ const patienceMs = 60_000;
       await placed.or(again).first().waitFor();
     }
     await toy.getByText('98').first().waitFor();
+    expect([await shownParts(), await note.inputValue()]).toEqual([[true, false, false], '']);
     await page.locator('#orders').getByText('2 × tux for €51.98').waitFor();
     await page.getByLabel('Order number').fill('0');
     await page.getByRole('button', { name: 'Look up' }).click();
@@ -68,6 +76,65 @@ const patienceMs = 60_000;
     expect(failures).toEqual([]);
     await page.close();
   }, 300_000);
+
+  it('the shop spells a name as the API does', async () => {
+    const page = await openPage();
+    await page.route('**/products?page=*', (route) =>
+      route.fulfill({ json: { data: [{ name: 'iRobot', price: 5, quantity: 9 }] } }),
+    );
+
+    await page.goto(under.store.url);
+
+    expect(await page.locator('.block-letter').textContent()).toBe('i');
+    expect(await page.locator('.toy-name').innerText()).toBe('iRobot');
+    // `innerText` ignores the style of a pseudo-element.
+    const transform = `getComputedStyle(document.querySelector('.toy-name'), '::first-letter').textTransform`;
+    expect(await page.evaluate(transform)).toBe('none');
+    await page.close();
+  }, 120_000);
+
+  it('the lab page opens its tour until the visitor closes it, and starts no step', async () => {
+    const page = await openPage();
+    const firstStep = page.getByRole('button', { name: 'Buy a toy' });
+    await page.goto(under.store.pageUrls[0] as string);
+    await firstStep.waitFor();
+    await page.keyboard.press('Enter');
+    expect(await page.locator('#tour-steps [data-step]:not([data-step="next"])').count()).toBe(0);
+
+    await page.locator('#tour summary').click();
+    await until('the choice is stored', () => page.evaluate<boolean>('localStorage.length > 0'));
+    await page.reload();
+
+    await page.locator('#tour-steps li').first().waitFor({ state: 'attached' });
+    expect(await firstStep.isVisible()).toBe(false);
+    await page.close();
+  }, 120_000);
+
+  it('the lab page, on a phone that blocks storage, has the tour and the faults next to labelled replicas', async () => {
+    const page = await openPage();
+    const failures: string[] = [];
+    page.on('pageerror', (error) => failures.push(error.message));
+    await page.setViewportSize({ width: 360, height: 740 });
+    await page.addInitScript(
+      `Object.defineProperty(window, 'localStorage', { get() { throw new Error('blocked'); } })`,
+    );
+
+    await page.goto(under.store.pageUrls[0] as string);
+
+    await page.getByRole('button', { name: 'Buy a toy' }).waitFor();
+    for (const label of ['Log length', 'Last entries'])
+      await page.locator('#replicas [data-member="order-1"]').getByText(label).waitFor();
+    await page.getByText('A version is the catalog’s term and a position in its log.').waitFor();
+    const headingsFromTop = await page.evaluate<string[]>(`[...document.querySelectorAll('h1, h2, summary')]
+      .sort((a, b) => a.getBoundingClientRect().top - b.getBoundingClientRect().top)
+      .map((heading) => heading.textContent)`);
+    expect(headingsFromTop.slice(0, 3)).toEqual(['T Guided tour, in six steps', 'Order replicas', 'Break something']);
+    expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(360);
+    await page.locator('#tour summary').click();
+    await page.getByRole('button', { name: 'Buy a toy' }).waitFor({ state: 'hidden' });
+    expect(failures).toEqual([]);
+    await page.close();
+  }, 120_000);
 
   it('all work under a path behind a proxy', async () => {
     const proxy = await Balancer.start([under.store.url], { path: '/toys' });

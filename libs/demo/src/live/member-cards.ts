@@ -2,7 +2,7 @@ import type { LabProcess, MemberView, MessageTrace } from '@toystore/contracts';
 import { isOpen } from './cluster-story.js';
 import { commandsFor } from '../control/lab-control.js';
 import { showLog } from '../picture/log-row.js';
-import { arrange, part, showText, showTexts } from '../picture/page-elements.js';
+import { arrange, element, part, showText, showTexts } from '../picture/page-elements.js';
 import { memberCard } from '../picture/member-card.js';
 import { offer, type OnCommand, processButtons } from './process-buttons.js';
 import { logFacts, memberFacts, standingOf } from './words.js';
@@ -58,11 +58,21 @@ export class MemberCards {
     const card: Card = { element: memberCard(), last: undefined };
     card.element.dataset['member'] = id;
     showText(part(card.element, '.member-name'), id);
+    labelPicture(part(card.element, '.log'), 'Log length');
+    labelPicture(part(card.element, '.entries'), 'Last entries');
     if (this.onCommand) part(card.element, '.member-commands').append(...processButtons(id, this.onCommand));
     offer(card.element, []);
     this.cards.set(id, card);
     return card;
   }
+}
+
+/** Screen readers skip the picture and its label, because the card has the same figures as text. */
+function labelPicture(picture: HTMLElement, label: string): void {
+  const row = element('div', 'log-picture');
+  row.setAttribute('aria-hidden', 'true');
+  picture.replaceWith(row);
+  row.append(label, picture);
 }
 
 function showMember(

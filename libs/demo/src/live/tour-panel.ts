@@ -6,11 +6,20 @@ import { whenPressed } from './process-buttons.js';
 /** A step waits for elections and restarts. */
 const stepLimitMs = 240_000;
 
+const closedKey = 'lab-tour-closed';
+
 /** The guided tour: one step after the other, each done by the lab, with what to look at and, once it held, why. */
 export class TourPanel {
+  private readonly details = byId<HTMLDetailsElement>('tour');
   private readonly list = byId('tour-steps');
 
-  constructor(private readonly access: LabAccess) {}
+  /** Opens the panel unless the visitor has closed it before. The focus stays where it is, so no key starts a step by accident. */
+  constructor(private readonly access: LabAccess) {
+    if (!wasClosed()) this.details.open = true;
+    this.details.addEventListener('toggle', () => {
+      if (!this.details.open) rememberClosed();
+    });
+  }
 
   async show(): Promise<void> {
     const answer = await ask<{ readonly steps: readonly TourStep[] }>(this.access, { kind: 'tour' });
@@ -32,7 +41,7 @@ export class TourPanel {
 
   /** Opens the tour, with the keyboard on the step that is next. */
   goOn(): void {
-    byId<HTMLDetailsElement>('tour').open = true;
+    this.details.open = true;
     const next = this.list.querySelector('[data-step="next"]') ?? this.list.firstElementChild;
     next?.querySelector('button')?.focus();
   }
@@ -57,4 +66,21 @@ export class TourPanel {
 /** Says of a step that was not taken yet what to look at. */
 function offerNext(row: Element | null): void {
   if (row instanceof HTMLElement && row.dataset['step'] === undefined) row.dataset['step'] = 'next';
+}
+
+function wasClosed(): boolean {
+  try {
+    return localStorage.getItem(closedKey) !== null;
+  } catch {
+    // The browser blocks storage, so every visit counts as the first.
+    return false;
+  }
+}
+
+function rememberClosed(): void {
+  try {
+    localStorage.setItem(closedKey, 'yes');
+  } catch {
+    // The browser blocks storage, so the tour opens again on the next visit.
+  }
 }
