@@ -76,17 +76,17 @@ function labelPicture(picture: HTMLElement, label: string): void {
 }
 
 function showMember(
-  { element, last }: Card,
+  { element: card, last }: Card,
   member: MemberView,
   { members, longest }: { readonly members: readonly MemberView[]; readonly longest: number },
 ): void {
   const { badge, tone } = standingOf(member);
-  element.dataset['standing'] = tone;
-  showText(part(element, '.badge'), badge);
-  showTexts(part(element, '.member-facts'), memberFacts(member, members));
-  showTexts(part(element, '.log-facts'), last === undefined ? [] : logFacts(last));
+  card.dataset['standing'] = tone;
+  showText(part(card, '.badge'), badge);
+  showTexts(part(card, '.member-facts'), memberFacts(member, members));
+  showTexts(part(card, '.log-facts'), last === undefined ? [] : logFacts(last));
   const share = (index: number | null | undefined): string => `${Math.round((100 * (index ?? 0)) / longest)}%`;
   // Set through the object model: the content security policy refuses style attributes in markup.
-  part(element, '.log-written').style.width = share(last?.lastLogIndex);
-  part(element, '.log-committed').style.width = share(last?.commitIndex);
+  part(card, '.log-written').style.width = share(last?.lastLogIndex);
+  part(card, '.log-committed').style.width = share(last?.commitIndex);
 }
