@@ -82,6 +82,14 @@ class UpgradedStore {
     return Math.max(...services.map(({ logVersion }) => logVersion ?? 0));
   }
 
+  /** Polls, because the field is absent while the processes are too slow to respond. */
+  untilStatusReports({ hasEarlierRelease }: { readonly hasEarlierRelease: boolean }): Promise<void> {
+    return until(
+      `hasEarlierRelease is ${hasEarlierRelease}`,
+      async () => (await this.under.store.condition()).hasEarlierRelease === hasEarlierRelease,
+    );
+  }
+
   /** Stops these processes, and then starts them with the release that is tested, or with the earlier one again. */
   async replaceAtOnce(names: readonly string[], release: 'tested' | 'earlier' = 'tested'): Promise<void> {
     const { store } = this.under;
@@ -208,6 +216,7 @@ describe.each([
     });
     await store.expectEveryOrderOnce();
     expect(await store.logVersion()).toBe(2);
+    await store.untilStatusReports({ hasEarlierRelease: true });
     await store.replaceUnderLoad(allProcesses.toReversed(), 'earlier');
 
     await store.expectEveryOrderOnce({ wasRolledBack: true });
@@ -269,8 +278,10 @@ describe('a store with costs', () => {
     const store = await UpgradedStore.start(previousRelease, []);
     const first = { name: 'tux', quantity: 3, key: 'first' };
     await store.place(first);
+    await store.untilStatusReports({ hasEarlierRelease: false });
 
     await store.replaceUnderLoad(['catalog'], 'earlier');
+    await store.untilStatusReports({ hasEarlierRelease: true });
     await store.setPrices(toys, '1.10');
     await store.place({ ...first, key: 'sold-by-the-old-catalog' });
     expect(store.acknowledged.at(-1)).toMatchObject({ cost: undefined });

@@ -261,7 +261,7 @@ describe('lab command line', () => {
     [2, 'Rollback is possible to 0.1.2 or 0.1.1, but not to older releases. A rollback discards order costs'],
     [0, 'Rollback is possible to every earlier release.'],
   ])(
-    'says with status which releases can still read the store (its logs have version %s)',
+    'says with status which releases can still read an upgraded store, but not a new one (its logs have version %s)',
     async (logVersion, line) => {
       const services = [{ logVersion: null }, { logVersion }].map((known) => ({
         ...unobserved,
@@ -269,9 +269,11 @@ describe('lab command line', () => {
         ...known,
       }));
 
-      const { out } = await run(['status'], { leader: null, services, cut: [] });
+      const upgraded = await run(['status'], { leader: null, services, cut: [], hasEarlierRelease: true });
+      const created = await run(['status'], { leader: null, services, cut: [], hasEarlierRelease: false });
 
-      expect(out.join()).toContain(line);
+      expect(upgraded.out.join()).toContain(line);
+      expect(created.out.join()).not.toMatch(/rollback|release/i);
     },
   );
 

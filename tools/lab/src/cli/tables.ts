@@ -26,7 +26,7 @@ function table(head: readonly string[], rows: readonly (readonly string[])[], nu
 }
 
 export function statusTable(report: StatusReport): string {
-  const { leader, catalogLeader, services, cut, ordersRefused, ordersUnknown } = report;
+  const { leader, catalogLeader, services, cut, ordersRefused, ordersUnknown, hasEarlierRelease } = report;
   const rows = services.map((service) => [
     [leader, catalogLeader].includes(service.name) ? `${service.name} *` : service.name,
     service.state,
@@ -48,7 +48,7 @@ export function statusTable(report: StatusReport): string {
   );
   const notes = [
     '* leader of its group',
-    ...releasesBefore(services),
+    ...(hasEarlierRelease ? releasesBefore(services) : []),
     ...rejectionLines(services),
     ...unreachableLines(services),
     ...(ordersUnknown === undefined ? [] : [`It is not known whether orders are accepted: ${ordersUnknown}.`]),
@@ -72,7 +72,7 @@ function releasesBefore(services: StatusReport['services']): readonly string[] {
     return [`Rollback needs a backup: the logs have version ${version} (docs/upgrading.md).`];
   const releases = version === logVersionMin ? '0.1.2 or 0.1.1' : '0.1.2';
   return [
-    `Rollback is possible to ${releases}, but not to older releases. A rollback discards order costs (docs/upgrading.md).`,
+    `Rollback is possible to ${releases}, but not to older releases. A rollback discards order costs. After the first toys set or toys remove, it needs a backup (docs/upgrading.md).`,
   ];
 }
 

@@ -61,6 +61,17 @@ describe('lab toys set and remove', () => {
     ]);
   });
 
+  it.each([
+    [true, true],
+    [undefined, true],
+    [false, false],
+  ])('with hasEarlierRelease %s, mentions a rollback: %s', async (hasEarlierRelease, isMentioned) => {
+    // The same object is the response to the correction and to `status`.
+    const output = await run('remove tux', { ...removed, endedRollback: true, hasEarlierRelease });
+
+    expect(output.includes('rollback')).toBe(isMentioned);
+  });
+
   it('names the key when the lab ends during the command', async () => {
     const interrupted = new LabError('no-store', 'The lab does not answer.', { definite: false });
 

@@ -12,6 +12,7 @@ import {
 import { type Command, InvalidArgumentError } from 'commander';
 import { unknownOutcome } from '../corrections/correct-toy.js';
 import { LabError } from '../lab-error.js';
+import type { StatusReport } from '../observation/status-report.js';
 import { unlessInterrupted } from './interrupted-write.js';
 import type { ToysPorts } from './toys-command.js';
 
@@ -23,11 +24,15 @@ type CorrectionOptions = Parameters<ToysPorts['send']>[0] & {
 };
 
 const keyHelp = 'repeat a command whose outcome is unknown, with the key from its error message';
-const rollbackHelp = `
-After the store's first correction, a rollback to 0.1.2 needs a backup (docs/upgrading.md).`;
 
 /** Adds `lab toys set NAME` and `lab toys remove NAME` to the `toys` command. */
 export function addToyCorrections(toys: Command, { command, send, print }: ToysPorts): void {
+  // A store that cannot be queried may be an upgraded one. The correction has succeeded either way.
+  const isNewStore = (options: CorrectionOptions): Promise<boolean> =>
+    send(options, { kind: 'status' }).then(
+      (status) => (status as StatusReport).hasEarlierRelease === false,
+      () => false,
+    );
   const correct = async (
     action: ToyCorrection['action'],
     typedName: string,
@@ -35,18 +40,17 @@ export function addToyCorrections(toys: Command, { command, send, print }: ToysP
   ): Promise<void> => {
     const correction = correctionOf(action, typedName, options);
     const sent = send(options, { kind: 'correct-toy', correction });
-    const report = await unlessInterrupted(sent, (why) => unknownOutcome(correction, why));
-    print(options, report as ToyCorrectionReport, correctionLines);
+    const report = (await unlessInterrupted(sent, (why) => unknownOutcome(correction, why))) as ToyCorrectionReport;
+    const warnOfRollback = report.endedRollback && !(await isNewStore(options));
+    print(options, report, (result) => correctionLines(result, { warnOfRollback }));
   };
   command(toys, 'set <name>', 'set the stock of a toy, its price, or both')
     .option('--quantity <n>', 'how many are in stock from now on', parseQuantity)
     .option('--price <amount>', 'the unit price, such as 25.99', parsePrice)
     .option('--key <key>', keyHelp, parseKey)
-    .addHelpText('after', rollbackHelp)
     .action((name: string, options: CorrectionOptions) => correct('set', name, options));
   command(toys, 'remove <name>', 'stop selling a toy; its past orders stay readable')
     .option('--key <key>', keyHelp, parseKey)
-    .addHelpText('after', rollbackHelp)
     .action((name: string, options: CorrectionOptions) => correct('remove', name, options));
 }
 
@@ -91,7 +95,10 @@ function amount(cents: number): string {
   return toDecimal(cents).toFixed(2);
 }
 
-function correctionLines({ before, after, replayed, endedRollback }: ToyCorrectionReport): string {
+function correctionLines(
+  { before, after, replayed }: ToyCorrectionReport,
+  { warnOfRollback }: { readonly warnOfRollback: boolean },
+): string {
   const change = (from: string | number, to: string | number): string =>
     from === to ? `${to} (unchanged)` : `${from} → ${to}`;
   const lines = [
@@ -104,7 +111,7 @@ function correctionLines({ before, after, replayed, endedRollback }: ToyCorrecti
     lines.push(
       'Unless the store runs with RESTOCK=off, this toy will be refilled. To stop selling it, use toys remove.',
     );
-  if (endedRollback)
+  if (warnOfRollback)
     lines.push(
       "This was the store's first correction. A rollback to 0.1.2 now needs a backup from before it (docs/upgrading.md).",
     );

@@ -38,7 +38,7 @@ function attemptOf(result: Awaited<ReturnType<CatalogClient['correctToy']>>): At
     case 'rejected':
       return { kind: 'rejected', error: new LabError('invalid-command', result.detail), isVerdict: true };
     case 'unsupported': {
-      const message = `The first correction needs every catalog to run this release, but ${result.detail}. Upgrade or start it, then repeat the command.`;
+      const message = `The first correction needs the support of every catalog, but ${result.detail}. Repeat the command when that is resolved.`;
       return { kind: 'rejected', error: new LabError('not-ready', message) };
     }
     case 'unavailable':

@@ -43,6 +43,8 @@ export interface StatusReport {
   readonly ordersRefused?: string;
   /** Why the lab cannot determine whether orders are accepted. Never present together with `ordersRefused`. */
   readonly ordersUnknown?: string;
+  /** Whether a release before 0.2.0 runs in the store or has stored its orders. Absent if that is not known. */
+  readonly hasEarlierRelease?: boolean;
 }
 
 export const unobserved: Observation = {

@@ -11,7 +11,7 @@ import { type CacheWaits, cacheWaitsOf } from '../observation/cache-waits.js';
 import { observeService } from '../observation/observe-service.js';
 import { fetchMessageTraces } from '../observation/fetch-message-traces.js';
 import type { ServicePeers } from '../observation/service-peers.js';
-import { withRefusal } from '../observation/refused-orders.js';
+import { withFindings } from '../observation/status-findings.js';
 import { reportStatus, unobserved, type StatusReport } from '../observation/status-report.js';
 import { currencyOf } from '../observation/store-currency.js';
 import { canPause } from '../supervision/send-signal.js';
@@ -245,7 +245,7 @@ export class LocalStore {
    * the catalog.
    */
   async condition(): Promise<StatusReport> {
-    return withRefusal(await this.status(), (name) => this.peers.peer(name));
+    return withFindings(await this.status(), (name) => this.peers.peer(name));
   }
 
   /**

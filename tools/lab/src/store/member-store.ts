@@ -20,7 +20,7 @@ import { exportStore } from '../moving/export-store.js';
 import { observeService } from '../observation/observe-service.js';
 import { type ServicePeer, ServicePeers, signedTransports } from '../observation/service-peers.js';
 import { rejectionLines, unreachableLines } from '../observation/rejection.js';
-import { withRefusal } from '../observation/refused-orders.js';
+import { withFindings } from '../observation/status-findings.js';
 import { reportStatus, type ServiceStatus, type StatusReport } from '../observation/status-report.js';
 import type { ServiceKind, ServiceSpec } from '../topology/store-topology.js';
 import { exportToys, importToys } from '../toys/toy-list-transfer.js';
@@ -144,7 +144,7 @@ class MemberStore {
   }
 
   async condition(): Promise<StatusReport> {
-    return withRefusal(await this.status(), (name) => this.peers.peer(name));
+    return withFindings(await this.status(), (name) => this.peers.peer(name));
   }
 
   async leading(kind: 'order' | 'catalog'): Promise<ServicePeer> {
