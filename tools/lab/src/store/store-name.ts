@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, linkSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 /**
@@ -8,12 +8,21 @@ import { join } from 'node:path';
  */
 export function storeNameOf(dataDir: string): string {
   const path = join(dataDir, 'store-name');
+  if (!existsSync(path)) create(path, `store-${randomBytes(4).toString('hex')}`);
+  return readFileSync(path, 'utf8').trim();
+}
+
+/** The tasks of `nx serve` start concurrently. The first link wins, and no task can read a file that is still empty. */
+function create(path: string, name: string): void {
+  const draft = `${path}.${name}`;
+  writeFileSync(draft, `${name}\n`);
   try {
-    writeFileSync(path, `store-${randomBytes(4).toString('hex')}\n`, { flag: 'wx' });
+    linkSync(draft, path);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
+  } finally {
+    rmSync(draft);
   }
-  return readFileSync(path, 'utf8').trim();
 }
 
 /** Returns the variables that the processes need to use the log server, or none if there is no server. */
