@@ -80,6 +80,11 @@ export class ClaimWatch {
     return !this.isReluctant || askedAt >= this.vacantAt + reluctanceMs;
   }
 
+  /** Whether the leader's lease had certainly expired when a read that found no new slots was sent. */
+  hasLeaseExpired(askedAt: number): boolean {
+    return askedAt >= this.dueAt;
+  }
+
   started(waitUntil: number): void {
     this.startWaitUntil = waitUntil;
   }

@@ -17,6 +17,8 @@ export interface Claimant {
   readonly fingerprint?: string | undefined;
   /** Set if the member cannot serve, and leads only because no other process claimed the log. */
   readonly isReluctant?: true;
+  /** Set if the member applies the job requests that are stored on the server. Release 0.2.0 does not. */
+  readonly readsRequests?: true;
 }
 
 /**

@@ -4,7 +4,8 @@ import type { Mark, Slot, SlotId, StoredSnapshot } from '../../log-store/shared-
 
 /** The inputs of a member that are specific to a shared log. Most are the results of calls to the log. */
 export type LogInput =
-  | { readonly kind: 'opened'; readonly snapshot: StoredSnapshot | undefined }
+  /** `lastSlot` is the number of the last slot that existed when this member opened the log. */
+  | { readonly kind: 'opened'; readonly snapshot: StoredSnapshot | undefined; readonly lastSlot?: number }
   | { readonly kind: 'slotsRead'; readonly slots: readonly Slot[] }
   | { readonly kind: 'readFailed' }
   | { readonly kind: 'snapshotLoaded'; readonly snapshot: StoredSnapshot | undefined }

@@ -4,6 +4,7 @@ import type { Clock, Timer } from '../../primitives/clock.js';
 import { outsideTrace } from '../../primitives/tracing.js';
 import type { DriverListener, GroupDriver, GroupInput, SharedSnapshots } from '../../group/runtime/group-driver.js';
 import type { LeaderContact } from './leader-contact.js';
+import type { Claimant } from './log-record.js';
 import type { LogCall, LogInput, MemberEffects } from './member-effects.js';
 import type { ServerHealth } from './server-health.js';
 import { SharedLogMember, type SharedLogMemberOptions } from './shared-log-member.js';
@@ -91,13 +92,14 @@ export class SharedLogDriver implements GroupDriver, SharedSnapshots {
     return mark.index;
   }
 
-  start(): void {
+  /** @param lastSlot - The number of the last slot that the log had when it was opened. */
+  start(lastSlot = 0): void {
     this.stopFollowing = this.ports.log.follow(() => this.submit({ kind: 'woken' }));
     const { snapshot } = this;
     this.newestSlot = snapshot?.mark.slot ?? 0;
     // Release the snapshot, which may be as large as the state and is not needed again.
     this.snapshot = undefined;
-    this.submit({ kind: 'opened', snapshot });
+    this.submit({ kind: 'opened', snapshot, lastSlot });
   }
 
   submit(input: GroupInput | LogInput): void {
@@ -120,6 +122,10 @@ export class SharedLogDriver implements GroupDriver, SharedSnapshots {
 
   setReluctant(isReluctant: boolean): void {
     this.submit({ kind: 'reluctant', isReluctant });
+  }
+
+  get lastAuthor(): Claimant | undefined {
+    return this.member.lastAuthor;
   }
 
   get isLeaderReluctant(): boolean {

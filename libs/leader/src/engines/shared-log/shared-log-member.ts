@@ -47,6 +47,14 @@ export class SharedLogMember {
   private role: Extract<Role, 'follower' | 'candidate' | 'leader'> = 'follower';
   private term = 0;
   private leader: Claimant | undefined;
+  /**
+   * Whether this member has seen the leader write, and the leader's lease has not expired since. Only such a leader is
+   * reported. In a copy of the database, the last record names the original's leader, which must never be called.
+   */
+  private isLeaderLive = false;
+  private lastSlotAtOpen = 0;
+  /** The author of the last slot, if that slot was written after this member opened the log. */
+  lastAuthor: Claimant | undefined;
   private readonly claimants: Claimants;
   private readonly log = new LogMemory();
   private readonly watch: ClaimWatch;
@@ -79,7 +87,7 @@ export class SharedLogMember {
       id: this.options.self.id as ReplicaId,
       role,
       term: this.term as Term,
-      leader: leader?.id as ReplicaId | undefined,
+      leader: (this.isLeaderLive ? leader?.id : undefined) as ReplicaId | undefined,
       votedFor: undefined,
       firstLogIndex: log.firstIndex as LogIndex,
       lastLogIndex: log.lastIndex as LogIndex,
@@ -143,6 +151,7 @@ export class SharedLogMember {
         return;
       case 'opened':
         this.open = true;
+        this.lastSlotAtOpen = input.lastSlot ?? 0;
         this.watch.started(now + (this.options.startWaitMs ?? 0));
         this.restore(input.snapshot);
         return this.sawNews(now);
@@ -242,11 +251,15 @@ export class SharedLogMember {
     // Followers request a snapshot sooner than the leader, which has more work to do.
     this.effects.crowded = this.log.isCrowded(1);
     this.sawNews(now);
-    if (before.term !== this.term || before.leader !== this.leader?.id) this.changed();
+    if (before.term !== this.term || before.leader !== this.status().leader) this.changed();
   }
 
   private foundNothing(now: number): void {
     this.watch.caughtUp();
+    if (this.isLeaderLive && this.watch.hasLeaseExpired(this.readAskedAt)) {
+      this.isLeaderLive = false;
+      this.changed();
+    }
     if (this.watch.isOpen(this.readAskedAt)) this.claim(now);
     else if (this.wokenAt >= this.readAskedAt) this.readAt = now;
     else this.readAt = Math.min(now + this.options.pollMs, this.watch.nextLookAfter(this.readAskedAt, now));
@@ -263,6 +276,8 @@ export class SharedLogMember {
     this.claimants.meet(record.by);
     const isOver = record.kind === 'release' || record.by.bootId === this.options.self.bootId;
     this.leader = isOver ? undefined : record.by;
+    this.isLeaderLive = slot > this.lastSlotAtOpen;
+    if (this.isLeaderLive) this.lastAuthor = record.by;
     this.watch.follow(record);
     return true;
   }
@@ -411,6 +426,8 @@ export class SharedLogMember {
     this.role = 'leader';
     this.term = term;
     this.leader = by;
+    this.isLeaderLive = true;
+    this.lastAuthor = by;
     this.release = undefined;
     this.effects.trace.push({ kind: 'becameLeader', term: term as Term, votes: [by.id as ReplicaId] });
     this.changed();
@@ -464,7 +481,7 @@ export class SharedLogMember {
   }
 
   private refusalOf(id: number): RejectedProposal {
-    return { id, reason: 'notLeader', leader: this.leader?.id as ReplicaId | undefined, term: this.term as Term };
+    return { id, reason: 'notLeader', leader: this.status().leader, term: this.term as Term };
   }
 
   private refuseReads(ids: readonly number[]): void {

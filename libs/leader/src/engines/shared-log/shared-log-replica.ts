@@ -2,13 +2,15 @@ import { randomUUID } from 'node:crypto';
 import type { ReplicaId } from '@quorumkit/raft';
 import type { Clock, Timer } from '../../primitives/clock.js';
 import type { EngineHost, GroupEngine } from '../../group/runtime/group-engine.js';
+import { GroupCalls } from '../../group/observing/group-calls.js';
+import { lastSlotOf } from '../../log-store/last-slot.js';
 import { LeaderContact, type LeaderContactOptions } from './leader-contact.js';
 import { InvalidOptionsError } from '../../primitives/errors/leader-errors.js';
-import type { Claimant } from './log-record.js';
+import { type Claimant, type LogRecord, decodeRecord } from './log-record.js';
 import { refuseOtherSecret } from './other-secret.js';
 import { ServerHealth } from './server-health.js';
 import { ServerWatch } from './server-watch.js';
-import { type SharedLogEngine, type SharedLog, SharedLogRefusedError } from '../../log-store/shared-log.js';
+import { type SharedLogEngine, type SharedLog, SharedLogRefusedError, genesis } from '../../log-store/shared-log.js';
 import { openUntraced } from '../../log-store/untraced-log.js';
 import { SharedLogDriver } from './shared-log-driver.js';
 
@@ -28,6 +30,7 @@ const openAgainMs = 1000;
  */
 const batchBytesMax = 900_000;
 const pollsInLease = 10;
+const promptMs = 1000;
 
 /** A replica that has no local log, and instead reads and writes the shared log on the server. */
 export class SharedLogReplica implements GroupEngine {
@@ -37,6 +40,9 @@ export class SharedLogReplica implements GroupEngine {
   private contact: LeaderContact | undefined;
   private driver: SharedLogDriver | undefined;
   private host: EngineHost | undefined;
+  private prompts: GroupCalls | undefined;
+  /** The last slot that `readEnd` has found. */
+  private end: { readonly slot: number; readonly record?: LogRecord } = genesis;
   private readonly health = new ServerHealth((problem) => this.host?.observer.serverAnswers?.(problem));
 
   constructor(
@@ -72,6 +78,7 @@ export class SharedLogReplica implements GroupEngine {
     this.watch.stop();
     this.timer?.cancel();
     await this.contact?.close();
+    await this.prompts?.close();
     await this.log.close();
   }
 
@@ -83,6 +90,21 @@ export class SharedLogReplica implements GroupEngine {
   /** Whether the leader is another process that cannot serve. */
   get isLeaderReluctant(): boolean {
     return this.driver?.isLeaderReluctant === true;
+  }
+
+  /** The process that wrote the last record, whether or not it still leads. Undefined for a new log. */
+  get lastLeader(): Claimant | undefined {
+    return this.driver?.lastAuthor ?? this.end.record?.by;
+  }
+
+  /** Queries the server for the last log index. Every write that was acknowledged before the call is at or before it. */
+  async readEnd(): Promise<number> {
+    const last = await lastSlotOf(this.log, this.end.slot);
+    if (last !== undefined && last.slot > genesis.slot)
+      this.end = { slot: last.slot, record: decodeRecord(last.record) };
+    this.driver?.submit({ kind: 'woken' });
+    const { first = 1, entries = [] } = this.end.record ?? {};
+    return first + entries.length - 1;
   }
 
   private beginLater(host: EngineHost): void {
@@ -103,6 +125,8 @@ export class SharedLogReplica implements GroupEngine {
     try {
       await this.log.open();
       const snapshot = await this.log.loadSnapshot();
+      this.end = { slot: Math.max(genesis.slot, (snapshot?.mark.slot ?? 0) - 1) };
+      await this.readEnd();
       const { acceptedSecrets: accepted, engine } = settings;
       if (accepted !== undefined)
         await refuseOtherSecret(this.log, snapshot?.mark, { accepted, group: this.group, server: engine.server });
@@ -132,7 +156,7 @@ export class SharedLogReplica implements GroupEngine {
     const fingerprint = auth === 'none' ? undefined : auth.fingerprints?.[0];
     const driver = new SharedLogDriver(
       {
-        self: { id: self.id, url: self.url, priority: self.priority, bootId, fingerprint },
+        self: { id: self.id, url: self.url, priority: self.priority, bootId, fingerprint, readsRequests: true },
         leaseMs: engine.leaseMs,
         pollMs: engine.leaseMs / pollsInLease,
         startWaitMs: members.filter(({ priority }) => priority > self.priority).length * (raft.priorityWaitMs ?? 0),
@@ -147,7 +171,19 @@ export class SharedLogReplica implements GroupEngine {
     );
     this.driver = driver;
     host.takePart(driver, { lostStore: false });
-    driver.start();
+    driver.start(this.end.slot);
     this.watch.start();
+    this.promptLeader(host);
+  }
+
+  /**
+   * A read index makes the leader write immediately, so this member does not have to wait for a heartbeat to see that
+   * the leader uses the same database. The request changes nothing if it reaches the leader of another database.
+   */
+  private promptLeader({ config }: EngineHost): void {
+    const { record } = this.end;
+    if (record === undefined || record.kind === 'release') return;
+    const calls = (this.prompts = new GroupCalls(config.name, config.auth));
+    void Promise.allSettled([calls.readIndex(record.by, promptMs).finally(() => calls.close())]);
   }
 }
