@@ -26,6 +26,8 @@ export function jobRequestProblem(request: JobRequest): string | undefined {
   if ((id !== undefined || kind === 'schedule' || kind === 'unschedule') && !isJobId(id))
     return `An id must be a string of 1–${textLengthMax} characters without control characters, got ${shown(id)}`;
   if (request.kind === 'schedule') return scheduleProblem(request.schedule) ?? dataProblem(request.data);
+  if (request.kind === 'pause' && request.hold !== undefined && request.hold !== true)
+    return `hold must be a boolean, got ${shown(request.hold)}`;
   if (request.kind === 'remove' && id !== undefined) return 'Use unschedule to remove a schedule';
   if (request.kind !== 'run' && request.kind !== 'cancel') return undefined;
   const { key, dueAt } = request;

@@ -90,6 +90,8 @@ export function parseJobCall(body: unknown): JobCall {
     dueAt: 'any',
     schedule: 'any',
     data: 'any',
+    hold: 'any',
+    caller: 'any',
   });
   const problem = jobRequestProblem(call);
   if (problem !== undefined) throw badRequest([problem]);

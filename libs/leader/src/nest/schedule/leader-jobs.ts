@@ -27,6 +27,14 @@ interface OfSchedule extends InGroup {
   readonly id?: string | undefined;
 }
 
+interface PauseOptions extends OfSchedule {
+  /**
+   * If true, waiting runs, retries and one-off runs are kept, and start after `resume`. Default: false, which ends
+   * them.
+   */
+  readonly hold?: boolean | undefined;
+}
+
 interface RunOptions extends OfSchedule {
   /** An idempotency key. Requests with the same key result in one run. Default: a random UUID. */
   readonly key?: string | undefined;
@@ -147,8 +155,8 @@ export class LeaderJobs {
    * Pauses a job. Once the promise resolves, no attempt starts until `resume` is called. A running attempt may finish,
    * and waiting runs are cancelled. Pausing a handler pauses all its schedules.
    */
-  async pause(name: string, { id, group }: OfSchedule = {}): Promise<void> {
-    await this.request({ kind: 'pause', job: name, id }, group);
+  async pause(name: string, { id, hold, group }: PauseOptions = {}): Promise<void> {
+    await this.request({ kind: 'pause', job: name, id, hold: hold === false ? undefined : hold }, group);
   }
 
   /** Resumes a paused job, which runs again at its next due time. Due times during the pause are not caught up. */

@@ -68,6 +68,8 @@ export interface JobState {
   /** The first due time without a row, or null if the schedule has no more due times. */
   readonly nextDueAt: number | null;
   readonly paused: boolean;
+  /** Set while the job is paused with `hold`, which keeps its waiting runs until it is resumed. */
+  readonly isHeld?: true | undefined;
   /** Rows without a final outcome, oldest first. At most one is running. */
   readonly open: readonly StoredRow[];
   readonly lastSuccessAt?: number | undefined;
@@ -81,6 +83,12 @@ export interface JobState {
   readonly isStopped?: true | undefined;
   /** Set on the record of a `@LeaderJob` handler, which has no due times of its own. */
   readonly isHandler?: true | undefined;
+  /** On a handler's record: how many of its schedules may run at the same time. */
+  readonly concurrency?: number | undefined;
+  /** Set while the leader still runs a call of the method that has timed out. No attempt starts until it settles. */
+  readonly isOverrunning?: true | undefined;
+  /** Why the leader cannot evaluate this record, such as an unknown time zone. The job does not run meanwhile. */
+  readonly problem?: string | undefined;
   /** When a handler's last pause ended. */
   readonly resumedAt?: number | undefined;
   /** A schedule's payload, as JSON. */

@@ -29,9 +29,24 @@ interface ScheduleRequest {
   readonly data?: string | undefined;
 }
 
+interface PauseRequest {
+  readonly kind: 'pause';
+  /** Keeps waiting runs and one-off runs until the job is resumed. */
+  readonly hold?: true | undefined;
+}
+
+/** Advisory facts about the process that made a request. */
+export interface JobCaller {
+  /** The process declares the job as a `@LeaderJob` handler. */
+  readonly declaresHandler?: true | undefined;
+  /** The process was running an attempt of the request's target. */
+  readonly isRunning?: true | undefined;
+}
+
 /** A request to change a job. Every kind is safe to repeat if its response was lost. */
-export type JobRequest = JobTarget &
-  (RunRequest | CancelRequest | ScheduleRequest | { readonly kind: 'pause' | 'resume' | 'unschedule' | 'remove' });
+export type JobRequest = JobTarget & { readonly caller?: JobCaller | undefined } & (
+    RunRequest | CancelRequest | ScheduleRequest | PauseRequest | { readonly kind: 'resume' | 'unschedule' | 'remove' }
+  );
 
 type Refusal = 'unknown' | 'paused' | 'tooManyWaiting' | 'tooManySchedules' | 'needsId' | 'declared' | 'notLeader';
 
