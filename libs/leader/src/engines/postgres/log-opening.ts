@@ -50,7 +50,9 @@ export async function openLog(client: Client, options: OpeningOptions, schemaInU
   await client.query(`SELECT pg_advisory_xact_lock(${creationLock})`);
   // Another instance may have created the group before it released the lock.
   const { isNew, place, surveys } = await locate(client, options, schemaInUse);
-  const risk = isNew && !options.acceptLoss ? lossRiskOf(await stateOf(client)) : undefined;
+  // A side log belongs to a group that already exists, which must keep working.
+  const risk =
+    isNew && schemaInUse === undefined && !options.acceptLoss ? lossRiskOf(await stateOf(client)) : undefined;
   if (risk !== undefined) throw refusal(options, risk);
   await createObjects(client, place, surveys);
   await register(client, place, options.group);

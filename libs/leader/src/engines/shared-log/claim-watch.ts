@@ -85,6 +85,11 @@ export class ClaimWatch {
     return askedAt >= this.dueAt;
   }
 
+  /** Whether no process held the lease when a read that found no new slots was sent. */
+  isVacant(askedAt: number): boolean {
+    return this.successor !== undefined || this.hasLeaderEnded || this.hasLeaseExpired(askedAt);
+  }
+
   started(waitUntil: number): void {
     this.startWaitUntil = waitUntil;
   }

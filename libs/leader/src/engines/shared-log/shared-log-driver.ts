@@ -124,6 +124,10 @@ export class SharedLogDriver implements GroupDriver, SharedSnapshots {
     this.submit({ kind: 'reluctant', isReluctant });
   }
 
+  get vacantSince(): number | undefined {
+    return this.member.vacantSince;
+  }
+
   get lastAuthor(): Claimant | undefined {
     return this.member.lastAuthor;
   }

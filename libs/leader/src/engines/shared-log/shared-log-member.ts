@@ -55,6 +55,8 @@ export class SharedLogMember {
   private lastSlotAtOpen = 0;
   /** The author of the last slot, if that slot was written after this member opened the log. */
   lastAuthor: Claimant | undefined;
+  /** The time since which this member has known that no process holds the lease. */
+  vacantSince: number | undefined;
   private readonly claimants: Claimants;
   private readonly log = new LogMemory();
   private readonly watch: ClaimWatch;
@@ -256,6 +258,7 @@ export class SharedLogMember {
 
   private foundNothing(now: number): void {
     this.watch.caughtUp();
+    if (this.watch.isVacant(this.readAskedAt)) this.vacantSince ??= now;
     if (this.isLeaderLive && this.watch.hasLeaseExpired(this.readAskedAt)) {
       this.isLeaderLive = false;
       this.changed();
@@ -273,6 +276,7 @@ export class SharedLogMember {
     }
     this.effects.committed.push(...this.log.append(record, { slot, id }));
     this.term = record.term;
+    this.vacantSince = undefined;
     this.claimants.meet(record.by);
     const isOver = record.kind === 'release' || record.by.bootId === this.options.self.bootId;
     this.leader = isOver ? undefined : record.by;
@@ -428,6 +432,7 @@ export class SharedLogMember {
     this.leader = by;
     this.isLeaderLive = true;
     this.lastAuthor = by;
+    this.vacantSince = undefined;
     this.release = undefined;
     this.effects.trace.push({ kind: 'becameLeader', term: term as Term, votes: [by.id as ReplicaId] });
     this.changed();

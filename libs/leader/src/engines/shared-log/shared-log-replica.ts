@@ -20,6 +20,7 @@ export interface SharedLogMemberSettings {
   readonly bootId: string;
   /** The fingerprints of the secrets that the group may have. If omitted, the secret is not checked. */
   readonly acceptedSecrets?: readonly string[] | undefined;
+  readonly isObserver?: boolean;
   readonly sighted?: LeaderContactOptions['sighted'];
 }
 
@@ -95,6 +96,19 @@ export class SharedLogReplica implements GroupEngine {
   /** The process that wrote the last record, whether or not it still leads. Undefined for a new log. */
   get lastLeader(): Claimant | undefined {
     return this.driver?.lastAuthor ?? this.end.record?.by;
+  }
+
+  /** The time since which no process has held the lease, or undefined if one may hold it. */
+  get vacantSince(): number | undefined {
+    return this.driver?.vacantSince;
+  }
+
+  /** Whether this process is an observer, and the last leader had a secret that it does not know. */
+  get hasOtherSecret(): boolean {
+    const auth = this.host?.config.auth;
+    const own = auth === 'none' ? [] : auth?.fingerprints;
+    const theirs = this.lastLeader?.fingerprint;
+    return this.settings.isObserver === true && theirs !== undefined && own?.includes(theirs) === false;
   }
 
   /** Queries the server for the last log index. Every write that was acknowledged before the call is at or before it. */

@@ -1,4 +1,4 @@
-import { IndeterminateError, JobRefusedError, UnknownJobError } from '../../primitives/errors/leader-errors.js';
+import { GroupStoppedError, IndeterminateError, UnknownJobError } from '../../primitives/errors/leader-errors.js';
 import type { Election } from '../election/election.js';
 import { JobPlacement } from '../placement/job-placement.js';
 import { Offering } from '../placement/leadership-offer.js';
@@ -8,7 +8,8 @@ import type { GroupReplica } from '../runtime/group-replica.js';
 import { JobLedger } from './core/job-ledger.js';
 import type { AttemptOwner, JobsEntry, StoredRow } from './core/job-record.js';
 import type { JobAnswer, JobReceipt, JobRequest } from './core/job-request.js';
-import { type JobTarget, targetOf } from './core/record-name.js';
+import { type JobTarget, recordName, targetOf } from './core/record-name.js';
+import { JobCalls } from './job-calls.js';
 import type { JobObserver, ObservedRun } from './job-observers.js';
 import { JobRuntime } from './job-runtime.js';
 import type { JobEnded, JobRow, JobStatus } from './job-views.js';
@@ -16,6 +17,9 @@ import { encodeJobsEntry } from './jobs-entry.js';
 import type { ReportedEnd } from './ownership/attempt-report.js';
 import type { OwnerState } from './ownership/other-owners.js';
 import type { RunnableJob } from './ownership/own-attempts.js';
+import { RejectionLog } from './requests/rejection-log.js';
+import { rejectionOf } from './requests/request-errors.js';
+import type { ServerLog } from './requests/stored-requests.js';
 import { showHistory, showJobs, showRow, showSummaries, unassignedJobs } from './show-job.js';
 
 const defaultSchedulesMax = 20_000;
@@ -27,6 +31,8 @@ export interface JobLinks {
   readonly probe: OwnerProbe;
   /** Undefined for an observer, and for a group with a custom transport. */
   readonly reports: ReportChannel | undefined;
+  /** Undefined with embedded Raft. */
+  readonly server: ServerLog | undefined;
   isLeaderReluctant(): boolean;
 }
 
@@ -34,6 +40,7 @@ interface Started {
   readonly replica: GroupReplica;
   readonly reports: ReportChannel | undefined;
   readonly runtime: JobRuntime;
+  readonly calls: JobCalls;
   readonly offering: Offering | undefined;
 }
 
@@ -128,7 +135,7 @@ export class GroupJobs {
   }
 
   /** To be called before the replica starts. */
-  start(replica: GroupReplica, { bootId, probe, reports, isLeaderReluctant }: JobLinks): void {
+  start(replica: GroupReplica, { bootId, probe, reports, server, isLeaderReluctant }: JobLinks): void {
     const { config, ports } = replica;
     const send = async (report: MemberReport): Promise<void> => {
       if (reports === undefined) throw replica.notLeader();
@@ -140,7 +147,19 @@ export class GroupJobs {
       await reports?.sync();
       return hasEnded ? 'dead' : 'maybeAlive';
     };
+    const calls = new JobCalls({
+      ...{ replica, server },
+      take: (request, timeoutMs) => this.take(replica, request, timeoutMs),
+      hasUnrecorded: () => this.hasUnrecorded,
+      warn: (text) => this.warn(text),
+    });
+    const rejections = new RejectionLog(ports.clock, (text) => this.warn(text));
     const runtime = new JobRuntime({
+      requests: calls.requestLog,
+      rejected: (request, answer) => {
+        rejections.add(request, answer);
+        for (const observer of this.observers) observer.rejected?.(request.job);
+      },
       instance: config.nodeId,
       owner: { bootId, url: config.self.url, process: probe.process },
       clock: ports.clock,
@@ -165,7 +184,7 @@ export class GroupJobs {
       cameLate: (row, end) => this.warn(lateOutcome(row, end)),
     });
     const offering = reports && new Offering({ replica, jobs: this.names, isLeaderReluctant, send });
-    this.started = { replica, reports, runtime, offering };
+    this.started = { replica, reports, runtime, calls, offering };
   }
 
   /** To be called when the replica's status has changed, and when it has applied entries. */
@@ -174,6 +193,7 @@ export class GroupJobs {
     const { replica, reports, runtime } = this.started;
     const { status, termLed } = replica;
     runtime.own.ledgerChanged();
+    this.started.calls.ledgerChanged();
     if (this.placement?.term !== termLed) {
       this.placement?.end();
       this.placement = termLed === undefined ? undefined : this.placementIn(termLed, this.started);
@@ -232,20 +252,41 @@ export class GroupJobs {
         );
   }
 
+  async close(): Promise<void> {
+    await this.started?.calls.close();
+  }
+
+  /** Sends a request to the leader, which may be this process. */
+  async request(request: JobRequest): Promise<JobReceipt> {
+    const { calls, runtime } = this.running;
+    const declaresHandler = this.declared.get(request.job)?.handler !== undefined;
+    // A stored request may be acknowledged before a leader has checked it.
+    if (request.kind === 'schedule' && !declaresHandler && this.ledger.jobs.get(request.job)?.state.isHandler !== true)
+      throw new UnknownJobError(request.job, { needsHandler: true });
+    const isRunning = runtime.own.isBusy(recordName(request));
+    const caller = { ...(declaresHandler && { declaresHandler }), ...(isRunning && { isRunning }) };
+    return calls.request({ ...request, caller });
+  }
+
+  /** Waits until the ledger has every change that a leader recorded before the call. Rejects if it cannot. */
+  catchUp(): Promise<void> {
+    return this.running.calls.catchUp();
+  }
+
   /**
    * Handles a job request on the leader, and resolves when it is recorded.
    *
    * @throws NotLeaderError, UnknownJobError, JobRefusedError, IndeterminateError
    */
   async take(replica: GroupReplica, request: JobRequest, timeoutMs: number): Promise<JobReceipt> {
-    const { job, id } = request;
-    const scheduler = this.started?.runtime.scheduler;
-    if (scheduler === undefined && replica.leadership.isServing) throw new UnknownJobError(job);
+    const { runtime } = this.running;
+    const { scheduler } = runtime;
+    if (scheduler === undefined && replica.leadership.isServing) throw new UnknownJobError(request.job);
     if (scheduler === undefined || replica.storeCondition === 'full') throw replica.notLeader();
     const { clock } = replica.ports;
     const answer = await new Promise<JobAnswer>((resolve) => {
       const timer = clock.setTimer(clock.now() + timeoutMs, () => resolve({ kind: 'indeterminate' }));
-      scheduler.request(request, (given) => {
+      runtime.request(request, (given) => {
         timer.cancel();
         resolve(given);
       });
@@ -255,9 +296,12 @@ export class GroupJobs {
     const { term } = scheduler;
     if (answer.kind === 'indeterminate')
       throw new IndeterminateError(0, term, replica.termLed === term ? 'deadlinePassed' : 'leadershipLost');
-    if (answer.why === 'notLeader') throw replica.notLeader();
-    if (answer.why !== 'unknown') throw new JobRefusedError(job, answer.why);
-    throw new UnknownJobError(job, request.kind === 'schedule' ? { needsHandler: true } : { id });
+    throw rejectionOf(request, answer) ?? replica.notLeader();
+  }
+
+  private get running(): Started {
+    if (this.started?.replica.isOpen !== true) throw new GroupStoppedError(this.group);
+    return this.started;
   }
 
   private get ledger(): JobLedger {

@@ -1,95 +1,97 @@
-import { IndeterminateError, JobRefusedError, NoLeaderError } from '../../primitives/errors/leader-errors.js';
-import { classifyFailure } from '../../wire/calls/classify-failure.js';
-import { GroupCalls } from '../observing/group-calls.js';
 import { atLeader } from '../observing/leader-calls.js';
+import { GroupCalls } from '../observing/group-calls.js';
 import type { GroupReplica } from '../runtime/group-replica.js';
 import type { JobReceipt, JobRequest } from './core/job-request.js';
-import type { GroupJobs } from './group-jobs.js';
+import { RequestLog } from './requests/request-log.js';
+import { RequestOutbox } from './requests/request-outbox.js';
+import { RequestRoutes } from './requests/request-routes.js';
+import { type ServerLog, StoredRequests } from './requests/stored-requests.js';
 
 /**
  * How long a read waits for a leader. It is short, because the job records are needed most when a group is in trouble.
  */
 const readPatienceMs = 1000;
 
-/** Each request to another process takes a connection. Further requests wait, and their deadlines start later. */
-const requestsInFlightMax = 64;
-const lanes = new WeakMap<GroupJobs, { readonly tails: Promise<unknown>[]; next: number }>();
-
-/**
- * Sends a request to the leader, which may be this process. Once the leader has recorded it, the promise resolves when
- * this replica has applied it too, or at the deadline.
- */
-export function requestAtLeader(replica: GroupReplica, jobs: GroupJobs, request: JobRequest): Promise<JobReceipt> {
-  const own = lanes.get(jobs) ?? { tails: [], next: 0 };
-  lanes.set(jobs, own);
-  const lane = own.next++ % requestsInFlightMax;
-  const receipt = Promise.resolve(own.tails[lane]).then(() => sendRequest(replica, jobs, request));
-  own.tails[lane] = Promise.allSettled([receipt]);
-  return receipt;
+interface JobCallPorts {
+  readonly replica: GroupReplica;
+  /** Undefined with embedded Raft. */
+  readonly server: ServerLog | undefined;
+  /** Handles a request in this process, which leads. */
+  take(request: JobRequest, timeoutMs: number): Promise<JobReceipt>;
+  /** Whether this process declares a recorded job that is not in the ledger yet. */
+  hasUnrecorded(): boolean;
+  warn(text: string): void;
 }
 
-async function sendRequest(replica: GroupReplica, jobs: GroupJobs, request: JobRequest): Promise<JobReceipt> {
-  const deadline = replica.ports.clock.now() + replica.config.limits.deadlineMs;
-  const receipt = await atLeader(replica, deadline, {
-    ask: (leader, timeoutMs) =>
-      replica.status?.role === 'leader'
-        ? jobs.take(replica, request, timeoutMs)
-        : onNewConnection(replica, (calls) => calls.requestJob(leader, request, timeoutMs)),
-    isRepeatable: true,
-    unanswered: (leader, cause) =>
-      new IndeterminateError(0, replica.status?.term ?? 0, 'deadlinePassed', leader, { cause }),
-  }).catch((error: unknown) => {
-    if (!(error instanceof NoLeaderError && leadsOutOfReach(replica, error.cause))) throw error;
-    throw new JobRefusedError(request.job, 'leaderUnreachable', { cause: error.cause });
-  });
-  await Promise.allSettled([replica.applied(receipt.index, deadline)]);
-  return receipt;
-}
+/** The reads and requests with which `LeaderJobs` reaches a group's leader from any process. */
+export class JobCalls {
+  /** Undefined with embedded Raft. */
+  readonly requestLog: RequestLog | undefined;
+  private readonly stored: StoredRequests | undefined;
+  private readonly calls: GroupCalls;
+  private readonly outbox: RequestOutbox;
 
-/**
- * Waits until this replica has applied every job change that was acknowledged before the call. Rejects if no leader
- * responds in time.
- */
-export async function catchUpWithLeader(replica: GroupReplica, jobs: GroupJobs): Promise<void> {
-  const deadline = replica.ports.clock.now() + readPatienceMs;
-  const index = await atLeader(replica, deadline, {
-    ask: async (leader, timeoutMs) => {
-      if (replica.status?.role !== 'leader')
-        return onNewConnection(replica, (calls) => calls.readIndex(leader, timeoutMs)).catch((error: unknown) => {
-          if (!leadsOutOfReach(replica, error)) throw error;
-          return replica.running.status().commitIndex;
-        });
-      // Retry until the leader has recorded its jobs. Just after startup, the list would otherwise be incomplete.
-      if (jobs.hasUnrecorded) throw replica.notLeader();
-      return (await replica.confirmLeadership(deadline)).index;
-    },
-    isRepeatable: true,
-    unanswered: () => replica.notLeader(),
-  });
-  await replica.applied(index, deadline);
-}
+  constructor(private readonly ports: JobCallPorts) {
+    const { replica, server } = ports;
+    const { name: group, auth, sharedLog: engine } = replica.config;
+    this.calls = new GroupCalls(group, auth);
+    if (engine !== undefined && server !== undefined) {
+      this.requestLog = new RequestLog({ engine, group, clock: replica.ports.clock }, replica.state.jobs, ports.warn);
+      this.stored = new StoredRequests(replica, this.requestLog, server);
+    }
+    const routes = new RequestRoutes({ ...ports, stored: this.stored, calls: () => this.callsToGroup() });
+    this.outbox = new RequestOutbox(replica, routes);
+  }
 
-/**
- * Returns true if the leader is alive but unreachable over HTTP. On PostgreSQL or etcd, a leader needs no working
- * address.
- */
-function leadsOutOfReach(replica: GroupReplica, failure: unknown): boolean {
-  const { sharedLog } = replica.config;
-  if (sharedLog === undefined || replica.status === undefined) return false;
-  return classifyFailure(failure) === 'unreachable' && replica.running.leaderContactAgeMs() < sharedLog.leaseMs;
-}
+  /** Resolves when this replica has applied the request, or when it is stored for a leader to apply. */
+  request(request: JobRequest): Promise<JobReceipt> {
+    return this.outbox.send(request);
+  }
 
-/**
- * Uses a new connection for each call. Cluster workers share one port, so a reused connection could always reach the
- * same follower.
- */
-async function onNewConnection<T>(replica: GroupReplica, ask: (calls: GroupCalls) => Promise<T>): Promise<T> {
-  const calls = new GroupCalls(replica.config.name, replica.config.auth);
-  const identity = replica.ports.peerIdentities?.own;
-  if (identity?.isSettled === true) calls.groupId = identity.id;
-  try {
-    return await ask(calls);
-  } finally {
-    await calls.close();
+  /** Waits until this replica has applied every job change that a leader recorded before the call. Rejects if it cannot. */
+  async catchUp(): Promise<void> {
+    const { replica, server } = this.ports;
+    const { clock } = replica.ports;
+    const deadline = clock.now() + readPatienceMs;
+    // Just after startup, the list is incomplete until a leader has recorded its jobs.
+    const needsLeader = server === undefined || replica.status?.role === 'leader' || this.ports.hasUnrecorded();
+    const index = needsLeader ? this.indexAtLeader(deadline) : server.readEnd();
+    await new Promise<void>((resolve, reject) => {
+      const timer = clock.setTimer(deadline, () => reject(replica.notLeader()));
+      void index
+        .then((end) => replica.applied(end, deadline))
+        .then(resolve, reject)
+        .finally(() => timer.cancel());
+    });
+  }
+
+  /** To be called when entries have been applied. */
+  ledgerChanged(): void {
+    this.stored?.ledgerChanged();
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([this.calls.close(), this.requestLog?.close()]);
+  }
+
+  private indexAtLeader(deadline: number): Promise<number> {
+    const { replica, server } = this.ports;
+    return atLeader(replica, deadline, {
+      ask: async (leader, timeoutMs) => {
+        if (replica.status?.role !== 'leader')
+          return server?.readEnd() ?? this.callsToGroup().readIndex(leader, timeoutMs);
+        if (this.ports.hasUnrecorded()) throw replica.notLeader();
+        return (await replica.confirmLeadership(deadline)).index;
+      },
+      isRepeatable: true,
+      unanswered: () => replica.notLeader(),
+    });
+  }
+
+  /** The calls name this member's group, so that another group at the leader's address rejects them. */
+  private callsToGroup(): GroupCalls {
+    const identity = this.ports.replica.ports.peerIdentities?.own;
+    if (identity?.isSettled === true) this.calls.groupId = identity.id;
+    return this.calls;
   }
 }

@@ -15,6 +15,8 @@ export interface JobObserver {
   ended?(ended: JobEnded): void;
   /** A final row is committed. Called only on the leader that wrote it, and not when the log is replayed. */
   recorded?(job: string, row: JobRow): void;
+  /** The leader has rejected a request that was stored on the server. Its caller may have stopped waiting. */
+  rejected?(job: string): void;
   /** Something about the jobs needs an operator's attention. */
   warning?(text: string): void;
 }

@@ -3,9 +3,12 @@ import type { AttemptReport, ReportedEnd } from './ownership/attempt-report.js';
 import { AttemptReporter } from './ownership/attempt-reporter.js';
 import { OtherOwners, type OwnerState } from './ownership/other-owners.js';
 import { OwnAttempts } from './ownership/own-attempts.js';
+import { RequestFeed, type RequestFeedPorts, type RequestSource } from './requests/request-feed.js';
 import { JobScheduler, type SchedulerPorts } from './scheduling/job-scheduler.js';
 
-export interface JobRuntimePorts extends SchedulerPorts {
+export interface JobRuntimePorts extends SchedulerPorts, RequestFeedPorts {
+  /** The log of stored requests. Undefined if requests reach the leader directly. */
+  readonly requests: RequestSource | undefined;
   /** Sends a report to whichever process leads. */
   send(report: AttemptReport, sent: (isDelivered: boolean) => void): void;
   inquire(owner: SchedulerPorts['owner'], instance: string, answer: (state: OwnerState) => void): void;
@@ -23,6 +26,7 @@ export class JobRuntime {
   readonly others: OtherOwners;
   readonly reporter: AttemptReporter;
   private current: JobScheduler | undefined;
+  private feed: RequestFeed | undefined;
 
   constructor(private readonly ports: JobRuntimePorts) {
     const { bootId } = ports.owner;
@@ -40,11 +44,20 @@ export class JobRuntime {
     return this.current;
   }
 
+  /** Passes a request that was not stored to the scheduler, if there is one. */
+  request(...[request, answer]: Parameters<JobScheduler['request']>): void {
+    const receiver = this.feed ?? this.current;
+    if (receiver === undefined) answer({ kind: 'refused', why: 'notLeader' });
+    else receiver.request(request, answer);
+  }
+
   /** Starts the scheduler. Call it when this process leads and has applied all entries of earlier terms. */
   lead(term: number): void {
     if (this.current?.term === term) return;
     this.follow(undefined);
     this.current = new JobScheduler(term, this.ports, this.own, this.others);
+    const { requests } = this.ports;
+    this.feed = requests && new RequestFeed(this.current, requests, this.ports);
     this.others.lead(term);
   }
 
@@ -54,8 +67,10 @@ export class JobRuntime {
    * @param term - The newest known term, or undefined if there is no other leader to report to.
    */
   follow(term: number | undefined): void {
-    const { current } = this;
+    const { current, feed } = this;
     this.current = undefined;
+    this.feed = undefined;
+    feed?.end();
     this.others.stopLeading();
     current?.end();
     this.reporter.follow(term);

@@ -1,5 +1,7 @@
 import type { Entry } from '@quorumkit/raft';
-import type { JobsEntry } from './core/job-record.js';
+import { neverDue } from './calendar/schedule.js';
+import { positionRecord } from './core/job-ledger.js';
+import type { JobChange, JobsEntry, RequestPosition } from './core/job-record.js';
 
 const prefix = '{"jobs":';
 
@@ -7,7 +9,9 @@ const prefix = '{"jobs":';
  * Encodes job changes as the data of a `noop` entry. Releases without job records store and replicate such an entry,
  * but skip it.
  */
-export function encodeJobsEntry(jobs: JobsEntry): Uint8Array {
+export function encodeJobsEntry(entry: JobsEntry): Uint8Array {
+  const { changes, requests } = entry;
+  const jobs = requests === undefined ? entry : { ...entry, changes: [...changes, ...positionAsKey(requests)] };
   return Buffer.from(JSON.stringify({ jobs }));
 }
 
@@ -15,5 +19,22 @@ export function encodeJobsEntry(jobs: JobsEntry): Uint8Array {
 export function jobsEntryIn({ kind, data }: Entry): JobsEntry | undefined {
   if (kind !== 'noop' || data.length === 0) return undefined;
   const text = Buffer.from(data.buffer, data.byteOffset, data.byteLength).toString();
-  return text.startsWith(prefix) ? (JSON.parse(text) as { readonly jobs: JobsEntry }).jobs : undefined;
+  if (!text.startsWith(prefix)) return undefined;
+  const { jobs } = JSON.parse(text) as { readonly jobs: JobsEntry };
+  if (jobs.requests === undefined) return jobs;
+  return { ...jobs, changes: jobs.changes.filter(({ name }) => name !== positionRecord) };
+}
+
+/**
+ * A member on release 0.2.0 ignores `requests`, so its snapshot would lack the position, and the next leader would
+ * apply requests again. These changes create and delete a record, which leaves the position among that member's
+ * idempotency keys. `JobLedger.restore` finds it there.
+ */
+function positionAsKey({ log, slot }: RequestPosition): readonly JobChange[] {
+  const counts = { term: 0, retries: 0, retryDelayMs: 0, historyMax: 0, settledAt: 0 };
+  const state = { ...counts, schedule: neverDue, nextDueAt: null, paused: false, open: [] };
+  return [
+    { name: positionRecord, state, rows: [{ key: log, dueAt: slot, outcome: 'done', attempt: 0 }] },
+    { name: positionRecord, state: null, rows: [] },
+  ];
 }

@@ -75,6 +75,23 @@ export class GroupCalls extends HttpMemberCalls {
     return (await this.ask(leader, 'POST', '/leader/proposals', options.timeoutMs, body)) as Outcome<unknown>;
   }
 
+  /**
+   * Sends a batch of requests, and returns a receipt or an error for each. Returns undefined if the leader's release
+   * does not accept batches.
+   */
+  async requestJobs(
+    leader: MemberOptions,
+    requests: readonly JobRequest[],
+    timeoutMs: number,
+  ): Promise<readonly (JobReceipt | Error)[] | undefined> {
+    const body = Buffer.from(JSON.stringify({ group: this.name, timeoutMs, requests }));
+    const { status, json } = await this.call(leader, 'POST', '/leader/job-requests', body, timeoutMs);
+    if (status === 200) return (json as readonly JobReceipt[]).map((result) => leaderErrorFrom(result) ?? result);
+    const refusal = leaderErrorFrom(json);
+    if (refusal === undefined && [400, 404, 413].includes(status)) return undefined;
+    throw refusal ?? new Error(`${leader.url} responded with ${status} to POST /leader/job-requests`);
+  }
+
   async requestJob(leader: MemberOptions, request: JobRequest, timeoutMs: number): Promise<JobReceipt> {
     const body = Buffer.from(JSON.stringify({ group: this.name, timeoutMs, ...request }));
     const { status, json } = await this.call(leader, 'POST', '/leader/job-requests', body, timeoutMs);

@@ -193,7 +193,13 @@ export class HostedGroup {
     const user: ReplicaUser = { ...given, reluctance, applied: () => this.jobs.update() };
     this.observer = user.observer;
     if (config.sharedLog !== undefined) {
-      const settings = { engine: config.sharedLog, clock, bootId, acceptedSecrets: this.acceptedSecrets };
+      const settings = {
+        engine: config.sharedLog,
+        clock,
+        bootId,
+        acceptedSecrets: this.acceptedSecrets,
+        isObserver: this.isCommand,
+      };
       this.sharedLog = new SharedLogReplica(
         { ...settings, sighted: (...found) => this.probe.sighted(...found) },
         config.name,
@@ -350,7 +356,7 @@ export class HostedGroup {
     const { bootId, probe } = this;
     const reports = (this.reports = this.isCommand ? undefined : this.reportChannelOf(replica));
     const isLeaderReluctant = (): boolean => this.sharedLog?.isLeaderReluctant === true;
-    this.jobs.start(replica, { bootId, probe, reports, isLeaderReluctant });
+    this.jobs.start(replica, { bootId, probe, reports, server: this.sharedLog, isLeaderReluctant });
     replica.changes.on(() => this.jobs.update());
     replica.changes.on(() => this.election.announce());
     await replica.start().catch((error: unknown) => {
@@ -405,6 +411,7 @@ export class HostedGroup {
   async stop(): Promise<void> {
     await this.current?.stop();
     await this.reports?.close();
+    await this.jobs.close();
     await this.folder?.idle();
     await this.standings.close();
     await this.calls.close();

@@ -9,7 +9,15 @@ import type { JobReceipt } from '../../group/jobs/core/job-request.js';
 import type { Outcome } from '../../group/replicated-log/replicated-log.js';
 import type { GroupReplica } from '../../group/runtime/group-replica.js';
 import { toHttp } from './leader-error-answer.js';
-import { badRequest, parseJobCall, parseLeaderQuestion, parseProposal, parseReportCall } from './requests.js';
+import {
+  type JobCall,
+  badRequest,
+  parseJobCall,
+  parseJobCalls,
+  parseLeaderQuestion,
+  parseProposal,
+  parseReportCall,
+} from './requests.js';
 
 /**
  * Handles requests from observers, which are processes such as scripts that use a group without being members of it.
@@ -58,14 +66,18 @@ export class ObserverAnswers {
     });
   }
 
-  /** Handles a job request from an observer or a follower. Replicas other than the leader respond with 421. */
-  requestJob(body: unknown): Promise<JobReceipt> {
-    const { group: name, timeoutMs, ...request } = parseJobCall(body);
-    return answering(() => {
-      const group = this.find(name);
-      if (!this.groups.acceptsJobRequests(group)) throw new JobRefusedError(request.job, 'noSecret');
-      return group.jobs.take(openReplicaOf(group), request, timeoutMs);
-    });
+  /**
+   * Handles a job request from an observer or a follower. Replicas other than the leader respond with 421. The response
+   * to a batch lists a receipt or the problem details for each request.
+   */
+  requestJob(body: unknown): Promise<object> {
+    const batch = parseJobCalls(body);
+    if (batch === undefined) return this.take(parseJobCall(body));
+    const problemIn = (error: unknown): object => {
+      if (!(error instanceof HttpException && error.cause instanceof LeaderError)) throw error;
+      return error.getResponse() as object;
+    };
+    return Promise.all(batch.map((call) => this.take(call).catch(problemIn)));
   }
 
   /** Receives another member's report about its jobs. Replicas other than the leader respond with 421. */
@@ -76,6 +88,14 @@ export class ObserverAnswers {
       const replica = openReplicaOf(group);
       if (!group.jobs.received(report)) throw replica.notLeader();
       return {};
+    });
+  }
+
+  private take({ group: name, timeoutMs, ...request }: JobCall): Promise<JobReceipt> {
+    return answering(() => {
+      const group = this.find(name);
+      if (!this.groups.acceptsJobRequests(group)) throw new JobRefusedError(request.job, 'noSecret');
+      return group.jobs.take(openReplicaOf(group), request, timeoutMs);
     });
   }
 

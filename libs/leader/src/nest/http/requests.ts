@@ -1,6 +1,7 @@
 import { BadRequestException } from '@nestjs/common';
 import type { JobRequest } from '../../group/jobs/core/job-request.js';
 import { jobRequestProblem } from '../../group/jobs/request-rules.js';
+import { batchRequestsMax } from '../../group/jobs/requests/request-batch.js';
 import { type MemberReport, parseMemberReport } from '../../group/reports/report-channel.js';
 import { storableTrace } from '../../primitives/tracing.js';
 import type { LeaderQuestion, ProposalRequest } from '../../wire/calls/observer-requests.js';
@@ -76,7 +77,7 @@ export function parseProposal(body: unknown): ProposalRequest {
   });
 }
 
-type JobCall = JobRequest & { readonly group: string | undefined; readonly timeoutMs: number };
+export type JobCall = JobRequest & { readonly group: string | undefined; readonly timeoutMs: number };
 
 export function parseJobCall(body: unknown): JobCall {
   const call = parse<JobCall>(body, {
@@ -98,6 +99,16 @@ export function parseJobCall(body: unknown): JobCall {
   if (call.kind !== 'run') return call;
   // Unusable trace headers are dropped, so that they cannot make the request fail.
   return { ...call, trace: storableTrace(call.trace ?? {}) };
+}
+
+/** Parses the body of `POST /leader/job-requests` if it is a batch. Returns undefined for a single request. */
+export function parseJobCalls(body: unknown): readonly JobCall[] | undefined {
+  if (!Object.hasOwn(Object(body) as object, 'requests')) return undefined;
+  const fields = { group: 'optionalName', timeoutMs: 'term', requests: 'any' } as const;
+  const { requests, ...common } = parse<{ requests: unknown }>(body, fields);
+  if (!Array.isArray(requests) || requests.length > batchRequestsMax)
+    throw badRequest([`requests: must be a list of at most ${batchRequestsMax} requests`]);
+  return requests.map((request: object) => parseJobCall({ ...request, ...common }));
 }
 
 export function parseReportCall(body: unknown): { readonly group: string | undefined; readonly report: MemberReport } {

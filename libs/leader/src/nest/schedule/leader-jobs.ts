@@ -2,16 +2,9 @@ import { randomUUID } from 'node:crypto';
 import { inspect } from 'node:util';
 import { Injectable } from '@nestjs/common';
 import type { JobReceipt, JobRequest } from '../../group/jobs/core/job-request.js';
-import { catchUpWithLeader, requestAtLeader } from '../../group/jobs/job-calls.js';
 import type { JobRow, JobStatus, RequestedRun } from '../../group/jobs/job-views.js';
 import { jobRequestProblem } from '../../group/jobs/request-rules.js';
-import type { GroupReplica } from '../../group/runtime/group-replica.js';
-import {
-  GroupStoppedError,
-  InvalidJobRequestError,
-  JobRefusedError,
-  UnknownJobError,
-} from '../../primitives/errors/leader-errors.js';
+import { InvalidJobRequestError, JobRefusedError, UnknownJobError } from '../../primitives/errors/leader-errors.js';
 import { traceToKeep } from '../../primitives/tracing.js';
 import type { HostedGroup } from '../hosting/hosted-group.js';
 import { LeaderGroups } from '../hosting/leader-groups.js';
@@ -179,7 +172,7 @@ export class LeaderJobs {
     const groups = this.groupsCalled(groupName);
     if (!groups.some(({ jobs }) => jobs.knows(request.job))) await catchUp(groups);
     const group = groupWith(request.job, groups, { needsHandler: request.kind === 'schedule' });
-    return requestAtLeader(replicaOf(group), group.jobs, request);
+    return group.jobs.request(request);
   }
 
   private groupsCalled(name: string | undefined): readonly HostedGroup[] {
@@ -191,8 +184,7 @@ export class LeaderJobs {
 }
 
 async function catchUp(groups: readonly HostedGroup[]): Promise<void> {
-  const open = groups.map((group) => ({ replica: replicaOf(group), jobs: group.jobs }));
-  await Promise.allSettled(open.map(({ replica, jobs }) => catchUpWithLeader(replica, jobs)));
+  await Promise.allSettled(groups.map(({ jobs }) => jobs.catchUp()));
 }
 
 function groupWith(job: string, groups: readonly HostedGroup[], { needsHandler = false } = {}): HostedGroup {
@@ -200,11 +192,6 @@ function groupWith(job: string, groups: readonly HostedGroup[], { needsHandler =
   if (found[0] === undefined) throw new UnknownJobError(job, { needsHandler });
   if (found.length === 1) return found[0];
   throw new InvalidJobRequestError(`Groups ${namesOf(found)} each have a job ${inspect(job)}: specify the group`);
-}
-
-function replicaOf({ replica, config }: HostedGroup): GroupReplica {
-  if (replica?.isOpen !== true) throw new GroupStoppedError(config.name);
-  return replica;
 }
 
 function namesOf(groups: readonly HostedGroup[]): string {

@@ -383,6 +383,7 @@ export type JobRefusal =
   | 'tooManySchedules'
   | 'needsId'
   | 'declared'
+  | 'backlogFull'
   | 'earlierRelease'
   | 'leaderUnreachable'
   | 'noSecret';
@@ -405,10 +406,12 @@ export class JobRefusedError extends LeaderError {
         'cannot have another schedule, because the group has reached its limit: unschedule some, or raise jobs.schedulesMax',
       needsId: 'is a handler and does not run by itself: pass the id of one of its schedules',
       declared: 'is still declared by a running instance: delete it from the code first, or pause it',
+      backlogFull:
+        'cannot accept the request, because too many stored requests are waiting for a leader: start an instance that can lead',
       earlierRelease:
         'has a leader whose release does not record jobs or does not support this request: retry after the upgrade',
       leaderUnreachable:
-        'has a leader that cannot be reached at its address: check its LEADER_URL, and set the listen option if the application has no HTTP server',
+        'has a leader that runs the previous release and cannot be reached at its address: finish the upgrade, or check its LEADER_URL, and set the listen option if the application has no HTTP server',
       noSecret:
         'has a leader that accepts no requests from other processes, because the jobs page has guards and the group has no secret: set LEADER_SECRET on all members',
     }[reason];

@@ -1,13 +1,16 @@
 import {
+  type AppliedRequests,
   type EntryId,
   type JobChange,
   type JobCoverage,
   type JobState,
   type JobsEntry,
+  type RequestPosition,
   type StoredRow,
   bytesOf,
 } from './job-record.js';
-import { targetOf } from './record-name.js';
+import type { JobAnswer } from './job-request.js';
+import { recordName, targetOf } from './record-name.js';
 import { type Span, spanFrom } from './run-spans.js';
 
 /**
@@ -22,6 +25,10 @@ const bytesPerSchedule = 1024;
  */
 const trimmedShare = 0.9;
 const keysMax = 10_000;
+/** The number of slots whose results are remembered. A caller collects its results as soon as they are applied. */
+const resultsMax = 1024;
+/** The name under which a snapshot lists the position in the request log among the keys. No job can have it. */
+export const positionRecord = recordName({ job: '', id: '' });
 
 export interface RecordedJob {
   readonly state: JobState;
@@ -53,6 +60,9 @@ export class JobLedger {
   private bytes = 0;
   private schedules = 0;
   private published: JobCoverage | undefined;
+  private requestsApplied: RequestPosition | undefined;
+  /** Snapshots omit the results, because only a process that is running waits for them. */
+  private readonly results = new Map<string, readonly JobAnswer[]>();
 
   get jobs(): ReadonlyMap<string, RecordedJob> {
     return this.kept;
@@ -82,6 +92,16 @@ export class JobLedger {
     return this.keys.get(`${key} ${job}`);
   }
 
+  /** Returns the last slot of this request log that has been applied, or 0. */
+  lastAppliedSlot(log: string): number {
+    return this.requestsApplied?.log === log ? this.requestsApplied.slot : 0;
+  }
+
+  /** Returns the responses to the requests in a slot of the request log, if that slot was applied recently. */
+  resultsOf(slotId: string): readonly JobAnswer[] | undefined {
+    return this.results.get(slotId);
+  }
+
   /**
    * Call this method for every `noop` entry of the log, because each term begins with one. `entry` is its job data, if
    * it has any.
@@ -95,26 +115,38 @@ export class JobLedger {
     this.position.sequence = entry.sequence;
     for (const change of entry.changes) this.change(change);
     this.published = entry.coverage ?? this.published;
+    if (entry.requests !== undefined) this.noteApplied(entry.requests);
     const bytesMax = historyBytesMax + this.schedules * bytesPerSchedule;
     if (this.bytes > bytesMax) this.trimTo(bytesMax * trimmedShare);
   }
 
   /** Returns undefined for a group without recorded jobs. The result is valid only until the next call of `apply`. */
   snapshot(): JobsSnapshot | undefined {
-    if (this.kept.size === 0 && this.published === undefined) return undefined;
+    const { requestsApplied: applied } = this;
+    if (this.kept.size === 0 && this.published === undefined && applied === undefined) return undefined;
     const jobs = [...this.kept].map(([name, { state, history }]) => ({ name, state, history }));
-    return { ...this.position, jobs, keys: [...this.keys], coverage: this.published };
+    const position = applied === undefined ? [] : [[`${applied.log} ${positionRecord}`, applied.slot] as const];
+    return { ...this.position, jobs, keys: [...this.keys, ...position], coverage: this.published };
   }
 
   restore(snapshot: JobsSnapshot | undefined): void {
     const { term = 0, previousTerm = 0, sequence = 0, jobs = [], keys = [] } = snapshot ?? {};
     this.position = { term, previousTerm, sequence };
-    this.keys = new Map(keys);
+    const isPosition = ([key]: JobsSnapshot['keys'][number]): boolean => key.endsWith(` ${positionRecord}`);
+    const [key, slot = 0] = keys.findLast(isPosition) ?? [];
+    this.requestsApplied = key === undefined ? undefined : { log: key.split(' ', 1)[0] as string, slot };
+    this.keys = new Map(keys.filter((each) => !isPosition(each)));
     this.kept.clear();
     this.bytes = 0;
     this.schedules = 0;
     this.published = snapshot?.coverage;
     for (const { name, state, history } of jobs) this.replaceHistory(this.keep(name, state), [...history]);
+  }
+
+  private noteApplied({ log, slot, results }: AppliedRequests): void {
+    this.requestsApplied = { log, slot };
+    for (const { id, answers } of results) this.results.set(id, answers);
+    while (this.results.size > resultsMax) this.results.delete(this.results.keys().next().value as string);
   }
 
   private change({ name, state, rows, withdrawAfter }: JobChange): void {

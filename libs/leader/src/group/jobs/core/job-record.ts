@@ -1,6 +1,7 @@
 import type { ProcessIdentity } from '../../../log-store/lock/process-table.js';
 import type { Schedule } from '../calendar/schedule.js';
 import type { JobRow, MissedReason } from '../job-views.js';
+import type { JobAnswer } from './job-request.js';
 import type { Span } from './run-spans.js';
 
 /** The process that runs an attempt. */
@@ -124,10 +125,24 @@ export interface JobCoverage {
   readonly lacks: readonly string[];
 }
 
+/** A slot of the request log on the group's server. */
+export interface RequestPosition {
+  /** The id of the request log. */
+  readonly log: string;
+  readonly slot: number;
+}
+
+/** The stored requests that an entry applies: all up to its position. */
+export interface AppliedRequests extends RequestPosition {
+  /** The responses to the requests of each slot, by the slot's id. */
+  readonly results: readonly { readonly id: string; readonly answers: readonly JobAnswer[] }[];
+}
+
 /** The job data of one log entry. */
 export interface JobsEntry extends EntryId {
   readonly changes: readonly JobChange[];
   readonly coverage?: JobCoverage | undefined;
+  readonly requests?: AppliedRequests | undefined;
 }
 
 export function runningRowOf(state: JobState | null | undefined): StoredRow | undefined {

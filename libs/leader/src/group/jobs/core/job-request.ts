@@ -53,6 +53,8 @@ type Refusal = 'unknown' | 'paused' | 'tooManyWaiting' | 'tooManySchedules' | 'n
 export type JobAnswer =
   | { readonly kind: 'recorded'; readonly dueAt: number; readonly replayed: boolean }
   | { readonly kind: 'refused'; readonly why: Refusal }
+  /** The leader cannot evaluate a stored request. */
+  | { readonly kind: 'invalid'; readonly problem: string }
   /** The outcome is unknown, because the term ended or the request timed out while its entry was in flight. */
   | { readonly kind: 'indeterminate' };
 

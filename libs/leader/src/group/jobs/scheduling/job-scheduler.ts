@@ -1,7 +1,8 @@
 import type { Clock, Timer } from '../../../primitives/clock.js';
-import { type DecidingLeader, type JobDecision, decideJob } from '../core/decide-job.js';
+import { type DecidingLeader, type DeclaredJob, type JobDecision, decideJob } from '../core/decide-job.js';
 import type { JobLedger } from '../core/job-ledger.js';
 import {
+  type AppliedRequests,
   type AttemptOwner,
   type JobCoverage,
   type JobsEntry,
@@ -50,6 +51,14 @@ export interface SchedulerPorts {
   recorded(name: string, row: StoredRow): void;
 }
 
+/** Requests from the request log, which are decided in one entry. */
+interface StoredRequests {
+  readonly requests: readonly JobRequest[];
+  /** Returns what the entry records about the requests. */
+  receipt(answers: readonly JobAnswer[]): AppliedRequests;
+  applied(answers: readonly JobAnswer[]): void;
+}
+
 interface Asked {
   readonly request: JobRequest;
   readonly answer: (answer: JobAnswer) => void;
@@ -77,10 +86,14 @@ interface Round {
  * overtake a pause, and no idempotency key is used twice.
  */
 export class JobScheduler {
+  /** While this is true, no run becomes due or starts, because a stored request may move or remove it. */
+  hasBacklog = false;
+  private stored: StoredRequests | undefined;
   private readonly agenda: JobAgenda;
   private readonly asked = new Map<string, Asked[]>();
   private readonly whenIdle: (() => void)[] = [];
-  private pending: { readonly entry: JobsEntry; readonly decided: readonly Decided[] } | undefined;
+  private pending:
+    { readonly entry: JobsEntry; readonly decided: readonly Decided[]; readonly applied: () => void } | undefined;
   private coverage: JobCoverage | undefined;
   private sequence = 0;
   private reviewAt = 0;
@@ -132,6 +145,12 @@ export class JobScheduler {
     this.review(name);
   }
 
+  /** Decides the requests in the next entry. The caller waits for `applied` before it passes more. */
+  decideTogether(stored: StoredRequests): void {
+    this.stored = stored;
+    this.wake();
+  }
+
   publish(coverage: JobCoverage): void {
     this.coverage = coverage;
     this.wake();
@@ -170,19 +189,23 @@ export class JobScheduler {
   private step(): void {
     if (this.isOver || this.pending !== undefined) return;
     this.timer?.cancel();
-    const { agenda, coverage } = this;
+    const { agenda, coverage, stored } = this;
     const { clock, ledger, instance, owner } = this.ports;
     const now = clock.epochMs();
     this.fillAgenda(now);
     const id = { term: this.term, sequence: this.sequence + 1 };
-    const decided = this.decideRound({ ledger, entry: id, instance, owner, now });
+    const asked = (stored?.requests ?? []).map((request): Asked => ({ request, answer: () => undefined }));
+    const decided = this.decideRound({ ledger, entry: id, instance, owner, now }, asked);
     // Even a request that changes nothing goes through the log, so that a deposed leader cannot respond from stale
     // state.
-    if (decided.length > 0 || coverage !== undefined) {
-      const entry = { ...id, changes: decided.flatMap(({ change }) => change ?? []), coverage };
+    if (decided.length > 0 || coverage !== undefined || stored !== undefined) {
+      const answers = answersTo(asked, decided);
+      const changes = decided.flatMap(({ change }) => change ?? []);
+      const entry = { ...id, changes, coverage, requests: stored?.receipt(answers) };
       this.sequence++;
       this.coverage = undefined;
-      this.pending = { entry, decided };
+      this.stored = undefined;
+      this.pending = { entry, decided, applied: () => stored?.applied(answers) };
       return this.append(entry);
     }
     if (!agenda.isEmpty) return this.wake();
@@ -200,8 +223,13 @@ export class JobScheduler {
     this.agenda.add(jobs.keys());
   }
 
-  private decideRound(leader: DecidingLeader): readonly Decided[] {
+  /** @param required - Requests that must be decided in this round. */
+  private decideRound(leader: DecidingLeader, required: readonly Asked[]): readonly Decided[] {
     const { agenda } = this;
+    for (const asked of required) {
+      const name = recordName(asked.request);
+      this.asked.set(name, [...(this.asked.get(name) ?? []), asked]);
+    }
     const handlers = [...this.ports.jobs].flatMap(([job, { handler }]) => (handler ? { job, ...handler } : []));
     const held = new Set(handlers.flatMap(({ job }) => (this.asked.has(job) ? job : [])));
     const round: Round = { leader, held, decided: [], bytes: 0 };
@@ -213,6 +241,7 @@ export class JobScheduler {
       const change = { name, state: null, rows: [] };
       this.note(round, { name, change, started: undefined, answers: [], asked: [], needsSlot: false });
     }
+    for (const name of new Set(required.map(({ request }) => recordName(request)))) this.decide(round, name);
     for (let count = 0; count < decisionsMax && isBelow(1); count++) {
       const name = agenda.next();
       if (name === undefined) break;
@@ -238,7 +267,12 @@ export class JobScheduler {
     const asked = this.asked.get(name) ?? [];
     this.asked.delete(name);
     const decision = decideJob(round.leader, {
-      ...{ name, declared, isUnrecorded: unrecorded.has(name), hasRoom: this.agenda.hasRoom },
+      ...{
+        name,
+        declared: this.hasBacklog ? notServing(declared) : declared,
+        isUnrecorded: unrecorded.has(name),
+        hasRoom: this.agenda.hasRoom,
+      },
       ...this.newsOfAttempt(name, runningRowOf(ledger.jobs.get(name)?.state), round.leader.now),
       isBusy: this.own.isBusy(name) || declared?.isFired === true,
       hasSlot:
@@ -270,7 +304,7 @@ export class JobScheduler {
 
   private act(): void {
     if (this.isOver || this.pending === undefined) return;
-    const { entry, decided } = this.pending;
+    const { entry, decided, applied } = this.pending;
     // Resend the same entry, because the first copy may still be committed. The ledger applies only one of the copies.
     if (!this.ports.ledger.hasApplied(entry)) return this.after(tryAgainMs, () => this.append(entry));
     // Wait for the lease. Without it, every start would be skipped and decided again, as fast as the log can commit.
@@ -282,6 +316,7 @@ export class JobScheduler {
       if (started !== undefined) this.call(name, started, change?.state?.data);
       answers.forEach((answer, offset) => asked[offset]?.answer(answer));
     }
+    applied();
     this.step();
   }
 
@@ -303,4 +338,16 @@ export class JobScheduler {
     const { clock } = this.ports;
     this.timer = clock.setTimer(clock.now() + delayMs, run);
   }
+}
+
+function answersTo(asked: readonly Asked[], decided: readonly Decided[]): readonly JobAnswer[] {
+  if (asked.length === 0) return [];
+  const answers = new Map(decided.flatMap((each) => each.asked.map((one, offset) => [one, each.answers[offset]])));
+  return asked.map((one) => answers.get(one) as JobAnswer);
+}
+
+function notServing(job: DeclaredJob | undefined): DeclaredJob | undefined {
+  if (job === undefined) return undefined;
+  const { schedule, policy, handler, isStopped } = job;
+  return { schedule, policy, handler, isStopped, servedMs: undefined };
 }

@@ -58,6 +58,8 @@ export class SimulatedProcess {
       send: (report, sent) => this.send(report, sent),
       inquire: (owner, _, answer) => this.inquire(owner, answer),
       recorded: () => undefined,
+      requests: undefined,
+      rejected: () => undefined,
       lost: () => undefined,
       cameLate: () => undefined,
     });

@@ -1,0 +1,35 @@
+import type { RequestPosition } from '../core/job-record.js';
+import type { JobRequest } from '../core/job-request.js';
+
+/** The limits of a batch. It must fit into one log entry, and into the body limit of an application's JSON parser. */
+export const batchRequestsMax = 64;
+const batchCharactersMax = 24_000;
+/** Allows for the names of a request's fields, its schedule and its trace headers. */
+const charactersPerRequest = 200;
+
+/** The requests in one slot of the request log. */
+export interface StoredBatch extends RequestPosition {
+  /** The slot's id, by which the caller finds its results. */
+  readonly id: string;
+  readonly requests: readonly JobRequest[];
+}
+
+/**
+ * Returns how many of the leading requests a leader can decide in one entry, with the same effect as one after the
+ * other. The decision about a schedule reads its handler's record, so a batch never has requests for both.
+ */
+export function batchLength(requests: Iterable<JobRequest>): number {
+  const isForSchedules = new Map<string, boolean>();
+  let length = 0;
+  let characters = 0;
+  for (const request of requests) {
+    const { job, id } = request;
+    const data = request.kind === 'schedule' ? request.data : undefined;
+    characters += charactersPerRequest + job.length + (id?.length ?? 0) + (data?.length ?? 0);
+    const isFull = length === batchRequestsMax || (length > 0 && characters > batchCharactersMax);
+    if (isFull || isForSchedules.get(job) === (id === undefined)) break;
+    isForSchedules.set(job, id !== undefined);
+    length++;
+  }
+  return length;
+}

@@ -1,0 +1,165 @@
+import type { Clock, Timer } from '../../../primitives/clock.js';
+import type { JobLedger } from '../core/job-ledger.js';
+import type { RequestPosition } from '../core/job-record.js';
+import type { JobAnswer, JobRequest } from '../core/job-request.js';
+import { jobRequestProblem } from '../request-rules.js';
+import type { JobScheduler } from '../scheduling/job-scheduler.js';
+import { type StoredBatch, batchLength } from './request-batch.js';
+
+const tryAgainMs = 250;
+
+/** The request log, as its reader uses it. A callback receives undefined if the server did not respond. */
+export interface RequestSource {
+  /** Calls `wake` whenever the log may have grown. Pass undefined to stop. */
+  watch(wake: (() => void) | undefined): void;
+  last(found: (position: RequestPosition | undefined) => void): void;
+  /** Reads consecutive batches from this slot on. The result is empty if there are none. */
+  read(from: number, found: (batches: readonly StoredBatch[] | undefined) => void): void;
+  /** Called when the slots in this range, including both ends, have been applied and can be removed. */
+  applied(from: number, through: number): void;
+}
+
+export interface RequestFeedPorts {
+  readonly clock: Clock;
+  readonly ledger: JobLedger;
+  /** Called when the rejection of a stored request is committed. Its caller may have stopped waiting. */
+  rejected(request: JobRequest, answer: JobAnswer): void;
+}
+
+interface Place {
+  /** The slot to read next. */
+  next: number;
+  /** The last slot that existed when this term began. */
+  readonly backlogEnd: number;
+}
+
+/**
+ * Passes the requests in the request log to the scheduler of one term, in order. The entry that carries their effects
+ * also carries their position, so each request takes effect once, whichever leader applies it.
+ *
+ * A caller may have been told that its request is stored while there was no leader. The scheduler therefore starts no
+ * run, and accepts no other request, until it has applied everything that was stored before its term.
+ */
+export class RequestFeed {
+  /** Undefined until the server has responded. */
+  private place: Place | undefined;
+  private unapplied: readonly StoredBatch[] = [];
+  /** The direct requests that wait for the backlog. */
+  private readonly deferred: Parameters<JobScheduler['request']>[] = [];
+  private isBusy = false;
+  private isWoken = false;
+  private isOver = false;
+  private timer: Timer | undefined;
+
+  constructor(
+    private readonly scheduler: JobScheduler,
+    private readonly source: RequestSource,
+    private readonly ports: RequestFeedPorts,
+  ) {
+    scheduler.hasBacklog = true;
+    source.watch(() => this.wake());
+    this.wake();
+  }
+
+  /** Passes on a request that was not stored, but never ahead of the backlog. */
+  request(...call: Parameters<JobScheduler['request']>): void {
+    if (this.scheduler.hasBacklog) this.deferred.push(call);
+    else this.scheduler.request(...call);
+  }
+
+  end(): void {
+    this.isOver = true;
+    this.source.watch(undefined);
+    this.timer?.cancel();
+    for (const [, answer] of this.deferred.splice(0)) answer({ kind: 'refused', why: 'notLeader' });
+  }
+
+  private wake(): void {
+    this.isWoken = true;
+    if (this.isBusy || this.isOver) return;
+    this.timer?.cancel();
+    this.isBusy = true;
+    this.isWoken = false;
+    if (this.place === undefined) this.locate();
+    else this.read(this.place);
+  }
+
+  private locate(): void {
+    this.source.last((last) => {
+      if (this.isOver) return;
+      if (last === undefined) return this.tryAgain();
+      this.place = { next: this.ports.ledger.lastAppliedSlot(last.log) + 1, backlogEnd: last.slot };
+      if (this.place.next > last.slot) this.endBacklog();
+      this.read(this.place);
+    });
+  }
+
+  private read(place: Place): void {
+    this.source.read(place.next, (batches) => {
+      if (this.isOver) return;
+      if (batches === undefined) return this.tryAgain();
+      this.unapplied = batches;
+      if (batches.length > 0) return this.apply(place);
+      this.endBacklog();
+      this.isBusy = false;
+      if (this.isWoken) this.wake();
+    });
+  }
+
+  private apply(place: Place): void {
+    const batches = leadingBatches(this.unapplied);
+    const last = batches.at(-1);
+    if (last === undefined) return this.read(place);
+    this.unapplied = this.unapplied.slice(batches.length);
+    const stored = batches.flatMap(({ requests }) => requests);
+    // The caller may run another version of Node.js or of this package, and accept what this process cannot evaluate.
+    const invalid = new Map(stored.flatMap((request) => problemOf(request)));
+    const valid = stored.filter((request) => !invalid.has(request));
+    const answerTo = (request: JobRequest, answers: readonly JobAnswer[]): JobAnswer =>
+      invalid.get(request) ?? (answers[valid.indexOf(request)] as JobAnswer);
+    this.scheduler.decideTogether({
+      requests: valid,
+      receipt: (answers) => ({
+        log: last.log,
+        slot: last.slot,
+        results: batches.map(({ id, requests }) => ({ id, answers: requests.map((each) => answerTo(each, answers)) })),
+      }),
+      applied: (answers) => {
+        for (const request of stored) {
+          const answer = answerTo(request, answers);
+          if (answer.kind !== 'recorded') this.ports.rejected(request, answer);
+        }
+        this.source.applied(place.next, last.slot);
+        place.next = last.slot + 1;
+        if (place.next > place.backlogEnd) this.endBacklog();
+        this.apply(place);
+      },
+    });
+  }
+
+  private endBacklog(): void {
+    const { scheduler } = this;
+    if (!scheduler.hasBacklog) return;
+    scheduler.hasBacklog = false;
+    for (const call of this.deferred.splice(0)) scheduler.request(...call);
+    scheduler.reviewAll();
+  }
+
+  private tryAgain(): void {
+    const { clock } = this.ports;
+    this.isBusy = false;
+    this.timer = clock.setTimer(clock.now() + tryAgainMs, () => this.wake());
+  }
+}
+
+/** Returns the leading batches that together form a valid batch. The first one is always included. */
+function leadingBatches(batches: readonly StoredBatch[]): readonly StoredBatch[] {
+  let room = batchLength(batches.flatMap(({ requests }) => requests));
+  const count = batches.findIndex(({ requests }) => (room -= requests.length) < 0);
+  return count < 0 ? batches : batches.slice(0, Math.max(1, count));
+}
+
+function problemOf(request: JobRequest): [JobRequest, JobAnswer][] {
+  const problem = jobRequestProblem(request);
+  return problem === undefined ? [] : [[request, { kind: 'invalid', problem }]];
+}

@@ -1,0 +1,122 @@
+import { IndeterminateError, type LeaderError, NoLeaderError } from '../../../primitives/errors/leader-errors.js';
+import { classifyFailure } from '../../../wire/calls/classify-failure.js';
+import type { GroupReplica } from '../../runtime/group-replica.js';
+import type { JobReceipt, JobRequest } from '../core/job-request.js';
+import { batchLength } from './request-batch.js';
+
+const tryAgainMs = 50;
+
+/**
+ * What became of one request of a batch. A request with a receipt has its place in the order of requests, although the
+ * receipt may follow later.
+ */
+export type Delivery = { readonly receipt: Promise<JobReceipt> } | { readonly error: unknown };
+
+interface Routes {
+  /** Makes one attempt to deliver a batch, and returns a result for each request. A rejection applies to all of them. */
+  deliver(requests: readonly JobRequest[], deadline: number): Promise<readonly Delivery[]>;
+  /** Returns the error for a request that certainly had no effect before its deadline. */
+  explain(request: JobRequest, error: NoLeaderError): LeaderError;
+}
+
+interface Call {
+  readonly request: JobRequest;
+  readonly calledAt: number;
+  readonly resolve: (receipt: Promise<JobReceipt>) => void;
+  readonly reject: (error: unknown) => void;
+  /** Set once an attempt may have had an effect. */
+  unknownOutcome?: LeaderError;
+  lastFailure?: unknown;
+}
+
+/**
+ * Sends the job requests of one process in the order of their calls. Only one batch is in flight, and the calls that
+ * arrive in the meantime form the next one. A burst therefore needs one connection and few round trips.
+ */
+export class RequestOutbox {
+  private readonly waiting = new Set<Call>();
+  private isSending = false;
+
+  constructor(
+    private readonly replica: GroupReplica,
+    private readonly routes: Routes,
+  ) {}
+
+  send(request: JobRequest): Promise<JobReceipt> {
+    return new Promise((resolve, reject) => {
+      this.waiting.add({ request, calledAt: this.replica.ports.clock.now(), resolve, reject });
+      if (!this.isSending) void this.sendAll();
+    });
+  }
+
+  private async sendAll(): Promise<void> {
+    this.isSending = true;
+    // Calls that are made together share the first batch.
+    await Promise.resolve();
+    while (this.waiting.size > 0) {
+      const batch: Call[] = [];
+      const length = batchLength(requestsOf(this.waiting));
+      for (const call of this.waiting) if (batch.push(call) === length) break;
+      for (const call of batch) this.waiting.delete(call);
+      await this.sendBatch(batch);
+    }
+    this.isSending = false;
+  }
+
+  /** The deadline starts now, so that a long queue does not fail while the leader makes progress. */
+  private async sendBatch(batch: readonly Call[]): Promise<void> {
+    const { ports, config } = this.replica;
+    const { clock } = ports;
+    const began = clock.now();
+    const deadline = began + config.limits.deadlineMs;
+    let open = await this.attempt(batch, deadline);
+    while (open.length > 0 && clock.now() < deadline) {
+      await new Promise<void>((resolve) => clock.setTimer(Math.min(clock.now() + tryAgainMs, deadline), resolve));
+      if (clock.now() < deadline) open = await this.attempt(open, deadline);
+    }
+    if (open.length === 0) return;
+    const cause = open[0]?.lastFailure;
+    // If no leader was reached at all, the calls that have waited just as long fail too.
+    const isStalled = open.length === batch.length && open.every(({ unknownOutcome }) => unknownOutcome === undefined);
+    const overdue = isStalled ? [...this.waiting].filter(({ calledAt }) => calledAt <= began) : [];
+    for (const call of [...open, ...overdue]) {
+      this.waiting.delete(call);
+      const error = new NoLeaderError(config.name, clock.now() - call.calledAt, { cause: call.lastFailure ?? cause });
+      call.reject(call.unknownOutcome ?? this.routes.explain(call.request, error));
+    }
+  }
+
+  /** Settles the calls that need no further attempt, and returns the others. */
+  private async attempt(calls: readonly Call[], deadline: number): Promise<readonly Call[]> {
+    const deliveries = await this.routes
+      .deliver([...requestsOf(calls)], deadline)
+      .catch((error: unknown) => calls.map((): Delivery => ({ error })));
+    return calls.filter((call, offset) => {
+      const delivery = deliveries[offset] as Delivery;
+      if ('receipt' in delivery) call.resolve(delivery.receipt);
+      else if (classifyFailure(delivery.error) === 'final') call.reject(delivery.error);
+      else return this.failed(call, delivery.error);
+      return false;
+    });
+  }
+
+  private failed(call: Call, cause: unknown): true {
+    const { replica } = this;
+    call.lastFailure = cause;
+    if (classifyFailure(cause) === 'indeterminate')
+      call.unknownOutcome = new IndeterminateError(
+        0,
+        replica.status?.term ?? 0,
+        'deadlinePassed',
+        replica.leaderRef(),
+        {
+          cause,
+        },
+      );
+    return true;
+  }
+}
+
+function* requestsOf(calls: Iterable<Call>): Iterable<JobRequest> {
+  for (const { request } of calls) yield request;
+}

@@ -1,0 +1,102 @@
+import { JobRefusedError, type LeaderError, NoLeaderError } from '../../../primitives/errors/leader-errors.js';
+import type { MemberOptions } from '../../../primitives/member.js';
+import { classifyFailure } from '../../../wire/calls/classify-failure.js';
+import { GroupCalls } from '../../observing/group-calls.js';
+import type { GroupReplica } from '../../runtime/group-replica.js';
+import type { JobReceipt, JobRequest } from '../core/job-request.js';
+import type { Delivery } from './request-outbox.js';
+import type { StoredRequests } from './stored-requests.js';
+
+/** The timeout of one call. The leader may hang, and the next attempt can reach its successor. */
+const attemptMs = 2000;
+
+export interface RequestRoutePorts {
+  readonly replica: GroupReplica;
+  /** The keep-alive connections to the other members. */
+  calls(): GroupCalls;
+  /** Undefined with embedded Raft. */
+  readonly stored: StoredRequests | undefined;
+  /** Handles a request in this process, which leads. */
+  take(request: JobRequest, timeoutMs: number): Promise<JobReceipt>;
+}
+
+/**
+ * Chooses how a batch reaches the leader. On PostgreSQL and etcd it goes through the server. With embedded Raft, and
+ * while the previous release leads, it is sent to the leader's address.
+ */
+export class RequestRoutes {
+  constructor(private readonly ports: RequestRoutePorts) {}
+
+  async deliver(requests: readonly JobRequest[], deadline: number): Promise<readonly Delivery[]> {
+    const { replica, stored } = this.ports;
+    const { status } = replica;
+    if (status === undefined) throw replica.notLeader();
+    if (status.role === 'leader' && stored?.hasUnapplied !== true) {
+      const timeoutMs = deadline - replica.ports.clock.now();
+      return Promise.all(requests.map((request) => this.deliveryOf(this.ports.take(request, timeoutMs), deadline)));
+    }
+    if (stored?.isLedByEarlierRelease === false) return stored.store(requests, deadline);
+    const found = replica.leaderRef();
+    if (found === undefined) throw replica.notLeader();
+    const leader = { ...found, priority: 1 };
+    if (stored !== undefined) return this.callSingly(leader, requests, await stored.withhold(requests, deadline));
+    const receipts = await this.ports.calls().requestJobs(leader, requests, this.timeoutBefore(deadline));
+    if (receipts === undefined) return this.callSingly(leader, requests, []);
+    return receipts.map((receipt) => (receipt instanceof Error ? { error: receipt } : this.applied(receipt, deadline)));
+  }
+
+  /** Names the cause if the previous release leads on a server, but cannot be reached at its address. */
+  explain({ job }: JobRequest, error: NoLeaderError): LeaderError {
+    const { replica, stored } = this.ports;
+    const isLed = stored?.isLedByEarlierRelease === true && replica.leaderRef() !== undefined;
+    const { cause } = error;
+    return isLed && classifyFailure(cause) === 'unreachable'
+      ? new JobRefusedError(job, 'leaderUnreachable', { cause })
+      : error;
+  }
+
+  /** The previous release accepts one request per call. A failure stops the batch, so that the order is kept. */
+  private async callSingly(
+    leader: MemberOptions,
+    requests: readonly JobRequest[],
+    withheld: readonly (Delivery | undefined)[],
+  ): Promise<readonly Delivery[]> {
+    const { replica } = this.ports;
+    const deliveries: Delivery[] = [];
+    let failure: Delivery | undefined;
+    for (const [offset, request] of requests.entries()) {
+      const deadline = replica.ports.clock.now() + replica.config.limits.deadlineMs;
+      const delivery =
+        withheld[offset] ?? failure ?? (await this.deliveryOf(this.callAlone(leader, request), deadline));
+      if ('error' in delivery && classifyFailure(delivery.error) !== 'final')
+        failure ??= { error: new NoLeaderError(replica.config.name, 0, { cause: delivery.error }) };
+      deliveries.push(delivery);
+    }
+    return deliveries;
+  }
+
+  /** Cluster workers share a port, so on a server each call needs a new connection to have a chance at the leader. */
+  private async callAlone(leader: MemberOptions, request: JobRequest): Promise<JobReceipt> {
+    const { replica, stored } = this.ports;
+    const withoutCaller = { ...request, caller: undefined };
+    if (stored === undefined) return this.ports.calls().requestJob(leader, withoutCaller, attemptMs);
+    const calls = new GroupCalls(replica.config.name, replica.config.auth);
+    return calls.requestJob(leader, withoutCaller, attemptMs).finally(() => calls.close());
+  }
+
+  private deliveryOf(receipt: Promise<JobReceipt>, deadline: number): Promise<Delivery> {
+    return receipt.then(
+      (recorded) => this.applied(recorded, deadline),
+      (error: unknown) => ({ error }),
+    );
+  }
+
+  /** The caller receives the receipt when this replica has applied the request too, or at the deadline. */
+  private applied(receipt: JobReceipt, deadline: number): Delivery {
+    return { receipt: Promise.allSettled([this.ports.replica.applied(receipt.index, deadline)]).then(() => receipt) };
+  }
+
+  private timeoutBefore(deadline: number): number {
+    return Math.max(1, Math.min(attemptMs, Math.ceil(deadline - this.ports.replica.ports.clock.now())));
+  }
+}

@@ -1,0 +1,83 @@
+import type { SharedLog, SharedLogEngine } from '../../log-store/shared-log.js';
+import { openUntraced } from '../../log-store/untraced-log.js';
+import type { Clock, Timer } from '../../primitives/clock.js';
+
+/** A reader also polls at this interval, because the server's notifications can get lost. */
+const pollMs = 2000;
+/** A process that only appends closes its connections after it has been idle for this long. */
+const idleMs = 15_000;
+
+export interface SideLogPlace {
+  readonly engine: SharedLogEngine;
+  readonly group: string;
+  readonly clock: Clock;
+}
+
+/** A further log on the group's server, to which every instance may append. It is open only while it is in use. */
+export class SideLog {
+  private opened: { readonly log: SharedLog; isReady: boolean } | undefined;
+  /** Serializes the operations, because the log supports only one at a time. */
+  private queue: Promise<unknown> = Promise.resolve();
+  private poll: (() => void) | undefined;
+  private isClosed = false;
+  private timer: Timer | undefined;
+
+  constructor(
+    private readonly place: SideLogPlace,
+    private readonly suffix: string,
+  ) {}
+
+  /** Calls `poll` whenever the log may have grown since its last use. Pass undefined to stop. */
+  watch(poll: (() => void) | undefined): void {
+    this.poll = poll;
+  }
+
+  /** @param began - Called when the earlier operations have ended, before the log is opened. */
+  use<Result>(work: (log: SharedLog) => Promise<Result>, began?: () => void): Promise<Result> {
+    const done = this.queue.then(async () => {
+      began?.();
+      this.timer?.cancel();
+      try {
+        return await work(await this.connect());
+      } finally {
+        this.rest();
+      }
+    });
+    this.queue = Promise.allSettled([done]);
+    return done;
+  }
+
+  async close(): Promise<void> {
+    this.isClosed = true;
+    this.timer?.cancel();
+    await this.disconnect();
+  }
+
+  private rest(): void {
+    const { clock } = this.place;
+    if (this.isClosed) return;
+    this.timer = clock.setTimer(clock.now() + (this.poll === undefined ? idleMs : pollMs), () => {
+      if (this.poll === undefined) return void Promise.allSettled([this.disconnect()]);
+      // The next use replaces this timer. A reader that is busy skips the poll, and needs the next one.
+      this.rest();
+      this.poll();
+    });
+  }
+
+  private async connect(): Promise<SharedLog> {
+    const { engine, group } = this.place;
+    if (this.isClosed) throw new Error(`Group ${group} has stopped.`);
+    const opened = (this.opened ??= { log: openUntraced(engine, `${group}.${this.suffix}`), isReady: false });
+    if (opened.isReady) return opened.log;
+    await opened.log.open();
+    opened.isReady = true;
+    if (!this.isClosed) opened.log.follow(() => this.poll?.());
+    return opened.log;
+  }
+
+  private async disconnect(): Promise<void> {
+    const { opened } = this;
+    this.opened = undefined;
+    await opened?.log.close();
+  }
+}
