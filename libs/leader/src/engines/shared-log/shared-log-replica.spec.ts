@@ -49,6 +49,7 @@ describe('a replica whose server is unreachable at startup', () => {
     const { replica, host, clock, told, stop } = replicaOn({
       open: () => (problem === undefined ? Promise.resolve() : Promise.reject(new Error(problem))),
       loadSnapshot: () => Promise.resolve(undefined),
+      read: () => Promise.resolve([]),
       advice: ['upgrade it'],
     });
 

@@ -1,0 +1,189 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import type { INestApplication, INestApplicationContext } from '@nestjs/common';
+import { NestFactory } from '@nestjs/core';
+import type { Election, Fence } from '../../group/election/election.js';
+import type { JobRun } from '../../group/jobs/job-views.js';
+import { backlogRequestsMax } from '../../group/jobs/requests/request-log.js';
+import { MemoryLogStore } from '../../log-store/memory-log-store.js';
+import type { SharedLogEngine } from '../../log-store/shared-log.js';
+import { freePort } from '../../testing/free-port.js';
+import { sharedSecret } from '../../wire/signing/shared-secret.js';
+import { memoryEngine } from '../http/testing/memory-engine.js';
+import { LeaderModule } from '../leader.module.js';
+import type { SoleGroupOptions } from '../leader-module-options.js';
+import { electionToken } from '../tokens.js';
+import { LeaderJob } from './leader-job.decorator.js';
+import { LeaderJobs } from './leader-jobs.js';
+
+let apps: INestApplicationContext[];
+let sent: string[];
+let warnings: string[];
+let engine: SharedLogEngine;
+
+class Mailer {
+  @LeaderJob('mail')
+  send(_: Fence, __: AbortSignal, { id, data }: JobRun<string>): void {
+    sent.push(`${id} ${data}`);
+  }
+}
+
+beforeEach(() => {
+  [apps, sent, warnings] = [[], [], []];
+  engine = memoryEngine();
+});
+afterEach(() => Promise.all(apps.map((app) => app.close())));
+
+const nextWeek = new Date(Date.now() + 7 * 86_400_000);
+const numbers = (length: number) => Array.from({ length }, (_, number) => number);
+
+async function until(holds: () => boolean | Promise<boolean>): Promise<void> {
+  for (const deadline = performance.now() + 40_000; !(await holds()); await sleep(10))
+    if (performance.now() > deadline) throw new Error(`${holds} did not become true:\n${warnings.join('\n')}`);
+}
+
+/** Starts an instance. Without a port it has no listener, and no process listens at its URL. */
+async function start(options: SoleGroupOptions, port?: number) {
+  const logger = { log: () => undefined, warn: (text: string) => warnings.push(text), error: () => undefined };
+  const members = [{ id: `instance-${apps.length}`, url: `http://127.0.0.1:${port ?? (await freePort())}` }];
+  const leader = LeaderModule.forRoot({ engine, members, auth: 'none', metrics: false, logger, ...options });
+  const module = { module: class App {}, imports: [leader], providers: options.lead === false ? [] : [Mailer] };
+  const app = await NestFactory[port === undefined ? 'createApplicationContext' : 'create'](module, { logger: false });
+  apps.push(app);
+  if (port !== undefined) await (app as INestApplication).listen(port, '127.0.0.1');
+  const election = app.get<Election>(electionToken());
+  const stop = async () => void (await apps.splice(apps.indexOf(app), 1)[0]?.close());
+  return { app, jobs: app.get(LeaderJobs), election, stop };
+}
+
+async function startWorker(options: SoleGroupOptions = {}, port?: number) {
+  const worker = await start(options, port);
+  await until(async () => worker.election.isLeader() && (await worker.jobs.list()).length > 0);
+  return worker;
+}
+
+const startApi = async (options: SoleGroupOptions = {}) => start({ lead: false, ...options }, await freePort());
+const requestSlots = async () => (await engine.open('main.requests').read(1, Infinity)).length;
+
+describe('job requests on a server', () => {
+  it('reach a worker that has no listener, in order and in few writes', async () => {
+    await startWorker();
+    const { jobs } = await startApi();
+
+    await Promise.all(numbers(128).map((n) => jobs.schedule('mail', { id: `user-${n % 4}`, at: nextWeek, data: n })));
+
+    expect((await jobs.list()).slice(1).map(({ data }) => data)).toEqual([124, 125, 126, 127]);
+    expect(await requestSlots()).toBe(2);
+    expect([await jobs.unschedule('mail', 'user-0'), await jobs.unschedule('mail', 'user-0')]).toEqual([true, false]);
+    await expect(jobs.run('mail')).rejects.toMatchObject({ reason: 'needsId' });
+  });
+
+  it('are stored while no worker runs, and applied before the next worker starts a run', async () => {
+    const worker = await startWorker();
+    const { jobs } = await startApi();
+    await worker.stop();
+
+    for (const id of ['kept', 'moved', 'removed']) await jobs.schedule('mail', { id, at: new Date(), data: 'today' });
+    for (const n of numbers(70)) await jobs.schedule('mail', { id: `other-${n}`, at: nextWeek });
+    await jobs.schedule('mail', { id: 'moved', at: nextWeek, data: 'next week' });
+    await jobs.unschedule('mail', 'removed');
+    const next = await startWorker();
+    await next.jobs.schedule('mail', { id: 'last', at: new Date(), data: 'today' });
+
+    await until(() => sent.includes('last today'));
+    expect(sent).toEqual(['kept today', 'last today']);
+  });
+
+  it('are not applied again by the next leader', async () => {
+    const worker = await startWorker();
+    const { jobs } = await startApi();
+    await jobs.schedule('mail', { id: 'user-1', at: nextWeek });
+    await worker.jobs.unschedule('mail', 'user-1');
+
+    await worker.stop();
+    const next = await startWorker();
+
+    expect(await next.jobs.unschedule('mail', 'user-1')).toBe(false);
+  });
+
+  it('are stored once although the server loses its response', async () => {
+    await startWorker();
+    const { jobs } = await startApi();
+    const log = engine.open('main.requests');
+    const { append } = log;
+    log.append = async (...write) => {
+      log.append = append;
+      await append(...write);
+      throw new Error('the connection was reset');
+    };
+
+    await jobs.schedule('mail', { id: 'user-1', at: nextWeek });
+
+    expect(await requestSlots()).toBe(1);
+  });
+
+  it('are rejected when the backlog is full, and logged if the leader rejects them later', async () => {
+    const worker = await startWorker();
+    const { jobs } = await startApi();
+    await worker.stop();
+    await Promise.all(numbers(backlogRequestsMax).map((n) => jobs.schedule('mail', { id: `u${n}`, at: nextWeek })));
+    const slots = await requestSlots();
+
+    await expect(jobs.schedule('mail', { id: 'more', at: nextWeek })).rejects.toMatchObject({ reason: 'backlogFull' });
+    expect(await requestSlots()).toBe(slots);
+
+    await startWorker({ jobs: { schedulesMax: 1 } });
+    await until(() => warnings.some((text) => /stored request schedule\("mail", id "u1"\) was rejected/.test(text)));
+  });
+
+  it('are rejected from a script that has the secret of another environment', async () => {
+    await startWorker({ auth: sharedSecret('the-secret-of-production') });
+    const script = await startApi({ observer: true, auth: sharedSecret('the-secret-of-staging') });
+
+    await expect(script.jobs.pause('mail')).rejects.toThrow(/another secret.*Nothing was changed/);
+  });
+
+  it('never reach the original from a copy of its database, whichever release wrote the copy', async () => {
+    const production = await startWorker({}, await freePort());
+    await production.jobs.schedule('mail', { id: 'acme', at: nextWeek });
+    const slots = await engine.open('main').read(0, Infinity);
+
+    for (const flag of ['readsRequests', 'unknownToAll_']) {
+      const copy = memoryEngine();
+      for (const [before, { slot, id, record }] of slots.slice(1).entries()) {
+        const bytes = Buffer.from(Buffer.from(record).toString('latin1').replace('readsRequests', flag), 'latin1');
+        await copy.open('main').append(slot, slots[before]?.id ?? '', id, bytes);
+      }
+      const staging = await startApi({ engine: { ...copy, leaseMs: 200 }, limits: { deadlineMs: 300 } });
+
+      await Promise.allSettled([staging.jobs.unschedule('mail', 'acme')]);
+
+      expect(staging.election.state().leaderUrl).toBeUndefined();
+    }
+    expect(await production.jobs.unschedule('mail', 'acme')).toBe(true);
+  });
+});
+
+describe('job requests with embedded Raft', () => {
+  it('travel in batches over a connection that stays open', async () => {
+    const ports = [await freePort(), await freePort(), await freePort()];
+    const members = ports.map((port) => ({ id: `m${port}`, url: `http://127.0.0.1:${port}` }));
+    const options = { engine: undefined as never, members, electionTimeoutMs: [3000, 4000] as const };
+    const all = await Promise.all(
+      ports.map((port) => start({ ...options, nodeId: `m${port}`, logStore: new MemoryLogStore() }, port)),
+    );
+    await until(() => all.some(({ election }) => election.isLeader()));
+    const [follower, , leader] = all.sort((one, other) => +one.election.isLeader() - +other.election.isLeader());
+    const connections = new Set<unknown>();
+    let calls = 0;
+    (leader?.app as INestApplication).getHttpServer().prependListener('request', (request: Request & { socket: 1 }) => {
+      if (request.url === '/leader/job-requests' && ++calls) connections.add(request.socket);
+    });
+
+    await Promise.all(numbers(128).map((n) => follower?.jobs.schedule('mail', { id: `user-${n}`, at: nextWeek })));
+
+    expect(await follower?.jobs.list()).toHaveLength(129);
+    expect([calls, connections.size].map((count) => count > 0 && count < 10)).toEqual([true, true]);
+    await expect(follower?.jobs.run('mail')).rejects.toMatchObject({ name: 'JobRefusedError', reason: 'needsId' });
+  });
+});
