@@ -7,6 +7,7 @@ import { instanceMutants } from './instances/mutants.js';
 import { instancePromises } from './instances/promises.js';
 import { jobMutants } from './jobs/job-mutants.js';
 import { jobPromises } from './jobs/promises.js';
+import { requestMutants } from './jobs/request-mutants.js';
 import { knownLeaderBugs, knownOrderBugs, knownRaftBugs } from './known-bugs/subjects.js';
 import { leaderMutants } from './leader/mutants/leader-mutants.js';
 import { leaderPromises } from './leader/promises.js';
@@ -53,7 +54,7 @@ export const campaigns: readonly Campaign[] = [
     faults: 'kills, pauses, partitions, clock jumps, full disks, leadership transfers, mixed releases',
     shoppers: 'operators who run, pause and resume jobs',
     promises: jobPromises,
-    mutants: jobMutants,
+    mutants: [...jobMutants, ...requestMutants],
     simulation: async () => (await import('./jobs/simulation.js')).simulation,
   },
   {

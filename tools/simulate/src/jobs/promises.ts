@@ -9,5 +9,6 @@ export const jobPromises = {
   Paused: 'A paused job does not start, and the runs that it missed are not caught up.',
   'Once a Key': 'A run that was acknowledged with an idempotency key has exactly one history row.',
   'In Time': 'No run starts early or later than allowed, and every job runs again when the faults end.',
+  'Stored Requests': 'Stored requests take effect once and in order, before a later leader starts any run.',
   Agreement: 'All members have the same job history.',
 };

@@ -7,7 +7,8 @@ import {
   type TestServer,
 } from '../../engines/testing/server-process.js';
 import type { ElectionState } from '../../group/election/election.js';
-import type { JobRow } from '../../group/jobs/job-views.js';
+import type { JobRow, JobStatus } from '../../group/jobs/job-views.js';
+import { freePort } from '../../testing/free-port.js';
 import { JobFleet, type JobProcess, type ProcessSetup } from './testing/job-fleet.js';
 
 jest.setTimeout(180_000);
@@ -118,6 +119,48 @@ for (const [engine, isInstalled, startServer] of engines) {
     });
 
     if (startServer === undefined) return;
+
+    it('get each request once and in order from an API that cannot reach its worker, while both restart', async () => {
+      const env = { LEADER_URL: `http://127.0.0.1:${await freePort()}` };
+      const setups = { a: { has: [], lead: false, env }, b: { isWorker: true, env } };
+      let [api, worker] = (await start(setups.a, setups.b)) as [JobProcess, JobProcess];
+      await fleet.until('the handler is known', async () => (await api.call<JobStatus[]>('jobs', 'list')).length > 0);
+      const [now, nextWeek] = [new Date(), new Date(Date.now() + 7 * 86_400_000)];
+      // Each user's requests are sent without waiting, so only their order decides the outcome.
+      const requestsOf = (user: number): unknown[][] => {
+        const schedule = (at: Date, data: string) => ['schedule', 'digest', { id: `u${user}`, at, data }];
+        const last = [schedule(now, 'due'), schedule(nextWeek, 'last'), ['unschedule', 'digest', `u${user}`]];
+        return [schedule(nextWeek, 'first'), last[user % 3] as unknown[]];
+      };
+      const send = (users: number[]) =>
+        Promise.all(users.flatMap(requestsOf).map((request) => api.call('jobs', ...request)));
+      const end = (process: JobProcess, signal: NodeJS.Signals) => (process.signal(signal), process.exited);
+      const hundred = (round: number) => Array.from({ length: 100 }, (_, offset) => 100 * round + offset);
+
+      for (const [round, signal] of (['SIGTERM', 'SIGKILL'] as const).entries()) {
+        await Promise.all([send(hundred(5 * round)), send(hundred(5 * round + 1)), end(worker, signal)]);
+        // The API ends as soon as its requests are accepted, while there is no worker to apply them.
+        await send(hundred(5 * round + 2));
+        await end(api, signal);
+        [api, worker] = await Promise.all([fleet.start('a', setups.a), fleet.start('b', setups.b)]);
+        await Promise.all([send(hundred(5 * round + 3)), send(hundred(5 * round + 4))]);
+      }
+
+      const users = Array.from({ length: 1000 }, (_, user) => user);
+      const idsOf = (rest: number) => users.flatMap((user) => (user % 3 === rest ? `u${user}` : [])).sort();
+      const waiting = async () =>
+        (await api.call<JobStatus[]>('jobs', 'list', { name: 'digest' })).filter(({ nextDueAt }) => nextDueAt !== null);
+      const ended = async () =>
+        (await api.call<JobRow[]>('jobs', 'history', 'digest')).filter(({ endedAt }) => endedAt !== null);
+      await fleet.until('the due runs have ended', async () => (await ended()).length >= idsOf(0).length);
+      const ran = fleet.events.filter((event) => event.startsWith('digest '));
+      expect((await ended()).map(({ id }) => id).sort()).toEqual(idsOf(0));
+      expect((await waiting()).map(({ id, data }) => `${id} ${data}`).sort()).toEqual(
+        idsOf(1).map((id) => `${id} last`),
+      );
+      expect(ran.filter((event) => !event.endsWith(' due'))).toEqual([]);
+      expect(new Set(ran).size).toBe(ran.length);
+    });
 
     it('finish on workers without HTTP, also on the last one to stop', async () => {
       let all = await start({ isWorker: true }, { isWorker: true });

@@ -6,6 +6,7 @@ import type { AttemptReport } from '../ownership/attempt-report.js';
 import { BrokenPromise } from './broken-promise.js';
 import { JobChecks } from './job-checks.js';
 import { type Fault, type JobPlan, type Random, faultsEndMs, origin } from './job-plan.js';
+import { RequestWorld } from './request-world.js';
 import { type CommittedLog, SimulatedMember, Timeline } from './simulated-member.js';
 import { SimulatedProcess, type Surroundings } from './simulated-process.js';
 import { SimulatedTerm } from './simulated-term.js';
@@ -25,7 +26,9 @@ export function runJobPlan(plan: JobPlan, random: Random, witness?: Witness) {
   witness?.begin(() => time.now);
   try {
     const world = new JobWorld(plan, random, time, witness);
-    return { breach: undefined, counts: world.run() };
+    const counts = world.run();
+    if (plan.reports === 'stored') new RequestWorld(random).run();
+    return { breach: undefined, counts };
   } catch (error) {
     if (!(error instanceof BrokenPromise)) throw error;
     return { breach: { promise: error.promise, detail: error.message, atMs: time.now }, counts: {} };
