@@ -29,6 +29,18 @@ export interface StoredSnapshot {
   readonly state: Uint8Array;
 }
 
+/** Identifies a session on the server that ends when the process which opened it ends. */
+export type Presence = string;
+
+/**
+ * - `slots`: the log has the requested slot or a later one. The presence was not checked.
+ * - `held`: the session is open.
+ * - `ended`: the session was closed while its server kept running.
+ * - `unknown`: the session belonged to another server, or to an earlier run of this one. Its process may not have
+ *   noticed that.
+ */
+export type PresencePoll = 'slots' | 'held' | 'ended' | 'unknown';
+
 export interface ServerFindings {
   /** Whether a failover could lose acknowledged writes, and the application has not accepted that. */
   readonly risksLoss: boolean;
@@ -82,6 +94,10 @@ export interface SharedLog {
    * that unsubscribes.
    */
   follow(wake: () => void): () => void;
+  /** Opens a presence and passes it to `changed`. Calls `changed` with undefined as soon as its connection closes. */
+  holdPresence?(changed: (presence: Presence | undefined) => void): Promise<void>;
+  /** Checks in one call whether the log has slots starting at `from`, and otherwise checks another member's presence. */
+  pollPresence?(presence: Presence, from: number): Promise<PresencePoll>;
   /**
    * Replaces the stored snapshot, unless the stored one has the same or a higher slot. Saving does not block appends,
    * however large the state is.
@@ -130,5 +146,9 @@ export interface SharedLogEngine {
    * the server is slow.
    */
   readonly leaseMs: number;
+  /** Whether members hold a presence, so that followers need not wait for the lease of a leader that was killed. */
+  readonly holdsPresence?: boolean;
+  /** The engine that replaces this one in a process that uses the group only for jobs. */
+  readonly forJobs?: SharedLogEngine;
   open(group: string): SharedLog;
 }

@@ -69,7 +69,7 @@ export class JobMember {
   }
 }
 
-/** Three members, and the calls of the job that they have reported. */
+/** Three members by default, and the calls of the job that they have reported. */
 export class JobGroup {
   private constructor(
     readonly members: readonly JobMember[],
@@ -78,10 +78,11 @@ export class JobGroup {
 
   static async start(
     setup: Pick<MemberSetup, 'server' | 'jobCount' | 'workload' | 'leaseMs' | 'callLog'>,
+    size = 3,
   ): Promise<JobGroup> {
     const folder = await mkdtemp(join(tmpdir(), 'jobs-'));
     const { orders: ports } = portBlock(await findFreeBasePort(), {});
-    const members = ports.map((port, offset) => ({ id: `member-${offset + 1}`, url: `http://127.0.0.1:${port}` }));
+    const members = ports.slice(0, size).map((port, offset) => ({ id: `member-${offset + 1}`, url: `http://127.0.0.1:${port}` }));
     const calls: Call[] = [];
     const common = { ...setup, members, group: `jobs-${randomUUID()}` };
     const all = members.map(({ id }) => new JobMember({ ...common, nodeId: id, dataDir: join(folder, id) }, calls));

@@ -8,23 +8,26 @@ import { JobGroup, type JobMember } from './job-group.js';
 /** The median of the windows leaves out the server's own work, such as an autovacuum. */
 const windows = 5;
 const windowMs = 5000;
-const leasesMs = [1000, 5000, 15_000];
+/** Undefined stands for the default, which depends on what the instances use the group for. */
+const leasesMs = [undefined, 1000, 5000, 15_000];
 
 /** What a longer lease saves while a group is idle, and what it costs when the leader fails. */
 export async function benchLeases({ rounds = 3 }: { readonly rounds?: number }): Promise<Measurement> {
-  const server = await startPostgres();
+  const server = await startPostgres({ settings: ['shared_preload_libraries=pg_stat_statements'] });
   const database = new Client(server.url);
   const rows: (string | number)[][] = [];
   const within = async <T>(
-    leaseMs: number,
+    leaseMs: number | undefined,
     workload: 'schedules' | 'cache',
     measure: (group: JobGroup) => Promise<T>,
   ): Promise<T> => {
-    const group = await JobGroup.start({ server: server.url, jobCount: 0, workload, leaseMs });
+    const setup = { server: server.url, jobCount: 0, workload, ...(leaseMs !== undefined && { leaseMs }) };
+    const group = await JobGroup.start(setup, workload === 'schedules' ? 2 : 3);
     return measure(group).finally(() => group.kill());
   };
   try {
     await database.connect();
+    await database.query('CREATE EXTENSION pg_stat_statements');
     for (const leaseMs of leasesMs) {
       const idle = await within(leaseMs, 'schedules', (group) => idleCost(group, database));
       const cached = await within(leaseMs, 'cache', async (group) => [
@@ -32,7 +35,7 @@ export async function benchLeases({ rounds = 3 }: { readonly rounds?: number }):
         await firstWrite(group, rounds, (leader) => leader.kill()),
         await firstWrite(group, rounds, (leader) => leader.freeze()),
       ]);
-      rows.push([leaseMs, ...idle, ...cached]);
+      rows.push([leaseMs ?? 'default', ...idle, ...cached]);
     }
   } finally {
     await database.end();
@@ -40,12 +43,12 @@ export async function benchLeases({ rounds = 3 }: { readonly rounds?: number }):
   }
   return {
     title: 'The lease on PostgreSQL',
-    conditions: `Three instances. Idle cost as the median of ${windows} windows of ${windowMs / 1000} s, without and with acrossInstances(). Then the duration of a follower's first write through the cache after the leader has failed, in ${rounds} rounds.`,
+    conditions: `Idle cost as the median of ${windows} windows of ${windowMs / 1000} s, of two instances that only run jobs and of three with acrossInstances(). Then the duration of a follower's first write through the cache after the leader has failed, in ${rounds} rounds.`,
     columns: [
       'leaseMs',
-      'commits/s',
+      'statements/s',
       'WAL, MB/day',
-      'with cache: commits/s',
+      'with cache: statements/s',
       'WAL, MB/day',
       'after kill -9, s',
       'after SIGSTOP, s',
@@ -57,24 +60,24 @@ export async function benchLeases({ rounds = 3 }: { readonly rounds?: number }):
 
 async function idleCost(group: JobGroup, database: Client): Promise<string[]> {
   const position = async (): Promise<readonly [number, number]> => {
-    const { rows } = await database.query<{ slots: string; bytes: string }>(
-      `SELECT (SELECT sum(last) FROM (SELECT max(slot) AS last FROM quorumkit.quorumkit_log GROUP BY name) AS logs) AS slots,
+    const { rows } = await database.query<{ statements: string; bytes: string }>(
+      `SELECT (SELECT sum(calls) FROM pg_stat_statements WHERE query NOT LIKE '%pg_stat_statements%') AS statements,
         pg_current_wal_lsn() - '0/0' AS bytes`,
     );
-    return [Number(rows[0]?.slots), Number(rows[0]?.bytes)];
+    return [Number(rows[0]?.statements), Number(rows[0]?.bytes)];
   };
   await group.leader();
   await sleep(3000);
-  const commits: number[] = [];
+  const statements: number[] = [];
   const megabytes: number[] = [];
   for (let window = 0; window < windows; window++) {
     const before = await position();
     await sleep(windowMs);
     const after = await position();
-    commits.push(((after[0] - before[0]) * 1000) / windowMs);
+    statements.push(((after[0] - before[0]) * 1000) / windowMs);
     megabytes.push(((after[1] - before[1]) * 86.4) / windowMs);
   }
-  return [median(commits).toFixed(1), median(megabytes).toFixed(0)];
+  return [median(statements).toFixed(1), median(megabytes).toFixed(0)];
 }
 
 async function firstWrite(group: JobGroup, rounds: number, fail: (leader: JobMember) => unknown): Promise<string> {

@@ -19,6 +19,8 @@ export class PrimaryServer {
 export interface ConnectionSettings extends SessionOptions {
   /** Shared by the connections of one log. */
   readonly primary?: PrimaryServer;
+  /** Whether the connection stays open while it is idle. By default, it does. */
+  readonly staysOpen?: () => boolean;
 }
 
 interface Session {
@@ -29,9 +31,10 @@ interface Session {
 
 /**
  * The interval of keep-alive queries on an idle connection, in ms. Firewalls and load balancers silently drop idle
- * connections, and a member that takes over has no time to discover that.
+ * connections, and a member that takes over has no time to discover that. The interval is longer than that
+ * of a leader's heartbeats with the default leases, so those replace the queries.
  */
-const idleMsMax = 1000;
+const idleMsMax = 6000;
 
 /** One connection to the host that is currently the primary. It is opened on demand, and reopened after a failure. */
 export class PostgresConnection {
@@ -74,11 +77,19 @@ export class PostgresConnection {
   private keepFresh(): void {
     if (this.closed) return;
     this.idle ??= setTimeout(() => {
+      if (this.options.staysOpen?.() === false) return this.release();
       const ask = (): Promise<unknown> => this.use((client) => client.query('SELECT'));
       // If the query fails, repeat it to open a new connection, so that the next real call finds one ready.
       ask().catch(() => ask().catch(() => undefined));
     }, idleMsMax).unref();
     this.idle.refresh();
+  }
+
+  /** Closes the connection after all earlier work has finished. The next call opens a new one. */
+  private release(): void {
+    this.last = this.last.then(() => {
+      if (this.current !== undefined) this.drop(this.current);
+    });
   }
 
   private async run<Result>(work: (client: Client) => Promise<Result>): Promise<Result> {

@@ -1,11 +1,12 @@
 import type { Client } from 'pg';
-import type { Mark, ServerFindings, SharedLog, Slot, SlotId, StoredSnapshot } from '../../log-store/shared-log.js';
+import type { Mark, Presence, PresencePoll, ServerFindings, SharedLog, Slot, SlotId, StoredSnapshot } from '../../log-store/shared-log.js';
 import { Barriers } from './barriers.js';
 import { KeptSlots } from './kept-slots.js';
 import { refuseTooLarge } from '../shared-log/snapshot-too-large-error.js';
 import { awaitedStandby } from './awaited-standby.js';
 import { adviceOn, type OpeningOptions, openLog, splitLogOf } from './log-opening.js';
 import { PostgresConnection, PrimaryServer } from './postgres-connection.js';
+import { holdPresence, pollPresence } from './postgres-presence.js';
 import { PostgresSlots } from './postgres-slots.js';
 import { PostgresSnapshots } from './postgres-snapshots.js';
 import { PostgresTables } from './postgres-tables.js';
@@ -26,6 +27,8 @@ const newsChannel = 'quorumkit_log';
 const keptChannel = 'quorumkit_kept';
 /** Appends within this period are announced in a single notification, in ms. */
 const tellEveryMs = 5;
+/** How long after its last append a side log keeps its writer's connection open, in ms. */
+const writerKeptMs = 60_000;
 
 /**
  * Stores a group's log in three PostgreSQL tables, using two connections. The writer appends and waits for durable
@@ -44,6 +47,7 @@ export class PostgresLog implements SharedLog {
   private readonly temporary: TemporaryConnections;
   private readonly slots: PostgresSlots;
   private readonly snapshots: PostgresSnapshots;
+  private appendedAt = -Infinity;
   private telling = false;
   private closed = false;
 
@@ -55,7 +59,13 @@ export class PostgresLog implements SharedLog {
     const { primary } = this;
     this.tables = new PostgresTables(schema);
     this.barriers = new Barriers(this.tables, group);
-    this.writer = new PostgresConnection({ ...options, primary, settings: 'SET synchronous_commit = on' });
+    this.writer = new PostgresConnection({
+      ...options,
+      primary,
+      settings: 'SET synchronous_commit = on',
+      // A member must always be ready to claim its group's log. A side log, whose name has a dot, is often only read.
+      staysOpen: () => !group.includes('.') || performance.now() < this.appendedAt + writerKeptMs,
+    });
     this.reader = new PostgresConnection({
       ...options,
       primary,
@@ -90,6 +100,7 @@ export class PostgresLog implements SharedLog {
 
   append(slot: number, after: SlotId, id: SlotId, record: Uint8Array): Promise<'appended' | 'refused'> {
     const { log } = this.tables;
+    this.appendedAt = performance.now();
     const appending = this.writer.use(async (client): Promise<'appended' | 'refused'> => {
       this.writer.warning = undefined;
       const { rowCount } = await client.query({
@@ -126,6 +137,15 @@ export class PostgresLog implements SharedLog {
   follow(wake: () => void): () => void {
     this.wakes.add(wake);
     return () => this.wakes.delete(wake);
+  }
+
+  holdPresence(changed: (presence: Presence | undefined) => void): Promise<void> {
+    return this.writer.use((client) => holdPresence(client, changed));
+  }
+
+  pollPresence(presence: Presence, from: number): Promise<PresencePoll> {
+    const log = { table: this.tables.log, group: this.options.group, from };
+    return this.reportingLoss(this.reader.use((client) => pollPresence(client, presence, log)));
   }
 
   async saveSnapshot(mark: Mark, state: Uint8Array): Promise<void> {

@@ -1,4 +1,4 @@
-import { type EngineTimes, parseSnapshotLimit, parseTimes, type SnapshotLimit } from '../engine-options.js';
+import { type EngineTimes, jobsLeaseMs, parseSnapshotLimit, parseTimes, type SnapshotLimit } from '../engine-options.js';
 import type { SharedLogEngine } from '../../log-store/shared-log.js';
 import { parseConnectionOptions, type PostgresConnectionOptions } from './connection-options.js';
 import { checkInstalledPg } from './installed-pg.js';
@@ -57,10 +57,12 @@ export function postgres(
   const schemasInUse = new SchemasInUse();
   const { leaseMs, callMs } = parseTimes(options);
   const maxSnapshotBytes = parseSnapshotLimit(options);
-  return {
+  const engine: SharedLogEngine = {
     kind: 'sharedLog',
     server: `PostgreSQL at ${address.name}`,
     leaseMs,
     open: (group) => new PostgresLog({ address, schema, group, acceptLoss, callMs, maxSnapshotBytes }, schemasInUse),
   };
+  if (options.leaseMs !== undefined) return engine;
+  return { ...engine, forJobs: { ...engine, leaseMs: jobsLeaseMs, holdsPresence: true } };
 }

@@ -1,15 +1,23 @@
+import type { Presence, PresencePoll } from '../../log-store/shared-log.js';
+import { defaultLeaseMs } from '../engine-options.js';
 import type { Claimant, LogRecord } from './log-record.js';
 
 /** The clock drift that is tolerated between members, as a fraction of the lease. */
 const driftShare = 0.05;
 /** How much longer than the others a reluctant member (one that cannot serve) waits before it claims the log. */
 const reluctanceMs = 500;
+const pollsInLease = 10;
+/** The longest interval between checks of the leader's presence, in ms. */
+const presencePollMs = 600;
+/** The time that a running leader has to notice that its presence has ended, in ms. */
+const presenceGraceMs = 300;
 /** The successor in a release that names no member. The first member to claim the log becomes the leader. */
 export const anybody = '*';
 
 /**
  * Decides when a follower may claim the log. Normally that is when no slot has been appended for the duration of a
- * lease plus a margin.
+ * lease plus a margin. A leader that states a presence gives up its lease when that presence ends, so followers then
+ * wait only for a short grace period.
  */
 export class ClaimWatch {
   private movedAt = 0;
@@ -26,8 +34,13 @@ export class ClaimWatch {
   private startWaitUntil = -Infinity;
   private hasCaughtUp = false;
   private claimedTerm = 0;
-  /** The lease duration of the leader that wrote the last record. */
-  private leaderLeaseMs = 0;
+  /** The lease duration that the last record states. */
+  private statedLeaseMs: number | undefined;
+  /** The time since which every poll has found that the leader's presence has ended. */
+  private absentSince = Infinity;
+  /** The presence that the last record states. */
+  leaderPresence: Presence | undefined;
+  ownPresence: Presence | undefined;
   /** The time since which the log is known to have no leader. */
   private vacantAt: number | undefined = -Infinity;
   aside = false;
@@ -45,7 +58,27 @@ export class ClaimWatch {
   /** This member, as its records describe it. */
   get claimant(): Claimant {
     const { self, leaseMs } = this.options;
-    return { ...self, leaseMs, ...(this.isReluctant && { isReluctant: true }) };
+    const { isReluctant, ownPresence: presence } = this;
+    return { ...self, leaseMs, ...(presence !== undefined && { presence }), ...(isReluctant && { isReluctant }) };
+  }
+
+  /** The lease that the leader relies on. */
+  get leaseMs(): number {
+    return this.statedLeaseMs ?? this.options.leaseMs;
+  }
+
+  /** How often a follower polls the log for slots that it was not notified about, in ms. */
+  get pollMs(): number {
+    return Math.min(this.leaseMs / pollsInLease, this.leaderPresence === undefined ? Infinity : presencePollMs);
+  }
+
+  get isLeaderAbsent(): boolean {
+    return this.absentSince !== Infinity;
+  }
+
+  /** Called after each read that failed or found no new slots, with what it found out about the leader's presence. */
+  sawPresence(found: PresencePoll | undefined, now: number): void {
+    this.absentSince = found === 'ended' ? Math.min(this.absentSince, now) : Infinity;
   }
 
   /** Returns the reason why this member declines a nomination, or undefined if it would claim the log. */
@@ -119,14 +152,20 @@ export class ClaimWatch {
     this.claimedBy = isRelease ? undefined : record.by.bootId;
     this.isWished = false;
     this.vacantAt = undefined;
-    this.leaderLeaseMs = record.by.leaseMs ?? 0;
+    // No lease runs after a release. The wait only gives the named successor time to claim the log.
+    this.statedLeaseMs = isRelease ? Math.min(record.by.leaseMs ?? Infinity, defaultLeaseMs) : record.by.leaseMs;
+    this.leaderPresence = isRelease ? undefined : record.by.presence;
+    this.absentSince = Infinity;
     // Only a new claim resets the flag, because a dead leader's last records may be read after its death was detected.
     if (record.kind === 'claim') this.hasLeaderEnded = false;
   }
 
-  /** Called when a snapshot has replaced unread records, so it is unknown whether the leader named a successor. */
+  /** Called when a snapshot has replaced unread records, which may include a release or a new leader's claim. */
   skipped(): void {
     this.successor = undefined;
+    this.hasLeaderEnded = false;
+    this.leaderPresence = undefined;
+    this.absentSince = Infinity;
   }
 
   /** Called when an outside caller believes that the leader is gone. */
@@ -158,13 +197,10 @@ export class ClaimWatch {
     this.notBefore = now + Math.min(this.options.leaseMs / 2, reluctanceMs);
   }
 
-  /** The lease that the leader relies on. */
-  private get leaseMs(): number {
-    return Math.max(this.options.leaseMs, this.leaderLeaseMs);
-  }
-
   /** The time at which a claim becomes due if the log does not grow. */
   private get dueAt(): number {
-    return this.movedAt + this.patienceMs;
+    // Other members may find the presence ended up to one poll later, and a reluctant member must not overtake them.
+    const graceMs = presenceGraceMs + (this.isReluctant ? this.pollMs : 0);
+    return Math.min(this.movedAt + this.patienceMs, this.absentSince + graceMs);
   }
 }

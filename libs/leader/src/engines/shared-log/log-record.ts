@@ -1,6 +1,6 @@
 import type { Entry, LogIndex, Term } from '@quorumkit/raft';
 import { keptEntryData } from '../../primitives/entry-memory.js';
-import type { SlotId } from '../../log-store/shared-log.js';
+import type { Presence, SlotId } from '../../log-store/shared-log.js';
 
 /** The description that a member gives of itself when it claims the log. */
 export interface Claimant {
@@ -9,10 +9,10 @@ export interface Claimant {
   readonly priority: number;
   /** Identifies the member's process. It changes with each start. */
   readonly bootId: string;
-  /**
-   * Followers wait for this lease if it is longer than their own. Records written by 0.1.2 and earlier do not have it.
-   */
+  /** The lease for which followers wait. Records written by 0.1.2 and earlier do not have it. */
   readonly leaseMs?: number;
+  /** If set, the member gives up its lease as soon as this presence ends. */
+  readonly presence?: Presence;
   /** Identifies the member's secret. See `CallAuthenticator.fingerprints`. */
   readonly fingerprint?: string | undefined;
   /** Set if the member cannot serve, and leads only because no other process claimed the log. */

@@ -1,12 +1,13 @@
 import type { Entry, RaftStatus, Snapshot, TraceEvent } from '@quorumkit/raft';
 import type { AcceptedProposal, ReadAnswer, RejectedProposal } from '@quorumkit/raft/internal';
-import type { Mark, Slot, SlotId, StoredSnapshot } from '../../log-store/shared-log.js';
+import type { Mark, Presence, PresencePoll, Slot, SlotId, StoredSnapshot } from '../../log-store/shared-log.js';
 
 /** The inputs of a member that are specific to a shared log. Most are the results of calls to the log. */
 export type LogInput =
   /** `lastSlot` is the number of the last slot that existed when this member opened the log. */
   | { readonly kind: 'opened'; readonly snapshot: StoredSnapshot | undefined; readonly lastSlot?: number }
-  | { readonly kind: 'slotsRead'; readonly slots: readonly Slot[] }
+  /** `presence` is set only if the read named a presence and found no slots. */
+  | { readonly kind: 'slotsRead'; readonly slots: readonly Slot[]; readonly presence?: Exclude<PresencePoll, 'slots'> }
   | { readonly kind: 'readFailed' }
   | { readonly kind: 'snapshotLoaded'; readonly snapshot: StoredSnapshot | undefined }
   | { readonly kind: 'appendAnswered'; readonly id: SlotId; readonly outcome: 'appended' | 'refused' | 'unknown' }
@@ -18,6 +19,8 @@ export type LogInput =
    * `through`.
    */
   | { readonly kind: 'snapshotFound'; readonly mark: Mark; readonly through: number }
+  /** This member has a new presence, or its presence has ended. */
+  | { readonly kind: 'presenceChanged'; readonly presence: Presence | undefined }
   /** A hint that another member may have appended a slot. */
   | { readonly kind: 'woken' }
   /** Whether this member is currently unsuitable as leader. If so, it does not claim the log. */
@@ -37,7 +40,8 @@ export type LogCall =
       readonly id: SlotId;
       readonly record: Uint8Array;
     }
-  | { readonly kind: 'read'; readonly from: number }
+  /** `presence` is the leader's, which is checked if there are no slots. */
+  | { readonly kind: 'read'; readonly from: number; readonly presence?: Presence }
   | { readonly kind: 'loadSnapshot' }
   | { readonly kind: 'saveSnapshot'; readonly mark: Mark; readonly state: Uint8Array };
 

@@ -8,7 +8,6 @@ describe('a member whose server serves reads but rejects writes', () => {
     const member = new SharedLogMember({
       self: { id: 'a', url: 'http://a', priority: 1, bootId: 'boot' },
       leaseMs: 1000,
-      pollMs: 100,
       batchBytesMax: 1000,
       queueBytesMax: 1000,
       random: () => 0.5,

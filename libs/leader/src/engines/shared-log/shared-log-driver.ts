@@ -6,6 +6,7 @@ import type { DriverListener, GroupDriver, GroupInput, SharedSnapshots } from '.
 import type { LeaderContact } from './leader-contact.js';
 import type { Claimant } from './log-record.js';
 import type { LogCall, LogInput, MemberEffects } from './member-effects.js';
+import { OwnPresence } from './own-presence.js';
 import type { ServerHealth } from './server-health.js';
 import { SharedLogMember, type SharedLogMemberOptions } from './shared-log-member.js';
 import type { SharedLog, StoredSnapshot } from '../../log-store/shared-log.js';
@@ -19,6 +20,8 @@ export interface SharedLogDriverPorts {
   readonly health: ServerHealth;
   /** Detects that the leader's process has ended before its lease expires. */
   readonly contact?: Pick<LeaderContact, 'follow'>;
+  /** See `SharedLogEngine.holdsPresence`. */
+  readonly holdsPresence?: boolean | undefined;
 }
 
 /** A reason why this member should not lead. Each reason is set and cleared independently. */
@@ -30,6 +33,7 @@ type Objection = 'quiesced' | 'unfit' | 'full';
  */
 export class SharedLogDriver implements GroupDriver, SharedSnapshots {
   private readonly member: SharedLogMember;
+  private readonly presence: OwnPresence | undefined;
   private readonly inputs: (GroupInput | LogInput)[] = [];
   private readonly objections = new Set<Objection>();
   private running = false;
@@ -49,6 +53,8 @@ export class SharedLogDriver implements GroupDriver, SharedSnapshots {
     private readonly listener: DriverListener,
   ) {
     this.member = new SharedLogMember(options);
+    if (ports.holdsPresence === true)
+      this.presence = new OwnPresence(ports.log, (presence) => this.submit({ kind: 'presenceChanged', presence }));
   }
 
   status(): RaftStatus {
@@ -70,6 +76,10 @@ export class SharedLogDriver implements GroupDriver, SharedSnapshots {
 
   leaderContactAgeMs(): number {
     return this.member.leaderContactAgeMs(this.ports.clock.now());
+  }
+
+  get leaderLeaseMs(): number {
+    return this.member.leaderLeaseMs;
   }
 
   get unwrittenBytes(): number {
@@ -99,6 +109,7 @@ export class SharedLogDriver implements GroupDriver, SharedSnapshots {
     this.newestSlot = snapshot?.mark.slot ?? 0;
     // Release the snapshot, which may be as large as the state and is not needed again.
     this.snapshot = undefined;
+    this.presence?.renew('read', this.ports.clock.now());
     this.submit({ kind: 'opened', snapshot, lastSlot });
   }
 
@@ -200,6 +211,7 @@ export class SharedLogDriver implements GroupDriver, SharedSnapshots {
         if (this.stopped) return;
         health.answered(kind, undefined, clock.now());
         if (answer.kind === 'slotsRead') health.saw(answer.slots.at(-1)?.slot ?? 0, clock.now());
+        this.presence?.renew(kind, clock.now());
         this.submit(answer);
       },
       (error: unknown) => {
@@ -218,8 +230,11 @@ export class SharedLogDriver implements GroupDriver, SharedSnapshots {
         const { slot, after, id, record } = call;
         return { kind: 'appendAnswered', id, outcome: await log.append(slot, after, id, record) };
       }
-      case 'read':
+      case 'read': {
+        const presence = call.presence === undefined ? undefined : await log.pollPresence?.(call.presence, call.from);
+        if (presence !== undefined && presence !== 'slots') return { kind: 'slotsRead', slots: [], presence };
         return { kind: 'slotsRead', slots: await log.read(call.from, slotsPerRead) };
+      }
       case 'loadSnapshot': {
         const snapshot = await log.loadSnapshot();
         this.newestSlot = snapshot?.mark.slot ?? this.newestSlot;

@@ -31,6 +31,8 @@ describe('a group on a shared log', () => {
     ['has a server that lets one write take the place of another', { overwrites: true }],
     ['has a server that shows what a failover may lose', { showsUnkept: true }],
     ['has followers that do not wait for the end of a lease', { impatient: true }],
+    ['has a leader that keeps its lease after its presence has ended', { outlivesPresence: true }],
+    ['has a server that reports a presence as ended after a restart', { hidesRestarts: true }],
   ])('is caught when it %s', (_what, flaws) => {
     const caught = Array.from({ length: 200 }, (_, offset) => offset + 1).find(
       (seed) => play(seed, flaws).violations.length > 0,

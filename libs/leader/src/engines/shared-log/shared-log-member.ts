@@ -7,14 +7,12 @@ import { type Claimant, type LogRecord, decodeRecord } from './log-record.js';
 import { type LogInput, type MemberEffects, noEffects } from './member-effects.js';
 import { OutstandingWrite } from './outstanding-write.js';
 import { ProposalQueue } from './proposal-queue.js';
-import type { Slot, SlotId, StoredSnapshot } from '../../log-store/shared-log.js';
+import type { Presence, PresencePoll, Slot, SlotId, StoredSnapshot } from '../../log-store/shared-log.js';
 import type { GroupInput } from '../../group/runtime/group-driver.js';
 
 export interface SharedLogTuning {
   /** The duration of the lease in ms. It starts when the leader first sent its last acknowledged write. */
   readonly leaseMs: number;
-  /** How often a follower polls the log for slots that it was not notified about, in ms. */
-  readonly pollMs: number;
   /** The maximum total size of the commands in one slot, in bytes. A single command may exceed it. */
   readonly batchBytesMax: number;
   /** The maximum total size of the commands that are waiting for a slot, in bytes. Further commands are rejected. */
@@ -66,6 +64,8 @@ export class SharedLogMember {
   private readAskedAt = 0;
   private readAt = 0;
   private wokenAt = -Infinity;
+  private presenceCheckedAt = -Infinity;
+  private hasReadFailed = false;
   private checksTail = false;
 
   private write: OutstandingWrite | undefined;
@@ -126,6 +126,11 @@ export class SharedLogMember {
     return this.role === 'leader' ? undefined : this.leader;
   }
 
+  /** The duration of the leader's lease in ms, which may differ from this member's own. */
+  get leaderLeaseMs(): number {
+    return this.watch.leaseMs;
+  }
+
   get queuedBytes(): number {
     return this.queue.bytes;
   }
@@ -158,11 +163,15 @@ export class SharedLogMember {
         this.restore(input.snapshot);
         return this.sawNews(now);
       case 'slotsRead':
-        return this.slotsRead(input.slots, now);
+        return this.slotsRead(input.slots, input.presence, now);
       case 'readFailed':
         this.readFrom = undefined;
-        this.readAt = now + this.options.pollMs / 2;
+        this.hasReadFailed = true;
+        this.watch.sawPresence(undefined, now);
+        this.readAt = now + this.watch.pollMs / 2;
         return;
+      case 'presenceChanged':
+        return this.presenceChanged(input.presence, now);
       case 'snapshotLoaded':
         return this.snapshotLoaded(input.snapshot, now);
       case 'appendAnswered':
@@ -228,10 +237,22 @@ export class SharedLogMember {
   private read(now: number): void {
     this.readFrom = this.checksTail ? this.log.tail.slot : this.log.tail.slot + 1;
     this.readAskedAt = now;
-    this.effects.calls.push({ kind: 'read', from: this.readFrom });
+    const presence = this.isPresenceDue(now) ? this.watch.leaderPresence : undefined;
+    if (presence !== undefined) this.presenceCheckedAt = now;
+    this.hasReadFailed = false;
+    this.effects.calls.push({ kind: 'read', from: this.readFrom, ...(presence !== undefined && { presence }) });
   }
 
-  private slotsRead(read: readonly Slot[], now: number): void {
+  /** The check costs an extra call if there are slots, so it is omitted while the leader keeps writing. */
+  private isPresenceDue(now: number): boolean {
+    const { watch } = this;
+    // The check itself may be what fails, and that must not keep this member from reading.
+    if (this.hasReadFailed) return false;
+    if (watch.isLeaderAbsent || !this.isLeaderLive) return true;
+    return now >= Math.max(watch.seenAt, this.presenceCheckedAt) + watch.pollMs;
+  }
+
+  private slotsRead(read: readonly Slot[], presence: PresencePoll | undefined, now: number): void {
     const from = this.readFrom;
     this.readFrom = undefined;
     if (this.role === 'leader' || this.write !== undefined) return;
@@ -241,7 +262,7 @@ export class SharedLogMember {
     if (this.checksTail && !isTailThere) return this.brokenAt(first ?? { slot: this.log.tail.slot, id: 'nothing' });
     this.checksTail = false;
     const news = read.filter(({ slot }) => slot > this.log.tail.slot);
-    if (news.length === 0) return this.foundNothing(now);
+    if (news.length === 0) return this.foundNothing(presence, now);
     if ((news[0] as Slot).slot !== this.log.tail.slot + 1) {
       // The next slot has been trimmed, so load the snapshot that covers it.
       this.readFrom = from;
@@ -256,16 +277,19 @@ export class SharedLogMember {
     if (before.term !== this.term || before.leader !== this.status().leader) this.changed();
   }
 
-  private foundNothing(now: number): void {
+  private foundNothing(presence: PresencePoll | undefined, now: number): void {
     this.watch.caughtUp();
-    if (this.watch.isVacant(this.readAskedAt)) this.vacantSince ??= now;
-    if (this.isLeaderLive && this.watch.hasLeaseExpired(this.readAskedAt)) {
-      this.isLeaderLive = false;
+    this.watch.sawPresence(presence, now);
+    this.vacantSince = this.watch.isVacant(this.readAskedAt) ? (this.vacantSince ?? now) : undefined;
+    // Like a write, a presence proves that the leader uses this database and not the original of a copy.
+    const isLive = (this.isLeaderLive || presence === 'held') && !this.watch.hasLeaseExpired(this.readAskedAt);
+    if (isLive !== this.isLeaderLive) {
+      this.isLeaderLive = isLive;
       this.changed();
     }
     if (this.watch.isOpen(this.readAskedAt)) this.claim(now);
     else if (this.wokenAt >= this.readAskedAt) this.readAt = now;
-    else this.readAt = Math.min(now + this.options.pollMs, this.watch.nextLookAfter(this.readAskedAt, now));
+    else this.readAt = Math.min(now + this.watch.pollMs, this.watch.nextLookAfter(this.readAskedAt, now));
   }
 
   private follow({ slot, id, record: bytes }: Slot): boolean {
@@ -292,7 +316,7 @@ export class SharedLogMember {
     if (snapshot === undefined || snapshot.mark.slot <= this.log.tail.slot + 1) {
       // A server that reads from a replica may show the snapshot a moment after the slots were removed, so try again
       // later.
-      this.readAt = now + this.options.pollMs;
+      this.readAt = now + this.watch.pollMs;
       return;
     }
     this.restore(snapshot);
@@ -358,17 +382,22 @@ export class SharedLogMember {
   }
 
   private insist(write: OutstandingWrite, now: number): void {
-    if (this.role === 'candidate' && now >= this.claimEndsAt(write)) {
-      this.write = undefined;
-      this.role = 'follower';
-      this.sawNothingOfClaim(now);
-      return;
-    }
+    if (this.role === 'candidate' && now >= this.claimEndsAt(write)) return this.sawNothingOfClaim(now);
     const call = write.again(now);
     if (call !== undefined) this.effects.calls.push(call);
   }
 
+  private presenceChanged(presence: Presence | undefined, now: number): void {
+    this.watch.ownPresence = presence;
+    // A leader states a new presence immediately, instead of with its next heartbeat.
+    if (presence !== undefined) this.lastSentAt = -Infinity;
+    else if (this.role === 'leader') this.depose('its connection to the log server was closed', now);
+    else if (this.role === 'candidate') this.sawNothingOfClaim(now);
+  }
+
   private sawNothingOfClaim(now: number): void {
+    this.write = undefined;
+    this.role = 'follower';
     this.checksTail = true;
     this.readAt = now;
     this.changed();
@@ -447,7 +476,6 @@ export class SharedLogMember {
     for (const id of proposals) this.effects.rejected.push(this.refusalOf(id));
     this.refuseReads(reads);
     if (record.kind !== 'claim') return this.end('another member has claimed the log', now);
-    this.role = 'follower';
     this.sawNothingOfClaim(now);
   }
 

@@ -30,7 +30,6 @@ const openAgainMs = 1000;
  * MiB.
  */
 const batchBytesMax = 900_000;
-const pollsInLease = 10;
 const promptMs = 1000;
 
 /** A replica that has no local log, and instead reads and writes the shared log on the server. */
@@ -172,7 +171,6 @@ export class SharedLogReplica implements GroupEngine {
       {
         self: { id: self.id, url: self.url, priority: self.priority, bootId, fingerprint, readsRequests: true },
         leaseMs: engine.leaseMs,
-        pollMs: engine.leaseMs / pollsInLease,
         startWaitMs: members.filter(({ priority }) => priority > self.priority).length * (raft.priorityWaitMs ?? 0),
         batchBytesMax,
         queueBytesMax: raft.maxUncommittedBytes,
@@ -180,7 +178,7 @@ export class SharedLogReplica implements GroupEngine {
         newSlotId: randomUUID,
       },
       snapshot,
-      { clock, log: this.log, health: this.health, contact },
+      { clock, log: this.log, health: this.health, contact, holdsPresence: engine.holdsPresence },
       host.listener,
     );
     this.driver = driver;

@@ -12,7 +12,6 @@ function firstClaimAt(writes: readonly (readonly [at: number, kind: 'claim' | 'r
   const member = new SharedLogMember({
     self: { id: 'low', url: 'http://low', priority: 1, bootId: 'low' },
     leaseMs: 1000,
-    pollMs: 100,
     startWaitMs,
     batchBytesMax: 1000,
     queueBytesMax: 1000,

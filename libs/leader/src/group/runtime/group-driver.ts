@@ -27,6 +27,8 @@ export interface GroupDriver {
   readonly isSole: boolean;
   /** Returns the time in ms since the last contact with the leader. On the leader, it is 0 while its lease is valid. */
   leaderContactAgeMs(): number;
+  /** The duration of the leader's lease in ms. Present only if a server stores the log. */
+  readonly leaderLeaseMs?: number;
   /** The size in bytes of the entries that are not durable yet. */
   readonly unwrittenBytes: number;
   /** Present only if a server stores the snapshots for all members. */

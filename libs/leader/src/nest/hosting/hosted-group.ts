@@ -35,6 +35,7 @@ import { notBegun } from '../../group/runtime/obstacle.js';
 import type { Obstacle } from '../../wire/calls/member-status.js';
 import type { ReplicaObserver } from '../../group/runtime/replica-observer.js';
 import type { ReplicaUser } from '../../group/runtime/replica-ports.js';
+import { defaultLeaseMs } from '../../engines/engine-options.js';
 import { SharedLogReplica } from '../../engines/shared-log/shared-log-replica.js';
 import { HttpPeerTransport } from '../../wire/transport/http-peer-transport.js';
 import { MemberRefusals } from '../../wire/transport/member-refusals.js';
@@ -93,7 +94,7 @@ export class HostedGroup {
   private readonly calls: GroupCalls;
   private readonly leaderCalls: LeaderCalls;
 
-  constructor(private readonly options: GroupOptions & { readonly observer?: boolean }) {
+  constructor(private options: GroupOptions & { readonly observer?: boolean }) {
     this.parsed = parseGroupOptions(options, this.seed);
     this.clock = this.config.ports.clock ?? new SystemClock();
     const { name, nodeId } = this.config;
@@ -138,6 +139,18 @@ export class HostedGroup {
       { ...this.options, members: members.map(below), ...(joining && { joining: below(joining) }) },
       this.seed,
     );
+  }
+
+  /**
+   * Declares that the application uses the group for nothing but jobs, which lets the engine choose a longer lease. It
+   * must be called before `servedBelow` and `start`.
+   */
+  usedOnlyForJobs({ hasJobs }: { readonly hasJobs: boolean }): void {
+    const engine = this.config.sharedLog?.forJobs;
+    // A process that has no jobs and may lead takes part for the sake of the election itself.
+    if (engine === undefined || (!hasJobs && this.options.lead !== false)) return;
+    this.options = { ...this.options, engine };
+    this.parsed = parseGroupOptions(this.options, this.seed);
   }
 
   /** The leader's boot id if the leader has the same URL as this process, and otherwise undefined. */
@@ -253,7 +266,7 @@ export class HostedGroup {
     const deadline = clock.now() + config.limits.deadlineMs;
     // While a server's log is being read, former leaders appear in it and must be ignored. During that time, the end of
     // the log advances continuously, whereas a current leader advances it only three times per lease.
-    const restMs = (config.sharedLog?.leaseMs ?? 0) / 4;
+    const restMs = Math.min(config.sharedLog?.leaseMs ?? 0, defaultLeaseMs) / 4;
     const isLed = (): boolean =>
       replica.status?.role === 'leader' ||
       (replica.leaderRef() !== undefined && replica.running.leaderContactAgeMs() >= restMs);

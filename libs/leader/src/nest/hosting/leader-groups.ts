@@ -134,6 +134,9 @@ export class LeaderGroups
     for (const group of this.all) {
       // Despite its type, `httpAdapter` is null in an application without HTTP.
       group.isStandalone = !this.adapterHost.httpAdapter;
+      const { needsLeader, jobs } = codes.get(group.config.name) as GroupUserCode;
+      if (!needsLeader && !this.memberStreams.hasAdded(group))
+        group.usedOnlyForJobs({ hasJobs: jobs.intervals.length + jobs.crons.length + jobs.handlers.length > 0 });
       group.servedBelow(this.basePath);
     }
     // Register the work of all groups before the first one starts, so that modules loaded from now on can be added to

@@ -25,10 +25,13 @@ import { type JobEndedMethod, onJobEndedMetadata } from '../schedule/on-job-ende
 import { CronCalendar } from '../../group/jobs/calendar/cron-calendar.js';
 import { duplicatedProviders } from './duplicated-providers.js';
 import { logUserMetadata } from '../tokens.js';
+import { leaderOnlyMetadata } from '../decorators/leader-only.guard.js';
+import { forwardToLeaderMetadata } from '../http/forward-to-leader.decorator.js';
 import { uselessForwarding } from '../http/forwarding-without-route.js';
 import { uselessLeaderOnly } from './guards-that-never-run.js';
 
 const jobMetadata = [leaderIntervalMetadata, leaderCronMetadata, leaderJobMetadata];
+const routeMetadata = [leaderOnlyMetadata, forwardToLeaderMetadata];
 const leadershipMetadata = [onElectedMetadata, onDeposedMetadata, onJobEndedMetadata, ...jobMetadata];
 
 /**
@@ -53,6 +56,8 @@ export interface GroupUserCode {
   readonly hooks: LeadershipHooks;
   readonly fitness: readonly FitnessCheck[];
   readonly hasDeposedHooks: boolean;
+  /** Whether anything other than jobs depends on the leader: a state machine, a leadership hook or a route. */
+  readonly needsLeader: boolean;
   readonly jobs: JobsOfGroup;
   readonly jobListeners: readonly JobEndedMethod[];
 }
@@ -78,6 +83,8 @@ export class UserCode {
   /** The `Class.method` name of each job, by provider. */
   private readonly jobsOf = new Map<object, string[]>();
   private readonly problems: string[] = [];
+  /** Whether any class or method has `@LeaderOnly` or `@ForwardToLeader`. */
+  private hasLeaderRoutes = false;
   /** Warnings about decorated methods that will never be called. They do not prevent the application from starting. */
   readonly warnings: string[] = [];
   /** Providers with a hook or a job. */
@@ -208,6 +215,7 @@ export class UserCode {
       },
       fitness: valuesOf(this.fitness),
       hasDeposedHooks: deposed.length > 0,
+      needsLeader: this.hasLeaderRoutes || machines.length + elected.length + deposed.length > 0,
       jobs: { intervals: valuesOf(this.intervals), crons: valuesOf(this.crons), handlers: valuesOf(this.handlers) },
       jobListeners: ofGroup(this.jobListeners, name, true).map(({ value }) => value),
     };
@@ -248,6 +256,9 @@ export class UserCode {
   }
 
   private refuseUseless(type: { readonly name: string }, methods: ReadonlyMap<string, object>): void {
+    this.hasLeaderRoutes ||= [type, ...methods.values()].some((target) =>
+      routeMetadata.some((metadata) => Reflect.hasMetadata(metadata, target)),
+    );
     for (const [name, method] of methods)
       this.problems.push(
         ...[uselessLeaderOnly(type, method, `${type.name}.${name}`)].filter((found) => found !== undefined),

@@ -1,4 +1,5 @@
 import { afterEach, describe, expect, it, jest } from '@jest/globals';
+import { jobsLeaseMs } from '../../engines/engine-options.js';
 import {
   hasEtcd,
   hasPostgres,
@@ -50,7 +51,8 @@ for (const [engine, isInstalled, startServer] of engines) {
     }
 
     it('belong to their process through a stall, a pause, SIGTERM and a cancellation, but not after a kill', async () => {
-      let all = await start({}, {}, {});
+      const short = { leaseMs: 1000 };
+      let all = await start(short, short, short);
       await (await fleet.leaderAmong(all)).call('jobs', 'run', 'heavy', { key: 'k' });
       expect(await outcome(all[0] as JobProcess, 'heavy', 'k')).toMatch(/^done #1/);
       expect(calls('heavy')).toEqual(['heavy #1']);
@@ -180,6 +182,23 @@ for (const [engine, isInstalled, startServer] of engines) {
         expect.stringMatching(/^done #1/),
       ]);
     });
+
+    if (engine === 'PostgreSQL')
+      it('continue long before the lease expires when a worker without HTTP is killed', async () => {
+        const worker: ProcessSetup = { isWorker: true, has: ['polling'], env: { LEADER_URL: '' } };
+        const all = await start(worker, worker);
+        const leader = await fleet.leaderAmong(all);
+        const [follower] = without(all, leader) as [JobProcess];
+        await fleet.until('the interval runs', () => leader.events.includes('poll'));
+        follower.events.length = 0;
+
+        leader.signal('SIGKILL');
+        const killedAt = performance.now();
+        await fleet.until('the interval runs again', () => follower.events.includes('poll'));
+
+        // The last heartbeat was at most a third of the lease ago.
+        expect(performance.now() - killedAt).toBeLessThan((2 * jobsLeaseMs) / 3);
+      });
 
     it('are taken over from an instance that is still starting', async () => {
       const [slow] = (await start({ startsSlowly: true })) as [JobProcess];

@@ -2,6 +2,7 @@ import type { Entry, ReplicaId, Term } from '@quorumkit/raft';
 import type { LogCall, LogInput, MemberEffects } from '../member-effects.js';
 import { SharedLogMember } from '../shared-log-member.js';
 import { type ServerFlaws, SimulatedLog } from './simulated-log.js';
+import type { Presence } from '../../../log-store/shared-log.js';
 import type { GroupInput } from '../../../group/runtime/group-driver.js';
 
 export interface GroupFlaws extends ServerFlaws {
@@ -9,6 +10,8 @@ export interface GroupFlaws extends ServerFlaws {
   readonly newIds?: boolean;
   /** Followers claim the log long before the lease has expired. */
   readonly impatient?: boolean;
+  /** A leader keeps its lease although its presence has ended. */
+  readonly outlivesPresence?: boolean;
 }
 
 export interface SimulatedRun {
@@ -32,6 +35,9 @@ interface Process {
   /** The speed of this process's clock, relative to simulated time. */
   readonly rate: number;
   applied: readonly AppliedCommand[];
+  presence: Presence | undefined;
+  /** The process is not paused before this time, because it must notice the end of its presence. */
+  runsUntil: number;
   pausedUntil: number;
   dead: boolean;
   wakeAt: number;
@@ -102,6 +108,7 @@ export class SimulatedGroup {
     this.after(200, () => this.shop());
     this.after(1500, () => this.strike());
     this.after(2000, () => this.loseStandby());
+    this.after(2500, () => this.closeSessions());
     while (this.now < calmAt + 6000 && this.violations.size === 0) {
       const next = this.next();
       if (next === undefined) break;
@@ -124,6 +131,7 @@ export class SimulatedGroup {
     const bootId = `${name}${++this.boots}`;
     let ids = 0;
     const self = { id: name, url: `http://${name}`, priority: names.indexOf(name as 'a'), bootId };
+    const holdsPresence = this.random() < 0.4;
     const process: Process = {
       name,
       bootId,
@@ -133,14 +141,15 @@ export class SimulatedGroup {
       member: new SharedLogMember({
         self,
         // Members may have different leases, as they do while a rolling deployment changes the setting.
-        leaseMs: this.random() < 0.2 ? 2 * leaseMs : leaseMs,
-        pollMs: 100,
+        leaseMs: holdsPresence || this.random() < 0.2 ? 2 * leaseMs : leaseMs,
         batchBytesMax: 200,
         queueBytesMax: 10_000,
         random: this.random,
         newSlotId: () => `${bootId}-${++ids}`,
       }),
       applied: [],
+      presence: undefined,
+      runsUntil: 0,
       pausedUntil: 0,
       dead: false,
       wakeAt: Infinity,
@@ -149,6 +158,13 @@ export class SimulatedGroup {
     this.processes.set(name, process);
     this.input(process, { kind: 'reluctant', isReluctant: this.random() < 0.3 });
     this.input(process, { kind: 'opened', snapshot: undefined });
+    if (holdsPresence) this.openPresence(process);
+  }
+
+  private openPresence(process: Process): void {
+    if (process.dead) return;
+    process.presence = this.log.openPresence();
+    this.input(process, { kind: 'presenceChanged', presence: process.presence });
   }
 
   // --- Faults and work ---
@@ -158,15 +174,40 @@ export class SimulatedGroup {
     const name = names[Math.floor(this.random() * names.length)] as string;
     const process = this.processes.get(name) as Process;
     const kind = process.dead ? 1 : this.random();
-    if (kind < 0.35) process.pausedUntil = this.now + 200 + 3000 * this.random();
-    else if (kind < 0.6) {
+    if (kind < 0.35) {
+      if (this.now > process.runsUntil) process.pausedUntil = this.now + 200 + 3000 * this.random();
+    } else if (kind < 0.6) {
       process.dead = true;
+      this.log.endPresence(process.presence);
       this.noticeEnd(name);
       this.after(300 + 1500 * this.random(), () => this.start(name));
     } else if (kind < 0.8) this.outage = { from: this.now, until: this.now + 3000 * this.random() };
     else if (kind < 0.9) this.input(process, { kind: 'transferLeadership', target: undefined });
     else this.input(process, { kind: 'stepDown', reason: 'drawn' });
     this.after(100 + 1200 * this.random(), () => this.strike());
+  }
+
+  /**
+   * Either restarts the server, which members may notice much later, or closes the sessions of running members, which
+   * notice that within the grace period.
+   */
+  private closeSessions(): void {
+    if (this.now > calmAt - 3000) return;
+    const isRestart = this.random() < 0.5;
+    if (isRestart) this.log.restart();
+    for (const process of this.processes.values()) {
+      if (process.presence === undefined || (!isRestart && process.pausedUntil > this.now)) continue;
+      const noticeMs = (isRestart ? 2500 : 250) * this.random();
+      this.log.endPresence(process.presence);
+      process.presence = undefined;
+      if (!isRestart) process.runsUntil = this.now + noticeMs;
+      if (!isRestart && this.run.flaws?.outlivesPresence === true) continue;
+      this.after(noticeMs, () => {
+        this.input(process, { kind: 'presenceChanged', presence: undefined });
+        this.after(500 * this.random(), () => this.openPresence(process));
+      });
+    }
+    this.after(4000 * this.random(), () => this.closeSessions());
   }
 
   private loseStandby(): void {

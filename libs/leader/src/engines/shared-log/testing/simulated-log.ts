@@ -1,8 +1,10 @@
 import type { LogCall, LogInput } from '../member-effects.js';
-import { genesis, type Slot, type StoredSnapshot } from '../../../log-store/shared-log.js';
+import { genesis, type Presence, type Slot, type StoredSnapshot } from '../../../log-store/shared-log.js';
 
 /** Faults that a real server must never have. Tests enable them to prove that the simulation's checks detect them. */
 export interface ServerFlaws {
+  /** A presence that was lost in a restart of the server is reported as ended. */
+  readonly hidesRestarts?: boolean;
   /** A write replaces another member's write in the same slot. */
   readonly overwrites?: boolean;
   /** Readers see slots that have not been replicated to the standby yet. */
@@ -18,11 +20,28 @@ export class SimulatedLog {
   private snapshot: StoredSnapshot | undefined;
   /** The last slot that the standby has while it is disconnected, and otherwise `Infinity`. */
   private keptSlot = Infinity;
+  private readonly presences = new Map<Presence, 'held' | 'ended' | 'unknown'>();
 
   constructor(private readonly flaws: ServerFlaws = {}) {}
 
   get length(): number {
     return this.slots.length;
+  }
+
+  /** Restarts the server, which loses all presences. */
+  restart(): void {
+    for (const presence of this.presences.keys())
+      this.presences.set(presence, this.flaws.hidesRestarts === true ? 'ended' : 'unknown');
+  }
+
+  openPresence(): Presence {
+    const presence = `presence-${this.presences.size}`;
+    this.presences.set(presence, 'held');
+    return presence;
+  }
+
+  endPresence(presence: Presence | undefined): void {
+    if (presence !== undefined && this.presences.get(presence) === 'held') this.presences.set(presence, 'ended');
   }
 
   /** Disconnects the standby. No write is acknowledged until it is back. */
@@ -44,10 +63,9 @@ export class SimulatedLog {
       }
       case 'read': {
         const end = this.flaws.showsUnkept === true ? Infinity : this.keptSlot;
-        return {
-          kind: 'slotsRead',
-          slots: this.slots.filter(({ slot }) => slot >= call.from && slot <= end).slice(0, 8),
-        };
+        const slots = this.slots.filter(({ slot }) => slot >= call.from && slot <= end).slice(0, 8);
+        const presence = slots.length > 0 || call.presence === undefined ? undefined : this.presences.get(call.presence);
+        return { kind: 'slotsRead', slots, ...(presence !== undefined && { presence }) };
       }
       case 'loadSnapshot':
         return { kind: 'snapshotLoaded', snapshot: this.snapshot };

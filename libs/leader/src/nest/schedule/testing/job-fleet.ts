@@ -13,6 +13,7 @@ export interface ProcessSetup {
   readonly server?: string | undefined;
   readonly members?: readonly MemberOptions[] | undefined;
   readonly lead?: boolean;
+  readonly leaseMs?: number;
   /** The providers that the process has. Default: `work`. */
   readonly has?: readonly ('work' | 'polling')[];
   /** Whether the process runs without an HTTP server. */

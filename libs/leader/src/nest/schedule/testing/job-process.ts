@@ -18,6 +18,7 @@ const {
   server,
   members,
   lead = true,
+  leaseMs,
   has = ['work'],
   isWorker,
   startsSlowly,
@@ -61,7 +62,8 @@ class WarmUp {
 }
 
 const logger = { log: () => undefined, warn: tell, error: tell };
-const group = { lead, ...(members && { members }), ...(server !== undefined && { engine: engineAt(server) }) };
+const times = leaseMs === undefined ? {} : { leaseMs };
+const group = { lead, ...(members && { members }), ...(server !== undefined && { engine: engineAt(server, times) }) };
 
 @Module({
   imports: [LeaderModule.forRoot({ ...group, logger, metrics: false })],

@@ -1,0 +1,35 @@
+import { randomBytes } from 'node:crypto';
+import type { Client } from 'pg';
+import type { Presence, PresencePoll } from '../../log-store/shared-log.js';
+
+/**
+ * Identifies one run of one server. Recovery from the crash of a backend process ends all sessions and keeps the start
+ * time, but it resets the statistics.
+ */
+const serverRun = `concat(extract(epoch FROM pg_postmaster_start_time()), '/',
+  (SELECT extract(epoch FROM stats_reset) FROM pg_stat_bgwriter))`;
+
+/** Takes a session-level advisory lock with a random key. The presence consists of that key and the server's run. */
+export async function holdPresence(client: Client, changed: (presence: Presence | undefined) => void): Promise<void> {
+  const key = randomBytes(8).readBigInt64BE().toString();
+  const { rows } = await client.query<{ run: string }>(`SELECT pg_advisory_lock($1), ${serverRun} AS run`, [key]);
+  client.once('end', () => changed(undefined));
+  changed(`${key} ${rows[0]?.run}`);
+}
+
+/** Writes nothing. The shared lock lasts only for the statement, and does not conflict with other followers' polls. */
+export async function pollPresence(
+  client: Client,
+  presence: Presence,
+  log: { readonly table: string; readonly group: string; readonly from: number },
+): Promise<PresencePoll> {
+  const [key, run] = presence.split(' ');
+  const { rows } = await client.query<{ found: PresencePoll }>({
+    name: 'presence',
+    text: `SELECT CASE WHEN (SELECT max(slot) FROM ${log.table} WHERE name = $1) >= $2 THEN 'slots'
+      WHEN NOT pg_try_advisory_xact_lock_shared($3) THEN 'held'
+      WHEN ${serverRun} = $4 THEN 'ended' ELSE 'unknown' END AS found`,
+    values: [log.group, log.from, key, run],
+  });
+  return rows[0]?.found ?? 'unknown';
+}

@@ -1,0 +1,102 @@
+import { describe, expect, it } from '@jest/globals';
+import { jobsLeaseMs } from '../engine-options.js';
+import type { LogCall, LogInput } from './member-effects.js';
+import { SharedLogMember } from './shared-log-member.js';
+import { SimulatedLog } from './testing/simulated-log.js';
+
+/** Members on a server that responds and notifies within a microsecond, in virtual time. */
+class QuietGroup {
+  readonly log = new SimulatedLog();
+  readonly members = new Set<SharedLogMember>();
+  calls: LogCall[] = [];
+  now = 0;
+
+  start(id: string, { leaseMs = jobsLeaseMs, isReluctant = false } = {}): SharedLogMember {
+    const member = new SharedLogMember({
+      self: { id, url: `http://${id}`, priority: 1, bootId: id },
+      leaseMs,
+      batchBytesMax: 1000,
+      queueBytesMax: 1000,
+      random: () => 0.5,
+      newSlotId: () => `slot-${this.log.length}`,
+    });
+    this.members.add(member);
+    this.input(member, { kind: 'reluctant', isReluctant });
+    this.input(member, { kind: 'opened', snapshot: undefined, lastSlot: this.log.length - 1 });
+    return member;
+  }
+
+  /** Starts the first member, and returns a function that kills it. */
+  startLeader(): () => void {
+    const leader = this.start('leader');
+    const presence = this.log.openPresence();
+    this.input(leader, { kind: 'presenceChanged', presence });
+    return () => {
+      this.members.delete(leader);
+      this.log.endPresence(presence);
+    };
+  }
+
+  pass(ms: number): void {
+    for (const end = this.now + ms; this.now < end; this.now += 10)
+      for (const member of this.members) this.input(member, { kind: 'tick' });
+  }
+
+  private input(member: SharedLogMember, input: LogInput | { readonly kind: 'tick' }): void {
+    for (const call of member.step(input, this.now).calls) {
+      this.now += 0.001;
+      this.calls.push(call);
+      this.input(member, this.log.answer(call));
+      if (call.kind === 'append') for (const each of this.members) this.input(each, { kind: 'woken' });
+    }
+  }
+}
+
+describe('a group whose leader has the lease for jobs and a presence', () => {
+  it.each([jobsLeaseMs, 1000])('makes few calls while it is idle, if the lease of the follower is %d ms', (leaseMs) => {
+    const group = new QuietGroup();
+    group.startLeader();
+    group.start('follower', { leaseMs });
+    group.pass(1000);
+    group.calls = [];
+
+    group.pass(60_000);
+
+    expect(group.calls.filter(({ kind }) => kind === 'append')).toHaveLength(12);
+    expect(group.calls.filter(({ kind }) => kind === 'read').length).toBeLessThanOrEqual(120);
+  });
+
+  it('reports the leader to a new member without waiting for a heartbeat', () => {
+    const group = new QuietGroup();
+    group.startLeader();
+
+    const follower = group.start('follower');
+    group.pass(700);
+
+    expect(follower.status().leader).toBe('leader');
+  });
+
+  it.each([0, 200, 400])('replaces a killed leader within a second, also %d ms behind a reluctant member', (lagMs) => {
+    const group = new QuietGroup();
+    const kill = group.startLeader();
+    group.start('api', { isReluctant: true });
+    group.pass(lagMs);
+    const worker = group.start('worker');
+    group.pass(1190 - lagMs);
+
+    kill();
+    group.pass(1000);
+
+    expect(worker.status().role).toBe('leader');
+  });
+
+  it('lets a member that starts after the kill take over within a second', () => {
+    const group = new QuietGroup();
+    group.startLeader()();
+
+    const restarted = group.start('restarted');
+    group.pass(1000);
+
+    expect(restarted.status().role).toBe('leader');
+  });
+});
