@@ -82,7 +82,9 @@ export class JobGroup {
   ): Promise<JobGroup> {
     const folder = await mkdtemp(join(tmpdir(), 'jobs-'));
     const { orders: ports } = portBlock(await findFreeBasePort(), {});
-    const members = ports.slice(0, size).map((port, offset) => ({ id: `member-${offset + 1}`, url: `http://127.0.0.1:${port}` }));
+    const members = ports
+      .slice(0, size)
+      .map((port, offset) => ({ id: `member-${offset + 1}`, url: `http://127.0.0.1:${port}` }));
     const calls: Call[] = [];
     const common = { ...setup, members, group: `jobs-${randomUUID()}` };
     const all = members.map(({ id }) => new JobMember({ ...common, nodeId: id, dataDir: join(folder, id) }, calls));

@@ -1,5 +1,14 @@
 import type { Client } from 'pg';
-import type { Mark, Presence, PresencePoll, ServerFindings, SharedLog, Slot, SlotId, StoredSnapshot } from '../../log-store/shared-log.js';
+import type {
+  Mark,
+  Presence,
+  PresencePoll,
+  ServerFindings,
+  SharedLog,
+  Slot,
+  SlotId,
+  StoredSnapshot,
+} from '../../log-store/shared-log.js';
 import { Barriers } from './barriers.js';
 import { KeptSlots } from './kept-slots.js';
 import { refuseTooLarge } from '../shared-log/snapshot-too-large-error.js';

@@ -1,4 +1,10 @@
-import { type EngineTimes, jobsLeaseMs, parseSnapshotLimit, parseTimes, type SnapshotLimit } from '../engine-options.js';
+import {
+  type EngineTimes,
+  jobsLeaseMs,
+  parseSnapshotLimit,
+  parseTimes,
+  type SnapshotLimit,
+} from '../engine-options.js';
 import type { SharedLogEngine } from '../../log-store/shared-log.js';
 import { parseConnectionOptions, type PostgresConnectionOptions } from './connection-options.js';
 import { checkInstalledPg } from './installed-pg.js';

@@ -136,7 +136,7 @@ export class LeaderGroups
       group.isStandalone = !this.adapterHost.httpAdapter;
       const { needsLeader, jobs } = codes.get(group.config.name) as GroupUserCode;
       if (!needsLeader && !this.memberStreams.hasAdded(group))
-        group.usedOnlyForJobs({ hasJobs: jobs.intervals.length + jobs.crons.length + jobs.handlers.length > 0 });
+        group.usedOnlyForJobs({ hasJobs: [jobs.intervals, jobs.crons, jobs.handlers ?? []].flat().length > 0 });
       group.servedBelow(this.basePath);
     }
     // Register the work of all groups before the first one starts, so that modules loaded from now on can be added to

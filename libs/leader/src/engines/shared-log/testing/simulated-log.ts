@@ -64,7 +64,8 @@ export class SimulatedLog {
       case 'read': {
         const end = this.flaws.showsUnkept === true ? Infinity : this.keptSlot;
         const slots = this.slots.filter(({ slot }) => slot >= call.from && slot <= end).slice(0, 8);
-        const presence = slots.length > 0 || call.presence === undefined ? undefined : this.presences.get(call.presence);
+        const presence =
+          slots.length > 0 || call.presence === undefined ? undefined : this.presences.get(call.presence);
         return { kind: 'slotsRead', slots, ...(presence !== undefined && { presence }) };
       }
       case 'loadSnapshot':
