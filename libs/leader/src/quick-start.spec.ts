@@ -5,6 +5,8 @@ import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { Controller, Get, type INestApplication, Injectable, Logger, Module } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { filter, firstValueFrom } from 'rxjs';
+import { postgres } from './engines/postgres/index.js';
+import { hasPostgres, startPostgres } from './engines/testing/server-process.js';
 import {
   Election,
   electionToken,
@@ -57,6 +59,20 @@ class ReportsController {
 // The guide on requests adds its controller to the quick start's feature module.
 Module({ controllers: [ReportsController] })(ReportsModule);
 
+function rootModuleOnPostgres() {
+  // example: quick-start-postgres
+  @Module({
+    imports: [
+      LeaderModule.forRoot({ isGlobal: true, engine: postgres(process.env.DATABASE_URL) }),
+      LeaderJobsModule.forRoot({ public: true }),
+      ReportsModule,
+    ],
+  })
+  class AppModule {}
+  // end
+  return AppModule;
+}
+
 async function program(): Promise<void> {
   // example: quick-start-main
   const app = await NestFactory.create(AppModule);
@@ -93,4 +109,21 @@ it("injects the election into a feature module's controller", async () => {
   const response = await fetch(`${url}/reports/author`);
 
   expect(await response.json()).toEqual({ leader: 'a' });
+});
+
+(hasPostgres ? it : it.skip)('lists the job on PostgreSQL too [needs a POSIX shell]', async () => {
+  const server = await startPostgres();
+  Object.assign(process.env, { DATABASE_URL: server.url, LEADER_MEMBERS: '' });
+  const onPostgres = await NestFactory.create(rootModuleOnPostgres(), { logger: false });
+  try {
+    await onPostgres.listen(0, '127.0.0.1');
+    await firstValueFrom(onPostgres.get<Election>(electionToken()).state$.pipe(filter(({ serving }) => serving)));
+
+    const response = await fetch(`${await onPostgres.getUrl()}/jobs/list`);
+
+    expect(await response.json()).toMatchObject([{ name: 'report', isOnLeader: true }]);
+  } finally {
+    await onPostgres.close();
+    await server.dispose();
+  }
 });

@@ -35,7 +35,6 @@ import { notBegun } from '../../group/runtime/obstacle.js';
 import type { Obstacle } from '../../wire/calls/member-status.js';
 import type { ReplicaObserver } from '../../group/runtime/replica-observer.js';
 import type { ReplicaUser } from '../../group/runtime/replica-ports.js';
-import { defaultLeaseMs } from '../../engines/engine-options.js';
 import { SharedLogReplica } from '../../engines/shared-log/shared-log-replica.js';
 import { HttpPeerTransport } from '../../wire/transport/http-peer-transport.js';
 import { MemberRefusals } from '../../wire/transport/member-refusals.js';
@@ -264,17 +263,14 @@ export class HostedGroup {
     // The log's server does not respond, or the disk is full, so waiting for a leader is pointless.
     if (replica.status === undefined || replica.storeCondition === 'full') return;
     const deadline = clock.now() + config.limits.deadlineMs;
-    // While a server's log is being read, former leaders appear in it and must be ignored. During that time, the end of
-    // the log advances continuously, whereas a current leader advances it only three times per lease.
-    const restMs = Math.min(config.sharedLog?.leaseMs ?? 0, defaultLeaseMs) / 4;
-    const isLed = (): boolean =>
-      replica.status?.role === 'leader' ||
-      (replica.leaderRef() !== undefined && replica.running.leaderContactAgeMs() >= restMs);
+    const isLed = (): boolean => replica.leaderRef() !== undefined;
     while (replica.status !== undefined && !isLed() && clock.now() < deadline)
       await new Promise<void>((resolve) => clock.setTimer(clock.now() + lookAgainMs, resolve));
-    await log
-      .read(() => undefined, { consistency: 'linearizable', deadline })
-      .catch(() => replica.applied(log.commitIndex, clock.now() + catchUpMs));
+    const applied = (index: number): Promise<void> => replica.applied(index, clock.now() + catchUpMs);
+    // The server knows the end of the log, so this process does not have to reach the leader.
+    const caughtUp =
+      this.sharedLog?.readEnd().then(applied) ?? log.read(() => undefined, { consistency: 'linearizable', deadline });
+    await caughtUp.catch(() => applied(log.commitIndex));
   }
 
   /**

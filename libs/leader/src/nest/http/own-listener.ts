@@ -61,7 +61,7 @@ export class OwnListener implements OnApplicationBootstrap, OnApplicationShutdow
   private isCalledByOthers(group: HostedGroup): boolean {
     const { config, isObserver, jobs } = group;
     if (isObserver || config.ports.transport !== undefined) return false;
-    // If a server stores the log, a worker opens a port for `LeaderJobs` calls only if the `listen` option is set.
+    // If a server stores the log, only the previous release sends `LeaderJobs` calls to a worker's port.
     const takesJobRequests =
       config.sharedLog !== undefined && jobs.declaresAny && this.groups.options.listen !== undefined;
     return (

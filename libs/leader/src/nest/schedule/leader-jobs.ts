@@ -41,10 +41,11 @@ const clockSkewMsMax = 60_000;
 /**
  * Lists and controls the recorded jobs of all groups. It works on every instance, not only on the leader.
  *
- * A read reflects every change that was acknowledged before it. If no leader responds within one second, the read
- * returns this instance's local copy instead.
+ * A read reflects every change that a leader recorded before it. If that cannot be confirmed within one second, the
+ * read returns this instance's local copy instead.
  *
- * A method that changes a job resolves when the change is in the log. It is safe to repeat the call after an
+ * A method that changes a job resolves when the change is in the log. On PostgreSQL and etcd, it also resolves while
+ * there is no leader: the request is then stored, and the next leader applies it before it starts any run. It is safe to repeat the call after an
  * `IndeterminateError`, provided that a repeated `run` has the same `key`.
  */
 @Injectable()
@@ -88,7 +89,7 @@ export class LeaderJobs {
    * @throws `InvalidJobRequestError` if the options are invalid.
    * @throws `UnknownJobError` if the leader has no such handler.
    * @throws `JobRefusedError` if the request cannot be carried out at present.
-   * @throws `NoLeaderError` if no leader was found. Nothing was changed.
+   * @throws `NoLeaderError` if neither a leader nor the log's server accepted the request. Nothing was changed.
    * @throws `IndeterminateError` if it is unknown whether the schedule was stored.
    *
    * @example
