@@ -3,10 +3,32 @@ groups:
     rules:
       - alert: JobFailed
         # Only the leader's value counts, because a partitioned instance has an old copy.
-        expr: max by (cluster, namespace, job, group, name) (leader_job_failing and ignoring (name) leader_serving == 1) == 1
+        expr: max by (cluster, namespace, job, group, name) ((leader_job_failing unless leader_job_schedules_failing > 0) and ignoring (name) leader_serving == 1) == 1
         keep_firing_for: 5m
         annotations:
           summary: The last run of {{ $labels.name }} failed, was interrupted or was missed.
+
+      - alert: SchedulesFailing
+        # Raise the threshold if a few failing tenants are normal.
+        expr: max by (cluster, namespace, job, group, name) (leader_job_schedules_failing and ignoring (name) leader_serving == 1) > 0
+        keep_firing_for: 5m
+        annotations:
+          summary: 'Failing schedules of {{ $labels.name }}: {{ $value }}. The jobs page lists them.'
+
+      - alert: SchedulesWaiting
+        expr: max by (cluster, namespace, job, group, name) (leader_job_longest_wait_seconds and ignoring (name) leader_serving == 1) > 600
+        for: 5m
+        keep_firing_for: 5m
+        annotations:
+          summary: A run of {{ $labels.name }} has been due for {{ $value | humanizeDuration }}. The jobs page shows why it waits.
+
+      - alert: JobRequestRejected
+        # The second part finds a series whose first value is not 0.
+        expr: >-
+          sum by (cluster, namespace, job, group, name) (increase(leader_job_requests_rejected_total[15m]) > 0
+          or (leader_job_requests_rejected_total > 0 unless last_over_time(leader_job_requests_rejected_total[1h] offset 15m)))
+        annotations:
+          summary: A stored request for {{ $labels.name }} was rejected. The leader's log has the reason.
 
       - alert: JobUnassigned
         # The delay lets a deployment finish, during which the leader may lack a job.

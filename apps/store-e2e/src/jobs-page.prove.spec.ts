@@ -83,6 +83,7 @@ class Reports {
       await button('Pause: report').press('Enter');
       await shown('Paused report.');
       await button('Resume: report').waitFor();
+      expect(await app.get(LeaderJobs).list({ name: 'report' })).toMatchObject([{ held: true }]);
       await page.keyboard.press('Space');
       await button('Pause: report').waitFor();
       for (const key of ['Shift+Tab', 'Enter']) await page.keyboard.press(key);
@@ -100,8 +101,10 @@ class Reports {
       const [id = ''] = ids.slice(-1);
       page.on('dialog', (dialog) => void dialog.accept());
 
-      await page.getByRole('link', { name: '3', exact: true }).click();
+      await page.getByRole('link', { name: '251 schedules' }).click();
+      await page.getByRole('link', { name: '11', exact: true }).click();
       await shown('sync / tenant-99');
+      expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(360);
       await page.getByRole('searchbox').fill('src=z');
       await page.keyboard.press('Enter');
       await page.getByRole('link', { name: `sync / ${id}` }).click();

@@ -72,3 +72,50 @@ tests:
           - exp_labels: { job: shop, group: main, name: nightly }
             exp_annotations: { summary: 'nightly does not run, because the leader of group main does not have it.' }
       - { alertname: JobUnassigned, eval_time: 23m }
+
+  - name: failing schedules fire one alert with their count, which ends with the last of them
+    interval: 1m
+    input_series:
+      - { series: 'leader_job_failing{pod="a",group="main",name="sync"}', values: 1x9 0x10 }
+      - { series: 'leader_job_schedules_failing{pod="a",group="main",name="sync"}', values: 3x9 0x10 }
+      - { series: 'leader_job_schedules_failing{pod="b",group="main",name="sync"}', values: 7x20 }
+      - { series: 'leader_serving{pod="a",group="main"}', values: 1x20 }
+      - { series: 'leader_serving{pod="b",group="main"}', values: 0x20 }
+    alert_rule_test:
+      - { alertname: JobFailed, eval_time: 5m }
+      - alertname: SchedulesFailing
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: { group: main, name: sync }
+            exp_annotations: { summary: 'Failing schedules of sync: 3. The jobs page lists them.' }
+      - { alertname: SchedulesFailing, eval_time: 17m }
+
+  - name: a long wait fires, and a backlog that drains after a resume does not
+    interval: 1m
+    input_series:
+      - { series: 'leader_job_longest_wait_seconds{pod="a",group="main",name="sync"}', values: 0+60x20 }
+      - { series: 'leader_job_longest_wait_seconds{pod="a",group="main",name="mail"}', values: 0x14 9000x3 0x2 }
+      - { series: 'leader_serving{pod="a",group="main"}', values: 1x20 }
+    alert_rule_test:
+      - { alertname: SchedulesWaiting, eval_time: 15m }
+      - alertname: SchedulesWaiting
+        eval_time: 18m
+        exp_alerts:
+          - exp_labels: { group: main, name: sync }
+            exp_annotations: { summary: A run of sync has been due for 18m 0s. The jobs page shows why it waits. }
+
+  - name: a rejected request fires for 15 minutes, also if it creates the series
+    interval: 1m
+    input_series:
+      - { series: 'leader_job_requests_rejected_total{pod="a",group="main",name="sync"}', values: 0x19 1x30 }
+      - { series: 'leader_job_requests_rejected_total{pod="a",group="main",name="gone"}', values: _x20 1x30 }
+    alert_rule_test:
+      - { alertname: JobRequestRejected, eval_time: 19m }
+      - alertname: JobRequestRejected
+        eval_time: 21m
+        exp_alerts:
+          - exp_labels: { group: main, name: sync }
+            exp_annotations: { summary: A stored request for sync was rejected. The leader's log has the reason. }
+          - exp_labels: { group: main, name: gone }
+            exp_annotations: { summary: A stored request for gone was rejected. The leader's log has the reason. }
+      - { alertname: JobRequestRejected, eval_time: 40m }

@@ -10,17 +10,19 @@ import type { AttemptOwner, JobsEntry, StoredRow } from './core/job-record.js';
 import type { JobAnswer, JobReceipt, JobRequest } from './core/job-request.js';
 import { type JobTarget, recordName, targetOf } from './core/record-name.js';
 import { JobCalls } from './job-calls.js';
+import { JobLists } from './job-lists.js';
 import type { JobObserver, ObservedRun } from './job-observers.js';
 import { JobRuntime } from './job-runtime.js';
 import type { JobEnded, JobRow, JobStatus } from './job-views.js';
 import { encodeJobsEntry } from './jobs-entry.js';
+import { listJobs } from './list-jobs.js';
 import type { ReportedEnd } from './ownership/attempt-report.js';
 import type { OwnerState } from './ownership/other-owners.js';
 import type { RunnableJob } from './ownership/own-attempts.js';
 import { RejectionLog } from './requests/rejection-log.js';
 import { rejectionOf } from './requests/request-errors.js';
 import type { ServerLog } from './requests/stored-requests.js';
-import { showHistory, showJobs, showRow, showSummaries, unassignedJobs } from './show-job.js';
+import { showRow } from './show-job.js';
 
 const defaultSchedulesMax = 20_000;
 const lookAgainMs = 10;
@@ -96,7 +98,7 @@ export class GroupJobs {
 
   /** The jobs that do not run, because the leader's code does not contain them. */
   get unassigned(): readonly string[] {
-    return unassignedJobs(this.ledger);
+    return this.lists.unassigned();
   }
 
   /** Whether an attempt's outcome can still be recorded after leadership has moved. */
@@ -107,17 +109,17 @@ export class GroupJobs {
 
   /** Returns the jobs from this replica's copy of the ledger, sorted by name and id. */
   list(name?: string): readonly JobStatus[] {
-    return showJobs(this.ledger, this.group, name);
+    return listJobs([this.lists], { name });
   }
 
-  /** Like `list`, without the schedules of handlers. */
-  summaries(): readonly JobStatus[] {
-    return showSummaries(this.ledger, this.group);
+  /** Queries this replica's copy of the ledger. */
+  get lists(): JobLists {
+    return new JobLists(this.ledger, this.group, this.replica()?.ports.clock.epochMs() ?? 0);
   }
 
   /** Returns the history from this replica's copy of the ledger, or undefined for a schedule that is not in it. */
   history(target: JobTarget, limit?: number): readonly JobRow[] | undefined {
-    return showHistory(this.ledger, target, limit);
+    return this.lists.history(target, limit);
   }
 
   observe(observer: JobObserver): void {

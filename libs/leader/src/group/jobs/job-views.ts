@@ -138,6 +138,64 @@ export interface JobStatus {
   readonly last: JobRow | null;
   /** When the last successful run ended, or null. It is kept even after that run's row has left the history. */
   readonly lastSuccessAt: Date | null;
+  /**
+   * Set if the last run failed, was interrupted or was missed unintentionally, or if the leader has found a `problem`.
+   * A finished one-off run is failing for 24 hours. A handler is failing while any of its schedules is.
+   */
+  readonly failing?: true;
+  /** Why the job cannot be evaluated, such as a time zone that the leader does not know. */
+  readonly problem?: string;
+  /** Set if the job is paused with `hold`. */
+  readonly held?: true;
+  /** Set while a call of the method has timed out and is still running. */
+  readonly overrunning?: true;
+  /** Set if a run is waiting and none is running. */
+  readonly waiting?: { readonly reason: WaitReason; readonly since: Date };
+  /** The counts of a handler's schedules. Only a handler has this field. */
+  readonly schedules?: ScheduleCounts;
+}
+
+/** `failedEarlier` is a one-off run that stopped counting as `failing` 24 hours after it ended. */
+export type JobCondition = 'failing' | 'failedEarlier' | 'running' | 'waiting' | 'paused';
+
+/** What a run is waiting for. */
+export type WaitReason =
+  /** The run is due, and needs a free slot and a leader that has the job. */
+  | 'start'
+  /** An earlier call for the same job or schedule has timed out and is still running. */
+  | 'timedOutCall'
+  | 'retryDelay'
+  /** A pause with `hold` keeps the run until `resume`. */
+  | 'pause';
+
+/** How many schedules of a handler are in each condition. */
+export interface ScheduleCounts extends Readonly<Record<JobCondition, number>> {
+  /** All schedules, including the finished one-off runs whose history is still kept. */
+  readonly total: number;
+  /** The calls that have timed out and are still running. */
+  readonly overrunning: number;
+  /** The `waiting` schedules, by reason. */
+  readonly waitingFor: Readonly<Record<WaitReason, number>>;
+  /** When the longest wait began, or null. Waits for a retry delay or a `resume` are intended, and do not count. */
+  readonly waitingSince: Date | null;
+  /** How many schedules may run at the same time. It is null if the leader's release does not record it. */
+  readonly concurrency: number | null;
+}
+
+/** Selects what `LeaderJobs.list` returns. */
+export interface ListOptions {
+  /** Lists only this job, or this handler and its schedules. */
+  readonly name?: string | undefined;
+  /** Text that the name, or `name / id` for a schedule, must contain. Case is ignored. */
+  readonly search?: string | undefined;
+  /** Lists only the jobs and schedules in this condition, and the handlers of those schedules. */
+  readonly only?: JobCondition | undefined;
+  /** Whether to list the schedules of handlers. Default: true. */
+  readonly schedules?: boolean | undefined;
+  /** The size of a page. With `limit` or `offset`, all jobs and handlers precede all schedules. Default: no limit. */
+  readonly limit?: number | undefined;
+  /** The number of entries to skip. Default: 0. */
+  readonly offset?: number | undefined;
 }
 
 /** The response to a request to run a job now. */

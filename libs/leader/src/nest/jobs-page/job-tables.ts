@@ -1,53 +1,30 @@
-import type { JobRow, JobStatus } from '../../group/jobs/job-views.js';
-import { wentWrong } from '../monitoring/went-wrong.js';
+import { titleOf } from '../../group/jobs/job-lists.js';
+import type { JobCondition, JobRow, JobStatus, ScheduleCounts, WaitReason } from '../../group/jobs/job-views.js';
+import { wentWrong } from '../../group/jobs/went-wrong.js';
+import { describeOverruns, explainWait } from './explain-waits.js';
+import { countOf, distanceOf, none, numberOf, queryOf, spanOf, timeOf } from './formats.js';
 import { type Markup, markup } from './markup.js';
 
-const jobsPerPage = 100;
-const nearPages = 5;
-const none = markup`<span class="quiet">–</span>`;
+export const conditionLabels: Readonly<Record<JobCondition, string>> = {
+  failing: 'failing',
+  failedEarlier: 'failed over a day ago',
+  running: 'running',
+  waiting: 'waiting',
+  paused: 'paused',
+};
 
-const filters = [
-  { id: 'all', label: 'All', takes: () => true },
-  { id: 'wrong', label: 'Problems', takes: ({ last, isOnLeader }: JobStatus) => wentWrong(last) || !isOnLeader },
-  { id: 'active', label: 'Active', takes: ({ current }: JobStatus) => current !== null },
-  { id: 'paused', label: 'Paused', takes: ({ paused }: JobStatus) => paused },
-] as const;
-
-type Selection = Readonly<Partial<Record<'show' | 'search' | 'page', string>>>;
-
-export function listView(jobs: readonly JobStatus[], { show, search = '', page }: Selection): Markup {
-  if (jobs.length === 0)
-    return markup`<p class="empty">No job is recorded yet. A <code>@LeaderCron</code> job appears once a leader is serving. A <code>@LeaderInterval</code> job needs <code>record: true</code>.</p>`;
-  const filter = filters.find(({ id }) => id === show) ?? filters[0];
-  const found = jobs.filter((job) => titleOf(job).toLowerCase().includes(search.toLowerCase()));
-  const shown = found.filter(filter.takes);
-  const pages = Array.from({ length: Math.ceil(shown.length / jobsPerPage) }, (_, offset) => String(offset + 1));
-  const pageOffset = Math.max(0, pages.indexOf(page ?? '1'));
-  const filterLinks = filters.map(
-    ({ id, label, takes }) =>
-      markup`<a href="${queryOf({ show: id, search })}" aria-current="${String(id === filter.id)}">${label} <b>${found.filter(takes).length}</b></a>`,
-  );
-  const pageLinks = pages.map((number, offset) => {
-    const isEnd = offset === 0 || offset === pages.length - 1;
-    const distance = isEnd ? 0 : Math.abs(offset - pageOffset);
-    if (distance > nearPages) return distance === nearPages + 1 && markup`<span class="quiet">…</span>`;
-    const link = queryOf({ show: filter.id, search, page: number });
-    return markup`<a href="${link}" aria-current="${String(offset === pageOffset)}">${number}</a>`;
-  });
-  const onPage = shown.slice(pageOffset * jobsPerPage, (pageOffset + 1) * jobsPerPage);
-  const namesGroups = new Set(jobs.map(({ group }) => group)).size > 1;
-  return markup`
-    <div class="bar">
-      <nav aria-label="Filter">${filterLinks}</nav>
-      <form role="search"><input type="search" name="search" value="${search}" aria-label="Find a job" placeholder="Find a job"></form>
-    </div>
-    ${onPage.length === 0 ? markup`<p class="empty">No job matches.</p>` : jobsTable(onPage, { namesGroups })}
-    ${pages.length > 1 && markup`<nav aria-label="Pages">${pageLinks}</nav>`}`;
+export interface TableContext {
+  hasLeader(group: string): boolean;
+  readonly namesGroups?: boolean;
+  /** The handler, in a table of its schedules. */
+  readonly handler?: JobStatus | undefined;
+  schedulesLink?(handler: JobStatus, only?: JobCondition): string;
+  readonly expanded?:
+    { readonly handler: JobStatus; readonly collapseLink: string; readonly content: Markup } | undefined;
 }
 
-/** @param jobs - A list with the job or schedule to show. It is empty if the schedule has been removed. */
-export function historyView(jobs: readonly JobStatus[], rows: readonly JobRow[]): Markup {
-  const [job] = jobs;
+/** @param job - Undefined if the schedule has been removed. */
+export function historyView(job: JobStatus | undefined, rows: readonly JobRow[], context: TableContext): Markup {
   const history = table('History', rows, {
     Due: (row) =>
       markup`${dueOf(row)}${job?.id === null && row.id !== undefined && markup`<small><a href="${queryOf({ name: job.name, id: row.id, group: job.group })}"><bdi>${row.id}</bdi></a></small>`}`,
@@ -57,35 +34,119 @@ export function historyView(jobs: readonly JobStatus[], rows: readonly JobRow[])
     Instance: ({ instance }) => (instance === null ? none : markup`${instance}`),
     Actions: (row) => (job === undefined ? none : againButtonOf(job, row)),
   });
-  return markup`${jobsTable(jobs, { namesGroups: true })}<h2>History</h2>${rows.length === 0 ? markup`<p class="empty">The job has not been due yet.</p>` : history}`;
+  return markup`${jobsTable(job === undefined ? [] : [job], { ...context, namesGroups: true })}<h2>History</h2>${rows.length === 0 ? markup`<p class="empty">The job has not been due yet.</p>` : history}`;
 }
 
-function jobsTable(jobs: readonly JobStatus[], { namesGroups }: { readonly namesGroups: boolean }): Markup {
-  return table('Jobs', jobs, {
-    Job: (job) => {
-      const { name, id, data, group, schedule, timeZone } = job;
-      const link = queryOf({ name, id, group });
-      const search = schedule === 'handler' && markup` <a href="${queryOf({ search: `${name} / ` })}">schedules</a>`;
-      return markup`<a id="${link}" href="${link}"><b><bdi>${titleOf(job)}</bdi></b></a><small><code>${schedule}</code> ${timeZone}${search}${namesGroups && ` · ${group}`}</small>${data !== null && markup`<small><code>${excerptOf(JSON.stringify(data))}</code></small>`}`;
-    },
-    'Last outcome': ({ last, lastSuccessAt }) => {
-      if (last === null) return none;
-      const success = lastSuccessAt === null ? 'never succeeded' : markup`last success ${distanceOf(lastSuccessAt)}`;
-      return markup`${outcomeOf(last)}<small>due ${distanceOf(last.lastDueAt ?? last.dueAt)}${last.outcome !== 'done' && markup` · ${success}`}</small>`;
-    },
-    Now: ({ current }) => (current === null ? none : outcomeOf(current)),
-    Next: ({ paused, stopped, isOnLeader, nextDueAt }) => {
-      if (!isOnLeader) return markup`<span class="badge wrong">not on the leader</span>`;
-      if (paused) return markup`<span class="badge waiting">paused</span>`;
-      if (stopped) return markup`<span class="badge waiting">disabled</span>`;
-      return markup`${timeOf(nextDueAt)}${nextDueAt && markup`<small>${distanceOf(nextDueAt)}</small>`}`;
-    },
+export function jobsTable(jobs: readonly JobStatus[], context: TableContext): Markup {
+  const { handler, expanded } = context;
+  const cells: Record<string, (job: JobStatus) => Markup> = {
+    [handler === undefined ? 'Job' : 'Schedule']: (job) => nameOf(job, context),
+    'Last outcome': (job) => lastOutcomeOf(job, context),
+    Now: (job) => (job.schedules === undefined ? activityOf(job, context) : activitiesOf(job, job.schedules, context)),
+    Next: (job) => nextOf(job, context),
     Actions: buttonsOf,
-  });
+  };
+  return table(
+    handler === undefined ? 'Jobs' : 'Schedules',
+    jobs,
+    cells,
+    (job) => job === expanded?.handler && markup`<tr id="schedules"><td colspan="5">${expanded.content}</td></tr>`,
+  );
 }
 
-export function titleOf({ name, id }: Pick<JobStatus, 'name' | 'id'>): string {
-  return id === null ? name : `${name} / ${id}`;
+function nameOf(job: JobStatus, context: TableContext): Markup {
+  const { name, id, data, group, schedule, timeZone, schedules } = job;
+  const link = queryOf({ name, id, group });
+  const collapseLink = context.expanded?.handler === job ? context.expanded.collapseLink : undefined;
+  const kind =
+    schedules === undefined
+      ? markup`<code>${schedule}</code> ${timeZone}`
+      : markup`<a id="open${link}" href="${collapseLink ?? schedulesLinkOf(job, context)}" aria-expanded="${String(collapseLink !== undefined)}">${countOf(schedules.total, 'schedule')}</a>`;
+  return markup`<a id="${link}" href="${link}"><b><bdi>${titleOf(job)}</bdi></b></a><small>${kind}${context.namesGroups === true && ` · ${group}`}</small>${data !== null && markup`<small><code>${excerptOf(JSON.stringify(data))}</code></small>`}`;
+}
+
+function lastOutcomeOf(job: JobStatus, context: TableContext): Markup {
+  const { last, lastSuccessAt, problem, schedules } = job;
+  const success = lastSuccessAt === null ? 'never succeeded' : `last success ${distanceOf(lastSuccessAt)}`;
+  if (problem !== undefined) return markup`<span class="badge wrong">cannot run</span><samp>${problem}</samp>`;
+  if (schedules !== undefined && schedules.failing + schedules.failedEarlier > 0)
+    return markup`${badgeOf(job, 'failing', context)}${badgeOf(job, 'failedEarlier', context)}<small>${success}</small>`;
+  if (last === null) return none;
+  // The newest failure belongs to a schedule that has since been removed.
+  if (schedules !== undefined && wentWrong(last)) return markup`none failing<small>${success}</small>`;
+  return markup`${outcomeOf(last)}<small>due ${distanceOf(last.lastDueAt ?? last.dueAt)}${last.outcome !== 'done' && ` · ${success}`}</small>`;
+}
+
+function activityOf(job: JobStatus, { hasLeader, handler = job }: TableContext): Markup {
+  const { group, current, waiting, overrunning } = job;
+  if (!(current ?? waiting ?? overrunning)) return none;
+  const why =
+    waiting !== undefined &&
+    waiting.reason !== 'retryDelay' &&
+    markup`<small>${ageOf(waiting.since)}, ${explainWait(waiting.reason, { hasLeader: hasLeader(group), job: handler })}</small>`;
+  return markup`${[
+    current === null ? waiting !== undefined && markup`<span class="badge waiting">waiting</span>` : outcomeOf(current),
+    why,
+    overrunning === true &&
+      waiting?.reason !== 'timedOutCall' &&
+      markup`<small class="wrong">${describeOverruns(1)}</small>`,
+  ]}`;
+}
+
+function activitiesOf(job: JobStatus, counts: ScheduleCounts, context: TableContext): Markup {
+  const { running, waiting, overrunning, waitingFor, waitingSince } = counts;
+  if (running + waiting + overrunning === 0) return none;
+  const circumstances = { hasLeader: context.hasLeader(job.group), job };
+  const reasons = (Object.entries(waitingFor) as [WaitReason, number][])
+    .filter(([, count]) => count > 0)
+    .map(([reason, count]) => `${numberOf(count)} ${explainWait(reason, circumstances)}`);
+  const overruns = describeOverruns(overrunning);
+  return markup`${[
+    badgeOf(job, 'running', context),
+    badgeOf(job, 'waiting', context),
+    waitingSince && markup`<small>longest wait ${ageOf(waitingSince)}</small>`,
+    reasons.map((reason) => markup`<small>${reason}</small>`),
+    overrunning > 0 &&
+      !reasons.some((reason) => reason.endsWith(overruns)) &&
+      markup`<small class="wrong">${overruns}</small>`,
+  ]}`;
+}
+
+function nextOf(job: JobStatus, context: TableContext): Markup {
+  const { paused, held, stopped, isOnLeader, nextDueAt, schedules } = job;
+  if (!isOnLeader) return markup`<span class="badge wrong">not on the leader</span>`;
+  if (paused)
+    return markup`<span class="badge waiting">paused</span><small>${held ? 'waiting and one-off runs are kept' : 'due runs are dropped'}</small>`;
+  if (stopped) return markup`<span class="badge waiting">disabled</span>`;
+  if (schedules !== undefined) return badgeOf(job, 'paused', context) || none;
+  return markup`${timeOf(nextDueAt)}${nextDueAt && markup`<small>${distanceOf(nextDueAt)}</small>`}`;
+}
+
+/** The number of a handler's schedules in one condition, as a link to those schedules. */
+function badgeOf(job: JobStatus, only: JobCondition, context: TableContext): Markup | false {
+  const count = job.schedules?.[only] ?? 0;
+  const style = {
+    failing: 'wrong',
+    failedEarlier: 'missed',
+    running: 'running',
+    waiting: 'waiting',
+    paused: 'waiting',
+  }[only];
+  return (
+    count > 0 &&
+    markup`<a class="badge ${style}" href="${schedulesLinkOf(job, context, only)}">${numberOf(count)} ${conditionLabels[only]}</a> `
+  );
+}
+
+function schedulesLinkOf(job: JobStatus, { schedulesLink }: TableContext, only?: JobCondition): string {
+  return (
+    schedulesLink?.(job, only) ??
+    `${queryOf({ search: `${job.name} / `, open: job.name, openGroup: job.group, only })}#schedules`
+  );
+}
+
+function ageOf(time: Date): string {
+  return spanOf(Math.ceil(Math.max(1, Date.now() - time.getTime()) / 1000) * 1000);
 }
 
 function buttonsOf(job: JobStatus): Markup {
@@ -113,12 +174,17 @@ function excerptOf(text: string): string {
   return text.length <= 100 ? text : `${text.slice(0, 100)}…`;
 }
 
-function table<T>(label: string, rows: readonly T[], cells: Readonly<Record<string, (row: T) => Markup>>): Markup {
+function table<T>(
+  label: string,
+  rows: readonly T[],
+  cells: Readonly<Record<string, (row: T) => Markup>>,
+  below: (row: T) => Markup | false = () => false,
+): Markup {
   const columns = Object.entries(cells);
   const head = columns.map(([title]) => markup`<th scope="col">${title}</th>`);
   const body = rows.map(
     (row) =>
-      markup`<tr>${columns.map(([title, cell]) => markup`<td data-title="${title}"><div>${cell(row)}</div></td>`)}</tr>`,
+      markup`<tr>${columns.map(([title, cell]) => markup`<td data-title="${title}"><div>${cell(row)}</div></td>`)}</tr>${below(row)}`,
   );
   return markup`<table aria-label="${label}"><thead><tr>${head}</tr></thead><tbody>${body}</tbody></table>`;
 }
@@ -147,28 +213,4 @@ function durationOf({ startedAt, endedAt, outcome }: JobRow): Markup {
   // interruption.
   if (startedAt === null || endedAt === null || (outcome !== 'done' && outcome !== 'failed')) return none;
   return markup`${spanOf(Math.max(0, endedAt.getTime() - startedAt.getTime()))}`;
-}
-
-/** Renders a time in UTC. The page's script converts it to the reader's time zone. */
-function timeOf(time: Date | null): Markup {
-  return time === null ? none : markup`<time datetime="${time.toISOString()}">${time.toISOString()}</time>`;
-}
-
-function distanceOf(time: Date): string {
-  const aheadMs = time.getTime() - Date.now();
-  const span = spanOf(Math.ceil(Math.abs(aheadMs) / 1000) * 1000);
-  return aheadMs > 0 ? `in ${span}` : `${span} ago`;
-}
-
-function spanOf(ms: number): string {
-  if (ms < 1000) return `${Math.round(ms)} ms`;
-  if (ms < 120_000) return `${Math.round(ms / 100) / 10} s`;
-  const minutes = Math.round(ms / 60_000);
-  if (minutes < 120) return `${minutes} min`;
-  return minutes < 48 * 60 ? `${Math.round(minutes / 60)} h` : `${Math.round(minutes / 24 / 60)} days`;
-}
-
-function queryOf(values: Record<string, string | null>): string {
-  const given = Object.entries(values).filter((entry): entry is [string, string] => entry[1] !== null);
-  return `?${new URLSearchParams(given).toString()}`;
 }

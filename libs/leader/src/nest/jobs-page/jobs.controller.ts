@@ -1,14 +1,18 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import { Get, Injectable, type OnModuleInit, Post, Req, Res } from '@nestjs/common';
 import { ModuleRef, ModulesContainer } from '@nestjs/core';
+import { type JobLists, titleOf } from '../../group/jobs/job-lists.js';
+import type { JobCondition } from '../../group/jobs/job-views.js';
 import { InvalidOptionsError } from '../../primitives/errors/leader-errors.js';
 import { continueTrace } from '../../primitives/tracing.js';
+import type { HostedGroup } from '../hosting/hosted-group.js';
 import { LeaderGroups } from '../hosting/leader-groups.js';
 import { toHttp } from '../http/leader-error-answer.js';
 import type { MemberReply } from '../http/member-call.js';
 import { badRequest } from '../http/requests.js';
 import { LeaderJobs } from '../schedule/leader-jobs.js';
-import { historyView, listView, titleOf } from './job-tables.js';
+import { historyView } from './job-tables.js';
+import { type Selection, listView } from './list-view.js';
 import { contentSecurityPolicy, pageOf } from './page.js';
 import { refuseOtherOrigin } from './same-origin.js';
 
@@ -17,9 +21,8 @@ interface Request {
   readonly headers: IncomingHttpHeaders;
 }
 
-type Query = Readonly<
-  Partial<Record<'name' | 'id' | 'group' | 'key' | 'dueAt' | 'limit' | 'show' | 'search' | 'page', string>>
->;
+type Query = Selection &
+  Readonly<Partial<Record<'name' | 'id' | 'key' | 'dueAt' | 'limit' | 'offset' | 'schedules' | 'hold', string>>>;
 
 /** The maximum number of rows that one job retains, plus its unfinished runs. A handler can have more rows. */
 const historyRowsMax = 1016;
@@ -52,20 +55,27 @@ export class JobsController implements OnModuleInit {
   async page(@Req() request: Request, @Res() reply: MemberReply): Promise<void> {
     const page = await answerTo(request, async (query) => {
       const { name, id, group } = query;
+      // These calls also wait until this instance has caught up, so the direct queries below are equally fresh.
       const [jobs, history] = await Promise.all([
-        this.jobs.list({ group, name }),
+        this.jobs.list({ group, name, schedules: false }),
         name === undefined ? undefined : this.jobs.history(name, { id, group, limit: historyRowsMax }),
       ]);
-      const groups = this.providers.get(LeaderGroups, { strict: false }).all;
-      const shown = jobs.filter((job) => job.id === (id ?? null));
+      const hosted = this.providers.get(LeaderGroups, { strict: false });
+      const listsOf = (called: string): JobLists => (hosted.find(called) as HostedGroup).jobs.lists;
+      const hasLeader = (called: string): boolean => hosted.find(called)?.election.state().leader !== undefined;
+      const [job] = jobs;
+      const shown = job && id !== undefined ? listsOf(job.group).status({ job: job.name, id }) : job;
       return pageOf({
         job: name === undefined ? undefined : titleOf({ name, id: id ?? null }),
-        groups: groups.map(({ config, election, jobs: { unassigned } }) => ({
+        groups: hosted.all.map(({ config, election, jobs: { unassigned } }) => ({
           name: config.name,
           leader: election.state().leader,
           unassigned,
         })),
-        view: history === undefined ? listView(jobs, query) : historyView(shown, history),
+        view:
+          history === undefined
+            ? listView({ jobs, listsOf, hasLeader }, query)
+            : historyView(shown, history, { hasLeader, handler: id === undefined ? undefined : job }),
       });
     });
     reply.header('content-security-policy', contentSecurityPolicy);
@@ -74,13 +84,18 @@ export class JobsController implements OnModuleInit {
 
   @Get('list')
   list(@Req() request: Request, @Res() reply: MemberReply): Promise<void> {
-    return sendJson(request, reply, ({ group, name }) => this.jobs.list({ group, name }));
+    return sendJson(request, reply, ({ group, name, search, only, schedules, limit, offset }) =>
+      this.jobs.list({
+        ...{ group, name, search, only: only as JobCondition | undefined },
+        ...{ schedules: booleanOf('schedules', schedules), limit: numberOf(limit), offset: numberOf(offset) },
+      }),
+    );
   }
 
   @Get('history')
   history(@Req() request: Request, @Res() reply: MemberReply): Promise<void> {
     return sendJson(request, reply, ({ name, id, group, limit }) =>
-      this.jobs.history(required(name), { id, group, limit: limit === undefined ? undefined : Number(limit) }),
+      this.jobs.history(required(name), { id, group, limit: numberOf(limit) }),
     );
   }
 
@@ -113,9 +128,10 @@ export class JobsController implements OnModuleInit {
   @Post('pause')
   pause(@Req() request: Request, @Res() reply: MemberReply): Promise<void> {
     refuseOtherOrigin(request.headers);
-    return sendJson(request, reply, async ({ name, id, group }) => {
-      await this.jobs.pause(required(name), { id, group });
-      return { paused: true };
+    return sendJson(request, reply, async ({ name, id, group, hold: given }) => {
+      const hold = booleanOf('hold', given);
+      await this.jobs.pause(required(name), { id, group, hold });
+      return { paused: true, ...(hold && { held: true }) };
     });
   }
 
@@ -138,6 +154,16 @@ function required(name: string | undefined): string {
   if (name === undefined)
     throw badRequest(['name: the query must contain the name of a job, for example ?name=nightly']);
   return name;
+}
+
+function numberOf(text: string | undefined): number | undefined {
+  return text === undefined ? undefined : Number(text);
+}
+
+function booleanOf(parameter: string, text: string | undefined): boolean | undefined {
+  if (text !== undefined && text !== 'true' && text !== 'false')
+    throw badRequest([`${parameter}: must be true or false`]);
+  return text === undefined ? undefined : text === 'true';
 }
 
 async function answerTo<T>({ url, headers }: Request, answer: (query: Query) => Promise<T>): Promise<T> {

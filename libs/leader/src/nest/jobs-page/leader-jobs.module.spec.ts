@@ -19,7 +19,6 @@ import { LeaderModule } from '../leader.module.js';
 import { LeaderTestingModule } from '../../testing/leader-testing.module.js';
 import { LeaderCron } from '../schedule/leader-cron.decorator.js';
 import { LeaderJobs } from '../schedule/leader-jobs.js';
-import { listView } from './job-tables.js';
 import { LeaderJobsModule, type LeaderJobsModuleOptions } from './leader-jobs.module.js';
 
 const oddName = `../"><i>?&#%${'ü'.repeat(150)}`;
@@ -115,31 +114,6 @@ describe('in an application without a secret', () => {
   });
 });
 
-it.each([
-  [{}, 100],
-  [{ page: '3' }, 50],
-  [{ page: '99', show: 'nonsense' }, 100],
-  [{ show: 'paused' }, 7],
-  [{ search: 'JOB-24' }, 11],
-])('with 250 jobs and the selection %j, lists %i', (selection, count) => {
-  const job = {
-    group: 'main',
-    id: null,
-    data: null,
-    isOnLeader: true,
-    stopped: false,
-    schedule: '* * * * *',
-    timeZone: null,
-    nextDueAt: null,
-    current: null,
-    last: null,
-    lastSuccessAt: null,
-  };
-  const jobs = Array.from({ length: 250 }, (_, offset) => ({ ...job, name: `job-${offset}`, paused: offset < 7 }));
-
-  expect(listView(jobs, selection).text.match(/>Run now</g)).toHaveLength(count);
-});
-
 describe.each([
   ['Express', () => new ExpressAdapter()],
   ['Fastify', () => new FastifyAdapter()],
@@ -197,11 +171,35 @@ describe.each([
   });
 
   it.each([
+    ['&hold=true', true],
+    ['', undefined],
+  ])('pauses with the query %p as held: %p', async (query, held) => {
+    const response = await json(`POST /pause?${report}${query}`);
+    const [job] = await app.get(LeaderJobs).list({ group: 'mail' });
+    await ask(`POST /resume?${report}`);
+
+    expect(response).toEqual({ paused: true, held });
+    expect([job?.paused, job?.held]).toEqual([true, held]);
+  });
+
+  it('pages the list across groups', async () => {
+    expect(await json('GET /list?limit=2&offset=1')).toMatchObject([
+      { group: 'main', name: 'report' },
+      { group: 'mail', name: 'report' },
+    ]);
+  });
+
+  it.each([
     ['POST /run', 400],
     ['POST /run?name=report', 400],
     [`POST /run?${report}&key=`, 400],
     [`GET /history?${report}&limit=many`, 400],
     ['GET /list?group=none', 400],
+    ['GET /list?limit=0', 400],
+    ['GET /list?offset=-1', 400],
+    ['GET /list?only=constructor', 400],
+    ['GET /list?schedules=no', 400],
+    [`POST /pause?${report}&hold=1`, 400],
     ['GET /history?name=__proto__', 404],
     ['GET ?name=none', 404],
     [`GET /run?${report}`, 404],

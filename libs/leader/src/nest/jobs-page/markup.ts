@@ -16,6 +16,6 @@ export function markup(parts: TemplateStringsArray, ...values: readonly Content[
 function textOf(content: Content): string {
   if (content === false || content === null) return '';
   if (content instanceof Markup) return content.text;
-  if (typeof content === 'object') return content.map(textOf).join('');
+  if (Array.isArray(content)) return content.map(textOf).join('');
   return String(content).replaceAll(/[&<>"']/g, (character) => `&#${character.charCodeAt(0)};`);
 }

@@ -68,14 +68,18 @@ async function press({ id, name: action, value }) {
   const title = query.get('name') + (query.has('id') ? ' / ' + query.get('id') : '');
   if (action === 'remove' && !confirm('Remove ' + title + '? This cannot be undone.')) return;
   if (action === 'run') query.set('key', keys.set(id, keys.get(id) ?? 'page-' + random()).get(id));
+  if (action === 'pause') query.set('hold', 'true');
   if (!isSecureContext) document.cookie = '${tokenName}=' + token + '; SameSite=Strict; Max-Age=60';
   pressed.add(id);
   byId('said').className = '';
   say('said', 'Sending the request to the leader …');
   try {
     const url = here + (here.endsWith('/') ? '' : '/') + action + '?' + query;
-    const { replayed, cancelled } = await (await ask(url, { method: 'POST', headers: { '${tokenName}': token } })).json();
+    const { replayed, cancelled, held } = await (await ask(url, { method: 'POST', headers: { '${tokenName}': token } })).json();
     keys.delete(id);
+    // Behind a load balancer, the request can reach an instance that ignores the parameter.
+    if (action === 'pause' && !held)
+      throw new Error('An instance of an earlier release paused ' + title + ' without holding its runs, so due runs are dropped until you resume it.');
     const result = cancelled === false ? 'There was no run to cancel for ' : results[action];
     say('said', (replayed ? 'The earlier click already recorded a run for ' : result) + title + '.');
   } catch (error) {

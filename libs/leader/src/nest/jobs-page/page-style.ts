@@ -39,9 +39,14 @@ table { width: 100%; margin: 0.75rem 0; border-collapse: collapse; table-layout:
 tr { border: 1px solid var(--line); background: var(--card); }
 th, td { padding: 0.6rem 0.75rem; text-align: left; vertical-align: top; }
 th { font-size: 0.8125rem; }
-th:nth-child(2) { width: 26%; }
+th:nth-child(2), th:nth-child(3) { width: 22%; }
 th:last-child { width: 13.75rem; }
 .badge { padding: 0.05rem 0.5rem; border: 1px solid; border-radius: 1rem; font-size: 0.8125rem; font-weight: 600; }
+a.badge { display: inline-block; margin-bottom: 0.15rem; }
+[aria-expanded]::before { content: '▸ ' / ''; }
+[aria-expanded='true']::before { content: '▾ ' / ''; }
+#schedules { scroll-margin-top: 12rem; }
+#schedules > td { padding: 0.75rem; background: var(--page); }
 .done { color: var(--good); }
 .running { color: var(--link); }
 .waiting { color: var(--wait); }
@@ -56,6 +61,8 @@ aside p:empty { margin: 0; padding: 0; border: 0; }
   tr { margin-bottom: 0.6rem; padding: 0.4rem 0; border-radius: 0.4rem; }
   td { display: grid; grid-template-columns: 6.25rem 1fr; align-items: baseline; padding: 0.25rem 0.75rem; }
   td::before { content: attr(data-title); color: var(--quiet); font-size: 0.8125rem; }
+  #schedules { padding: 0; border: 0; border-left: 3px solid var(--line); border-radius: 0; }
+  #schedules > td { display: block; padding: 0 0 0 0.5rem; }
   button { min-height: 2.75rem; }
   form, [type='search'] { width: 100%; font-size: 1rem; }
 }

@@ -6,11 +6,15 @@ import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { type INestApplicationContext, Injectable, type Type } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { Registry } from 'prom-client';
+import type { JobObserver } from '../../group/jobs/job-observers.js';
 import type { JobRun } from '../../group/jobs/job-views.js';
+import type { HostedGroup } from '../hosting/hosted-group.js';
 import { LeaderModule } from '../leader.module.js';
 import { LeaderCron } from '../schedule/leader-cron.decorator.js';
+import { LeaderJob } from '../schedule/leader-job.decorator.js';
 import { LeaderJobs } from '../schedule/leader-jobs.js';
 import { freePort } from '../../testing/free-port.js';
+import { JobMetrics } from './job-metrics.js';
 
 @Injectable()
 class Reports {
@@ -68,6 +72,7 @@ it('begins each series of a job at 0', async () => {
     missed: 0,
     failing: 0,
     paused: 0,
+    requests_rejected_total: 0,
     last_success_timestamp_seconds: 0,
   });
 });
@@ -113,4 +118,40 @@ it('reports a failing job that was removed from the code as unassigned, until it
   expect(await scraped()).toEqual({ unassigned: 1 });
   await app.get(LeaderJobs).remove('report');
   expect(await scraped()).toEqual({});
+});
+
+it('reports a handler as failing while one tenant is, although another succeeded later', async () => {
+  class Tenants {
+    @LeaderJob('report')
+    write(_fence: unknown, _signal: unknown, { id }: JobRun): void {
+      if (id === 'broken') throw new Error('no paper');
+    }
+  }
+  await app.close();
+  await start([Tenants]);
+  const jobs = app.get(LeaderJobs);
+  for (const id of ['broken', 'fine']) {
+    await jobs.schedule('report', { id, at: new Date() });
+    while ((await jobs.list({ search: id }))[0]?.last == null) await sleep(2);
+  }
+
+  expect(await scraped()).toMatchObject({
+    failing: 1,
+    schedules_failing: 1,
+    schedules_running: 0,
+    schedules_waiting: 0,
+    longest_wait_seconds: 0,
+  });
+  await jobs.unschedule('report', 'broken');
+  expect(await scraped()).toMatchObject({ failing: 0, schedules_failing: 0 });
+});
+
+it('counts rejected requests, also for a job that this process does not declare', async () => {
+  metrics = new Registry();
+  const observe = (observer: JobObserver): void => observer.rejected?.('report');
+  const jobs = { observe, lists: { summaries: () => [] }, unassigned: [] };
+
+  JobMetrics.of(metrics).watch({ config: { name: 'main', nodeId: 'a' }, jobs } as unknown as HostedGroup);
+
+  expect(await scraped()).toEqual({ requests_rejected_total: 1 });
 });

@@ -1,7 +1,6 @@
 import { Counter, Gauge, Histogram, type Registry } from 'prom-client';
 import type { JobOutcome, JobStatus } from '../../group/jobs/job-views.js';
 import type { HostedGroup } from '../hosting/hosted-group.js';
-import { wentWrong } from './went-wrong.js';
 
 // The label is `name` because Prometheus uses the label `job` for its scrape targets.
 const labelNames = ['group', 'node', 'name'];
@@ -12,6 +11,7 @@ const uncountedTimes = 1000;
 const runsName = 'leader_job_runs_total';
 
 type Labels = Record<'group' | 'node' | 'name', string>;
+type Visit = (labels: Labels, job: JobStatus, now: number) => void;
 
 /**
  * The Prometheus metrics of recorded jobs. The gauges are read from the log, so they survive restarts and leader
@@ -20,8 +20,10 @@ type Labels = Record<'group' | 'node' | 'name', string>;
 export class JobMetrics {
   private readonly groups = new Set<HostedGroup>();
   private readonly runs: Counter;
+  private readonly rejections: Counter;
   private readonly lateness: Histogram;
   private readonly duration: Histogram;
+  private scraped: readonly Parameters<Visit>[] | undefined;
 
   /**
    * Returns the metrics of a registry. Applications that share a registry also share the metrics, and labels
@@ -45,6 +47,13 @@ export class JobMetrics {
         this.forEachJob((labels) => outcomes.forEach((outcome) => this.runs.inc({ ...labels, outcome }, 0))),
     });
     Object.assign(this.runs, { owner: this });
+    this.rejections = new Counter({
+      name: 'leader_job_requests_rejected_total',
+      help: 'Stored job requests that this node rejected as leader',
+      labelNames,
+      registers,
+      collect: () => this.forEachJob((labels) => this.rejections.inc(labels, 0)),
+    });
     const histogram = (name: string, help: string): Histogram =>
       new Histogram({ name, help, labelNames, buckets, registers });
     this.lateness = histogram(
@@ -62,10 +71,21 @@ export class JobMetrics {
     );
     this.gauge(
       'leader_job_failing',
-      '1 while the last outcome is failed, interrupted, or missed without a pause or stop',
-      ({ last }) => Number(wentWrong(last)),
+      '1 while the last outcome is failed, interrupted, or missed without a pause or stop; for a handler, while any schedule is failing',
+      ({ failing = false }) => Number(failing),
     );
     this.gauge('leader_job_paused', '1 while the job is paused, else 0', ({ paused }) => Number(paused));
+    this.gauge(
+      'leader_job_longest_wait_seconds',
+      "How long the oldest due run of a handler's schedules has been waiting to start, or 0",
+      ({ schedules }, now) => schedules && (now - (schedules.waitingSince?.getTime() ?? now)) / 1000,
+    );
+    for (const condition of ['failing', 'running', 'waiting'] as const)
+      this.gauge(
+        `leader_job_schedules_${condition}`,
+        `Schedules of a handler that are ${condition}`,
+        ({ schedules }) => schedules?.[condition],
+      );
     const unassigned: Gauge = new Gauge({
       name: 'leader_job_unassigned',
       help: '1 for each job that does not run, because the leader does not have it',
@@ -85,7 +105,8 @@ export class JobMetrics {
       around: ({ job, dueAt, attempt, recorded }, call) => {
         if (!recorded) return call();
         const labels = labelsOf(group, job);
-        if (attempt === 1) this.lateness.observe(labels, Math.max(0, group.clock.epochMs() - dueAt.getTime()) / 1000);
+        const lateMs = group.clock.epochMs() - dueAt.getTime();
+        if (attempt === 1 && !Number.isNaN(lateMs)) this.lateness.observe(labels, Math.max(0, lateMs) / 1000);
         const startedAt = group.clock.now();
         const settled = (): void => this.duration.observe(labels, (group.clock.now() - startedAt) / 1000);
         const outcome = call();
@@ -94,10 +115,12 @@ export class JobMetrics {
       },
       recorded: (job, { outcome, count }) =>
         this.runs.inc({ ...labelsOf(group, job), outcome }, count ?? uncountedTimes),
+      rejected: (job) => this.rejections.inc(labelsOf(group, job)),
     });
   }
 
-  private gauge(name: string, help: string, read: (job: JobStatus) => number): void {
+  /** @param read - Returns undefined for a job that has no such series. */
+  private gauge(name: string, help: string, read: (job: JobStatus, now: number) => number | undefined): void {
     const gauge: Gauge = new Gauge({
       name,
       help,
@@ -105,7 +128,10 @@ export class JobMetrics {
       registers: [this.registry],
       collect: () => {
         gauge.reset();
-        this.forEachJob((labels, job) => gauge.set(labels, read(job)));
+        this.forEachJob((labels, job, now) => {
+          const value = read(job, now);
+          if (value !== undefined) gauge.set(labels, value);
+        });
       },
     });
   }
@@ -114,10 +140,18 @@ export class JobMetrics {
    * Visits the jobs that the code still declares. The record retains removed jobs for weeks, and an alert on such a job
    * could never resolve.
    */
-  private forEachJob(visit: (labels: Labels, job: JobStatus) => void): void {
-    for (const group of this.groups)
-      for (const job of group.jobs.summaries())
-        if (group.jobs.declares(job.name)) visit(labelsOf(group, job.name), job);
+  private forEachJob(visit: Visit): void {
+    if (this.scraped === undefined) {
+      // A scrape calls all collectors synchronously, so they share one pass over the schedules.
+      this.scraped = [...this.groups].flatMap((group) =>
+        group.jobs.lists
+          .summaries()
+          .filter(({ name }) => group.jobs.declares(name))
+          .map((job): Parameters<Visit> => [labelsOf(group, job.name), job, group.clock.epochMs()]),
+      );
+      void Promise.resolve().then(() => (this.scraped = undefined));
+    }
+    for (const each of this.scraped) visit(...each);
   }
 }
 

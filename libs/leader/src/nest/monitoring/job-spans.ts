@@ -13,7 +13,7 @@ export function jobSpans(group: string): JobObserver {
         'leader.group': group,
         'leader.job.name': job,
         ...(id !== undefined && { 'leader.job.id': id }),
-        'leader.job.due_at': dueAt.toISOString(),
+        'leader.job.due_at': dueAt.toJSON() ?? 'invalid',
         'leader.job.attempt': attempt,
       };
       // The active span is never the parent, because a timer inherits it from whichever request happened to set the

@@ -2,7 +2,8 @@ import { randomUUID } from 'node:crypto';
 import { inspect } from 'node:util';
 import { Injectable } from '@nestjs/common';
 import type { JobReceipt, JobRequest } from '../../group/jobs/core/job-request.js';
-import type { JobRow, JobStatus, RequestedRun } from '../../group/jobs/job-views.js';
+import type { JobRow, JobStatus, ListOptions, RequestedRun } from '../../group/jobs/job-views.js';
+import { listJobs } from '../../group/jobs/list-jobs.js';
 import { jobRequestProblem } from '../../group/jobs/request-rules.js';
 import { InvalidJobRequestError, JobRefusedError, UnknownJobError } from '../../primitives/errors/leader-errors.js';
 import { traceToKeep } from '../../primitives/tracing.js';
@@ -56,12 +57,15 @@ export class LeaderJobs {
    * Lists the jobs, sorted by group, name and id, so that each handler is followed by its schedules. A job appears once
    * a leader has declared it.
    *
-   * Pass `name` to list only that job, or that handler and its schedules.
+   * The options filter the list, or select one page of it.
    */
-  async list({ group, name }: InGroup & { readonly name?: string | undefined } = {}): Promise<readonly JobStatus[]> {
+  async list({ group, ...options }: InGroup & ListOptions = {}): Promise<readonly JobStatus[]> {
     const groups = this.groupsCalled(group);
     await catchUp(groups);
-    return groups.flatMap(({ jobs }) => jobs.list(name));
+    return listJobs(
+      groups.map(({ jobs }) => jobs.lists),
+      options,
+    );
   }
 
   /**

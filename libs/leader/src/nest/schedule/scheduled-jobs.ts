@@ -3,7 +3,7 @@ import type { Fence } from '../../group/election/election.js';
 import { neverDue } from '../../group/jobs/calendar/schedule.js';
 import type { JobRow } from '../../group/jobs/job-views.js';
 import { InvalidOptionsError } from '../../primitives/errors/leader-errors.js';
-import { wentWrong } from '../monitoring/went-wrong.js';
+import { wentWrong } from '../../group/jobs/went-wrong.js';
 import { cronJobOf } from './cron-job.js';
 import { isRecorded, policyOf } from './job-options.js';
 import { type IntervalMethod, LeaderIntervals } from './leader-intervals.js';

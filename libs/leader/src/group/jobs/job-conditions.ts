@@ -1,0 +1,62 @@
+import type { RecordedJob } from './core/job-ledger.js';
+import { type JobState, runningRowOf } from './core/job-record.js';
+import type { JobCondition, WaitReason } from './job-views.js';
+import { wentWrong } from './went-wrong.js';
+
+/**
+ * How long a finished one-off run counts as failing. It has no next run that could end the failure, and its record is
+ * kept for weeks, during which it would hide new failures behind an alert that is already firing.
+ */
+const finishedFailingMs = 86_400_000;
+
+export const jobConditions: readonly JobCondition[] = ['failing', 'failedEarlier', 'running', 'waiting', 'paused'];
+
+export interface Wait {
+  readonly reason: WaitReason;
+  readonly since: number;
+}
+
+export type Conditions = Readonly<Record<JobCondition, boolean>> & { readonly wait: Wait | undefined };
+
+/**
+ * Classifies a job or a schedule. The counts, the filters, the page and the metrics all derive from this function.
+ *
+ * @param handler - The state of the handler, if the record is one of its schedules.
+ */
+export function conditionsOf({ state, history }: RecordedJob, handler: JobState | undefined, now: number): Conditions {
+  const running = runningRowOf(state) !== undefined;
+  // The last attempt of a removed schedule still occupies a slot.
+  const exists = state.isUnscheduled !== true;
+  const hasProblem = exists && state.problem !== undefined;
+  const hasFailed = exists && wentWrong(history.at(-1));
+  const failedEarlier = hasFailed && !hasProblem && now - (state.retiredAt ?? now) > finishedFailingMs;
+  const wait = running || !exists || hasProblem ? undefined : waitOf(state, handler, now);
+  return {
+    failing: hasProblem || (hasFailed && !failedEarlier),
+    failedEarlier,
+    running,
+    waiting: wait !== undefined,
+    paused: exists && (state.paused || handler?.paused === true),
+    wait,
+  };
+}
+
+export function isHeld(state: JobState, handler: JobState | undefined): boolean {
+  const pauses = [state, handler].filter((each) => each?.paused);
+  return pauses.length > 0 && pauses.every((each) => each?.isHeld);
+}
+
+function waitOf(state: JobState, handler: JobState | undefined, now: number): Wait | undefined {
+  // A due time has no row until a leader with the job has seen it.
+  let since = (handler ?? state).isStopped ? Infinity : (state.nextDueAt ?? Infinity);
+  if (since > now && state.open.length === 0) return undefined;
+  let retrySince = Infinity;
+  for (const { dueAt, retryAt, endedAt = now } of state.open)
+    if (retryAt !== undefined && retryAt > now) retrySince = Math.min(retrySince, endedAt);
+    else since = Math.min(since, retryAt ?? dueAt, now);
+  const isDue = since <= now;
+  if (!isDue) since = retrySince;
+  if (state.paused || handler?.paused) return isHeld(state, handler) ? { reason: 'pause', since } : undefined;
+  if (!isDue) return { reason: 'retryDelay', since };
+  return { reason: state.isOverrunning ? 'timedOutCall' : 'start', since };
+}

@@ -1,0 +1,21 @@
+import { JobLedger } from '../core/job-ledger.js';
+import type { JobState, StoredRow } from '../core/job-record.js';
+import { JobLists } from '../job-lists.js';
+
+export type StoredJob = Partial<JobState> & { readonly history?: readonly StoredRow[] };
+
+/** Returns the queries of a ledger with the given records. The key of a schedule is `handler/id`. */
+export function listsWith(records: Readonly<Record<string, StoredJob>>, now: number, group = 'main'): JobLists {
+  const blank: JobState = {
+    ...{ term: 1, schedule: { kind: 'cron', expression: '0 3 * * *', zone: 'UTC' }, settledAt: now, nextDueAt: null },
+    ...{ retries: 0, retryDelayMs: 0, historyMax: 50, paused: false, open: [] },
+  };
+  const jobs = Object.entries(records).map(([name, { history = [], ...state }]) => ({
+    name: name.replace('/', '\u001f'),
+    state: { ...blank, ...state },
+    history,
+  }));
+  const ledger = new JobLedger();
+  ledger.restore({ term: 1, previousTerm: 0, sequence: 0, keys: [], jobs });
+  return new JobLists(ledger, group, now);
+}
