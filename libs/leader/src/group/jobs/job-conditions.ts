@@ -41,14 +41,15 @@ export function conditionsOf({ state, history }: RecordedJob, handler: JobState 
   };
 }
 
+/** Whether the pause in force keeps runs. A schedule's own pause takes precedence over its handler's. */
 export function isHeld(state: JobState, handler: JobState | undefined): boolean {
-  const pauses = [state, handler].filter((each) => each?.paused);
-  return pauses.length > 0 && pauses.every((each) => each?.isHeld);
+  const pausing = state.paused ? state : handler;
+  return pausing?.paused === true && pausing.isHeld === true;
 }
 
 function waitOf(state: JobState, handler: JobState | undefined, now: number): Wait | undefined {
-  // A due time has no row until a leader with the job has seen it.
-  let since = (handler ?? state).isStopped ? Infinity : (state.nextDueAt ?? Infinity);
+  // A due time has no row until a leader with the job has seen it. Runs that have a row come first.
+  let since = state.open.length > 0 || (handler ?? state).isStopped ? Infinity : (state.nextDueAt ?? Infinity);
   if (since > now && state.open.length === 0) return undefined;
   let retrySince = Infinity;
   for (const { dueAt, retryAt, endedAt = now } of state.open)

@@ -27,6 +27,7 @@ it.each<[string, StoredJob, string[], number?]>([
   ['waits for its retry delay', { open: [{ ...failed, retryAt: now + 1 }] }, ['waiting']],
   ['waits for a slot to retry', { open: [{ ...failed, retryAt: now - 40 }] }, ['waiting'], 40],
   ['is held', { open: [queued], paused: true, isHeld: true }, ['waiting', 'paused']],
+  ['was held, and resumed by a release without hold', { open: [queued], isHeld: true }, ['waiting'], 5000],
   ['is due while paused without hold', { nextDueAt: now - 1, paused: true }, ['paused']],
 ])('counts and lists a schedule that %s', (_, schedule, expected, ...[waitMs]) => {
   const lists = listsWith({ sync: { isHandler: true }, 'sync/a': schedule, 'sync/b': { history: [done] } }, now);

@@ -1,5 +1,5 @@
 import type { JobLedger, RecordedJob } from './core/job-ledger.js';
-import type { StoredRow } from './core/job-record.js';
+import type { JobState, StoredRow } from './core/job-record.js';
 import { type JobTarget, recordName, targetOf } from './core/record-name.js';
 import { FirstItems } from './first-items.js';
 import { type Conditions, conditionsOf } from './job-conditions.js';
@@ -66,7 +66,7 @@ export class JobLists {
       count++;
       first.add({ name, recorded, rank: Number(isFailingFirst && !conditions.failing) });
     });
-    const page = first.sorted().slice(offset);
+    const page = first.sorted(offset);
     return { count, page: page.map(({ name, recorded }) => this.show(targetOf(name), recorded)) };
   }
 
@@ -110,16 +110,25 @@ export class JobLists {
   private scan({ name: only, search = '' }: JobFilter, visitorOf: (job: string) => Visitor): string[] {
     const { ledger, now } = this;
     const jobs: string[] = [];
-    const handlers = new Map<string, { readonly visit: Visitor; readonly recorded: RecordedJob | undefined }>();
+    const handlers = new Map<string, ScannedHandler>();
+    const needle = search.toLowerCase();
+    let handler: ScannedHandler | undefined;
     ledger.jobs.forEach((recorded, name) => {
-      const { job, id } = targetOf(name);
-      if (job !== (only ?? job)) return;
-      if (id === undefined) return void jobs.push(job);
-      if (search !== '' && !isFound({ name: job, id }, search)) return;
-      let handler = handlers.get(job);
-      if (handler === undefined)
-        handlers.set(job, (handler = { visit: visitorOf(job), recorded: ledger.jobs.get(job) }));
-      handler.visit(name, recorded, conditionsOf(recorded, handler.recorded?.state, now));
+      // Neighbouring records usually have the same handler, which saves splitting the name.
+      if (handler === undefined || !name.startsWith(handler.prefix)) {
+        const { job, id } = targetOf(name);
+        if (job !== (only ?? job)) return;
+        if (id === undefined) return void jobs.push(job);
+        handler = handlers.get(job) ?? {
+          prefix: recordName({ job, id: '' }),
+          title: titleOf({ name: job, id: '' }),
+          state: ledger.jobs.get(job)?.state,
+          visit: visitorOf(job),
+        };
+        handlers.set(job, handler);
+      }
+      if (needle === '' || (handler.title + name.slice(handler.prefix.length)).toLowerCase().includes(needle))
+        handler.visit(name, recorded, conditionsOf(recorded, handler.state, now));
     });
     return jobs;
   }
@@ -131,6 +140,15 @@ export class JobLists {
 }
 
 type Visitor = (name: string, recorded: RecordedJob, conditions: Conditions) => void;
+
+interface ScannedHandler {
+  /** The start of the record names of its schedules. */
+  readonly prefix: string;
+  /** The start of their titles. */
+  readonly title: string;
+  readonly state: JobState | undefined;
+  readonly visit: Visitor;
+}
 
 /** Accumulates the summary of one handler's schedules. */
 class Tally {

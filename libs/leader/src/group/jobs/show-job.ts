@@ -8,6 +8,8 @@ import type { JobRow, JobStatus } from './job-views.js';
 /** The range of a `Date`, in ms before and after 1970. */
 const dateMsMax = 8.64e15;
 
+type Writable<T> = { -readonly [Key in keyof T]: T[Key] };
+
 interface Context {
   readonly group: string;
   /** The state of the handler, if the record is one of its schedules. */
@@ -22,12 +24,18 @@ export function showJob({ job, id }: JobTarget, recorded: RecordedJob, { group, 
   const last = history.at(-1);
   const isOnLeader = (handler ?? state).absentSince === undefined && (id === undefined || handler?.isHandler === true);
   const { failing, paused, wait } = conditionsOf(recorded, handler, now);
-  return {
+  const { data, problem: dataProblem } = showData(state.data);
+  const { schedule, timeZone } = state.isHandler
+    ? { schedule: 'handler', timeZone: null }
+    : showSchedule(state.schedule);
+  // Object spreads would make a list of all schedules several times slower.
+  const status: Writable<JobStatus> = {
     group,
     name: job,
     id: id ?? null,
-    ...showData(state.data),
-    ...(state.isHandler ? { schedule: 'handler', timeZone: null } : showSchedule(state.schedule)),
+    data,
+    schedule,
+    timeZone,
     isOnLeader,
     nextDueAt: isOnLeader ? dateOf(state.nextDueAt) : null,
     paused,
@@ -35,17 +43,18 @@ export function showJob({ job, id }: JobTarget, recorded: RecordedJob, { group, 
     current: current === undefined ? null : showRow(current, id),
     last: last === undefined ? null : showRow(last, id),
     lastSuccessAt: dateOf(state.lastSuccessAt),
-    ...(failing && { failing }),
-    ...(paused && isHeld(state, handler) && { held: true }),
-    ...(state.isOverrunning && { overrunning: true }),
-    ...(wait && { waiting: { reason: wait.reason, since: dateOf(wait.since) ?? new Date(now) } }),
-    ...(state.problem !== undefined && { problem: state.problem }),
   };
+  const problem = state.problem ?? dataProblem;
+  if (problem !== undefined) status.problem = problem;
+  if (failing) status.failing = true;
+  if (isHeld(state, handler)) status.held = true;
+  if (state.isOverrunning) status.overrunning = true;
+  if (wait !== undefined) status.waiting = { reason: wait.reason, since: dateOf(wait.since) ?? new Date(now) };
+  return status;
 }
 
 export function showRow(row: StoredRow, id?: string): JobRow {
-  return {
-    ...(id !== undefined && { id }),
+  const shown: Writable<JobRow> = {
     dueAt: dateOf(row.dueAt) ?? new Date(0),
     outcome: row.retryAt === undefined ? row.outcome : 'waiting',
     attempt: row.attempt,
@@ -59,6 +68,8 @@ export function showRow(row: StoredRow, id?: string): JobRow {
     lastDueAt: dateOf(row.lastDueAt),
     count: row.lastDueAt === undefined ? 1 : (row.count ?? null),
   };
+  if (id !== undefined) shown.id = id;
+  return shown;
 }
 
 /** An instant outside the range of a `Date` becomes the nearest one inside it. */
