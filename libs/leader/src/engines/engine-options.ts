@@ -1,13 +1,13 @@
 export const defaultLeaseMs = 1000;
 /** The default on PostgreSQL for a group that only runs jobs. Each renewal is a commit, so a long lease writes less. */
-export const jobsLeaseMs = 15_000;
+export const jobsLeaseMs = 20_000;
 const defaultCallMs = 2000;
 
 /** The timing options that the PostgreSQL and etcd engines have in common. */
 export interface EngineTimes {
   /**
    * The duration of the leader's lease in ms, from 200 to 60000. A leader that cannot reach the server stops leading
-   * when its lease expires. The default is 1000, or 15000 on PostgreSQL for a group that only runs jobs.
+   * when its lease expires. The default is 1000, or 20000 on PostgreSQL for a group that only runs jobs.
    */
   readonly leaseMs?: number;
   /** The timeout of one call to the server in ms, from 100 to 60000. The default is 2000. */

@@ -6,8 +6,9 @@ import type { Measurement } from '../measurement.js';
 import { JobGroup, type JobMember } from './job-group.js';
 
 /** The median of the windows leaves out the server's own work, such as an autovacuum. */
-const windows = 5;
-const windowMs = 5000;
+const windows = 3;
+/** Every lease is renewed a whole number of times in a window. */
+const windowMs = 20_000;
 /** Undefined stands for the default, which depends on what the instances use the group for. */
 const leasesMs = [undefined, 1000, 5000, 15_000];
 

@@ -34,7 +34,7 @@ interface Session {
  * connections, and a member that takes over has no time to discover that. The interval is longer than that
  * of a leader's heartbeats with the default leases, so those replace the queries.
  */
-const idleMsMax = 6000;
+const idleMsMax = 7000;
 
 /** One connection to the host that is currently the primary. It is opened on demand, and reopened after a failure. */
 export class PostgresConnection {

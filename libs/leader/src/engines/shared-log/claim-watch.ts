@@ -141,7 +141,9 @@ export class ClaimWatch {
     const { random, self } = this.options;
     this.movedAt = now;
     // The extra delay keeps members from claiming concurrently. It is shorter for a member with a higher priority.
-    const spreadMs = (leaseMs / 4) * (1 - Math.min(self.priority, 1000) / 1000) + (leaseMs / 10) * random();
+    // A lease that is long only to save writes does not need a longer delay.
+    const scaleMs = this.leaderPresence === undefined ? leaseMs : Math.min(leaseMs, defaultLeaseMs);
+    const spreadMs = (scaleMs / 4) * (1 - Math.min(self.priority, 1000) / 1000) + (scaleMs / 10) * random();
     this.patienceMs = leaseMs * (1 + driftShare) + spreadMs;
   }
 

@@ -62,7 +62,7 @@ describe('a group whose leader has the lease for jobs and a presence', () => {
 
     group.pass(60_000);
 
-    expect(group.calls.filter(({ kind }) => kind === 'append')).toHaveLength(12);
+    expect(group.calls.filter(({ kind }) => kind === 'append')).toHaveLength(9);
     expect(group.calls.filter(({ kind }) => kind === 'read').length).toBeLessThanOrEqual(120);
   });
 

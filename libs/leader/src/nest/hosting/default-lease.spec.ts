@@ -55,8 +55,8 @@ function inMemory({ forJobs, ...engine }: SharedLogEngine): SharedLogEngine {
 }
 
 it.each<[string, number, Setup]>([
-  ['only jobs', 15_000, { providers: [Job] }],
-  ['no jobs and lead: false', 15_000, { lead: false }],
+  ['only jobs', 20_000, { providers: [Job] }],
+  ['no jobs and lead: false', 20_000, { lead: false }],
   ['only an election', 1000, {}],
   ['jobs and a leaseMs', 2000, { providers: [Job], leaseMs: 2000 }],
   ['jobs and a hook', 1000, { providers: [Job, Hook] }],
