@@ -6,9 +6,12 @@ export const jobPromises = {
   'No Overlap': 'Runs of one job never overlap, and a handler stays within its concurrency limit.',
   Ownership: 'An attempt is interrupted only if its process was killed or was unreachable for a long time.',
   Progress: 'The most recent missed run is caught up, a failed attempt is retried, and a one-off run starts.',
-  Paused: 'A paused job does not start, and the runs that it missed are not caught up.',
+  Paused: 'A paused job does not start, and the recurring runs that it missed are not caught up.',
   'Once a Key': 'A run that was acknowledged with an idempotency key has exactly one history row.',
   'In Time': 'No run starts early or later than allowed, and every job runs again when the faults end.',
   'Stored Requests': 'Stored requests take effect once and in order, before a later leader starts any run.',
+  'Own Data': 'Every attempt of a run gets the data with which that run was scheduled.',
+  'Last Request': 'A schedule is stored, and follows the last request that was made for it.',
+  'No Crash': 'A schedule that cannot be evaluated does not end the process.',
   Agreement: 'All members have the same job history.',
 };

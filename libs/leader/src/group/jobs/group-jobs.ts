@@ -7,7 +7,7 @@ import type { MemberReport, ReportChannel } from '../reports/report-channel.js';
 import type { GroupReplica } from '../runtime/group-replica.js';
 import { JobLedger } from './core/job-ledger.js';
 import type { AttemptOwner, JobsEntry, StoredRow } from './core/job-record.js';
-import type { JobAnswer, JobReceipt, JobRequest } from './core/job-request.js';
+import type { JobAnswer, JobCaller, JobReceipt, JobRequest } from './core/job-request.js';
 import { type JobTarget, recordName, targetOf } from './core/record-name.js';
 import { JobCalls } from './job-calls.js';
 import { JobLists } from './job-lists.js';
@@ -79,6 +79,14 @@ export class GroupJobs {
 
   declares(name: string): boolean {
     return this.declared.has(name);
+  }
+
+  /** Returns the facts about this process that the leader needs in order to decide a request. */
+  private callerOf(target: JobTarget): JobCaller {
+    return {
+      declaresHandler: this.declared.get(target.job)?.handler && true,
+      isRunning: this.started?.runtime.own.isBusy(recordName(target)) || undefined,
+    };
   }
 
   /** Returns true if this process declares the job or the ledger contains it. */
@@ -183,6 +191,7 @@ export class GroupJobs {
       inquire: (owner, instance, answer) => void inquire(owner, instance).then(answer, () => answer('unknown')),
       lost: (name, instance, why) =>
         this.warn(`an attempt of ${describe(name)} on ${instance} was interrupted. ${why}`),
+      warn: (text) => this.warn(text),
       cameLate: (row, end) => this.warn(lateOutcome(row, end)),
     });
     const offering = reports && new Offering({ replica, jobs: this.names, isLeaderReluctant, send });
@@ -260,13 +269,11 @@ export class GroupJobs {
 
   /** Sends a request to the leader, which may be this process. */
   async request(request: JobRequest): Promise<JobReceipt> {
-    const { calls, runtime } = this.running;
-    const declaresHandler = this.declared.get(request.job)?.handler !== undefined;
+    const { calls } = this.running;
+    const caller = this.callerOf(request);
+    const isHandler = caller?.declaresHandler ?? this.ledger.jobs.get(request.job)?.state.isHandler ?? false;
     // A stored request may be acknowledged before a leader has checked it.
-    if (request.kind === 'schedule' && !declaresHandler && this.ledger.jobs.get(request.job)?.state.isHandler !== true)
-      throw new UnknownJobError(request.job, { needsHandler: true });
-    const isRunning = runtime.own.isBusy(recordName(request));
-    const caller = { ...(declaresHandler && { declaresHandler }), ...(isRunning && { isRunning }) };
+    if (request.kind === 'schedule' && !isHandler) throw new UnknownJobError(request.job, { needsHandler: true });
     return calls.request({ ...request, caller });
   }
 
@@ -282,6 +289,8 @@ export class GroupJobs {
    */
   async take(replica: GroupReplica, request: JobRequest, timeoutMs: number): Promise<JobReceipt> {
     const { runtime } = this.running;
+    // A leader without any job has no scheduler yet.
+    if (request.caller?.declaresHandler && replica.termLed !== undefined) runtime.lead(replica.termLed);
     const { scheduler } = runtime;
     if (scheduler === undefined && replica.leadership.isServing) throw new UnknownJobError(request.job);
     if (scheduler === undefined || replica.storeCondition === 'full') throw replica.notLeader();

@@ -13,7 +13,7 @@ export type MissedReason =
   | 'paused'
   /** The job has the `disabled` option, or was stopped in the leader's `SchedulerRegistry`. */
   | 'stopped'
-  /** `LeaderJobs.cancel` or `LeaderJobs.unschedule` was called before the run had started. */
+  /** The run was cancelled, unscheduled or replaced by `LeaderJobs.schedule` before it had started. */
   | 'cancelled'
   /** The leader at the time had another release or schedule, and may have run the job without recording it. */
   | 'another release or schedule led';

@@ -89,9 +89,10 @@ export class LeaderJobs {
 
   /**
    * Creates a schedule for a `@LeaderJob` handler, or replaces the schedule with the same id. The call is idempotent.
+   * It replaces a run that has not started. A run that has started keeps its data through all its retries.
    *
    * @throws `InvalidJobRequestError` if the options are invalid.
-   * @throws `UnknownJobError` if the leader has no such handler.
+   * @throws `UnknownJobError` if neither this instance nor the group knows the handler.
    * @throws `JobRefusedError` if the request cannot be carried out at present.
    * @throws `NoLeaderError` if neither a leader nor the log's server accepted the request. Nothing was changed.
    * @throws `IndeterminateError` if it is unknown whether the schedule was stored.
@@ -151,13 +152,16 @@ export class LeaderJobs {
 
   /**
    * Pauses a job. Once the promise resolves, no attempt starts until `resume` is called. A running attempt may finish,
-   * and waiting runs are cancelled. Pausing a handler pauses all its schedules.
+   * and waiting runs are ended unless `hold` is set. Pausing a handler pauses all its schedules.
    */
   async pause(name: string, { id, hold, group }: PauseOptions = {}): Promise<void> {
     await this.request({ kind: 'pause', job: name, id, hold: hold === false ? undefined : hold }, group);
   }
 
-  /** Resumes a paused job, which runs again at its next due time. Due times during the pause are not caught up. */
+  /**
+   * Resumes a paused job, and starts the runs that `hold` has kept. Recurring due times during the pause are not caught
+   * up.
+   */
   async resume(name: string, { id, group }: OfSchedule = {}): Promise<void> {
     await this.request({ kind: 'resume', job: name, id }, group);
   }

@@ -82,7 +82,7 @@ describe('a schedule', () => {
       await sleep(20_000);
       running--;
     };
-    await start([handler({ concurrency: 2, catchUpMs: 1000 }, slow)]);
+    await start([handler({ concurrency: 2 }, slow)]);
     for (const [offset, id] of [...'abcde'].entries()) await schedule({ id, at: at(5000 + offset) });
 
     await clock.advance(66_000);
@@ -185,6 +185,191 @@ describe('a one-off run', () => {
     await expect(schedule({ id: 'g', ...tenSeconds })).rejects.toMatchObject({ reason: 'tooManySchedules' });
     await schedule({ id: 'f', cron: '0 3 * * *' });
     expect(await ids()).toEqual([null, 'c', 'd', 'e', 'f']);
+  });
+});
+
+describe('a replaced schedule', () => {
+  const nextWeek = at(7 * 86_400_000);
+  let seen: unknown[];
+  beforeEach(() => void (seen = []));
+  const failing: JobMethod = (_, __, { data }) => {
+    seen.push(data);
+    throw new Error('declined');
+  };
+
+  it.each<[string, object]>([
+    ['a one-off run', { at: at(10_000) }],
+    ['a recurring run', tenSeconds],
+  ])('cancels %s that waits for a slot', async (_, timing) => {
+    await start([handler({ concurrency: 1 }, () => sleep(15_000))]);
+    await schedule({ id: 'slow', at: at(1) });
+    await schedule({ id: 'a', ...timing } as ScheduleOptions);
+    await clock.advance(11_000);
+
+    await schedule({ id: 'a', at: nextWeek });
+    await clock.advance(20_000);
+
+    expect([calls, await history('a')]).toEqual([['slow 00:00:00 #1'], ['00:00:10 cancelled']]);
+  });
+
+  it('cancels the retries of a one-off run that is moved from outside', async () => {
+    await start([handler({ retries: 2, retryDelayMs: 5000 }, failing)]);
+    await schedule({ id: 'a', at: at(1), data: 'today' });
+    await clock.advance(1000);
+
+    await schedule({ id: 'a', at: nextWeek, data: 'next week' });
+    await clock.advance(20_000);
+
+    expect([seen, await history('a')]).toEqual([['today'], ['00:00:00 failed #1']]);
+  });
+
+  it.each<[string, object, boolean]>([
+    ['one-off', { at: at(10_000) }, false],
+    ['recurring', { cron: '10 0 * * * *', timeZone: 'UTC' }, false],
+    ['manual', { at: nextWeek }, true],
+  ])('leaves a %s run that has started its data, also after a restart', async (_, timing, isManual) => {
+    const providers = [handler({ retries: 2, retryDelayMs: 5000 }, failing)];
+    await start(providers);
+    await schedule({ id: 'a', ...timing, data: 'old' } as ScheduleOptions);
+    await clock.advance(10_500);
+    if (isManual) await finished(jobs.run('report', { id: 'a' }));
+    await clock.advance(500);
+
+    await schedule({ id: 'a', ...timing, data: 'new' } as ScheduleOptions);
+    await stop();
+    await start(providers);
+    await clock.advance(20_000);
+
+    expect(seen).toEqual(['old', 'old', 'old']);
+  });
+
+  it.each<[string, object]>([
+    ['one-off', { at: at(2000) }],
+    ['recurring', { cron: '2 0 * * * *', timeZone: 'UTC' }],
+  ])('keeps the retries of a run whose own %s next step is due before them', async (_, timing) => {
+    const step: JobMethod = async (fence, signal, run) => {
+      if (run.data === 'second') return;
+      await jobs.schedule('report', { id: 'a', ...timing, data: 'second' } as ScheduleOptions);
+      failing(fence, signal, run);
+    };
+    await start([handler({ retries: 2, retryDelayMs: 5000 }, step)]);
+
+    await schedule({ id: 'a', at: at(1000), data: 'first' });
+    await clock.advance(20_000);
+
+    expect(seen).toEqual(['first', 'first', 'first']);
+    expect(await history('a')).toEqual(['00:00:01 failed #3', '00:00:02 done #1']);
+  });
+
+  it('does not retry an attempt that was unscheduled, even if the id is scheduled again', async () => {
+    await start([handler({ retries: 2 }, (...run) => sleep(2000).then(() => failing(...run)))]);
+    await schedule({ id: 'a', at: at(1), data: 'today' });
+    await clock.advance(500);
+
+    await finished(jobs.unschedule('report', 'a'));
+    await schedule({ id: 'a', at: nextWeek, data: 'next week' });
+    await clock.advance(10_000);
+
+    expect(seen).toEqual(['today']);
+  });
+});
+
+describe('a run that waits for a slot', () => {
+  const hanging: JobMethod = (_, __, { id }) => (id === 'healthy' ? undefined : sleep(30_000));
+
+  it('is missed once it is later than catchUpMs', async () => {
+    await start([handler({ concurrency: 1, catchUpMs: 3000 }, () => sleep(8000))]);
+    for (const [offset, id] of [...'ab'].entries()) await schedule({ id, at: at(1000 + offset) });
+
+    await clock.advance(5000);
+
+    expect(await history('b')).toEqual(['00:00:01 too late']);
+  });
+
+  it('is logged once if it waits for long', async () => {
+    await start([handler({ concurrency: 1 }, hanging)]);
+    for (const id of ['slow', 'healthy']) await schedule({ id, at: at(1) });
+
+    await clock.advance(29_000);
+
+    expect(warnings).toEqual([expect.stringMatching(/1 run\(s\) of job "report" wait for a slot.*id "slow"/)]);
+  });
+
+  it('gets the slot of an attempt that has timed out, which still blocks its own retry', async () => {
+    await start([handler({ concurrency: 1, timeoutMs: 500, retries: 1 }, hanging)]);
+    for (const id of ['hung', 'healthy']) await schedule({ id, at: at(1) });
+
+    await clock.advance(15_000);
+
+    expect(calls).toEqual(['hung 00:00:00 #1', 'healthy 00:00:00 #1']);
+    expect(warnings).toEqual([expect.stringMatching(/wait for their own previous call.*id "hung"/)]);
+  });
+
+  it('keeps waiting while more than 100 calls have timed out and not returned', async () => {
+    await start([handler({ concurrency: 20, timeoutMs: 100 }, hanging)]);
+    const all = Array.from({ length: 130 }, (_, id) => jobs.schedule('report', { id: `${id}`, at: at(1) }));
+    await finished(Promise.all(all));
+
+    await clock.advance(5000);
+    const started = calls.length;
+    await clock.advance(27_000);
+
+    expect([started, calls.length]).toEqual([120, 130]);
+    expect(warnings).toEqual([expect.stringMatching(/^.*10 run\(s\).* only 100 such calls free their slots/)]);
+  });
+});
+
+describe('a pause', () => {
+  it.each([undefined, 'a'])('with hold and the id %p keeps a retry and a one-off run that becomes due', async (id) => {
+    const failsFirst: JobMethod = (_, __, { attempt, dueAt }) => {
+      if (attempt === 1 && dueAt < at(2000)) throw new Error('declined');
+    };
+    const providers = [handler({ retries: 1, retryDelayMs: 3000, catchUpMs: 2000 }, failsFirst)];
+    await start(providers);
+    await schedule({ id: 'a', at: at(1000) });
+    await schedule({ id: 'b', at: at(5000) });
+    await clock.advance(2000);
+
+    await finished(Promise.all([id, id && 'b'].map((each) => jobs.pause('report', { id: each, hold: true }))));
+    await clock.advance(10_000);
+    await stop();
+    await start(providers);
+    const whilePaused = [...calls];
+    await finished(Promise.all([id, id && 'b'].map((each) => jobs.resume('report', { id: each }))));
+    await clock.advance(1000);
+
+    expect(whilePaused).toEqual(['a 00:00:01 #1']);
+    expect([await history(), warnings]).toEqual([['00:00:01 done #2', '00:00:05 done #1'], []]);
+  });
+
+  it('with hold keeps the retry of a decorated job, and misses its recurring due times', async () => {
+    const failsFirst: JobMethod = (_, __, { attempt }) => (attempt === 1 ? Promise.reject(new Error('no')) : undefined);
+    await start([everyTenSeconds({ retries: 1, retryDelayMs: 3000 }, failsFirst)]);
+    await clock.advance(11_000);
+
+    await finished(jobs.pause('report', { hold: true }));
+    await clock.advance(11_000);
+    await finished(jobs.resume('report'));
+    await clock.advance(1000);
+
+    expect(await history()).toEqual(['00:00:10 done #2', '00:00:20 paused']);
+  });
+
+  it('without hold logs in one line what it drops, and those runs can be scheduled again', async () => {
+    await start([handler({ concurrency: 1 }, () => sleep(1000))]);
+    const scheduleAll = () =>
+      finished(Promise.all([...'abcd'].map((id) => jobs.schedule('report', { id, at: at(1) }))));
+    await scheduleAll();
+    await clock.advance(100);
+    await finished(jobs.pause('report'));
+    await clock.advance(3000);
+    await finished(jobs.resume('report'));
+
+    await scheduleAll();
+    await clock.advance(10_000);
+
+    expect(calls.map((call) => call[0]).join('')).toBe('abcd');
+    expect(warnings).toEqual([expect.stringContaining('the pause of job "report" dropped 3 waiting')]);
   });
 });
 

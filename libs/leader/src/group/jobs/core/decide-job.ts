@@ -1,9 +1,17 @@
 import { type Schedule, isSameSchedule, lastDueTime, neverDue } from '../calendar/schedule.js';
 import { type AttemptEnd, JobDraft } from './job-draft.js';
 import type { JobLedger } from './job-ledger.js';
-import type { AttemptOwner, EntryId, JobChange, JobState, StoredRow } from './job-record.js';
+import {
+  type AttemptOwner,
+  type EntryId,
+  type JobChange,
+  type JobState,
+  type StoredRow,
+  isUnstartedDueTime,
+} from './job-record.js';
 import { type JobAnswer, type JobRequest, decideRequest } from './job-request.js';
 import { targetOf } from './record-name.js';
+import { endReplacedRuns } from './replace-schedule.js';
 import { reschedule } from './reschedule.js';
 
 /**
@@ -11,6 +19,8 @@ import { reschedule } from './reschedule.js';
  * it is further behind, the leader assumes that an earlier clock was wrong and rewinds the job.
  */
 const correctionMs = 3_600_000;
+/** The default of `catchUpMs`. A leader that lacks a handler uses it when it replaces a schedule. */
+const unknownCatchUpMs = 60_000;
 const forgetAfterMs = 30 * 86_400_000;
 
 export interface JobPolicy {
@@ -29,8 +39,10 @@ export interface JobPolicy {
 export interface HandlerPolicy {
   /** How many of its schedules may run at the same time in the whole group. */
   readonly concurrency: number;
-  /** Whether a one-off run starts regardless of how late it is. */
+  /** True without `catchUpMs`: a one-off run, and any run that has waited for a slot, starts however late it is. */
   readonly alwaysRunsOnce: boolean;
+  /** Replaces the default of `overrunsMaxOf`, so that the simulator reaches the limit with few schedules. */
+  readonly overrunsMax?: number;
 }
 
 /** A job as it is currently declared in this process. */
@@ -61,6 +73,8 @@ export interface JobNews {
   readonly name: string;
   /** The job's declaration in this process. For a schedule, this is the declaration of its handler. */
   readonly declared: DeclaredJob | undefined;
+  /** For a schedule, the state of its handler, including a change that the same entry makes earlier. */
+  readonly handler: JobState | undefined;
   /** True if the leader runs a job of this name with `record: false`. */
   readonly isUnrecorded: boolean;
   /** How the attempt that is recorded as running has ended, if it has. */
@@ -69,6 +83,8 @@ export interface JobNews {
   readonly runningAt: number;
   /** True if a call of the method has not settled in this process, even if its row already has an outcome. */
   readonly isBusy: boolean;
+  /** True if that call has timed out. */
+  readonly isOverrunning: boolean;
   /** The handler's concurrency allows this schedule to start. */
   readonly hasSlot: boolean;
   /** The group is below its limit of schedules. */
@@ -84,35 +100,45 @@ export interface JobDecision {
   readonly answers: readonly JobAnswer[];
   /** True if a run is ready to start, but its handler has reached the concurrency limit. */
   readonly needsSlot: boolean;
+  /** True if a run is ready to start, but a call that has timed out has not settled. */
+  readonly isBlocked?: boolean;
+  /** When a run that has not started will be too late. */
+  readonly expiresAt?: number;
+  /** How many waiting runs, retries and one-off runs a pause has ended. */
+  readonly dropped?: number;
 }
 
 /** Decides what to record about one job now. All of the leader's earlier decisions must have been applied. */
 export function decideJob(leader: DecidingLeader, news: JobNews): JobDecision {
   const { ledger, now } = leader;
-  const { name, declared } = news;
-  const { job, id } = targetOf(name);
+  const { name, declared, handler } = news;
+  const { id } = targetOf(name);
   const recorded = ledger.jobs.get(name);
-  const handler = id === undefined ? undefined : ledger.jobs.get(job)?.state;
   const draft = new JobDraft(recorded ?? { state: firstState(leader, news), history: [] }, now, handler);
   if (recorded === undefined && id === undefined && declared !== undefined) draft.follow(declared.schedule);
 
-  if (now < draft.state.settledAt - correctionMs) draft.rewind();
+  draft.evaluate();
+  if (draft.state.problem === undefined && now < draft.state.settledAt - correctionMs) draft.rewind();
   settlePause(draft);
   settleAttempt(draft, news);
   if (id === undefined) takeOver(draft, leader, news);
+  else if (draft.state.problem === undefined) endReplacedRuns(draft);
   if (declared !== undefined) adoptPolicy(draft, declared.policy);
   settleDueTimes(draft, news);
 
   const context = {
     ...{ ledger, isDeclared: declared !== undefined, hasRoom: news.hasRoom },
     hasHandler: id !== undefined && (declared !== undefined || handler?.isHandler === true),
-    catchUpMs: declared?.policy.catchUpMs ?? 0,
+    catchUpMs: declared?.policy.catchUpMs ?? unknownCatchUpMs,
   };
   const answers = news.requests.map((request) => decideRequest(draft, request, context));
   settleDueTimes(draft, news);
+  const expiresAt = endLateRuns(draft, news);
   const ready = readyRow(draft, news);
-  if (ready !== undefined && news.hasSlot)
+  if (ready !== undefined && news.hasSlot && !news.isBusy)
     draft.start(ready, leader.instance, { owner: leader.owner, start: leader.entry });
+  if (news.isOverrunning !== (draft.state.isOverrunning === true))
+    draft.set({ isOverrunning: news.isOverrunning || undefined });
   if (id !== undefined) markRetirement(draft);
 
   const isRemoved =
@@ -120,10 +146,17 @@ export function decideJob(leader: DecidingLeader, news: JobNews): JobDecision {
     (id !== undefined && declared === undefined && handler === undefined) ||
     (recorded === undefined && draft.state.isUnscheduled === true) ||
     now >= forgottenAt(draft.state);
-  const { rows, withdrawAfter, started } = draft;
+  const { rows, withdrawAfter, started, dropped } = draft;
   const state = isRemoved ? null : draft.state;
   const change = state === (recorded?.state ?? null) ? undefined : { name, state, rows, withdrawAfter };
-  return { change, started, answers, needsSlot: ready !== undefined && !news.hasSlot };
+  const needsSlot = ready !== undefined && !news.hasSlot && !news.isBusy;
+  const isBlocked = ready !== undefined && news.isOverrunning;
+  return { change, started, answers, needsSlot, isBlocked, expiresAt, dropped };
+}
+
+/** Returns the first record of a handler whose method the leader may lack. Its schedules cannot exist without one. */
+export function firstHandlerState(leader: DecidingLeader): JobState {
+  return { ...blankState(leader), isHandler: true, absentSince: leader.now };
 }
 
 /** Returns the next time at which `decideJob` has work to do for this job without any other event, or Infinity. */
@@ -143,25 +176,36 @@ function forgottenAt({ retiredAt, absentSince, isHandler }: JobState): number {
  * Returns the initial state for a name without a record. Unless it is a declared job, it starts like a removed
  * schedule.
  */
-function firstState({ entry, now }: DecidingLeader, { name, declared }: JobNews): JobState {
-  const { retries = 0, retryDelayMs = 0, historyMax = 1 } = declared?.policy ?? {};
-  const blank = { term: entry.term, schedule: neverDue, settledAt: now, nextDueAt: null, paused: false, open: [] };
-  const isMissing = declared === undefined || targetOf(name).id !== undefined;
-  return { ...blank, retries, retryDelayMs, historyMax, ...(isMissing && { isUnscheduled: true, retiredAt: now }) };
+function firstState(leader: DecidingLeader, { name, declared, requests }: JobNews): JobState {
+  const blank = blankState(leader, declared?.policy);
+  if (targetOf(name).id === undefined) {
+    if (declared !== undefined) return blank;
+    if (requests.some(({ caller }) => caller?.declaresHandler)) return firstHandlerState(leader);
+  }
+  return { ...blank, isUnscheduled: true, retiredAt: leader.now };
+}
+
+function blankState({ entry: { term }, now }: DecidingLeader, policy?: JobPolicy): JobState {
+  const { retries = 0, retryDelayMs = 0, historyMax = 1 } = policy ?? {};
+  const times = { schedule: neverDue, settledAt: now, nextDueAt: null };
+  return { term, ...times, paused: false, open: [], retries, retryDelayMs, historyMax };
 }
 
 /** A handler's pause is not written to its schedules, so each of them applies it when it is next decided. */
 function settlePause(draft: JobDraft): void {
-  const { paused = false, resumedAt = -Infinity } = draft.handler ?? {};
-  if (resumedAt <= draft.now) draft.miss(resumedAt, 'paused');
-  if (paused) draft.endWaiting(() => true, 'paused');
+  const { resumedAt = -Infinity, heldUntil } = draft.handler ?? {};
+  const isSpared = draft.isOneOff && (resumedAt === heldUntil || resumedAt === draft.state.resumedAt);
+  if (resumedAt <= draft.now && !isSpared) draft.miss(resumedAt, 'paused');
+  if (draft.isPaused && !draft.isHeld) draft.endWaiting(() => true, 'paused');
+  // A leader of a release without `hold` leaves the mark in place when it resumes a job.
+  if (draft.state.isHeld && !draft.state.paused) draft.set({ isHeld: undefined });
 }
 
 function settleAttempt(draft: JobDraft, { ended, runningAt, declared }: JobNews): void {
   if (draft.running === undefined) return;
   // Later due times stay pending: if the owner turns out to be dead, the newest one is caught up. A one-off run stays
   // pending too, because a method may schedule its own next run.
-  if (draft.handler === undefined || draft.state.schedule.kind !== 'once')
+  if (!draft.isOneOff)
     draft.miss(
       Math.min(runningAt, draft.now),
       draft.isPaused ? 'paused' : declared?.isStopped ? 'stopped' : 'still running',
@@ -174,6 +218,10 @@ function takeOver(
   { entry: { term }, now }: DecidingLeader,
   { declared, isUnrecorded }: JobNews,
 ): void {
+  if (declared !== undefined && draft.state.problem !== undefined) {
+    draft.set({ data: undefined });
+    draft.discardUnusable();
+  }
   const { state } = draft;
   if (declared === undefined) {
     if (state.absentSince === undefined) draft.set({ absentSince: now });
@@ -187,6 +235,8 @@ function takeOver(
   if (state.term !== term || state.absentSince !== undefined || state.isHandler !== isHandler)
     draft.set({ term, isHandler, absentSince: undefined, ranUnrecorded: undefined });
   if (declared.isStopped !== (state.isStopped === true)) draft.set({ isStopped: declared.isStopped || undefined });
+  const concurrency = declared.handler?.concurrency;
+  if (state.concurrency !== concurrency) draft.set({ concurrency });
   if (isHandler) draft.endWaiting(() => true, 'cancelled');
 }
 
@@ -202,16 +252,20 @@ function adoptPolicy(draft: JobDraft, { retries, retryDelayMs, historyMax }: Job
 /** Accounts for all due times up to now. At most the newest one runs, and the others are recorded as missed. */
 function settleDueTimes(draft: JobDraft, { declared, isBusy }: JobNews): void {
   const { now } = draft;
-  if (declared?.servedMs === undefined || draft.nextDueAt > now) return;
-  if (draft.isPaused) return draft.miss(now, 'paused');
-  if (declared.isStopped) return draft.miss(now, 'stopped');
-  const isOnce = declared.handler?.alwaysRunsOnce === true && draft.state.schedule.kind === 'once';
-  if (isBusy && !isOnce) return draft.miss(now, 'still running');
+  if (declared?.servedMs === undefined || draft.state.problem !== undefined || draft.nextDueAt > now) return;
+  const { isHeld, isOneOff } = draft;
+  if (draft.isPaused && !(isHeld && draft.isOnce)) return draft.miss(now, 'paused');
+  if (declared.isStopped && !isHeld) return draft.miss(now, 'stopped');
+  if (isBusy && !isOneOff && !isHeld) return draft.miss(now, 'still running');
   if (draft.running !== undefined) return;
+  // The next step waits for the retries of the previous one. A retry schedules that step again, which would otherwise
+  // repeat it or replace its successor.
+  if (isOneOff && draft.state.open.some(({ key, attempt }) => key === undefined && attempt > 0)) return;
   const servingSince = Math.round(now - declared.servedMs);
   const newest = lastDueTime(draft.calendar, { first: draft.nextDueAt, through: now });
   const { catchUpMs, lateMsMax } = declared.policy;
-  const isInTime = isOnce || now - newest <= (newest < servingSince ? catchUpMs : lateMsMax);
+  const hasNoLimit = isHeld || (isOneOff && declared.handler?.alwaysRunsOnce === true);
+  const isInTime = hasNoLimit || now - draft.lateFrom(newest) <= (newest < servingSince ? catchUpMs : lateMsMax);
   const missedThrough = isInTime ? newest - 1 : newest;
   draft.miss(Math.min(missedThrough, servingSince - 1), 'no leader');
   draft.miss(missedThrough, 'too late');
@@ -219,23 +273,31 @@ function settleDueTimes(draft: JobDraft, { declared, isBusy }: JobNews): void {
   if (dueAt !== undefined) draft.enqueue({ dueAt });
 }
 
+/** Ends the scheduled runs that may no longer start. Returns the time at which the next one will be too late. */
+function endLateRuns(draft: JobDraft, { declared }: JobNews): number {
+  if (declared?.servedMs === undefined || draft.isPaused || draft.state.problem !== undefined) return Infinity;
+  if (declared.isStopped) draft.endWaiting(isUnstartedDueTime, 'stopped');
+  if (declared.handler?.alwaysRunsOnce) return Infinity;
+  const expiryOf = (row: StoredRow): number =>
+    isUnstartedDueTime(row) ? draft.lateFrom(row.dueAt) + declared.policy.lateMsMax + 1 : Infinity;
+  draft.endWaiting((row) => expiryOf(row) <= draft.now, 'too late');
+  return Math.min(...draft.state.open.map(expiryOf));
+}
+
 /** Returns the row to start next. A scheduled run takes precedence over manually requested runs and their retries. */
-function readyRow(draft: JobDraft, { declared, isBusy }: JobNews): StoredRow | undefined {
+function readyRow(draft: JobDraft, { declared }: JobNews): StoredRow | undefined {
   const { now } = draft;
-  if (declared?.servedMs === undefined || draft.running !== undefined || isBusy) return undefined;
-  const isDueTime = ({ key, attempt }: StoredRow): boolean => key === undefined && attempt === 0;
-  // The schedules of a handler are exempt, because they wait for a slot however long that takes.
-  if (declared.handler === undefined)
-    draft.endWaiting((row) => isDueTime(row) && now - row.dueAt > declared.policy.lateMsMax, 'too late');
+  if (declared?.servedMs === undefined || draft.running !== undefined) return undefined;
+  if (draft.isHeld || draft.state.problem !== undefined) return undefined;
   // A retry time that was set by a clock running ahead is capped at one retry delay from now.
   const latest = now + draft.state.retryDelayMs;
   for (const row of draft.state.open)
     if ((row.retryAt ?? now) > latest) draft.replace(row, { ...row, retryAt: latest });
-  return draft.state.open.find(isDueTime) ?? draft.state.open.find(({ retryAt = now }) => retryAt <= now);
+  return draft.state.open.find(isUnstartedDueTime) ?? draft.state.open.find(({ retryAt = now }) => retryAt <= now);
 }
 
 function markRetirement(draft: JobDraft): void {
-  const { nextDueAt, open, retiredAt } = draft.state;
-  const isRetired = nextDueAt === null && open.length === 0;
+  const { nextDueAt, open, retiredAt, problem } = draft.state;
+  const isRetired = nextDueAt === null && open.length === 0 && problem === undefined;
   if (isRetired !== (retiredAt !== undefined)) draft.set({ retiredAt: isRetired ? draft.now : undefined });
 }

@@ -1,7 +1,8 @@
-import { type Calendar, type Schedule, calendarOf, lastDueTime } from '../calendar/schedule.js';
+import { type Calendar, type Schedule, calendarOf, lastDueTime, neverDue } from '../calendar/schedule.js';
 import type { JobOutcome, MissedReason } from '../job-views.js';
 import type { RecordedJob } from './job-ledger.js';
-import { type JobState, type Ownership, type StoredRow, runningRowOf } from './job-record.js';
+import { type JobState, type Ownership, type StoredRow, isUnstartedDueTime, runningRowOf } from './job-record.js';
+import { isInstant, isUsableRow, recordProblem } from './record-problem.js';
 import { type Span, spanFrom, withRun } from './run-spans.js';
 
 /** If more due times than this are missed together, they share one row, so that an outage does not fill the history. */
@@ -29,6 +30,8 @@ export class JobDraft {
   readonly rows: StoredRow[] = [];
   withdrawAfter: number | undefined;
   started: StoredRow | undefined;
+  /** How many waiting runs, retries and one-off runs a pause has ended. */
+  dropped = 0;
 
   /** @param handler - The state of the handler, if this job is one of its schedules. */
   constructor(
@@ -47,6 +50,32 @@ export class JobDraft {
     return this.state.paused || this.handler?.paused === true;
   }
 
+  /** Whether the pause in force keeps waiting runs. A schedule's own pause takes precedence over its handler's. */
+  get isHeld(): boolean {
+    return this.isPaused && (this.state.paused ? this.state : this.handler)?.isHeld === true;
+  }
+
+  /** Whether this is a handler's schedule for a single run. */
+  get isOneOff(): boolean {
+    return this.handler !== undefined && this.isOnce;
+  }
+
+  get isOnce(): boolean {
+    return (this.state.schedule as Schedule | null)?.kind === 'once';
+  }
+
+  /** Returns the instant from which a run's lateness counts. */
+  lateFrom(dueAt: number): number {
+    return Math.max(dueAt, this.state.heldUntil ?? 0, this.handler?.heldUntil ?? 0);
+  }
+
+  /** Whether the due time is recorded as missed, and has no other row. */
+  wasMissed(at: number): boolean {
+    const rows = [...this.recorded.history, ...this.rows, ...this.state.open];
+    const own = rows.filter(({ dueAt, key }) => dueAt === at && key === undefined);
+    return own.length > 0 && own.every(({ outcome }) => outcome === 'missed');
+  }
+
   get nextDueAt(): number {
     return this.state.nextDueAt ?? Infinity;
   }
@@ -59,6 +88,27 @@ export class JobDraft {
     this.state = { ...this.state, ...fields };
   }
 
+  /** Records whether this process can evaluate the record. While it cannot, the due times stay pending. */
+  evaluate(): void {
+    const problem = recordProblem(this.state);
+    if (problem === this.state.problem) return;
+    this.set({ problem });
+    // The leader that stored the schedule may have been unable to compute its first due time.
+    if (problem === undefined && this.state.schedule.kind === 'cron') this.settle(this.state.settledAt);
+  }
+
+  /** Discards the parts of the record that cannot be evaluated, because it is about to be replaced. */
+  discardUnusable(): void {
+    if (this.state.problem === undefined) return;
+    this.endWaiting((row) => !isUsableRow(row), 'cancelled');
+    const { nextDueAt: dueAt } = this.state;
+    this.set({ problem: undefined });
+    if (recordProblem(this.state) === undefined) return;
+    if (isInstant(dueAt) && dueAt <= this.now)
+      this.rows.push({ dueAt, outcome: 'missed', attempt: 0, reason: 'cancelled' });
+    this.set({ schedule: neverDue, settledAt: this.now, nextDueAt: null, ran: undefined });
+  }
+
   /** Switches to the given schedule. Only its due times after the present count. */
   follow(schedule: Schedule): void {
     this.set({ schedule });
@@ -67,7 +117,7 @@ export class JobDraft {
 
   /** Makes the job due once at the given time, even if that time has passed. */
   followOnce(at: number): void {
-    this.set({ schedule: { kind: 'once', at }, ran: undefined });
+    this.set({ schedule: { kind: 'once', at }, ran: undefined, resumedAt: this.handler?.resumedAt });
     this.settle(Math.min(this.now, at - 1));
   }
 
@@ -82,10 +132,14 @@ export class JobDraft {
     if ((this.state.lastSuccessAt ?? now) > now) this.set({ lastSuccessAt: now });
   }
 
-  /** Records as missed every due time up to and including `through` that has no row yet. */
+  /**
+   * Records as missed every due time up to and including `through` that has no row yet. A pause with `hold` does not
+   * miss a one-off run.
+   */
   miss(through: number, reason: MissedReason): void {
+    if (this.state.problem !== undefined || (reason === 'paused' && this.isHeld && this.isOnce)) return;
     while (this.nextDueAt <= through) {
-      this.endWaiting(({ key }) => key === undefined, 'too late');
+      if (reason !== 'paused') this.endSuperseded();
       const [from, until] = this.firstRunsFrom(this.nextDueAt);
       if (from <= this.nextDueAt) this.settle(Math.min(through, until));
       else this.settle(this.addMissed(Math.min(through, from - 1), reason));
@@ -98,7 +152,7 @@ export class JobDraft {
    */
   takeNextDueTime(): number | undefined {
     const { nextDueAt: dueAt, calendar } = this;
-    this.endWaiting(({ key }) => key === undefined, 'too late');
+    this.endSuperseded();
     this.settle(dueAt);
     if (this.firstRunsFrom(dueAt)[0] <= dueAt) return undefined;
     this.set({ ran: withRun(dueAt, calendar, this.state.ran) });
@@ -112,10 +166,10 @@ export class JobDraft {
   }
 
   start(row: StoredRow, instance: string, by: Pick<Ownership, 'owner' | 'start'>): void {
-    const { dueAt, key, trace } = row;
-    const ownership = { ...by, previous: row.attempt > 0 ? row : undefined };
+    const { dueAt, key, trace, origin } = row;
+    const ownership = { ...by, previous: row.attempt > 0 ? { ...row, origin: undefined } : undefined };
     const attempt = row.attempt + 1;
-    this.started = { dueAt, outcome: 'running', attempt, startedAt: this.now, instance, key, trace, ownership };
+    this.started = { dueAt, outcome: 'running', attempt, startedAt: this.now, instance, key, trace, origin, ownership };
     this.replace(row, this.started);
   }
 
@@ -123,19 +177,22 @@ export class JobDraft {
     const { running } = this;
     if (running === undefined) return;
     const { retries, retryDelayMs } = this.state;
-    const { dueAt, key, trace, attempt, ownership } = running;
+    const { dueAt, key, trace, attempt, ownership, origin } = running;
+    const unstarted = { dueAt, key, trace, outcome: 'waiting', attempt: 0 } as const;
+    const restored = ownership?.previous ?? unstarted;
     const next: StoredRow =
       outcome === 'notCalled'
-        ? (ownership?.previous ?? { dueAt, key, trace, outcome: 'waiting', attempt: 0 })
+        ? { ...restored, origin: isUnstartedDueTime(restored) ? undefined : origin }
         : { ...running, outcome, endedAt, error, retryAt: endedAt + retryDelayMs, ownership: undefined };
     this.replace(running, next);
     if (outcome === 'done') this.set({ lastSuccessAt: endedAt });
     const isLast = outcome === 'done' || (outcome !== 'notCalled' && attempt > retries);
     // A change of the schedule can enqueue a due time while an earlier one is running.
-    const isSuperseded = key === undefined && this.state.open.some((row) => row.key === key && row.dueAt > dueAt);
-    if (this.isPaused) this.finish(next, 'paused');
+    const isSuperseded = isRecurring(running) && this.state.open.some((row) => isRecurring(row) && row.dueAt > dueAt);
+    const isUnscheduled = this.state.isUnscheduled ?? origin?.isUnscheduled;
+    if (isLast || ownership?.isCancelled || isUnscheduled) this.finish(next, 'cancelled');
+    else if (this.isPaused && !this.isHeld) this.finish(next, 'paused');
     else if (isSuperseded) this.finish(next, 'too late');
-    else if (isLast || ownership?.isCancelled || this.state.isUnscheduled) this.finish(next, 'cancelled');
   }
 
   /**
@@ -150,10 +207,23 @@ export class JobDraft {
     this.set({ open: this.state.open.map((each) => (each === row ? by : each)) });
   }
 
+  /** A new due time of a recurring schedule ends the waiting run or retry of the previous one. */
+  private endSuperseded(): void {
+    if (!this.isOneOff) this.endWaiting(isRecurring, 'too late');
+  }
+
   private finish(row: StoredRow, reason: MissedReason): void {
+    if (reason === 'paused') this.dropped++;
     this.set({ open: this.state.open.filter((each) => each !== row) });
     const missed = row.attempt === 0 && ({ outcome: 'missed', reason } as const);
-    this.rows.push({ ...row, ...missed, retryAt: undefined, trace: undefined, ownership: undefined });
+    this.rows.push({
+      ...row,
+      ...missed,
+      retryAt: undefined,
+      trace: undefined,
+      ownership: undefined,
+      origin: undefined,
+    });
   }
 
   private settle(settledAt: number, calendar = this.calendar): void {
@@ -164,6 +234,7 @@ export class JobDraft {
   /** Adds rows for the missed due times up to `through`, and returns the last of those times. */
   private addMissed(through: number, reason: MissedReason): number {
     const { calendar, nextDueAt: first } = this;
+    if (reason === 'paused' && this.isOnce) this.dropped++;
     const times: number[] = [];
     for (let due = first; due <= through && times.length <= countedMax; due = calendar.next(due)) times.push(due);
     const lastDueAt = lastDueTime(calendar, { first: times.at(-1) ?? first, through });
@@ -184,4 +255,8 @@ export class JobDraft {
         if (dueAt >= instant && dueAt < first[0] && outcome !== 'missed' && key === undefined) first = [dueAt, dueAt];
     return first;
   }
+}
+
+function isRecurring({ key, origin }: StoredRow): boolean {
+  return key === undefined && origin?.isOneOff !== true;
 }

@@ -160,7 +160,7 @@ export class JobLedger {
       this.replaceHistory(job, withoutMissedAfter(withdrawAfter, job.history, state.ran));
     job.history.push(...rows);
     this.account(job, bytesOf(rows));
-    while (job.history.length > state.historyMax) this.dropOldest(job);
+    while (job.history.length > Math.max(state.historyMax, 0)) this.dropOldest(job);
     for (const { key, dueAt } of [...rows, ...state.open])
       if (key !== undefined) this.keys.set(`${key} ${name}`, dueAt);
     while (this.keys.size > keysMax) this.keys.delete(this.keys.keys().next().value as string);

@@ -38,6 +38,20 @@ export interface StoredRow {
   readonly trace?: Readonly<Record<string, string>> | undefined;
   /** Set while the row is running, unless a leader on release 0.1.2 started the attempt. */
   readonly ownership?: Ownership | undefined;
+  /** Set once the schedule has changed under an open run. It is removed when the row becomes final. */
+  readonly origin?: RunOrigin | undefined;
+}
+
+/**
+ * What a run keeps of the schedule that it came from. It is copied only when that schedule changes, so that an entry
+ * usually contains the data once.
+ */
+interface RunOrigin {
+  readonly data?: string | undefined;
+  /** Later due times do not end the retries of a one-off run. */
+  readonly isOneOff?: true | undefined;
+  /** The schedule was removed during the attempt, so no retry follows even if it has been created again. */
+  readonly isUnscheduled?: true | undefined;
 }
 
 export interface Ownership {
@@ -90,8 +104,13 @@ export interface JobState {
   readonly isOverrunning?: true | undefined;
   /** Why the leader cannot evaluate this record, such as an unknown time zone. The job does not run meanwhile. */
   readonly problem?: string | undefined;
-  /** When a handler's last pause ended. */
+  /**
+   * When a handler's last pause ended. On a one-off schedule, it is the handler's value at the time of scheduling: that
+   * pause was already over, so it does not affect the run.
+   */
   readonly resumedAt?: number | undefined;
+  /** When the last pause with `hold` ended. The lateness of the runs that it kept counts from then. */
+  readonly heldUntil?: number | undefined;
   /** A schedule's payload, as JSON. */
   readonly data?: string | undefined;
   readonly isUnscheduled?: true | undefined;
@@ -149,6 +168,16 @@ export function runningRowOf(state: JobState | null | undefined): StoredRow | un
   return state?.open.find(({ outcome }) => outcome === 'running');
 }
 
+/** Whether the row is a scheduled run, as opposed to a manual one, that has had no attempt. */
+export function isUnstartedDueTime({ key, attempt }: StoredRow): boolean {
+  return key === undefined && attempt === 0;
+}
+
+/** Returns the payload that the attempts of a run receive, as JSON. */
+export function dataOf(row: StoredRow, state: JobState | null | undefined): string | undefined {
+  return (row.origin ?? state)?.data;
+}
+
 export function isSameEntry(one: EntryId | undefined, other: EntryId): boolean {
   return one?.term === other.term && one.sequence === other.sequence;
 }
@@ -159,8 +188,9 @@ const fixedRowBytes = 160;
 /** Returns an upper bound for the size of the rows as JSON. */
 export function bytesOf(rows: readonly StoredRow[]): number {
   let bytes = 0;
-  for (const { instance = '', error, key, trace } of rows) {
+  for (const { instance = '', error, key, trace, origin } of rows) {
     bytes += fixedRowBytes + instance.length;
+    if (origin !== undefined) bytes += Buffer.byteLength(JSON.stringify(origin));
     if ((error ?? key) !== undefined) bytes += Buffer.byteLength(JSON.stringify([error, key, trace]));
   }
   return bytes;

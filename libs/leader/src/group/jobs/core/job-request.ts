@@ -1,9 +1,9 @@
-import { type Schedule, isSameSchedule, neverDue } from '../calendar/schedule.js';
+import type { Schedule } from '../calendar/schedule.js';
 import type { JobDraft } from './job-draft.js';
 import type { JobLedger } from './job-ledger.js';
 import type { StoredRow } from './job-record.js';
 import { type JobTarget, recordName } from './record-name.js';
-import { reschedule } from './reschedule.js';
+import { changesDueTimes, removeSchedule, replaceSchedule } from './replace-schedule.js';
 
 /** The limit for a job's unfinished rows. It is low because each change of a job contains all of them. */
 const openRowsMax = 16;
@@ -99,12 +99,13 @@ export function decideRequest(draft: JobDraft, request: JobRequest, context: Req
   const { now, state } = draft;
   if (state.paused) draft.miss(now, 'paused');
   if (state.paused && state.isHandler) draft.set({ resumedAt: now });
-  draft.set({ paused: request.kind === 'pause' });
-  if (request.kind === 'pause') draft.endWaiting(() => true, 'paused');
+  if (state.paused && state.isHeld) draft.set({ heldUntil: now });
+  draft.set({ paused: request.kind === 'pause', isHeld: request.kind === 'pause' ? request.hold : undefined });
+  if (draft.isPaused && !draft.isHeld) draft.endWaiting(() => true, 'paused');
   return recorded(draft);
 }
 
-function run(draft: JobDraft, request: RunRequest & JobTarget, { ledger, isDeclared }: RequestContext): JobAnswer {
+function run(draft: JobDraft, request: RunRequest & JobRequest, { ledger, isDeclared }: RequestContext): JobAnswer {
   const { state } = draft;
   const { key, trace, dueAt = draft.now } = request;
   const earlier =
@@ -112,7 +113,7 @@ function run(draft: JobDraft, request: RunRequest & JobTarget, { ledger, isDecla
     [...state.open, ...draft.rows].find((row) => row.key === key)?.dueAt;
   if (earlier !== undefined) return { kind: 'recorded', dueAt: earlier, replayed: true };
   if (state.isHandler) return refused('needsId');
-  if (!isDeclared) return refused('unknown');
+  if (!isDeclared && !(request.id !== undefined && request.caller?.declaresHandler)) return refused('unknown');
   if (draft.isPaused) return refused('paused');
   if (state.open.length >= openRowsMax) return refused('tooManyWaiting');
   draft.enqueue({ dueAt, key, trace });
@@ -128,23 +129,18 @@ function cancel(draft: JobDraft, { dueAt, key }: CancelRequest): JobAnswer {
   return recorded(draft);
 }
 
-function schedule(draft: JobDraft, { schedule: next, data }: ScheduleRequest, context: RequestContext): JobAnswer {
-  if (!context.hasHandler) return refused('unknown');
-  const isChanged = !isSameSchedule(draft.state.schedule, next);
-  if (isChanged && draft.state.retiredAt !== undefined && !context.hasRoom) return refused('tooManySchedules');
-  if (isChanged) reschedule(draft, next, context.catchUpMs);
-  if (isChanged && next.kind === 'once') draft.followOnce(next.at);
-  if (isChanged || data !== draft.state.data) draft.set({ data, isUnscheduled: undefined });
+function schedule(draft: JobDraft, request: ScheduleRequest & JobRequest, context: RequestContext): JobAnswer {
+  const { schedule: next, data, caller } = request;
+  if (!context.hasHandler && !caller?.declaresHandler) return refused('unknown');
+  const needsRoom = draft.state.retiredAt !== undefined && changesDueTimes(draft, next);
+  if (needsRoom && !context.hasRoom) return refused('tooManySchedules');
+  replaceSchedule(draft, { schedule: next, data, isOwn: caller?.isRunning === true, catchUpMs: context.catchUpMs });
   return recorded(draft);
 }
 
-/** Removes a schedule. Its record is kept for the history, and for an attempt that may still be running. */
 function unschedule(draft: JobDraft): JobAnswer {
   if (draft.state.isUnscheduled) return recorded(draft, { replayed: true });
-  draft.endWaiting(() => true, 'cancelled');
-  draft.miss(draft.now, 'cancelled');
-  draft.follow(neverDue);
-  draft.set({ isUnscheduled: true, paused: false, data: undefined });
+  removeSchedule(draft);
   return recorded(draft);
 }
 

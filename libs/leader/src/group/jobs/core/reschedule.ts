@@ -9,6 +9,7 @@ const reason = 'another release or schedule led';
  */
 export function reschedule(draft: JobDraft, schedule: Schedule, catchUpMs: number): void {
   const { now } = draft;
+  if (draft.isOneOff || (draft.isOnce && draft.isHeld)) draft.miss(now, 'cancelled');
   const common = draft.isPaused ? undefined : commonDueTime(draft, schedule, now - catchUpMs);
   if (common !== undefined) draft.miss(common - 1, 'no leader');
   const dueAt = common === undefined ? undefined : draft.takeNextDueTime();

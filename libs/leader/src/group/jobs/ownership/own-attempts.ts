@@ -43,6 +43,7 @@ interface Attempt extends AttemptId {
   end?: ReportedEnd;
   abort?: ((abort: AttemptAbort) => void) | undefined;
   timeout?: Timer;
+  hasTimedOut?: true;
 }
 
 /** The attempts that this process has started. It owns each one until the method settles, whether or not it still leads. */
@@ -67,6 +68,11 @@ export class OwnAttempts {
     return this.busy.has(name);
   }
 
+  /** Whether a call of the method has timed out and has not settled. */
+  isOverrunning(name: string): boolean {
+    return this.busy.get(name)?.hasTimedOut === true;
+  }
+
   endOf(name: string, start: EntryId): AttemptEnd | undefined {
     return this.open.get(keyOf({ name, start }))?.end;
   }
@@ -79,6 +85,7 @@ export class OwnAttempts {
     if (timeoutMs !== undefined)
       attempt.timeout = clock.setTimer(clock.now() + timeoutMs, () => {
         const error = `The run timed out after ${timeoutMs} ms (timeoutMs).`;
+        attempt.hasTimedOut = true;
         this.end(attempt, { outcome: 'failed', error });
         abort({ kind: 'timeout', why: error });
       });
@@ -142,7 +149,8 @@ export class OwnAttempts {
 
   private isOverruled({ name, row, end }: Attempt): boolean {
     const { state, history = [] } = this.ports.ledger.jobs.get(name) ?? {};
-    const recorded = [...(state?.open ?? []), ...history].find(
+    // A one-off run that was missed and scheduled again has several rows, of which the last one counts.
+    const recorded = [...history, ...(state?.open ?? [])].findLast(
       ({ dueAt, key }) => dueAt === row.dueAt && key === row.key,
     );
     if (recorded === undefined || (end?.outcome !== 'done' && end?.outcome !== 'failed')) return false;

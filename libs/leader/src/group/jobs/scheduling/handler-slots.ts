@@ -1,22 +1,51 @@
+import type { HandlerPolicy } from '../core/decide-job.js';
+
+/** How one schedule uses its handler's slots. */
+export interface SlotUse {
+  readonly isRunning: boolean;
+  /** A call has timed out and has not settled. */
+  readonly isOverrunning: boolean;
+  readonly needsSlot: boolean;
+  /** A run is ready, but the schedule's own timed-out call blocks it. */
+  readonly isBlocked: boolean;
+}
+
+const defaultOverrunsMax = 100;
+
+/** How many timed-out calls of a handler take no slot. The limit bounds the memory and connections that they hold. */
+export function overrunsMaxOf({ concurrency, overrunsMax }: HandlerPolicy): number {
+  return overrunsMax ?? Math.max(defaultOverrunsMax, concurrency);
+}
+
 /** Which schedules of one handler are running, and which wait for a slot. Slots are granted in the order of arrival. */
 export class HandlerSlots {
-  private readonly running = new Set<string>();
-  private readonly queue = new Set<string>();
+  readonly running = new Set<string>();
+  readonly overrunning = new Set<string>();
+  /** The schedules that wait for a slot, with the time since which they have been waiting, oldest first. */
+  readonly queue = new Map<string, number>();
+  /** Like `queue`, for the schedules that wait for their own timed-out call. */
+  readonly blocked = new Map<string, number>();
 
   /** The schedule that has waited longest. */
   get next(): string | undefined {
-    return this.queue.values().next().value;
+    return this.queue.keys().next().value;
   }
 
-  mayStart(name: string, concurrency: number): boolean {
-    const others = this.running.size - Number(this.running.has(name));
-    return others < concurrency && (this.next ?? name) === name;
+  mayStart(name: string, handler: HandlerPolicy): boolean {
+    const running = this.running.size - Number(this.running.has(name));
+    const overrunning = this.overrunning.size - Number(this.overrunning.has(name));
+    const taken = running + Math.max(0, overrunning - overrunsMaxOf(handler));
+    return taken < handler.concurrency && (this.next ?? name) === name;
   }
 
-  set(name: string, { isRunning, needsSlot }: { readonly isRunning: boolean; readonly needsSlot: boolean }): void {
+  set(name: string, { isRunning, isOverrunning, needsSlot, isBlocked }: SlotUse, now: number): void {
     if (isRunning) this.running.add(name);
     else this.running.delete(name);
-    if (needsSlot) this.queue.add(name);
+    if (isOverrunning) this.overrunning.add(name);
+    else this.overrunning.delete(name);
+    if (needsSlot) this.queue.set(name, this.queue.get(name) ?? now);
     else this.queue.delete(name);
+    if (isBlocked) this.blocked.set(name, this.blocked.get(name) ?? now);
+    else this.blocked.delete(name);
   }
 }

@@ -1,8 +1,15 @@
-import { nextDecisionAt } from '../core/decide-job.js';
+import { type JobDecision, nextDecisionAt } from '../core/decide-job.js';
 import { type JobState, runningRowOf } from '../core/job-record.js';
 import { targetOf } from '../core/record-name.js';
 import { HandlerSlots } from './handler-slots.js';
 import { WakeTimes } from './wake-times.js';
+
+/** Whether this process runs a call of a record's method at the time `now`, and whether that call has timed out. */
+export interface CallState {
+  readonly now: number;
+  readonly isBusy: boolean;
+  readonly isOverrunning: boolean;
+}
 
 /**
  * A leader's index of the ledger: which records need a decision, and when. It keeps the cost of a run independent of the
@@ -71,14 +78,16 @@ export class JobAgenda {
   decided(
     name: string,
     state: JobState | null,
-    { now, isBusy, needsSlot }: { readonly now: number; readonly isBusy: boolean; readonly needsSlot: boolean },
+    { needsSlot, isBlocked = false, expiresAt = Infinity }: Pick<JobDecision, 'needsSlot' | 'isBlocked' | 'expiresAt'>,
+    { now, isBusy, isOverrunning }: CallState,
   ): void {
     this.urgent.delete(name);
     this.due.delete(name);
-    this.wakeTimes.set(name, state === null ? Infinity : nextDecisionAt(state, now));
+    this.wakeTimes.set(name, state === null ? Infinity : Math.min(nextDecisionAt(state, now), expiresAt));
     const { job, id } = targetOf(name);
     if (id === undefined) return;
-    this.slotsOf(job).set(name, { isRunning: isBusy || runningRowOf(state) !== undefined, needsSlot });
+    const isRunning = !isOverrunning && (isBusy || runningRowOf(state) !== undefined);
+    this.slotsOf(job).set(name, { isRunning, isOverrunning, needsSlot, isBlocked }, now);
     const isRetired = state?.retiredAt !== undefined;
     if (isRetired) this.retired.add(name);
     else this.retired.delete(name);

@@ -1,20 +1,29 @@
 import type { Clock, Timer } from '../../../primitives/clock.js';
-import { type DecidingLeader, type DeclaredJob, type JobDecision, decideJob } from '../core/decide-job.js';
+import {
+  type DecidingLeader,
+  type DeclaredJob,
+  type JobDecision,
+  decideJob,
+  firstHandlerState,
+} from '../core/decide-job.js';
 import type { JobLedger } from '../core/job-ledger.js';
 import {
   type AppliedRequests,
   type AttemptOwner,
   type JobCoverage,
+  type JobState,
   type JobsEntry,
   type StoredRow,
   bytesOf,
+  dataOf,
   runningRowOf,
 } from '../core/job-record.js';
 import type { JobAnswer, JobRequest } from '../core/job-request.js';
 import { recordName, targetOf } from '../core/record-name.js';
 import type { OtherOwners } from '../ownership/other-owners.js';
 import type { OwnAttempts, RunnableJob } from '../ownership/own-attempts.js';
-import { JobAgenda } from './job-agenda.js';
+import { type CallState, JobAgenda } from './job-agenda.js';
+import { SchedulerWarnings } from './scheduler-warnings.js';
 
 /** These three limits apply to one entry. They bound its size, and how long deciding it blocks the event loop. */
 const changesMax = 100;
@@ -49,6 +58,7 @@ export interface SchedulerPorts {
   holdsLease(): boolean;
   /** Called when a final row that this leader wrote has been applied. */
   recorded(name: string, row: StoredRow): void;
+  warn(text: string): void;
 }
 
 /** Requests from the request log, which are decided in one entry. */
@@ -90,6 +100,7 @@ export class JobScheduler {
   hasBacklog = false;
   private stored: StoredRequests | undefined;
   private readonly agenda: JobAgenda;
+  private readonly warnings: SchedulerWarnings;
   private readonly asked = new Map<string, Asked[]>();
   private readonly whenIdle: (() => void)[] = [];
   private pending:
@@ -109,23 +120,20 @@ export class JobScheduler {
     private readonly others: OtherOwners,
   ) {
     this.agenda = new JobAgenda(ports.schedulesMax);
+    this.warnings = new SchedulerWarnings(ports);
     const now = ports.clock.epochMs();
     const byAge = [...ports.ledger.jobs].sort(
       ([, one], [, other]) => (one.state.retiredAt ?? 0) - (other.state.retiredAt ?? 0),
     );
     for (const [name, { state }] of byAge)
-      this.agenda.decided(name, state, { now, isBusy: own.isBusy(name), needsSlot: false });
+      this.agenda.decided(name, state, { needsSlot: false }, this.callOf(name, now));
     this.reviewAll();
   }
 
   /** To be called when serving begins, and when a job was declared. */
   reviewAll(): void {
-    const { jobs, ledger } = this.ports;
-    // Schedules that were waiting for a slot keep their order under a new leader.
-    const waiting = [...ledger.jobs].flatMap(([name, { state }]) => state.open.map(({ dueAt }) => ({ name, dueAt })));
-    this.agenda.add(jobs.keys());
-    this.agenda.add(waiting.sort((one, other) => one.dueAt - other.dueAt).map(({ name }) => name));
-    this.agenda.add(ledger.jobs.keys());
+    this.agenda.add(this.ports.jobs.keys());
+    this.agenda.add(this.inDueOrder(''));
     this.wake();
   }
 
@@ -139,7 +147,8 @@ export class JobScheduler {
     const { jobs, ledger } = this.ports;
     const name = recordName(request);
     const waiting = this.asked.get(name) ?? [];
-    if (!jobs.has(request.job) && !ledger.jobs.has(request.job)) return answer({ kind: 'refused', why: 'unknown' });
+    const isKnown = jobs.has(request.job) || ledger.jobs.has(request.job) || request.caller?.declaresHandler;
+    if (!isKnown) return answer({ kind: 'refused', why: 'unknown' });
     if (waiting.length >= requestsMax) return answer({ kind: 'refused', why: 'tooManyWaiting' });
     this.asked.set(name, [...waiting, { request, answer }]);
     this.review(name);
@@ -168,6 +177,7 @@ export class JobScheduler {
    */
   end(): void {
     this.isOver = true;
+    this.warnings.flush();
     this.timer?.cancel();
     for (const { name, started, asked } of this.pending?.decided ?? []) {
       if (started !== undefined) this.own.skip(name, started);
@@ -221,6 +231,9 @@ export class JobScheduler {
     if (clock.now() < this.reviewAt) return;
     this.reviewAt = clock.now() + reviewEveryMs;
     this.agenda.add(jobs.keys());
+    this.warnings.review();
+    for (const [job, { handler }] of jobs)
+      if (handler) this.warnings.reviewSlots(job, handler, this.agenda.slotsOf(job));
   }
 
   /** @param required - Requests that must be decided in this round. */
@@ -230,7 +243,7 @@ export class JobScheduler {
       const name = recordName(asked.request);
       this.asked.set(name, [...(this.asked.get(name) ?? []), asked]);
     }
-    const handlers = [...this.ports.jobs].flatMap(([job, { handler }]) => (handler ? { job, ...handler } : []));
+    const handlers = [...this.ports.jobs].flatMap(([job, { handler }]) => (handler ? { job, handler } : []));
     const held = new Set(handlers.flatMap(({ job }) => (this.asked.has(job) ? job : [])));
     const round: Round = { leader, held, decided: [], bytes: 0 };
     const isBelow = (factor: number): boolean =>
@@ -248,10 +261,10 @@ export class JobScheduler {
       this.decide(round, name);
     }
     // Schedules that wait for a slot have their own budget, so that a backlog of due times does not leave slots empty.
-    for (const { job, concurrency } of handlers) {
+    for (const { job, handler } of handlers) {
       const slots = agenda.slotsOf(job);
       for (let name = slots.next; name !== undefined && isBelow(2) && !held.has(job); name = slots.next) {
-        if (!slots.mayStart(name, concurrency) || round.decided.some((each) => each.name === name)) break;
+        if (!slots.mayStart(name, handler) || round.decided.some((each) => each.name === name)) break;
         this.decide(round, name);
       }
     }
@@ -263,23 +276,40 @@ export class JobScheduler {
     const { job, id } = targetOf(name);
     const method = jobs.get(job);
     const declared = id === undefined || method?.handler !== undefined ? method : undefined;
-    const concurrency = id === undefined ? undefined : declared?.handler?.concurrency;
+    const limits = id === undefined ? undefined : declared?.handler;
     const asked = this.asked.get(name) ?? [];
     this.asked.delete(name);
+    const needsHandler = asked.some(
+      ({ request }) => request.kind === 'schedule' && (declared !== undefined || request.caller?.declaresHandler),
+    );
+    if (needsHandler && this.handlerIn(round, job) === undefined) this.addHandler(round, job);
     const decision = decideJob(round.leader, {
-      ...{
-        name,
-        declared: this.hasBacklog ? notServing(declared) : declared,
-        isUnrecorded: unrecorded.has(name),
-        hasRoom: this.agenda.hasRoom,
-      },
+      handler: id === undefined ? undefined : this.handlerIn(round, job),
+      isOverrunning: this.own.isOverrunning(name),
+      declared: this.hasBacklog ? notServing(declared) : declared,
+      ...{ name, isUnrecorded: unrecorded.has(name), hasRoom: this.agenda.hasRoom },
       ...this.newsOfAttempt(name, runningRowOf(ledger.jobs.get(name)?.state), round.leader.now),
       isBusy: this.own.isBusy(name) || declared?.isFired === true,
-      hasSlot:
-        concurrency === undefined || (!round.held.has(job) && this.agenda.slotsOf(job).mayStart(name, concurrency)),
+      hasSlot: limits === undefined || (!round.held.has(job) && this.agenda.slotsOf(job).mayStart(name, limits)),
       requests: asked.map(({ request }) => request),
     });
     this.note(round, { ...decision, name, asked });
+  }
+
+  /** Returns the handler's state after the decisions that the round has made so far. */
+  private handlerIn({ decided }: Round, job: string): JobState | undefined {
+    const change = decided.findLast((each) => each.name === job && each.change !== undefined)?.change;
+    return (change ?? this.ports.ledger.jobs.get(job))?.state ?? undefined;
+  }
+
+  /** Bypasses the agenda, on which the handler must stay if it has requests of its own. */
+  private addHandler(round: Round, name: string): void {
+    const change = { name, state: firstHandlerState(round.leader), rows: [] };
+    round.decided.push({ name, change, started: undefined, answers: [], asked: [], needsSlot: false });
+  }
+
+  private callOf(name: string, now: number): CallState {
+    return { now, isBusy: this.own.isBusy(name), isOverrunning: this.own.isOverrunning(name) };
   }
 
   private newsOfAttempt(name: string, running: StoredRow | undefined, now: number): ReturnType<OtherOwners['newsOf']> {
@@ -290,9 +320,10 @@ export class JobScheduler {
   }
 
   private note(round: Round, decided: Decided): void {
-    const { name, change, asked, needsSlot } = decided;
+    const { name, change, asked } = decided;
     const state = change === undefined ? (this.ports.ledger.jobs.get(name)?.state ?? null) : change.state;
-    this.agenda.decided(name, state, { now: round.leader.now, isBusy: this.own.isBusy(name), needsSlot });
+    this.agenda.decided(name, state, decided, this.callOf(name, round.leader.now));
+    this.warnings.evaluated(name, state?.problem);
     if (change === undefined && asked.length === 0) return;
     round.decided.push(decided);
     round.bytes += bytesOf(change?.rows ?? []) + bytesOf(state?.open ?? []) + 2 * (state?.data?.length ?? 0);
@@ -310,10 +341,11 @@ export class JobScheduler {
     // Wait for the lease. Without it, every start would be skipped and decided again, as fast as the log can commit.
     if (!this.ports.holdsLease()) return this.after(tryAgainMs, () => this.act());
     this.pending = undefined;
-    for (const { name, change, started, answers, asked } of decided) {
+    for (const { name, change, started, answers, asked, dropped = 0 } of decided) {
+      this.warnings.dropped(name, dropped);
       for (const row of change?.rows ?? []) this.ports.recorded(name, row);
       if (change?.state === null || change?.state.isHandler) this.reviewSchedulesOf(name);
-      if (started !== undefined) this.call(name, started, change?.state?.data);
+      if (started !== undefined) this.call(name, started, dataOf(started, change?.state));
       answers.forEach((answer, offset) => asked[offset]?.answer(answer));
     }
     applied();
@@ -322,8 +354,16 @@ export class JobScheduler {
 
   private reviewSchedulesOf(job: string): void {
     if (targetOf(job).id !== undefined) return;
-    const prefix = recordName({ job, id: '' });
-    this.agenda.add([...this.ports.ledger.jobs.keys()].filter((name) => name.startsWith(prefix)));
+    this.agenda.add(this.inDueOrder(recordName({ job, id: '' })));
+  }
+
+  /** Lists the records with a prefix, so that waiting runs keep their order under a new leader and after a pause. */
+  private inDueOrder(prefix: string): string[] {
+    const records = [...this.ports.ledger.jobs].filter(([name]) => name.startsWith(prefix));
+    return records
+      .map(([name, { state }]) => ({ name, dueAt: state.open[0]?.dueAt ?? state.nextDueAt ?? Number.MAX_VALUE }))
+      .sort((one, other) => one.dueAt - other.dueAt)
+      .map(({ name }) => name);
   }
 
   private call(name: string, row: StoredRow, data: string | undefined): void {

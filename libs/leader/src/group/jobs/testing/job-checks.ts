@@ -7,10 +7,13 @@ import { BrokenPromise, demandsOn } from './broken-promise.js';
 import { type JobPlan, type PlannedJob, clocksGoBackAt } from './job-plan.js';
 import { type Boot, OwnershipChecks } from './ownership-checks.js';
 import { ProgressChecks } from './progress-checks.js';
+import { ScheduleChecks } from './schedule-checks.js';
+import { brokenId, isOneOffId } from './schedule-plan.js';
 
 export interface Call {
   readonly name: string;
   readonly run: StoredRow;
+  readonly data: string | undefined;
   /** The true simulated time of the call. All times in this file are true times, except those in rows. */
   readonly at: number;
   readonly boot: Boot;
@@ -44,6 +47,7 @@ export class JobChecks {
   readonly ledger = new JobLedger();
   readonly ownership: OwnershipChecks;
   readonly progress: ProgressChecks;
+  readonly schedules = new ScheduleChecks(this.ledger);
   /** True once a member that started from an earlier release's snapshot has been the leader. */
   mayForgetKeys = false;
   /** The same ledger without a limit on the history. */
@@ -60,7 +64,10 @@ export class JobChecks {
     const changes = entry === undefined || this.ledger.hasApplied(entry) ? [] : entry.changes;
     for (const [name, { state }] of entry === undefined ? this.ledger.jobs : [])
       if (state.ranUnrecorded) this.truth(name).unrecordedAt = now;
-    for (const change of changes) this.ownership.committed(change);
+    for (const change of changes) {
+      this.ownership.committed(change);
+      this.schedules.committed(change, { hasHistory: !this.mayForgetKeys });
+    }
     this.ledger.apply(term, entry);
     const unlimited = entry?.changes.map((each) => ({
       ...each,
@@ -93,17 +100,22 @@ export class JobChecks {
     must(state?.open.includes(run) === true, 'Recorded Start', 'was called without a committed start');
     must(!state?.paused && !this.ledger.jobs.get(job.name)?.state.paused, 'Paused', 'was called while it was paused');
     this.ownership.called(call);
+    this.schedules.called(call);
     must(run.attempt <= job.policy.retries + 1, 'Attempts', 'is one attempt too many');
     const isRepeated = calls.some((each) => isSameRun(each.run, run) && each.run.attempt >= run.attempt);
     must(!isRepeated, 'Attempts', 'was called twice');
     if (run.key === undefined) {
-      const last = calls.findLast((each) => each.run.key === undefined)?.run.dueAt ?? 0;
+      const isOneOff = isOneOffId(targetOf(name).id);
+      const last = isOneOff ? 0 : (calls.findLast((each) => each.run.key === undefined)?.run.dueAt ?? 0);
       must(this.plan.clocks === 'years off' || last <= run.dueAt, 'Attempts', 'was retried after a later time had run');
       must(run.attempt > 1 || run.dueAt > unrecordedAt, 'Attempts', 'may have run without a record');
-      const wasPaused = this.plan.clocks === 'exact' && this.truth(job.name).pauses.some(isWithin);
-      must(!wasPaused || state?.schedule.kind === 'once', 'Paused', 'was caught up after a pause');
+      const wasPaused =
+        this.plan.clocks === 'exact' && [job.name, name].some((each) => this.truth(each).pauses.some(isWithin));
+      must(!wasPaused || isOneOff, 'Paused', 'was caught up after a pause');
       const lateMs = (run.startedAt ?? 0) - run.dueAt;
-      const lateMsMax = job.handler === undefined ? job.policy.lateMsMax : Infinity;
+      const heldUntil = Math.max(state?.heldUntil ?? 0, this.ledger.jobs.get(job.name)?.state.heldUntil ?? 0);
+      const heldMs = Math.max(0, heldUntil - run.dueAt);
+      const lateMsMax = job.handler?.alwaysRunsOnce ? Infinity : job.policy.lateMsMax + heldMs;
       const isEarly = lateMs < 0 && this.plan.clocks === 'exact';
       must(run.attempt > 1 || (!isEarly && lateMs <= lateMsMax), 'In Time', `was ${lateMs} ms late`);
     }
@@ -132,10 +144,13 @@ export class JobChecks {
    */
   atRest(calm: Span): Record<string, number> {
     const counts: Record<string, number> = {};
+    this.schedules.atRest();
     for (const [name, truth] of this.truths) {
+      const { id } = targetOf(name);
+      if (id === brokenId) continue;
       const { state, history = [] } = this.everything.jobs.get(name) ?? {};
       for (const row of state?.open ?? []) demandsOn(name, row)(false, 'One Outcome', 'has no final outcome');
-      if (state?.schedule.kind === 'once' && state.schedule.at > 0) checkOnce(name, history);
+      if (isOneOffId(id)) checkOnce(name, state?.schedule, history);
       else checkDueTimes(truth, history, calm.until);
       // Schedules compete for slots and a blocking job stalls the others, so these may run less often.
       const isHindered = this.plan.jobs.some(({ blocks }) => blocks);
@@ -144,7 +159,7 @@ export class JobChecks {
       if (nextDueTime(truth, calm.from) < calm.until && !hasRun)
         throw new BrokenPromise('In Time', `job ${name} has not run since the faults ended`);
       for (const row of history) {
-        checkOutcome(truth, row);
+        if (!isOneOffId(id) || row === history.findLast((each) => isSameRun(each, row))) checkOutcome(truth, row);
         counts[row.reason ?? row.outcome] = (counts[row.reason ?? row.outcome] ?? 0) + 1;
       }
       for (const key of truth.acknowledgedKeys) {
@@ -164,10 +179,13 @@ export class JobChecks {
   }
 }
 
-function checkOnce(name: string, [row, second]: readonly StoredRow[]): void {
-  if (row === undefined || second !== undefined) throw new BrokenPromise('One Outcome', `${name} has no single row`);
-  const isStopped = row.reason === 'paused' || row.reason === 'cancelled';
-  demandsOn(name, row)(row.outcome !== 'missed' || isStopped, 'Progress', 'was never started');
+/** A one-off run has further rows only if it was missed and then scheduled again. */
+function checkOnce(name: string, schedule: Schedule | undefined, history: readonly StoredRow[]): void {
+  const rows = history.filter(({ key }) => key === undefined);
+  if (schedule?.kind === 'once' && schedule.at > 0 && !rows.some(({ dueAt }) => dueAt === schedule.at))
+    throw new BrokenPromise('One Outcome', `${name} has no row`);
+  for (const row of rows.filter(({ outcome }) => outcome !== 'missed'))
+    demandsOn(name, row)(rows.findLast(({ dueAt }) => dueAt === row.dueAt) === row, 'One Outcome', 'has two rows');
 }
 
 function checkDueTimes(truth: Truth, history: readonly StoredRow[], through: number): void {

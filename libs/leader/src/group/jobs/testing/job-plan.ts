@@ -1,6 +1,7 @@
 import { type Schedule, neverDue } from '../calendar/schedule.js';
 import type { HandlerPolicy, JobPolicy } from '../core/decide-job.js';
 import type { JobRequest } from '../core/job-request.js';
+import { generateScheduling } from './schedule-plan.js';
 
 /** A source of random values. The simulator provides a seeded implementation. */
 export interface Random {
@@ -49,6 +50,8 @@ export interface JobPlan {
   readonly reports: 'direct' | 'stored';
   /** Runs and stalls may last longer than an owner may be silent, and some deaths cannot be detected. */
   readonly isSlow: boolean;
+  /** The version of the application with which all members start. */
+  readonly firstVersion: 0 | 1;
   readonly jobs: readonly PlannedJob[];
   /** Each fault affects the member that leads at that time. The list also includes operators' requests. */
   readonly faults: readonly Fault[];
@@ -60,30 +63,25 @@ export function drawJobPlan(seed: number, random: Random): JobPlan {
   const jobs = ['a', 'b', 'c'].slice(random.integer(0, 2)).map((name) => drawJob(name, { clocks, isSlow }, random));
   // A leader whose clock is years ahead deletes retired schedules, but the checks need their history.
   const hasHandler = clocks !== 'years off' && random.chance(0.5);
-  const requests = hasHandler ? Array.from({ length: random.integer(3, 14) }, () => drawScheduling(random)) : [];
+  const requests = Array.from({ length: hasHandler ? random.integer(3, 30) : 0 }, (_, at) =>
+    drawScheduling(at, random),
+  );
   if (hasHandler) {
-    const handler = { concurrency: random.integer(1, 3), alwaysRunsOnce: true };
-    jobs.push({ ...drawJob('h', { clocks, isSlow: false }, random), schedules: [neverDue, neverDue], handler });
+    const handler = { concurrency: random.integer(1, 3), alwaysRunsOnce: random.chance(0.75), overrunsMax: 1 };
+    const schedules = [neverDue, random.chance(0.5) ? neverDue : null] as const;
+    jobs.push({ ...drawJob('h', { clocks, isSlow: false }, random), schedules, handler });
   }
   const faults = Array.from({ length: random.integer(4, 24) }, () => drawFault({ clocks, jobs, isSlow }, random));
   faults.push(...requests);
   faults.sort((one, other) => one.atMs - other.atMs);
   const reports = random.pick(['direct', 'stored'] as const);
-  return { seed, clocks, isSlow, reports, commitMsMax: random.pick([5, 50, 300]), jobs, faults };
+  const firstVersion = hasHandler && clocks === 'exact' && random.chance(0.15) ? 1 : 0;
+  return { seed, clocks, isSlow, reports, firstVersion, commitMsMax: random.pick([5, 50, 300]), jobs, faults };
 }
 
-function drawScheduling(random: Random): Fault {
+function drawScheduling(serial: number, random: Random): Fault {
   const atMs = random.integer(1000, faultsEndMs - 1);
-  const number = random.integer(1, 4);
-  const cron = { kind: 'cron', expression: `*/${random.pick([2, 3, 5])} * * * * *`, zone: 0 } as const;
-  const request = random.pick<JobRequest>([
-    { kind: 'schedule', job: 'h', id: `cron-${number}`, schedule: cron },
-    { kind: 'schedule', job: 'h', id: `cron-${number}`, schedule: cron },
-    { kind: 'schedule', job: 'h', id: `once-${number}`, schedule: { kind: 'once', at: origin + 5000 * number } },
-    { kind: 'unschedule', job: 'h', id: `cron-${number}` },
-    { kind: 'run', job: 'h', id: `cron-${number}`, key: 'key-1' },
-  ]);
-  return { atMs, kind: 'request', request };
+  return { atMs, kind: 'request', request: generateScheduling({ origin, now: origin + atMs, serial }, random) };
 }
 
 function drawJob(name: string, { clocks, isSlow }: Pick<JobPlan, 'clocks' | 'isSlow'>, random: Random): PlannedJob {
@@ -120,7 +118,8 @@ function drawFault({ clocks, jobs, isSlow }: Pick<JobPlan, 'clocks' | 'jobs' | '
   if (random.chance(0.4)) {
     const job = random.pick(jobs).name;
     const run = { kind: 'run', job, key: `key-${random.integer(1, 3)}` } as const;
-    const request = random.pick<JobRequest>([run, run, run, { kind: 'pause', job }, { kind: 'resume', job }]);
+    const hold = atMs % 2 === 0 || undefined;
+    const request = random.pick<JobRequest>([run, run, run, { kind: 'pause', job, hold }, { kind: 'resume', job }]);
     return { atMs, kind: 'request', request };
   }
   if (random.chance(0.75)) {

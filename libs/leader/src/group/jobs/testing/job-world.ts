@@ -30,6 +30,9 @@ export function runJobPlan(plan: JobPlan, random: Random, witness?: Witness) {
     if (plan.reports === 'stored') new RequestWorld(random).run();
     return { breach: undefined, counts };
   } catch (error) {
+    // `Intl` throws a RangeError for an unknown time zone, which would end a real process.
+    if (error instanceof RangeError)
+      return { breach: { promise: 'No Crash', detail: error.message, atMs: time.now }, counts: {} };
     if (!(error instanceof BrokenPromise)) throw error;
     return { breach: { promise: error.promise, detail: error.message, atMs: time.now }, counts: {} };
   }
@@ -54,8 +57,10 @@ class JobWorld implements Surroundings {
   ) {
     this.say = witness?.say;
     this.checks = new JobChecks(plan);
-    for (const member of ['A', 'B', 'C'].map((id) => new SimulatedMember(id, time, this.log)))
+    for (const member of ['A', 'B', 'C'].map((id) => new SimulatedMember(id, time, this.log))) {
+      member.version = plan.firstVersion;
       this.processes.set(member, new SimulatedProcess(member, this));
+    }
   }
 
   run(): Record<string, number | Record<string, number>> {
@@ -237,29 +242,34 @@ class JobWorld implements Surroundings {
   /** Repeats the requests until the record shows them. */
   private setAll(kind: 'pause' | 'resume'): void {
     const { checks, time } = this;
-    const isSet = (job: string): boolean => checks.ledger.jobs.get(job)?.state.paused === (kind === 'pause');
-    for (let tries = 0; tries === 0 || (tries < 50 && !this.plan.jobs.every(({ name }) => isSet(name))); tries++) {
-      for (const { name } of this.plan.jobs) this.ask({ kind, job: name });
+    const { jobs } = checks.ledger;
+    const isSet = (name: string): boolean => jobs.get(name)?.state.paused === (kind === 'pause');
+    const paused = kind === 'resume' ? [...jobs.keys()].filter((name) => !isSet(name)) : [];
+    const names = [...new Set([...this.plan.jobs.map(({ name }) => name), ...paused])];
+    for (let tries = 0; tries === 0 || (tries < 50 && !names.every(isSet)); tries++) {
+      for (const name of names) this.ask({ kind, ...targetOf(name) });
       time.runUntil(time.now + 700);
     }
   }
 
-  private ask(request: JobRequest): void {
+  ask(request: JobRequest): void {
     const { pauses, time, checks } = this;
-    const pause = pauses.get(request.job) ?? { from: Infinity, until: Infinity };
-    pauses.set(request.job, pause);
-    if (request.kind === 'resume') {
+    const name = recordName(request);
+    const pause = pauses.get(name) ?? { from: Infinity, until: Infinity };
+    pauses.set(name, pause);
+    if (request.kind === 'resume' || request.kind === 'unschedule') {
       pause.until = origin + time.now;
-      pauses.delete(request.job);
+      pauses.delete(name);
     }
-    if (['pause', 'cancel', 'unschedule'].includes(request.kind))
-      checks.progress.stopRequested(request.job, origin + time.now);
-    this.leader?.process.runtime.scheduler?.request(request, ({ kind }) => {
-      if (kind !== 'recorded') return;
-      if (request.kind === 'run') checks.acknowledged(recordName(request), request.key);
+    if (request.kind === 'unschedule') checks.schedules.removalRequested(name);
+    checks.progress.requested(request, origin + time.now);
+    this.leader?.process.runtime.scheduler?.request(request, (answer) => {
+      checks.schedules.responded(request, answer);
+      if (answer.kind !== 'recorded') return;
+      if (request.kind === 'run') checks.acknowledged(name, request.key);
       if (request.kind !== 'pause') return;
       pause.from = Math.min(pause.from, origin + time.now);
-      checks.paused(request.job, pause);
+      checks.paused(name, pause);
     });
   }
 }

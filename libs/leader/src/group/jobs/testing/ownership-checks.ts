@@ -47,8 +47,10 @@ export class OwnershipChecks {
     );
     must(!running.some(({ name }) => name === call.name), 'No Overlap', 'was called while the last call went on');
     const { job } = targetOf(call.name);
-    const concurrency = this.plan.jobs.find(({ name }) => name === job)?.handler?.concurrency ?? 1;
-    const { length } = running.filter(({ name }) => targetOf(name).job === job);
+    const { concurrency = 1, overrunsMax = 0 } = this.plan.jobs.find(({ name }) => name === job)?.handler ?? {};
+    const siblings = running.filter(({ name }) => targetOf(name).job === job);
+    const overruns = siblings.filter(({ abortedBy }) => abortedBy === 'timeout').length;
+    const length = siblings.length - Math.min(overruns, overrunsMax);
     must(length < concurrency, 'No Overlap', `was called alongside ${length} other schedules of its handler`);
     this.calls.push(call);
   }

@@ -1,9 +1,11 @@
 import type { Schedule } from '../calendar/schedule.js';
 import type { JobLedger } from '../core/job-ledger.js';
 import type { JobChange, JobsEntry, StoredRow } from '../core/job-record.js';
-import { targetOf } from '../core/record-name.js';
+import type { JobRequest } from '../core/job-request.js';
+import { recordName, targetOf } from '../core/record-name.js';
 import { demandsOn } from './broken-promise.js';
 import type { JobPlan, PlannedJob } from './job-plan.js';
+import { hungId, isOneOffId } from './schedule-plan.js';
 
 /**
  * Checks that runs are caught up and retried when they should be. A scheduler that does nothing would pass the other
@@ -12,8 +14,12 @@ import type { JobPlan, PlannedJob } from './job-plan.js';
 export class ProgressChecks {
   /** The true time from which there are no more faults. */
   calmFrom = Infinity;
-  /** When a pause, a cancellation or a removal was last requested for a job or one of its schedules. */
+  /** When a pause without `hold`, a cancellation, a removal or a move was last requested for a record. */
   private readonly stoppedAt = new Map<string, number>();
+  /** The time that was last requested for each one-off schedule. */
+  private readonly times = new Map<string, number>();
+  /** The one-off schedules whose own method has moved them. That ends unstarted runs, but no retries. */
+  private readonly selfMoved = new Set<string>();
   private readonly seen = new WeakSet<JobsEntry>();
 
   constructor(
@@ -21,8 +27,16 @@ export class ProgressChecks {
     private readonly ledger: JobLedger,
   ) {}
 
-  stopRequested(job: string, now: number): void {
-    this.stoppedAt.set(job, now);
+  requested(request: JobRequest, now: number): void {
+    const name = recordName(request);
+    const { kind } = request;
+    if (kind === 'cancel' || kind === 'unschedule' || (kind === 'pause' && !request.hold))
+      this.stoppedAt.set(name, now);
+    if (kind !== 'schedule' || request.schedule.kind !== 'once') return;
+    const { at } = request.schedule;
+    if (request.caller?.isRunning) this.selfMoved.add(name);
+    else if (at !== (this.times.get(name) ?? at)) this.stoppedAt.set(name, now);
+    this.times.set(name, at);
   }
 
   decided(entry: JobsEntry, now: number): void {
@@ -32,6 +46,7 @@ export class ProgressChecks {
       const job = this.plan.jobs.find(({ name }) => name === targetOf(change.name).job) as PlannedJob;
       this.checkCatchUp(job, change, now);
       this.checkRetries(job, change, now);
+      if (isOneOffId(targetOf(change.name).id)) this.checkOneOff(job, change);
     }
   }
 
@@ -40,8 +55,19 @@ export class ProgressChecks {
     const { jobs } = this.plan;
     if (jobs.some(({ blocks, handler, runMsMax }) => blocks || (handler !== undefined && runMsMax > 800))) return;
     for (const [name, { state }] of this.ledger.jobs)
-      for (const row of state.schedule.kind === 'once' ? state.open : [])
+      for (const row of state.schedule.kind === 'once' && targetOf(name).id !== hungId ? state.open : [])
         demandsOn(name, row)(row.attempt > 0, 'Progress', 'has never been given a slot');
+  }
+
+  private checkOneOff({ name: job, handler }: PlannedJob, { name, rows }: JobChange): void {
+    const isStopped = this.stoppedAt.has(name) || this.stoppedAt.has(job);
+    for (const row of rows) {
+      const { reason } = row;
+      const isLate = (reason === 'too late' || reason === 'no leader') && handler?.alwaysRunsOnce === false;
+      const isEnded =
+        reason === 'paused' ? isStopped : reason === 'cancelled' && (isStopped || this.selfMoved.has(name));
+      demandsOn(name, row)(reason === undefined || isLate || isEnded, 'Progress', `was missed: ${reason}`);
+    }
   }
 
   private checkCatchUp({ policy }: PlannedJob, { name, state, rows }: JobChange, now: number): void {
@@ -62,8 +88,8 @@ export class ProgressChecks {
     for (const row of rows) {
       if (row.outcome === 'done' || row.outcome === 'missed' || row.attempt > retries) continue;
       const must = demandsOn(name, row);
-      const isSuperseded = row.key === undefined && state.settledAt > row.dueAt;
-      must(isSuperseded || this.stoppedAt.has(job.name), 'Progress', 'was not retried');
+      const isSuperseded = row.key === undefined && state.settledAt > row.dueAt && !isOneOffId(targetOf(name).id);
+      must(isSuperseded || this.stoppedAt.has(job.name) || this.stoppedAt.has(name), 'Progress', 'was not retried');
       const endedAt = row.endedAt ?? now;
       const couldStart =
         endedAt > this.calmFrom && job.handler === undefined && timeoutMs === undefined && !this.plan.isSlow;

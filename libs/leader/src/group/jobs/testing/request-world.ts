@@ -97,6 +97,7 @@ export class RequestWorld {
       ...{ instance: 'A', owner: { bootId: `boot-${term}`, url: 'A' }, clock: member, ledger: member.ledger },
       ...{ jobs: new Map([['h', job]]), unrecorded: new Set<string>(), schedulesMax: 100, requests: this.source() },
       ...{ holdsLease: () => true, recorded: nothing, rejected: nothing, lost: nothing, cameLate: nothing },
+      warn: nothing,
       send: nothing,
       inquire: (_, __, answer) => member.defer(() => answer('dead')),
       append: (entry, over) => {

@@ -1,12 +1,15 @@
 import type { Schedule } from '../calendar/schedule.js';
 import type { AttemptOwner, JobsEntry } from '../core/job-record.js';
+import type { JobRequest } from '../core/job-request.js';
+import { targetOf } from '../core/record-name.js';
 import { JobRuntime } from '../job-runtime.js';
 import type { AttemptReport } from '../ownership/attempt-report.js';
 import type { OwnerState } from '../ownership/other-owners.js';
 import type { RunnableJob } from '../ownership/own-attempts.js';
 import type { Call, JobChecks } from './job-checks.js';
-import { type JobPlan, type PlannedJob, type Random, origin } from './job-plan.js';
+import { type JobPlan, type PlannedJob, type Random, faultsEndMs, origin } from './job-plan.js';
 import type { Boot } from './ownership-checks.js';
+import { hungId, oneOff, payloadOf } from './schedule-plan.js';
 import type { SimulatedMember, Timeline } from './simulated-member.js';
 import type { SimulatedTerm } from './simulated-term.js';
 
@@ -20,6 +23,7 @@ export interface Surroundings {
   readonly mailbox: AttemptReport[];
   /** Commits an entry, and returns the new length of the log. */
   commit(term: number, entry: JobsEntry): number;
+  ask(request: JobRequest): void;
   stall(process: SimulatedProcess, forMs: number): void;
   readonly say: ((line: string) => void) | undefined;
   /** Reports that an entry was sent, and returns the function to call when it is committed. */
@@ -60,6 +64,7 @@ export class SimulatedProcess {
       recorded: () => undefined,
       requests: undefined,
       rejected: () => undefined,
+      warn: () => undefined,
       lost: () => undefined,
       cameLate: () => undefined,
     });
@@ -148,6 +153,21 @@ export class SimulatedProcess {
     });
   }
 
+  /** The request may reach the leader after the attempt's outcome. */
+  private scheduleNextStep({ name, run, data }: Call, runMs: number): void {
+    const { time, random } = this.world;
+    const { serial = 0, steps = 0 } = payloadOf(data) ?? {};
+    if (steps === 0 || run.attempt > 1 || run.key !== undefined || time.now > faultsEndMs) return;
+    const request = oneOff(targetOf(name).id as string, {
+      serial,
+      at: run.dueAt + 1001,
+      steps: steps - 1,
+      isOwn: true,
+    });
+    const caller = { declaresHandler: true, isRunning: true } as const;
+    time.at(time.now + random.integer(0, runMs + 400), () => this.world.ask({ ...request, caller }));
+  }
+
   private runnable(job: PlannedJob, schedule: Schedule): RunnableJob {
     const { policy, handler, runMsMax, failureShare } = job;
     const { random, time, checks, say } = this.world;
@@ -157,12 +177,20 @@ export class SimulatedProcess {
       get servedMs() {
         return servedMs();
       },
-      call: ({ name, row: run }, settled) => {
-        const call: Call = { name, run, at: origin + time.now, boot: this.boot, hasReturned: false };
+      call: ({ name, row: run, data }, settled) => {
+        const call: Call = { name, run, data, at: origin + time.now, boot: this.boot, hasReturned: false };
         const runMs = random.integer(0, runMsMax);
         say?.(`${this.member.id} calls ${name} for ${run.key ?? run.dueAt - origin}, attempt ${run.attempt}`);
         checks.called(call, { leads: this.term?.leads === true && this.servingSince !== undefined });
+        const hangs = targetOf(name).id === hungId && policy.timeoutMs !== undefined;
         this.busy.add(call);
+        if (hangs)
+          return ({ kind }) => {
+            call.abortedBy = kind;
+            // A shutdown does not wait forever for this call.
+            if (kind === 'timeout') this.busy.delete(call);
+          };
+        this.scheduleNextStep(call, runMs);
         if (job.blocks) this.world.stall(this, runMs);
         this.member.setTimer(time.now + runMs, () => {
           this.busy.delete(call);

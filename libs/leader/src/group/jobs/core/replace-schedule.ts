@@ -1,0 +1,63 @@
+import { type Schedule, isSameSchedule, neverDue } from '../calendar/schedule.js';
+import type { JobDraft } from './job-draft.js';
+import { type StoredRow, isUnstartedDueTime } from './job-record.js';
+import { calendarProblem } from './record-problem.js';
+import { reschedule } from './reschedule.js';
+
+interface Replacement {
+  readonly schedule: Schedule;
+  readonly data: string | undefined;
+  /** Whether the schedule's own method made the request. */
+  readonly isOwn: boolean;
+  readonly catchUpMs: number;
+}
+
+/** Whether storing the schedule changes the record's due times. A one-off run that was missed becomes due again. */
+export function changesDueTimes(draft: JobDraft, schedule: Schedule): boolean {
+  if (!isSameSchedule(schedule, draft.state.schedule ?? neverDue)) return true;
+  return schedule.kind === 'once' && draft.state.nextDueAt === null && draft.wasMissed(schedule.at);
+}
+
+/** Replaces everything of a handler's schedule that has not started. A run that has started keeps its data. */
+export function replaceSchedule(draft: JobDraft, { schedule, data, isOwn, catchUpMs }: Replacement): void {
+  if (!changesDueTimes(draft, schedule) && data === draft.state.data && draft.state.problem === undefined) return;
+  // The data of a moved one-off run is meant for its new time, so it must not reach a manual run that is waiting now.
+  const isMoved = schedule.kind === 'once' && changesDueTimes(draft, schedule);
+  keepOrigins(draft, ({ attempt, key }) => attempt > 0 || (isMoved && key !== undefined));
+  draft.set({ data, isUnscheduled: undefined });
+  draft.discardUnusable();
+  if (!changesDueTimes(draft, schedule)) return;
+  const at = schedule.kind === 'once' ? schedule.at : undefined;
+  if (!isOwn) draft.endWaiting(({ origin, dueAt }) => origin?.isOneOff === true && dueAt !== at, 'cancelled');
+  const problem = calendarProblem(schedule);
+  reschedule(draft, problem === undefined ? schedule : neverDue, catchUpMs);
+  if (problem === undefined && schedule.kind === 'once') draft.followOnce(schedule.at);
+  endReplacedRuns(draft);
+  // The caller could evaluate the schedule, so a later leader may be able to.
+  if (problem !== undefined) draft.set({ schedule, problem });
+}
+
+/** Removes a schedule. Its record is kept for the history, and for an attempt that may still be running. */
+export function removeSchedule(draft: JobDraft): void {
+  draft.endWaiting(() => true, 'cancelled');
+  const { running } = draft;
+  if (running !== undefined) draft.replace(running, { ...running, origin: { isUnscheduled: true } });
+  draft.set({ data: undefined });
+  draft.discardUnusable();
+  draft.miss(draft.now, 'cancelled');
+  draft.follow(neverDue);
+  draft.set({ isUnscheduled: true, paused: false, isHeld: undefined });
+}
+
+/** Ends the runs that have not started, and whose time is not a due time of the current schedule. */
+export function endReplacedRuns(draft: JobDraft): void {
+  draft.endWaiting((row) => isUnstartedDueTime(row) && draft.calendar.next(row.dueAt - 1) !== row.dueAt, 'cancelled');
+}
+
+function keepOrigins(draft: JobDraft, isKept: (row: StoredRow) => boolean): void {
+  const { data, open } = draft.state;
+  for (const row of open.filter(isKept)) {
+    const isOneOff = (draft.isOneOff && row.key === undefined) || undefined;
+    draft.replace(row, { ...row, origin: row.origin ?? { data, isOneOff } });
+  }
+}

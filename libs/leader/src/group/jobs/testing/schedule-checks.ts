@@ -1,0 +1,71 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { JobLedger } from '../core/job-ledger.js';
+import { type JobChange, type StoredRow, runningRowOf } from '../core/job-record.js';
+import type { JobAnswer, JobRequest } from '../core/job-request.js';
+import { recordName, targetOf } from '../core/record-name.js';
+import { BrokenPromise, demandsOn } from './broken-promise.js';
+import type { Call } from './job-checks.js';
+import { isOneOffId, payloadOf } from './schedule-plan.js';
+
+/** Checks that a handler's schedules follow their last request, and that each run keeps its data. */
+export class ScheduleChecks {
+  /** The data of each run's first attempt. */
+  private readonly firstData = new Map<string, string | undefined>();
+  private readonly stored = new Set<string>();
+  private readonly removed = new Set<string>();
+
+  constructor(private readonly ledger: JobLedger) {}
+
+  responded(request: JobRequest, answer: JobAnswer): void {
+    if (request.kind !== 'schedule') return;
+    if (answer.kind === 'refused' && answer.why === 'unknown')
+      throw new BrokenPromise('Last Request', `${request.id} was rejected although the caller declares its handler`);
+    if (answer.kind === 'recorded') this.stored.add(recordName(request));
+  }
+
+  /** A schedule that is removed in the entry that creates it leaves no record. */
+  removalRequested(name: string): void {
+    this.removed.add(name);
+  }
+
+  /** To be called before the change is applied. */
+  committed({ name, state, rows }: JobChange, { hasHistory }: { readonly hasHistory: boolean }): void {
+    const { state: before, history = [] } = this.ledger.jobs.get(name) ?? {};
+    const running = runningRowOf(state);
+    const isNew = !isDeepStrictEqual(running?.ownership?.start, runningRowOf(before)?.ownership?.start);
+    if (running?.attempt === 1 && running.key === undefined && isNew)
+      this.firstData.set(runOf(name, running), state?.data);
+    const { at, isOwn } = payloadOf(state?.data) ?? {};
+    if (state === null || before === undefined || at === undefined || state.data === before.data) return;
+    const isAt = ({ dueAt, key }: StoredRow): boolean => dueAt === at && key === undefined;
+    if (at !== payloadOf(before.data)?.at && !isOwn)
+      for (const row of before.open.filter(({ key, retryAt }) => key === undefined && retryAt !== undefined)) {
+        const isKept = state.open.some(({ key, dueAt }) => key === undefined && dueAt === row.dueAt);
+        demandsOn(name, row)(!isKept || isAt(row), 'Last Request', 'kept its retries although it was moved');
+      }
+    const earlier = [...history, ...before.open].filter(isAt);
+    const isDue = state.nextDueAt === at || [...rows, ...state.open].some(isAt);
+    if (hasHistory && earlier[0] !== undefined && earlier.every(({ outcome }) => outcome === 'missed'))
+      demandsOn(name, earlier[0])(isDue, 'Last Request', 'was missed, and scheduling it again did nothing');
+  }
+
+  called({ name, run, data }: Call): void {
+    const must = demandsOn(name, run);
+    // A manual run may start with earlier data, if the schedule was moved while the run was waiting.
+    if (run.key !== undefined && run.attempt === 1) this.firstData.set(runOf(name, run), data);
+    if (run.key === undefined && isOneOffId(targetOf(name).id))
+      must(payloadOf(data)?.at === run.dueAt, 'Own Data', `got the data of another time: ${data}`);
+    const isKnown = run.key === undefined || this.firstData.has(runOf(name, run));
+    must(!isKnown || data === this.firstData.get(runOf(name, run)), 'Own Data', `got other data: ${data}`);
+  }
+
+  atRest(): void {
+    for (const name of this.stored)
+      if (!this.ledger.jobs.has(name) && !this.removed.has(name))
+        throw new BrokenPromise('Last Request', `${name} was acknowledged and is not stored`);
+  }
+}
+
+function runOf(name: string, { dueAt, key }: StoredRow): string {
+  return `${name} ${dueAt} ${key}`;
+}

@@ -1,0 +1,56 @@
+import type { JobRequest } from '../core/job-request.js';
+import type { Random } from './job-plan.js';
+
+/** The data of a simulated schedule. It identifies the request that stored it. */
+export interface Payload {
+  readonly serial: number;
+  /** The time of a one-off run. */
+  readonly at?: number;
+  /** How many further steps the method schedules itself. */
+  readonly steps?: number;
+  readonly isOwn?: true;
+}
+
+/** The method of this schedule never settles, provided that its handler has a timeout. */
+export const hungId = 'once-hung';
+/** No member knows the time zone of this schedule. */
+export const brokenId = 'broken';
+
+export function payloadOf(data: string | undefined): Payload | undefined {
+  return data === undefined ? undefined : (JSON.parse(data) as Payload);
+}
+
+/** Each id is either always recurring or always a one-off. */
+export function isOneOffId(id: string | undefined): boolean {
+  return id?.startsWith('once-') === true;
+}
+
+export function oneOff(id: string, payload: Payload & { readonly at: number }): JobRequest {
+  return { kind: 'schedule', job: 'h', id, schedule: { kind: 'once', at: payload.at }, data: JSON.stringify(payload) };
+}
+
+/** Generates a request for the handler `h`, which is made at the time `now`. */
+export function generateScheduling(
+  { origin, now, serial }: { readonly origin: number; readonly now: number; readonly serial: number },
+  random: Random,
+): JobRequest {
+  const number = random.integer(1, 3);
+  const cron = (id: string, zone: string | number): JobRequest => {
+    const schedule = { kind: 'cron', expression: `*/${random.pick([2, 3, 5])} * * * * *`, zone } as const;
+    return { kind: 'schedule', job: 'h', id, schedule, data: JSON.stringify({ serial }) };
+  };
+  const fixed = oneOff(`once-${number}`, { serial, at: origin + 5000 * number });
+  // No two requests move a run to the same time, so a repeated due time is always a fault.
+  const at = now - (now % 1000) + 1000 * random.integer(-1, 3) + 10 * serial;
+  const moved = oneOff(`once-moved-${random.integer(1, 2)}`, { serial, at, steps: random.pick([0, 0, 2]) });
+  const id = random.pick([`cron-${number}`, `cron-${number}`, `once-${number}`, 'once-moved-1']);
+  const request = random.pick<JobRequest>([
+    ...[cron(`cron-${number}`, 0), cron(`cron-${number}`, 0), fixed, fixed, moved, moved, moved, moved],
+    random.pick([oneOff(hungId, { serial, at: origin + 1000 }), cron(brokenId, 'Mars/Olympus')]),
+    { kind: 'unschedule', job: 'h', id },
+    { kind: 'run', job: 'h', id, key: 'key-1' },
+    { kind: 'pause', job: 'h', id: random.chance(0.5) ? id : undefined, hold: random.chance(0.6) || undefined },
+    { kind: 'resume', job: 'h', id: random.chance(0.5) ? id : undefined },
+  ]);
+  return { ...request, caller: { declaresHandler: true } };
+}
