@@ -123,7 +123,7 @@ export const jobMutants = mutantsIn('libs/leader/dist/group/jobs', shared, [
     name: 'repeated-hour-runs-again',
     sentence: 'A job that is due at a fixed hour runs twice when daylight saving time ends.',
     rule: 'Due times are instants, and a repeated hour counts only for hourly jobs.',
-    edits: [['calendar/cron-calendar.js', 'this.isRepetition(due, offsetMs)', 'false']],
+    edits: [['calendar/cron-calendar.js', 'this.isRepetition(due)', 'false']],
   },
   {
     name: 'due-beside-running',

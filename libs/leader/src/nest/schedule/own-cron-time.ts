@@ -1,14 +1,32 @@
 import { CronTime } from 'cron';
+import { calendarOf } from '../../group/jobs/calendar/schedule.js';
+import { scheduleOf } from './cron-schedule.js';
+
+type DateTime = ReturnType<CronTime['getNextDateFrom']>;
 
 /**
- * Converts a `CronTime` from another copy of `cron`, which `CronJob.setTime` would reject. `@nestjs/schedule` pins an exact
- * version of `cron`, so an application often has two copies.
+ * A `CronTime` with the due times of the group's calendar. Those of the `cron` package differ when daylight saving time
+ * ends, and depend on when they are computed, so a new leader could repeat a run.
+ */
+class CalendarCronTime extends CronTime {
+  override getNextDateFrom(...[start, zone]: Parameters<CronTime['getNextDateFrom']>): DateTime {
+    // The inherited result supplies a `DateTime` in the right zone, without a dependency on Luxon.
+    const inherited = super.getNextDateFrom(start, zone);
+    if (this.realDate || (zone ?? this.timeZone) !== this.timeZone) return inherited;
+    const dueAt = calendarOf(scheduleOf(this), 0).next(start.valueOf());
+    return dueAt === Infinity ? inherited : inherited.plus(dueAt - inherited.toMillis());
+  }
+}
+
+/**
+ * Converts a `CronTime` into one that follows the group's calendar. It may come from another copy of `cron`, which
+ * `CronJob.setTime` would reject. `@nestjs/schedule` pins an exact version of `cron`, so an application often has two
+ * copies.
  */
 export function ownCronTime(time: CronTime): CronTime {
-  const foreign: unknown = time;
   // A value that is not a `CronTime` at all is returned unchanged, so that `setTime` reports the error.
-  if (foreign instanceof CronTime || (foreign as Partial<CronTime> | undefined)?.source === undefined) return time;
+  if ((time as Partial<CronTime> | undefined)?.source === undefined) return time;
   const { source, timeZone, utcOffset } = time;
   const when = typeof source === 'string' ? source : new Date(source.toMillis());
-  return utcOffset === undefined ? new CronTime(when, timeZone) : new CronTime(when, null, utcOffset);
+  return utcOffset === undefined ? new CalendarCronTime(when, timeZone) : new CalendarCronTime(when, null, utcOffset);
 }

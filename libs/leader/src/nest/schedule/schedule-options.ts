@@ -1,7 +1,7 @@
 import { inspect, types } from 'node:util';
 import type { Schedule } from '../../group/jobs/calendar/schedule.js';
 import { InvalidJobRequestError } from '../../primitives/errors/leader-errors.js';
-import { zoneCalled } from './recorded-cron-job.js';
+import { zoneCalled } from './cron-schedule.js';
 
 interface Common {
   /** The schedule's id, which is unique within the handler. It has 1–200 characters and no control characters. */

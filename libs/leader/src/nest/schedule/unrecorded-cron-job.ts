@@ -12,7 +12,7 @@ export class UnrecordedCronJob extends CronJob {
   /** @param like - The job that supplies the time, name and threshold. */
   constructor(like: CronJob, fire: () => Promise<void>) {
     super(like.cronTime.source, fire, null, false, 'UTC');
-    this.cronTime = like.cronTime;
+    this.cronTime = ownCronTime(like.cronTime);
     this.threshold = like.threshold;
     if (like.name !== undefined) this.name = like.name;
   }

@@ -13,8 +13,8 @@ const horizonMs = 8 * 366 * dayMs;
  * Computes the due times of a cron expression in a time zone.
  *
  * A time that is skipped when daylight saving time starts is due at the moment of the jump. An hour that is repeated
- * when it ends counts twice only if the expression also matches the next hour. Hourly jobs therefore run in both hours,
- * and daily jobs run once.
+ * when it ends counts twice only if the expression matches all 24 hours. An expression that selects hours, whether by a
+ * list, a range or a step, is due only in the first occurrence.
  *
  * The `cron` package only parses the expression. On the night when the clocks go back, its next due time depends on
  * when it is computed, so two leaders would disagree about what was due.
@@ -47,15 +47,15 @@ export class CronCalendar {
       if (change !== undefined) {
         if (due < change.at + change.byMs) return change.at;
         from = earliest = change.at;
-      } else if (this.isRepetition(due, offsetMs)) [from, earliest] = [due, due + secondMs];
+      } else if (this.isRepetition(due)) [from, earliest] = [due, due + secondMs];
       else return due;
     }
   }
 
-  private isRepetition(instant: number, offsetMs: number): boolean {
+  private isRepetition(instant: number): boolean {
     const change = this.zone.changeWithin(instant - dayMs, instant);
     if (change === undefined || instant >= change.at - change.byMs) return false;
-    return !this.fields.hour[new Date(instant + offsetMs + hourMs).getUTCHours()];
+    return Object.keys(this.fields.hour).length < 24;
   }
 
   /**
