@@ -10,6 +10,7 @@ import { ApplicationConfig, DiscoveryService, MetadataScanner, ModulesContainer 
 import { CacheInterceptor } from '../interceptor/cache.interceptor.js';
 import { cachedMetadata, type CachedOptions } from '../interceptor/cached.decorator.js';
 import type { CoherentCache } from '../serving/coherent-cache.service.js';
+import { inspectProvider } from './inspect-provider.js';
 import { declaredAnswer, type DeclaredAnswer } from './declared-answer.js';
 import { missingNestInternal } from './nest-internals.js';
 import { bound, guardsOf, type ControllerWrapper } from './route-guards.js';
@@ -181,30 +182,35 @@ function steps(
  * Nest's wrapper for a provider (`APP_INTERCEPTOR`).
  */
 function isCache(step: unknown): boolean {
-  const { instance } = Object(step) as { readonly instance?: unknown };
-  const isClass =
-    typeof step === 'function' && (step === CacheInterceptor || step.prototype instanceof CacheInterceptor);
-  return isClass || step instanceof CacheInterceptor || instance instanceof CacheInterceptor;
+  if (typeof step === 'function') return step === CacheInterceptor || step.prototype instanceof CacheInterceptor;
+  return interceptorBehind(step) !== undefined;
 }
 
 function cacheBehind(step: unknown, { host }: ControllerWrapper): readonly CoherentCache[] {
-  const made: unknown = typeof step === 'function' ? host?.injectables.get(step as never)?.instance : step;
-  const { instance = made } = Object(made) as { readonly instance?: unknown };
-  return instance instanceof CacheInterceptor ? [instance.cache] : [];
+  const found = interceptorBehind(typeof step === 'function' ? host?.injectables.get(step as never)?.instance : step);
+  return found === undefined ? [] : [found.cache];
 }
 
 /** Like `isCache`, but excludes subclasses, because a subclass may add behavior that the fast path would skip. */
 function isExactlyTheCache(step: unknown): boolean {
-  const { instance } = Object(step) as { readonly instance?: unknown };
-  const made = (instance ?? step) as object;
-  return step === CacheInterceptor || made.constructor === CacheInterceptor;
+  return step === CacheInterceptor || interceptorBehind(step)?.constructor === CacheInterceptor;
+}
+
+function interceptorBehind(step: unknown): CacheInterceptor | undefined {
+  return inspectProvider(() => {
+    if (step instanceof CacheInterceptor) return step;
+    const { instance } = Object(step) as { readonly instance?: unknown };
+    return instance instanceof CacheInterceptor ? instance : undefined;
+  }, undefined);
 }
 
 function nameOf(step: unknown): string {
   if (typeof step === 'function') return step.name;
-  const { name, constructor } = Object(step) as {
-    readonly name?: unknown;
-    readonly constructor?: { readonly name?: string };
-  };
-  return typeof name === 'string' && name !== '' ? name : (constructor?.name ?? 'unnamed');
+  return inspectProvider(() => {
+    const { name, constructor } = Object(step) as {
+      readonly name?: unknown;
+      readonly constructor?: { readonly name?: string };
+    };
+    return typeof name === 'string' && name !== '' ? name : (constructor?.name ?? 'unnamed');
+  }, 'unnamed');
 }

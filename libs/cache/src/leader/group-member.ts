@@ -40,8 +40,8 @@ export class GroupMember implements InstanceGroup, OnModuleInit, OnApplicationSh
     const streams = new InstanceStreams(groups, group, this.runtime.config.name);
     const service = streams.service(instance);
     groups.memberStreams.add(group, streams.path, service);
-    // The instance must leave before leadership is transferred. No Nest lifecycle hook is early enough, because a
-    // provider with jobs starts the transfer in its own `onModuleDestroy`.
+    // The instance must leave before leadership is transferred. No Nest lifecycle hook is early enough, because an
+    // application with jobs transfers it before the first `onModuleDestroy`.
     group.beforeHandOver(() => instance.leave());
     const joined = (this.joined = { group, streams, state: group.election.state() });
     this.following = group.election.state$.pipe(distinctUntilChanged(namesSameLeader)).subscribe((state) => {

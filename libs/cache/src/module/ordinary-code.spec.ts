@@ -17,6 +17,7 @@ import {
   type ExecutionContext,
   type INestApplication,
   type NestInterceptor,
+  type Provider,
 } from '@nestjs/common';
 import { APP_INTERCEPTOR, NestFactory } from '@nestjs/core';
 import { ExpressAdapter } from '@nestjs/platform-express';
@@ -156,13 +157,17 @@ describe.each([
   ['Express', () => new ExpressAdapter()],
   ['Fastify', () => new FastifyAdapter()],
 ])('the cache in an ordinary application on %s', (_, adapter) => {
-  async function start(options: OwnDataCacheOptions = {}, prepare?: () => void): Promise<void> {
+  async function start(
+    options: OwnDataCacheOptions = {},
+    prepare?: () => void,
+    providers: Provider[] = [],
+  ): Promise<void> {
     const log = (line: string) => void logged.push(line);
     const root = {
       module: class AppModule {},
       imports: [CoherentCacheModule.forRoot({ metrics: false, ...options })],
       controllers: [Routes],
-      providers: [Prices, { provide: APP_INTERCEPTOR, useClass: CacheInterceptor }],
+      providers: [Prices, { provide: APP_INTERCEPTOR, useClass: CacheInterceptor }, ...providers],
     };
     app = await NestFactory.create(root, adapter(), { logger: { log: () => undefined, warn: log, error: log } });
     prepare?.();
@@ -294,6 +299,18 @@ describe.each([
     expect(answers.map(({ body }) => JSON.parse(body).price)).toEqual([11, 12]);
     expect(cache.stats()).toMatchObject({ verified: 2, mismatches: 1 });
     expect(logged).toContainEqual(expect.stringContaining('"tenant/index" differs from a fresh load at price'));
+  });
+
+  it('starts with a provider and an interceptor that throw when they are inspected', async () => {
+    const fail = (): never => {
+      throw new Error('there is no request');
+    };
+    const interceptor = Object.defineProperties({ ...serializer }, { instance: { get: fail }, name: { get: fail } });
+    const proxy = { provide: 'proxy', useValue: new Proxy({}, { getPrototypeOf: fail }) };
+
+    await start({}, () => app.useGlobalInterceptors(interceptor), [proxy]);
+
+    expect((await get('/tenant')).code).toBe(200);
   });
 
   it('warns of @Cached on a service, and once of a collection that nothing caches', async () => {

@@ -3,6 +3,7 @@ import { METHOD_METADATA } from '@nestjs/common/constants.js';
 import { DiscoveryService, MetadataScanner } from '@nestjs/core';
 
 import { wholeCollection } from '../core/cache-key.js';
+import { inspectProvider } from '../fast-path/inspect-provider.js';
 import { RouteSurvey, sentByDecorator } from '../fast-path/route-survey.js';
 import { cachedMetadata } from '../interceptor/cached.decorator.js';
 import { pathCollection } from '../interceptor/path-key.js';
@@ -42,16 +43,17 @@ export class RouteAdvice implements OnModuleInit {
   }
 
   private methodsWithoutRoute(): ReadonlySet<string> {
-    const names = new Set<string>();
-    for (const { instance } of [...this.discovery.getProviders(), ...this.discovery.getControllers()]) {
-      if (typeof instance !== 'object' || instance === null) continue;
-      const prototype = Object.getPrototypeOf(instance) as Readonly<Record<string, object>> | null;
-      for (const name of this.scanner.getAllMethodNames(prototype)) {
-        const method = prototype?.[name] as object;
-        if (Reflect.hasMetadata(cachedMetadata, method) && !Reflect.hasMetadata(METHOD_METADATA, method))
-          names.add(`${prototype?.constructor.name}.${name}`);
-      }
-    }
-    return names;
+    const wrappers = [...this.discovery.getProviders(), ...this.discovery.getControllers()];
+    return new Set(wrappers.flatMap(({ instance }) => inspectProvider(() => this.methodsWithoutRouteOf(instance), [])));
+  }
+
+  private methodsWithoutRouteOf(instance: unknown): readonly string[] {
+    if (typeof instance !== 'object' || instance === null) return [];
+    const prototype = Object.getPrototypeOf(instance) as Readonly<Record<string, object>> | null;
+    return this.scanner.getAllMethodNames(prototype).flatMap((name) => {
+      const method = prototype?.[name] as object;
+      const isUseless = Reflect.hasMetadata(cachedMetadata, method) && !Reflect.hasMetadata(METHOD_METADATA, method);
+      return isUseless ? `${prototype?.constructor.name}.${name}` : [];
+    });
   }
 }
