@@ -151,4 +151,12 @@ export interface SharedLogEngine {
   /** The engine that replaces this one in a process that uses the group only for jobs. */
   readonly forJobs?: SharedLogEngine;
   open(group: string): SharedLog;
+  /** Returns where the group's tables are. Only an engine for an SQL database has this method. */
+  tablesOf?(group: string): TableLocation;
+}
+
+export interface TableLocation {
+  /** Undefined if the address leaves it to the driver's default. */
+  readonly database: string | undefined;
+  readonly schema: string;
 }

@@ -9,6 +9,7 @@ import type { FenceKeeper } from './fencing/fence-keeper.js';
 import { FenceMemory } from './fencing/fence-memory.js';
 import { SharedFences } from './fencing/shared-fences.js';
 import { LeaderHealthIndicator } from './monitoring/leader-health.js';
+import { FirstDestroyedModule } from './hosting/first-destroyed.module.js';
 import type { HostedGroup } from './hosting/hosted-group.js';
 import { LaterModules } from './hosting/later-modules.js';
 import { LeaderGroups, leaderOptionsToken } from './hosting/leader-groups.js';
@@ -117,7 +118,7 @@ export class LeaderModule implements NestModule {
     return {
       module: LeaderModule,
       global: options.isGlobal ?? false,
-      imports: [DiscoveryModule, ...(options.imports ?? [])],
+      imports: [DiscoveryModule, FirstDestroyedModule, ...(options.imports ?? [])],
       controllers: [LeaderController, PeerMessagesController],
       providers: [
         {

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import { METHOD_METADATA } from '@nestjs/common/constants.js';
-import { type AbstractHttpAdapter, DiscoveryService, NestFactory } from '@nestjs/core';
+import { type AbstractHttpAdapter, DiscoveryService, ModulesContainer, NestFactory } from '@nestjs/core';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
 import { CronTime } from 'cron';
 import { Client } from 'pg';
@@ -8,6 +8,7 @@ import { requirePgInternals } from '../engines/postgres/pg-internals.js';
 import { cronFieldsOf } from '../group/jobs/calendar/cron-fields.js';
 import { standInFront } from './http/in-front-of-application.js';
 import { memoryEngine } from './http/testing/memory-engine.js';
+import { FirstDestroyedModule } from './hosting/first-destroyed.module.js';
 import { LeaderModule } from './leader.module.js';
 
 afterEach(() => void jest.restoreAllMocks());
@@ -70,6 +71,12 @@ describe('a missing private API', () => {
     });
 
     await expect(start()).rejects.toThrow('does not expose the state of its providers');
+  });
+
+  it('of Nest stops the start when the order of modules cannot be set', () => {
+    const modules = new ModulesContainer([['first', { metatype: FirstDestroyedModule } as never]]);
+
+    expect(() => new FirstDestroyedModule(modules, {} as never)).toThrow('does not expose the order of its modules');
   });
 
   it.each([[undefined], [new Set([3])], [[3]]])('of cron rejects the expression when its hours are %p', (hour) => {

@@ -10,6 +10,7 @@ import { parseConnectionOptions, type PostgresConnectionOptions } from './connec
 import { checkInstalledPg } from './installed-pg.js';
 import { parsePostgresAddress } from './postgres-address.js';
 import { PostgresLog } from './postgres-log.js';
+import { ownSchema } from './schema-survey.js';
 import { SchemasInUse } from './schemas-in-use.js';
 
 /** The options of {@link postgres}. */
@@ -67,6 +68,7 @@ export function postgres(
     kind: 'sharedLog',
     server: `PostgreSQL at ${address.name}`,
     leaseMs,
+    tablesOf: (group) => ({ database: address.database, schema: schemasInUse.of(group) ?? schema ?? ownSchema }),
     open: (group) => new PostgresLog({ address, schema, group, acceptLoss, callMs, maxSnapshotBytes }, schemasInUse),
   };
   if (options.leaseMs !== undefined) return engine;

@@ -23,6 +23,7 @@ import { RejectionLog } from './requests/rejection-log.js';
 import { rejectionOf } from './requests/request-errors.js';
 import type { ServerLog } from './requests/stored-requests.js';
 import { showRow } from './show-job.js';
+import { InitialPause } from './scheduling/initial-pause.js';
 
 const defaultSchedulesMax = 20_000;
 const lookAgainMs = 10;
@@ -56,6 +57,7 @@ export class GroupJobs {
   private readonly unrecorded = new Set<string>();
   private readonly names = new Set<string>();
   private readonly observers: JobObserver[] = [];
+  private initialPause: InitialPause | undefined;
   private started: Started | undefined;
   private placement: JobPlacement | undefined;
 
@@ -70,6 +72,19 @@ export class GroupJobs {
     this.names.add(name);
     if (job === undefined) this.unrecorded.add(name);
     else this.declared.set(name, job);
+  }
+
+  /** Applies the `pauseJobs` option. Call it before `start`, with the fingerprint of this process's secret. */
+  pauseInitially(fingerprint = 'none'): void {
+    this.initialPause = new InitialPause(fingerprint, (names) =>
+      this.warn(
+        `pausing these jobs, because LEADER_PAUSE_JOBS (pauseJobs) is set: ${names.join(', ')}. Resume them on the jobs page or with LeaderJobs.resume`,
+      ),
+    );
+  }
+
+  get startsPaused(): boolean {
+    return this.initialPause !== undefined;
   }
 
   /** Whether this process declares at least one recorded job. */
@@ -177,6 +192,7 @@ export class GroupJobs {
       jobs: this.declared,
       unrecorded: this.unrecorded,
       schedulesMax: this.schedulesMax,
+      initialPause: this.initialPause,
       append: (entry, over) => void append(replica, entry).then(over, over),
       holdsLease: () => this.election.isLeader(),
       recorded: (name, row) => {

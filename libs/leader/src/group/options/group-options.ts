@@ -76,6 +76,13 @@ export interface GroupOptions {
    */
   readonly replaceSecret?: boolean;
   /**
+   * Starts with all jobs paused, for example on a restored copy of a database. Before it starts any run, a leader with
+   * this option pauses every recorded job and handler with `hold: true`. Each is paused once, so a job that is resumed
+   * stays resumed across failovers and restarts. Jobs without a record do not run while the option is set. Set it on all
+   * instances. Defaults to true if `LEADER_PAUSE_JOBS=true` is set, and otherwise to false.
+   */
+  readonly pauseJobs?: boolean;
+  /**
    * If false, this process takes part in the group but never runs jobs or `@OnElected` methods. With embedded Raft it
    * still votes, and it transfers leadership to another member if it is elected. Defaults to true.
    */

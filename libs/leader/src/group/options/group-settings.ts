@@ -91,6 +91,7 @@ export function completeGroup(
       settings.auth ??
       (secret === undefined ? 'none' : sharedSecret(secret, { second: given('LEADER_SECOND_SECRET') })),
     replaceSecret: settings.replaceSecret ?? isTrue('LEADER_REPLACE_SECRET', given('LEADER_REPLACE_SECRET')),
+    pauseJobs: settings.pauseJobs ?? isTrue('LEADER_PAUSE_JOBS', given('LEADER_PAUSE_JOBS')),
     isOpenByDefault: settings.auth === undefined && secret === undefined,
     observer,
   };

@@ -98,6 +98,8 @@ function joiningOf({ joining }: GroupOptions): readonly MemberOptions[] {
 function choiceProblems(options: GroupOptions): string[] {
   const { joining, nodeId, members, engine, lead = true, onDamage = 'refuse', firstStart = 'ask' } = options;
   const problems: string[] = [];
+  if (typeof (options.pauseJobs ?? false) !== 'boolean')
+    problems.push(`pauseJobs: must be true or false, got ${JSON.stringify(options.pauseJobs)}`);
   if (typeof lead !== 'boolean') problems.push(`lead: must be true or false, got ${JSON.stringify(lead)}`);
   if (!lead && members.length === 1 && joining === undefined && engine?.kind !== 'sharedLog')
     problems.push(

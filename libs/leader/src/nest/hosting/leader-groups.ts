@@ -22,10 +22,10 @@ import type { ReplicaObserver } from '../../group/runtime/replica-observer.js';
 import { jobSettingsProblems } from '../schedule/job-settings.js';
 import { ScheduledJobs } from '../schedule/scheduled-jobs.js';
 import { findSchedulerRegistry } from '../schedule/scheduler-registry.js';
-import { destroyAfterLeadership } from './destroy-after-leadership.js';
 import { HostedGroup } from './hosted-group.js';
 import { MemberStreams } from './member-streams.js';
 import { LeaderWork, type WorkOfProviders } from './leader-work.js';
+import { mikroOrmWarning } from './mikro-orm-warning.js';
 import { requireNestInternals } from './nest-internals.js';
 import { acceptRawBodies } from './raw-body.js';
 import { describeOtherGroup } from '../../wire/group-id/describe-other-group.js';
@@ -54,6 +54,8 @@ export class LeaderGroups
   );
   /** Set by a `LeaderJobsModule` that has guards. */
   hasGuardedJobsPage = false;
+  /** Whether a provider has a hook or a job. */
+  hasLeaderWork = false;
   private readonly knownProviders = new WeakSet<object>();
   /** The hooks and jobs of each group that has begun to start, by group name. */
   private readonly work = new Map<string, LeaderWork>();
@@ -80,6 +82,9 @@ export class LeaderGroups
     const completed = options.groups.map((group) => completeGroup(group));
     this.openByDefault = completed.filter(({ isOpenByDefault }) => isOpenByDefault).map(({ name }) => name);
     this.groups = new Map(completed.map((group) => [group.name, new HostedGroup(group)]));
+    for (const { name, auth, pauseJobs } of completed)
+      if (pauseJobs === true)
+        this.find(name)?.jobs.pauseInitially(auth === 'none' ? undefined : auth.fingerprints?.[0]);
     this.logger = options.logger ?? new Logger('LeaderModule');
     this.metrics = options.metrics === false ? undefined : new LeaderMetrics(options.metrics);
   }
@@ -203,9 +208,9 @@ export class LeaderGroups
     return (this.options.serveFrom ?? this.options.takeOffice) !== 'bootstrap' && Boolean(httpAdapter) && !listening;
   }
 
-  private accept({ warnings, leaderProviders }: UserCode): void {
+  private accept({ warnings, hasLeaderWork }: UserCode): void {
     for (const warning of warnings) this.logger.warn(warning);
-    for (const provider of leaderProviders) destroyAfterLeadership(provider, () => this.beforeApplicationShutdown());
+    this.hasLeaderWork ||= hasLeaderWork;
   }
 
   private join(group: HostedGroup, code: GroupUserCode): void {
@@ -248,6 +253,13 @@ export class LeaderGroups
       observer: this.observer(group),
       onFatal: (error) => this.fatal(name, error),
     });
+    const tables = group.config.sharedLog?.tablesOf?.(name);
+    const ormWarning = tables && mikroOrmWarning(this.discovery, tables);
+    if (ormWarning !== undefined) this.logger.warn(`[${name}] ${ormWarning}`);
+    if (group.jobs.startsPaused)
+      this.logger.warn(
+        `[${name}] LEADER_PAUSE_JOBS (pauseJobs) is set: as the leader, this process pauses each recorded job once, until it is resumed, and runs no unrecorded jobs`,
+      );
     if (group.isObserver)
       this.logger.log(
         `[${name}] this process is an observer, not a member of its group: it can read and propose, but runs no jobs or hooks`,

@@ -20,8 +20,11 @@ export function requireNestInternals(discovery: DiscoveryService, provider: obje
     ...(isFound ? [] : ['the state of its providers']),
     ...(readsRoutes() ? [] : ['its route metadata']),
   ];
-  if (missing.length === 0) return;
-  throw new InvalidOptionsError('LeaderModule', [
+  if (missing.length > 0) throw missingNestInternals(missing);
+}
+
+export function missingNestInternals(missing: readonly string[]): InvalidOptionsError {
+  return new InvalidOptionsError('LeaderModule', [
     `this version of Nest does not expose ${missing.join(' and ')} as expected. No group was started. Upgrade @quorumkit/leader, or return to the previous version of Nest`,
   ]);
 }

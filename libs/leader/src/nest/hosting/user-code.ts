@@ -18,12 +18,13 @@ import { type LeaderIntervalMetadata, leaderIntervalMetadata } from '../schedule
 import { cronJobOf } from '../schedule/cron-job.js';
 import { type LeaderJobMetadata, handlerProblems, leaderJobMetadata } from '../schedule/leader-job.decorator.js';
 import { type JobSettings, withSettings } from '../schedule/job-settings.js';
-import { type JobOptions, jobOptionProblems } from '../schedule/job-options.js';
+import { type JobOptions, jobOptionProblems, longIntervalWarning } from '../schedule/job-options.js';
 import type { JobsOfGroup, ScheduledHandler, ScheduledMethod } from '../schedule/scheduled-method.js';
 import { marksOf, parameterCountOf } from '../decorators/method-marks.js';
 import { type JobEndedMethod, onJobEndedMetadata } from '../schedule/on-job-ended.decorator.js';
 import { CronCalendar } from '../../group/jobs/calendar/cron-calendar.js';
 import { duplicatedProviders } from './duplicated-providers.js';
+import { type Declaration, declarationOf } from './foreign-providers.js';
 import { logUserMetadata } from '../tokens.js';
 import { leaderOnlyMetadata } from '../decorators/leader-only.guard.js';
 import { forwardToLeaderMetadata } from '../http/forward-to-leader.decorator.js';
@@ -85,10 +86,10 @@ export class UserCode {
   private readonly problems: string[] = [];
   /** Whether any class or method has `@LeaderOnly` or `@ForwardToLeader`. */
   private hasLeaderRoutes = false;
-  /** Warnings about decorated methods that will never be called. They do not prevent the application from starting. */
+  /** Warnings about decorated methods that may never be called. They do not prevent the application from starting. */
   readonly warnings: string[] = [];
-  /** Providers with a hook or a job. */
-  readonly leaderProviders = new Set<object>();
+  /** Whether a provider has a hook or a job. */
+  hasLeaderWork = false;
 
   /**
    * @param known - The instances that earlier scans found, which this scan skips. This scan adds the instances that it
@@ -108,10 +109,16 @@ export class UserCode {
       // While a module is loading, the instance is only a placeholder until its constructor has run.
       if (isStatic && !wrapper.getInstanceByContextId(STATIC_CONTEXT).isResolved) continue;
       known.add(instance);
-      if (isStatic) this.collect(instance, scanner);
-      else this.warnOfRequestScope(instance, scanner);
+      const declaration = declarationOf(instance, scanner);
+      if (declaration === undefined) continue;
+      if (isStatic) this.collect(instance, declaration);
+      else this.warnOfRequestScope(instance, declaration);
     }
     this.problems.push(...duplicatedProviders(discovery, this.jobsOf));
+    for (const { where, value } of this.intervals) {
+      const warning = longIntervalWarning(value);
+      if (warning !== undefined) this.warnings.push(`${where} ${warning}`);
+    }
   }
 
   /**
@@ -221,9 +228,7 @@ export class UserCode {
     };
   }
 
-  private collect(instance: Record<string, unknown>, scanner: MetadataScanner): void {
-    const type = instance.constructor as (new () => unknown) | undefined;
-    if (typeof type !== 'function') return;
+  private collect(instance: Record<string, unknown>, { type, methods }: Declaration): void {
     const machine = Reflect.getMetadata(stateMachineMetadata, type) as { readonly group?: string } | undefined;
     if (machine !== undefined)
       this.stateMachines.push({
@@ -233,7 +238,6 @@ export class UserCode {
       });
     this.collectLogUser(type);
 
-    const methods = methodsOf(instance, scanner);
     this.refuseUseless(type, methods);
     for (const name of methods.keys()) {
       // Look the method up at each call. A test's spy may replace it on the instance before or after startup, and the
@@ -245,7 +249,7 @@ export class UserCode {
         for (const { group } of marksOf<LeadershipHookMetadata>(kind, instance, name))
           into.push({ where: `${decorator} on ${where}`, group, value });
       };
-      if (leadershipMetadata.some(isMarked)) this.leaderProviders.add(instance);
+      if (leadershipMetadata.some(isMarked)) this.hasLeaderWork = true;
       collectHook(onElectedMetadata, '@OnElected', this.elected, bound);
       collectHook(onDeposedMetadata, '@OnDeposed', this.deposed, bound);
       collectHook(onJobEndedMetadata, '@OnJobEnded', this.jobListeners, bound);
@@ -293,15 +297,12 @@ export class UserCode {
     for (const group of groups) this.logUsers.push({ where: type.name, group, value: undefined });
   }
 
-  private warnOfRequestScope(prototype: Record<string, unknown>, scanner: MetadataScanner): void {
-    const type = prototype.constructor as { readonly name: string } | undefined;
-    if (typeof type !== 'function') return;
+  private warnOfRequestScope(prototype: Record<string, unknown>, { type, methods }: Declaration): void {
     this.collectLogUser(type);
     if (Reflect.hasMetadata(stateMachineMetadata, type))
       this.problems.push(
         `@ReplicatedStateMachine on ${type.name} is request-scoped, or depends on a provider that is: a group has one state, so make it a singleton`,
       );
-    const methods = methodsOf(prototype, scanner);
     this.refuseUseless(type, methods);
     for (const name of methods.keys()) {
       for (const [metadata, decorator] of calledWithoutRequest)
@@ -311,13 +312,6 @@ export class UserCode {
           );
     }
   }
-}
-
-/** Returns the instance's methods by name, as its class declares them. */
-function methodsOf(instance: object, scanner: MetadataScanner): ReadonlyMap<string, object> {
-  const declared = Object.getPrototypeOf(instance) as Record<string, unknown>;
-  const methods = scanner.getAllMethodNames(declared).map((name) => [name, declared[name]] as const);
-  return new Map(methods.filter((entry): entry is readonly [string, object] => typeof entry[1] === 'function'));
 }
 
 function ofGroup<T>(found: readonly Found<T>[], name: string, isOnly: boolean): readonly Found<T>[] {

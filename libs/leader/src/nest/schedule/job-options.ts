@@ -46,12 +46,18 @@ export interface JobOptions {
 }
 
 interface WithOptions {
-  readonly options: JobOptions & { readonly threshold?: number; readonly utcOffset?: number };
+  readonly options: JobOptions & {
+    readonly disabled?: boolean;
+    readonly threshold?: number;
+    readonly utcOffset?: number;
+  };
   /** The interval, which is absent for a cron job. */
   readonly intervalMs?: number;
 }
 
 export const yearMs = 366 * 86_400_000;
+/** One hour. Deployments and autoscaling commonly replace a leader that often, but rarely every few minutes. */
+const longIntervalMs = 3_600_000;
 const nameLengthMax = 200;
 /** The minimum lateness that is tolerated, because timers never fire exactly on time. */
 const thresholdMsMin = 250;
@@ -102,6 +108,15 @@ export function jobOptionProblems(job: WithOptions): readonly string[] {
   if (retries > 0 && delayMs >= intervalMs)
     problems.push(`would never retry: it is due every ${intervalMs} ms, so retryDelayMs (${delayMs}) must be less`);
   return problems;
+}
+
+/**
+ * Returns a warning for an unrecorded interval that deployments may keep from ever running. It continues a sentence that
+ * begins with the decorator and its method. An explicit `record: false` accepts the risk.
+ */
+export function longIntervalWarning({ options, intervalMs = 0 }: WithOptions): string | undefined {
+  if (intervalMs < longIntervalMs || options.record !== undefined || options.disabled === true) return undefined;
+  return `may never run: its interval of ${intervalMs} ms starts again at every deployment and every change of leader. Set record: true to keep its due times, or record: false to silence this warning`;
 }
 
 export function isWholeWithin(value: number | undefined, min: number, max: number): boolean {

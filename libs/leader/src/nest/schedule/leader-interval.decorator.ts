@@ -24,7 +24,8 @@ export interface LeaderIntervalMetadata {
  * The method receives the term's fencing token and a signal that is aborted when leadership ends.
  *
  * Across a leader change, the method is not guaranteed to run exactly once per interval. With `record: true`, the job
- * is instead due at fixed times regardless of which member leads, like a `@LeaderCron` job.
+ * is instead due at fixed times regardless of which member leads, like a `@LeaderCron` job. An interval of one hour
+ * or more logs a warning at startup unless it sets `record`.
  */
 export function LeaderInterval(intervalMs: number, options?: LeaderIntervalOptions): JobDecorator;
 /**

@@ -60,8 +60,10 @@ export class ScheduledJobs {
   begin(fence: Fence, signal: AbortSignal): void {
     if (signal.aborted) return;
     for (const job of this.jobs) job.enter(fence, signal);
-    this.intervals.setServing(true);
-    for (const cron of this.crons) cron.setServing(true);
+    // A job without a record cannot be paused and resumed, so it does not run at all in a process that starts paused.
+    const runsUnrecorded = !this.host.jobs.startsPaused;
+    this.intervals.setServing(runsUnrecorded);
+    for (const cron of this.crons) cron.setServing(runsUnrecorded);
     this.host.jobs.review();
     signal.addEventListener('abort', () => this.stop(), { once: true });
   }

@@ -1,5 +1,6 @@
 import type { DiscoveryService } from '@nestjs/core';
 import type { CronJob } from 'cron';
+import { hasMethods } from '../hosting/foreign-providers.js';
 
 /** The methods that this package uses from the `SchedulerRegistry` of `@nestjs/schedule`. */
 export interface SchedulerRegistry {
@@ -17,9 +18,6 @@ const needed = ['doesExist', 'addCronJob', 'getCronJob', 'addInterval', 'getInte
  * recognized by its methods, so that `@nestjs/schedule` remains an optional dependency.
  */
 export function findSchedulerRegistry(discovery: DiscoveryService): SchedulerRegistry | undefined {
-  const found = discovery.getProviders().find(({ instance }) => {
-    const methods = instance as Readonly<Record<string, unknown>> | null | undefined;
-    return typeof methods === 'object' && needed.every((name) => typeof methods?.[name] === 'function');
-  });
+  const found = discovery.getProviders().find(({ instance }) => hasMethods(instance, needed));
   return found?.instance as SchedulerRegistry | undefined;
 }

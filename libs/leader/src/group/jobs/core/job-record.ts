@@ -104,6 +104,8 @@ export interface JobState {
   readonly isOverrunning?: true | undefined;
   /** Why the leader cannot evaluate this record, such as an unknown time zone. The job does not run meanwhile. */
   readonly problem?: string | undefined;
+  /** Set once the `pauseJobs` option has paused this job. See `InitialPause`. */
+  readonly initialPause?: string | undefined;
   /**
    * When a handler's last pause ended. On a one-off schedule, it is the handler's value at the time of scheduling: that
    * pause was already over, so it does not affect the run.

@@ -24,6 +24,7 @@ import type { OtherOwners } from '../ownership/other-owners.js';
 import type { OwnAttempts, RunnableJob } from '../ownership/own-attempts.js';
 import { type CallState, JobAgenda } from './job-agenda.js';
 import { SchedulerWarnings } from './scheduler-warnings.js';
+import { InitialPause } from './initial-pause.js';
 
 /** These three limits apply to one entry. They bound its size, and how long deciding it blocks the event loop. */
 const changesMax = 100;
@@ -50,6 +51,7 @@ export interface SchedulerPorts {
   /** The names of the jobs that this process runs without a record. */
   readonly unrecorded: ReadonlySet<string>;
   readonly schedulesMax: number;
+  readonly initialPause?: InitialPause | undefined;
   /**
    * Appends an entry, and calls `over` when it was applied, rejected or timed out. The ledger shows whether it was
    * applied.
@@ -106,6 +108,9 @@ export class JobScheduler {
   private pending:
     { readonly entry: JobsEntry; readonly decided: readonly Decided[]; readonly applied: () => void } | undefined;
   private coverage: JobCoverage | undefined;
+  private readonly initialPause: InitialPause;
+  /** The jobs that `initialPause` must change before anything else is decided. */
+  private unmarked: readonly string[] = [];
   private sequence = 0;
   private reviewAt = 0;
   private lastNow = -Infinity;
@@ -121,6 +126,7 @@ export class JobScheduler {
   ) {
     this.agenda = new JobAgenda(ports.schedulesMax);
     this.warnings = new SchedulerWarnings(ports);
+    this.initialPause = ports.initialPause ?? new InitialPause();
     const now = ports.clock.epochMs();
     const byAge = [...ports.ledger.jobs].sort(
       ([, one], [, other]) => (one.state.retiredAt ?? 0) - (other.state.retiredAt ?? 0),
@@ -132,8 +138,10 @@ export class JobScheduler {
 
   /** To be called when serving begins, and when a job was declared. */
   reviewAll(): void {
-    this.agenda.add(this.ports.jobs.keys());
+    const { jobs, ledger } = this.ports;
+    this.agenda.add(jobs.keys());
     this.agenda.add(this.inDueOrder(''));
+    this.unmarked = this.initialPause.pendingOf([...jobs.keys(), ...ledger.jobs.keys()], ledger, jobs);
     this.wake();
   }
 
@@ -199,8 +207,11 @@ export class JobScheduler {
   private step(): void {
     if (this.isOver || this.pending !== undefined) return;
     this.timer?.cancel();
-    const { agenda, coverage, stored } = this;
-    const { clock, ledger, instance, owner } = this.ports;
+    const { agenda, coverage } = this;
+    const { clock, jobs, ledger, instance, owner } = this.ports;
+    this.unmarked = this.initialPause.pendingOf(this.unmarked, ledger, jobs);
+    // The initial pause takes a whole round.
+    const stored = this.unmarked.length === 0 ? this.stored : undefined;
     const now = clock.epochMs();
     this.fillAgenda(now);
     const id = { term: this.term, sequence: this.sequence + 1 };
@@ -214,7 +225,7 @@ export class JobScheduler {
       const entry = { ...id, changes, coverage, requests: stored?.receipt(answers) };
       this.sequence++;
       this.coverage = undefined;
-      this.stored = undefined;
+      if (stored !== undefined) this.stored = undefined;
       this.pending = { entry, decided, applied: () => stored?.applied(answers) };
       return this.append(entry);
     }
@@ -246,6 +257,7 @@ export class JobScheduler {
     const handlers = [...this.ports.jobs].flatMap(([job, { handler }]) => (handler ? { job, handler } : []));
     const held = new Set(handlers.flatMap(({ job }) => (this.asked.has(job) ? job : [])));
     const round: Round = { leader, held, decided: [], bytes: 0 };
+    if (this.decideInitialPause(round)) return round.decided;
     const isBelow = (factor: number): boolean =>
       round.decided.length < factor * changesMax && round.bytes < factor * entryBytesMax;
 
@@ -271,7 +283,22 @@ export class JobScheduler {
     return round.decided;
   }
 
-  private decide(round: Round, name: string): void {
+  /** Returns true if it has used the round. No schedule may be decided until the pause of its handler is applied. */
+  private decideInitialPause(round: Round): boolean {
+    const { initialPause } = this;
+    const { ledger } = this.ports;
+    const names = this.unmarked.slice(0, changesMax);
+    const paused = names.filter((name) => initialPause.pauses(name));
+    if (paused.length > 0) initialPause.announce(paused);
+    for (const job of paused) {
+      const pause: Asked = { request: { kind: 'pause', job, hold: true }, answer: () => undefined };
+      this.asked.set(job, [pause, ...(this.asked.get(job) ?? [])]);
+    }
+    for (const name of names) this.decide(round, name, (change) => initialPause.marked(name, change, ledger));
+    return names.length > 0;
+  }
+
+  private decide(round: Round, name: string, amend = (change: Decided['change']) => change): void {
     const { jobs, ledger, unrecorded } = this.ports;
     const { job, id } = targetOf(name);
     const method = jobs.get(job);
@@ -293,7 +320,7 @@ export class JobScheduler {
       hasSlot: limits === undefined || (!round.held.has(job) && this.agenda.slotsOf(job).mayStart(name, limits)),
       requests: asked.map(({ request }) => request),
     });
-    this.note(round, { ...decision, name, asked });
+    this.note(round, { ...decision, change: amend(decision.change), name, asked });
   }
 
   /** Returns the handler's state after the decisions that the round has made so far. */

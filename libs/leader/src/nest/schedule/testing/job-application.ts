@@ -1,6 +1,7 @@
 import type { DynamicModule, Type } from '@nestjs/common';
 import { ScheduleModule } from '@nestjs/schedule';
 import { Test, type TestingModule } from '@nestjs/testing';
+import type { GroupOptions } from '../../../group/options/group-options.js';
 import { FileLogStore } from '../../../log-store/file-log-store.js';
 import { SimulatedDisk } from '../../../log-store/testing/simulated-disk.js';
 import { InMemoryNetwork } from '../../../testing/in-memory-network.js';
@@ -57,12 +58,14 @@ interface Setup {
   readonly names?: readonly string[];
   readonly modules?: readonly DynamicModule[];
   readonly settings?: JobSettings;
+  readonly hasScheduleModule?: boolean;
+  readonly group?: Pick<GroupOptions, 'pauseJobs'> & Partial<Pick<GroupOptions, 'auth'>>;
 }
 
 /** Starts a single-member group, on the same disk each time. Snapshots are frequent, so that a restart loads one. */
 export async function start(
   providers: Type[],
-  { names = ['main'], modules = [], settings = {} }: Setup = {},
+  { names = ['main'], modules = [], settings = {}, hasScheduleModule = true, group }: Setup = {},
 ): Promise<void> {
   const groups = names.map((name) => ({
     ...{ name, nodeId: 'a', members: [{ id: 'a', url: 'http://a.invalid' }], auth: 'none' as const, clock },
@@ -75,9 +78,13 @@ export async function start(
     }),
     transport: new InMemoryNetwork(clock).transport('a'),
     limits: { snapshotEveryEntries: 2 },
+    ...group,
   }));
   const logger = { log: nothing, warn: (text: string) => void warnings.push(text), error: nothing };
-  const imports = [ScheduleModule.forRoot(), LeaderModule.forRoot({ groups, logger, metrics: false, jobs: settings })];
+  const imports = [
+    ...(hasScheduleModule ? [ScheduleModule.forRoot()] : []),
+    LeaderModule.forRoot({ groups, logger, metrics: false, jobs: settings }),
+  ];
   const module = await Test.createTestingModule({ imports: [...imports, ...modules], providers }).compile();
   jobs = module.get(LeaderJobs);
   app = await finished(module.init());

@@ -1,0 +1,46 @@
+import type { JobLedger } from '../core/job-ledger.js';
+import type { JobChange } from '../core/job-record.js';
+import { targetOf } from '../core/record-name.js';
+
+/**
+ * Implements the `pauseJobs` option: a leader with the option pauses every job once, before it decides anything else.
+ *
+ * The entry that pauses a job also marks its record, so a job that an operator has resumed stays resumed after a
+ * failover or a restart. A leader without the option removes the marks, which makes the option work again next time.
+ */
+export class InitialPause {
+  /** The jobs that this process has seen marked while it led. It never pauses them again. */
+  private readonly settled = new Set<string>();
+
+  /**
+   * @param mark - Undefined without the option. It differs between environments, so that the marks in a copy of another
+   * environment's database do not count.
+   * @param announce - Called with the jobs that are about to be paused.
+   */
+  constructor(
+    private readonly mark?: string,
+    readonly announce: (names: readonly string[]) => void = () => undefined,
+  ) {}
+
+  /** Returns those of the given records that are jobs or handlers, and whose mark must be set or removed. */
+  pendingOf(names: Iterable<string>, ledger: JobLedger, declared: ReadonlyMap<string, unknown>): readonly string[] {
+    const pending = new Set<string>();
+    for (const name of names) {
+      const state = ledger.jobs.get(name)?.state;
+      if (targetOf(name).id !== undefined || (state === undefined && !declared.has(name))) continue;
+      if (state?.initialPause !== this.mark) pending.add(name);
+      else if (this.mark !== undefined) this.settled.add(name);
+    }
+    return [...pending];
+  }
+
+  pauses(name: string): boolean {
+    return this.mark !== undefined && !this.settled.has(name);
+  }
+
+  /** Adds the mark to the leader's decision about a pending job, or removes it. */
+  marked(name: string, change: JobChange | undefined, ledger: JobLedger): JobChange | undefined {
+    const state = change === undefined ? ledger.jobs.get(name)?.state : change.state;
+    return state == null ? change : { name, rows: [], ...change, state: { ...state, initialPause: this.mark } };
+  }
+}

@@ -1,0 +1,48 @@
+import type { MetadataScanner } from '@nestjs/core';
+
+// A provider can be any value. Some are proxies that throw outside a request, as in nestjs-cls, or that return a
+// function for every property. These functions therefore read only prototypes and property descriptors, call no getter,
+// and treat a provider that throws as one that has nothing of interest.
+
+type Class = new (...args: never[]) => unknown;
+
+/** A provider's class, and the methods that the class declares. */
+export interface Declaration {
+  readonly type: Class;
+  readonly methods: ReadonlyMap<string, object>;
+}
+
+/** Returns undefined for a provider that has no class, or that cannot be inspected. */
+export function declarationOf(provider: object, scanner: MetadataScanner): Declaration | undefined {
+  return unlessItThrows(() => {
+    const prototype = Object.getPrototypeOf(provider) as object | null;
+    const type = dataPropertyOf(prototype, 'constructor');
+    if (typeof type !== 'function') return undefined;
+    const methods = scanner.getAllMethodNames(prototype).map((name) => [name, dataPropertyOf(prototype, name)]);
+    return {
+      type: type as Class,
+      methods: new Map(methods.filter((entry): entry is [string, object] => typeof entry[1] === 'function')),
+    };
+  });
+}
+
+export function hasMethods(provider: unknown, names: readonly string[]): boolean {
+  return names.every((name) => typeof dataPropertyOf(provider, name) === 'function');
+}
+
+/** Returns the value of an own or inherited property. Returns undefined for an accessor. */
+export function dataPropertyOf(provider: unknown, name: string): unknown {
+  if (typeof provider !== 'object' || provider === null) return undefined;
+  return unlessItThrows((): unknown => {
+    const own = Object.getOwnPropertyDescriptor(provider, name);
+    return own === undefined ? dataPropertyOf(Object.getPrototypeOf(provider), name) : own.value;
+  });
+}
+
+function unlessItThrows<T>(inspect: () => T): T | undefined {
+  try {
+    return inspect();
+  } catch {
+    return undefined;
+  }
+}

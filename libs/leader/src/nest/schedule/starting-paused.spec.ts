@@ -1,0 +1,98 @@
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { completeGroup } from '../../group/options/group-settings.js';
+import { sharedSecret } from '../../wire/signing/shared-secret.js';
+import { LeaderCron } from './leader-cron.decorator.js';
+import { LeaderInterval } from './leader-interval.decorator.js';
+import { LeaderJob } from './leader-job.decorator.js';
+import {
+  calls,
+  clock,
+  everyTenSeconds,
+  finished,
+  jobs,
+  provider,
+  reset,
+  start,
+  stop,
+  warnings,
+} from './testing/job-application.js';
+
+beforeEach(reset);
+afterEach(stop);
+
+const paused = { group: { pauseJobs: true } };
+const reminders = provider(LeaderJob('remind'));
+const pausedJobs = async (): Promise<string[]> =>
+  (await finished(jobs.list())).filter((job) => job.paused && job.id === null).map(({ name }) => name);
+
+/** Leaves a stopped group with a cron job, and with a one-off run that is overdue. */
+async function leaveOverdueRun(): Promise<void> {
+  await start([reminders, everyTenSeconds()]);
+  await finished(jobs.schedule('remind', { id: 'ada', at: new Date(clock.epochMs() + 5000) }));
+  await stop();
+  await clock.advance(30_000);
+}
+
+describe('the option pauseJobs', () => {
+  it('starts no run, and keeps an overdue one-off run until its handler is resumed', async () => {
+    await leaveOverdueRun();
+
+    await start([reminders, everyTenSeconds()], paused);
+    await clock.advance(30_000);
+    const whilePaused = [...calls];
+    await finished(jobs.resume('remind'));
+    await clock.advance(30_000);
+
+    expect(whilePaused).toEqual([]);
+    expect(calls).toEqual([expect.stringMatching(/^ada /)]);
+    expect(warnings).toContainEqual(expect.stringMatching(/pausing these jobs.*report, remind/));
+  });
+
+  it('pauses a handler that only the records know, and the pause outlasts the option', async () => {
+    await leaveOverdueRun();
+
+    await start([everyTenSeconds()], paused);
+    await stop();
+    await start([reminders, everyTenSeconds()]);
+    await clock.advance(30_000);
+
+    expect(calls).toEqual([]);
+    expect(await pausedJobs()).toEqual(['remind', 'report']);
+  });
+
+  it('runs no unrecorded job, and pauses a job that has no record yet', async () => {
+    const unrecorded = [LeaderInterval(1000), LeaderCron('* * * * * *', { record: false })];
+
+    await start([everyTenSeconds(), ...unrecorded.map((decorator) => provider(decorator))], paused);
+    await clock.advance(30_000);
+
+    expect(calls).toEqual([]);
+    expect(await pausedJobs()).toEqual(['report']);
+  });
+
+  it.each([
+    ['leaves it resumed under the next leader', [paused], ['remind']],
+    ['pauses it again after a leader without the option', [{}, paused], ['remind', 'report']],
+    [
+      'pauses it again in a copy with another secret',
+      [{ group: { pauseJobs: true, auth: sharedSecret('the-secret-of-staging') } }],
+      ['remind', 'report'],
+    ],
+  ])('after a job was resumed, %s', async (_title, setups, expected) => {
+    await start([reminders, everyTenSeconds()], paused);
+    await finished(jobs.resume('report'));
+
+    for (const setup of setups) {
+      await stop();
+      await start([reminders, everyTenSeconds()], setup);
+    }
+
+    expect(await pausedJobs()).toEqual(expected);
+  });
+
+  it('is set by LEADER_PAUSE_JOBS', () => {
+    const group = completeGroup({ name: 'main', members: 'a=http://a.invalid' }, { LEADER_PAUSE_JOBS: 'true' });
+
+    expect(group.pauseJobs).toBe(true);
+  });
+});
