@@ -306,7 +306,7 @@ describe.each([
       throw new Error('there is no request');
     };
     const interceptor = Object.defineProperties({ ...serializer }, { instance: { get: fail }, name: { get: fail } });
-    const proxy = { provide: 'proxy', useValue: new Proxy({}, { getPrototypeOf: fail }) };
+    const proxy = { provide: 'proxy', useFactory: () => new Proxy({}, { getPrototypeOf: fail }) };
 
     await start({}, () => app.useGlobalInterceptors(interceptor), [proxy]);
 
