@@ -117,7 +117,7 @@ it("injects the election into a feature module's controller", async () => {
   const onPostgres = await NestFactory.create(rootModuleOnPostgres(), { logger: false });
   try {
     await onPostgres.listen(0, '127.0.0.1');
-    await firstValueFrom(onPostgres.get<Election>(electionToken()).state$.pipe(filter(({ serving }) => serving)));
+    await firstValueFrom(onPostgres.get<Election>(electionToken()).state$.pipe(filter(({ inOffice }) => inOffice)));
 
     const response = await fetch(`${await onPostgres.getUrl()}/jobs/list`);
 

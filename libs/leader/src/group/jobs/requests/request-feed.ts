@@ -112,7 +112,7 @@ export class RequestFeed {
     if (last === undefined) return this.read(place);
     this.unapplied = this.unapplied.slice(batches.length);
     const stored = batches.flatMap(({ requests }) => requests);
-    // The caller may run another version of Node.js or of this package, and accept what this process cannot evaluate.
+    // The caller may run a later release, with requests that this one does not know.
     const invalid = new Map(stored.flatMap((request) => problemOf(request)));
     const valid = stored.filter((request) => !invalid.has(request));
     const answerTo = (request: JobRequest, answers: readonly JobAnswer[]): JobAnswer =>
@@ -160,6 +160,7 @@ function leadingBatches(batches: readonly StoredBatch[]): readonly StoredBatch[]
 }
 
 function problemOf(request: JobRequest): [JobRequest, JobAnswer][] {
-  const problem = jobRequestProblem(request);
+  // A schedule that this version of Node.js cannot evaluate is still stored, and runs under a leader that can.
+  const problem = request.kind === 'schedule' ? undefined : jobRequestProblem(request);
   return problem === undefined ? [] : [[request, { kind: 'invalid', problem }]];
 }

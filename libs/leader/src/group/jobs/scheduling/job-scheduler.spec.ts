@@ -54,6 +54,8 @@ function group(stored?: object) {
     const unused = () => undefined;
     runtime?.follow(undefined);
     runtime = new JobRuntime({
+      requests: undefined,
+      rejected: () => undefined,
       ...{ instance: 'A', owner: { bootId: 'A', url: 'A' }, clock, ledger, schedulesMax: 10, unrecorded: new Set() },
       ...{ send: unused, inquire: unused, recorded: unused, lost: unused, cameLate: unused, holdsLease: () => true },
       jobs: new Map(role === 'withoutHandler' ? [] : [['mail', method]]),
