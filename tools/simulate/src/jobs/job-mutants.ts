@@ -23,6 +23,7 @@ export const jobMutants = mutantsIn('libs/leader/dist/group/jobs', shared, [
   },
   {
     name: 'call-while-leaving',
+    likelySeed: 19,
     sentence: 'A leader calls the method after it has stopped serving.',
     rule: 'No run starts during a leadership transfer.',
     breaks: 'Recorded Start',
@@ -185,7 +186,7 @@ export const jobMutants = mutantsIn('libs/leader/dist/group/jobs', shared, [
   },
   {
     name: 'resume-catches-up',
-    likelySeed: 443,
+    likelySeed: 2637,
     sentence: 'A due time from within the pause runs when the job is resumed.',
     rule: 'Resuming a job first settles the due times of the pause.',
     breaks: 'Paused',
@@ -227,11 +228,11 @@ export const jobMutants = mutantsIn('libs/leader/dist/group/jobs', shared, [
     sentence: 'A retry stays pending until the next due time cancels it.',
     rule: 'A retry starts after retryDelayMs.',
     breaks: 'Progress',
-    edits: [['core/decide-job.js', 'retryAt <= now', 'retryAt <= now - 1e9 || retryAt === now']],
+    edits: [['core/decide-job.js', '({ retryAt = now }) => retryAt <= now', '({ retryAt }) => retryAt === undefined']],
   },
   {
     name: 'retry-after-caught-up-time',
-    likelySeed: 1561,
+    likelySeed: 11394,
     sentence: 'An attempt is retried after a new schedule has caught up a later due time.',
     rule: 'A later pending due time cancels the retries of an earlier one.',
     breaks: 'Attempts',
@@ -246,7 +247,7 @@ export const jobMutants = mutantsIn('libs/leader/dist/group/jobs', shared, [
   },
   {
     name: 'no-heartbeats',
-    likelySeed: 120,
+    likelySeed: 3022,
     sentence: 'An owner reports only the ends of its attempts.',
     rule: 'An owner reports every 2 s while it has an open attempt.',
     breaks: 'Ownership',
@@ -261,7 +262,7 @@ export const jobMutants = mutantsIn('libs/leader/dist/group/jobs', shared, [
   },
   {
     name: 'outcome-sent-once',
-    likelySeed: 63,
+    likelySeed: 6838,
     sentence: 'An outcome that one leader received and did not record is not sent to the next.',
     rule: 'An owner repeats its outcomes in each term until the ledger has them.',
     breaks: 'Ownership',
@@ -269,7 +270,7 @@ export const jobMutants = mutantsIn('libs/leader/dist/group/jobs', shared, [
   },
   {
     name: 'skipped-start-not-reported',
-    likelySeed: 27,
+    likelySeed: 51,
     sentence: 'A deposed leader does not report that it never called the method for a recorded start.',
     rule: 'A recorded start whose method was never called is reported and started again.',
     breaks: 'Ownership',
@@ -277,6 +278,7 @@ export const jobMutants = mutantsIn('libs/leader/dist/group/jobs', shared, [
   },
   {
     name: 'stale-end-believed',
+    likelySeed: 31,
     sentence: 'The end of an earlier attempt is mistaken for the end of the running attempt.',
     rule: 'An attempt is identified by the entry that started it.',
     breaks: 'True Outcome',
@@ -287,6 +289,7 @@ export const jobMutants = mutantsIn('libs/leader/dist/group/jobs', shared, [
   },
   {
     name: 'missed-for-dead-owner',
+    likelySeed: 26,
     sentence: 'A due time is recorded as missed because of a running attempt before the state of its owner is known.',
     rule: 'Due times stay pending until the owner reports or is known to have crashed.',
     breaks: 'Progress',
