@@ -1,8 +1,9 @@
 import { mutantsIn } from '../mutants/mutant.js';
+import { scheduleMutants } from './schedule-mutants.js';
 
 const shared = { source: 'docs/leader-internals.md#how-jobs-are-recorded', breaks: 'One Outcome' };
 
-export const jobMutants = mutantsIn('libs/leader/dist/group/jobs', shared, [
+const runMutants = mutantsIn('libs/leader/dist/group/jobs', shared, [
   {
     name: 'call-before-applied',
     sentence: 'The leader calls the method although the entry that starts the run was rejected or is still in flight.',
@@ -325,131 +326,6 @@ export const jobMutants = mutantsIn('libs/leader/dist/group/jobs', shared, [
     breaks: 'Paused',
     edits: [['scheduling/job-scheduler.js', 'this.asked.has(job) ? job : []', '[]']],
   },
-  {
-    name: 'moved-run-still-starts',
-    likelySeed: 28,
-    sentence: 'A one-off run that waits for a slot starts although it was moved.',
-    rule: 'A new schedule replaces the runs that have not started.',
-    breaks: 'Own Data',
-    edits: [['core/replace-schedule.js', 'isUnstartedDueTime(row) &&', 'false &&']],
-  },
-  {
-    name: 'retry-gets-new-data',
-    likelySeed: 7,
-    sentence: 'A retry gets the data of the schedule that has replaced its own.',
-    rule: 'A run that has started keeps its data.',
-    breaks: 'Own Data',
-    edits: [['core/job-record.js', '(row.origin ?? state)', 'state']],
-  },
-  {
-    name: 'moved-run-keeps-retries',
-    likelySeed: 28,
-    sentence: 'A one-off run is retried although it was moved from outside.',
-    rule: 'Moving a one-off run from outside cancels its waiting retries.',
-    breaks: 'Last Request',
-    edits: [['core/replace-schedule.js', 'if (!isOwn)', 'if (false)']],
-  },
-  {
-    name: 'late-own-step-ends-retries',
-    likelySeed: 1182,
-    sentence: 'A run loses its retries if its own next step is stored after its failure.',
-    rule: 'A request from the running method does not cancel its retries.',
-    breaks: 'Progress',
-    edits: [['core/replace-schedule.js', 'if (!isOwn)', 'if (true)']],
-  },
-  {
-    name: 'next-step-ends-retries',
-    likelySeed: 28,
-    sentence: 'A next step that is due before the retry of the previous step cancels that retry.',
-    rule: 'The next step waits for the retries of the previous one.',
-    breaks: 'Progress',
-    edits: [
-      ['core/decide-job.js', 'if (isOneOff && draft.state.open.some(', 'if (false && draft.state.open.some('],
-      ['core/job-draft.js', 'if (!this.isOneOff)', 'if (true)'],
-      ['core/job-draft.js', ' && origin?.isOneOff !== true', ''],
-    ],
-  },
-  {
-    name: 'pending-move-blames-release',
-    likelySeed: 28,
-    sentence: 'A one-off run that is moved while no leader serves is recorded with the wrong reason.',
-    rule: 'A one-off run that is replaced before it starts is recorded as cancelled.',
-    breaks: 'Progress',
-    edits: [['core/reschedule.js', 'draft.isOneOff ||', 'false ||']],
-  },
-  {
-    name: 'missed-one-off-stays-missed',
-    likelySeed: 87,
-    sentence: 'Scheduling a missed one-off run again does nothing.',
-    rule: 'A missed one-off run becomes due again when it is scheduled again.',
-    breaks: 'Last Request',
-    edits: [['core/replace-schedule.js', 'draft.wasMissed(schedule.at)', 'false']],
-  },
-  {
-    name: 'hold-drops-waiting-runs',
-    likelySeed: 448,
-    sentence: 'A pause with hold ends waiting runs and retries.',
-    rule: 'A pause with hold keeps waiting runs and retries.',
-    breaks: 'Progress',
-    edits: [['core/job-request.js', 'draft.isPaused && !draft.isHeld', 'draft.isPaused']],
-  },
-  {
-    name: 'hold-misses-one-offs',
-    likelySeed: 28,
-    sentence: 'A one-off run that becomes due during a pause with hold is missed.',
-    rule: 'A pause with hold keeps the one-off runs that become due.',
-    breaks: 'Progress',
-    edits: [
-      ['core/decide-job.js', '!(isHeld && draft.isOnce)', 'true'],
-      ['core/job-draft.js', "reason === 'paused' && this.isHeld", 'false && this.isHeld'],
-    ],
-  },
-  {
-    name: 'held-run-starts',
-    likelySeed: 28,
-    sentence: 'A run that a pause keeps starts during the pause.',
-    rule: 'No attempt starts during a pause with hold.',
-    breaks: 'Paused',
-    edits: [['core/decide-job.js', 'if (draft.isHeld || ', 'if (']],
-  },
-  {
-    name: 'slot-wait-ignores-catch-up',
-    likelySeed: 36,
-    sentence: 'A run that has waited for a slot starts later than catchUpMs allows.',
-    rule: 'The catchUpMs of a handler also applies while a run waits for a slot.',
-    breaks: 'In Time',
-    edits: [['core/decide-job.js', 'if (declared.handler?.alwaysRunsOnce)', 'if (declared.handler)']],
-  },
-  {
-    name: 'timeout-keeps-slot',
-    likelySeed: 346,
-    sentence: 'A call that has timed out keeps its slot until it settles.',
-    rule: 'An attempt frees its slot when it times out.',
-    breaks: 'Progress',
-    edits: [['scheduling/job-agenda.js', '!isOverrunning && ', '']],
-  },
-  {
-    name: 'overruns-without-limit',
-    likelySeed: 28,
-    sentence: 'Calls that have timed out accumulate without a limit.',
-    rule: 'Beyond a limit, calls that have timed out occupy slots again.',
-    breaks: 'No Overlap',
-    edits: [['scheduling/handler-slots.js', 'overrunning - overrunsMaxOf(handler)', '0']],
-  },
-  {
-    name: 'schedule-without-handler-record',
-    likelySeed: 30,
-    sentence: 'A leader that lacks a handler acknowledges its schedule and does not store it.',
-    rule: 'The entry that stores the first schedule of a handler also creates the record of the handler.',
-    breaks: 'Last Request',
-    edits: [['scheduling/job-scheduler.js', 'this.addHandler(round, job);', ';']],
-  },
-  {
-    name: 'stored-zone-trusted',
-    likelySeed: 28,
-    sentence: 'A leader evaluates a schedule whose time zone it does not know.',
-    rule: 'A record that cannot be evaluated is marked, and its due times stay pending.',
-    breaks: 'No Crash',
-    edits: [['core/record-problem.js', 'calendarOf(schedule, 0);', '']],
-  },
 ]);
+
+export const jobMutants = [...runMutants, ...scheduleMutants];
