@@ -6,29 +6,29 @@ import type { Measurement } from '../measurement.js';
 import { JobGroup, type JobMember } from './job-group.js';
 
 /** The median of the windows leaves out the server's own work, such as an autovacuum. */
-const windows = 3;
-/** Every lease is renewed a whole number of times in a window. */
-const windowMs = 20_000;
-/** Undefined stands for the default, which depends on what the instances use the group for. */
-const leasesMs = [undefined, 1000, 5000, 15_000];
+const windows = 5;
+const windowMs = 5000;
+/** Three heartbeats of the default lease for jobs. */
+const defaultWindowMs = 20_000;
+const leasesMs = [1000, 5000, 15_000];
 
 /** What a longer lease saves while a group is idle, and what it costs when the leader fails. */
 export async function benchLeases({ rounds = 3 }: { readonly rounds?: number }): Promise<Measurement> {
   const server = await startPostgres({ settings: ['shared_preload_libraries=pg_stat_statements'] });
   const database = new Client(server.url);
   const rows: (string | number)[][] = [];
+  let byDefault: string;
   const within = async <T>(
-    leaseMs: number | undefined,
+    leaseMs: number,
     workload: 'schedules' | 'cache',
     measure: (group: JobGroup) => Promise<T>,
   ): Promise<T> => {
-    const setup = { server: server.url, jobCount: 0, workload, ...(leaseMs !== undefined && { leaseMs }) };
-    const group = await JobGroup.start(setup, workload === 'schedules' ? 2 : 3);
+    const group = await JobGroup.start({ server: server.url, jobCount: 0, workload, leaseMs });
     return measure(group).finally(() => group.kill());
   };
   try {
     await database.connect();
-    await database.query('CREATE EXTENSION pg_stat_statements');
+    byDefault = await defaultCost(server.url, database);
     for (const leaseMs of leasesMs) {
       const idle = await within(leaseMs, 'schedules', (group) => idleCost(group, database));
       const cached = await within(leaseMs, 'cache', async (group) => [
@@ -36,7 +36,7 @@ export async function benchLeases({ rounds = 3 }: { readonly rounds?: number }):
         await firstWrite(group, rounds, (leader) => leader.kill()),
         await firstWrite(group, rounds, (leader) => leader.freeze()),
       ]);
-      rows.push([leaseMs ?? 'default', ...idle, ...cached]);
+      rows.push([leaseMs, ...idle, ...cached]);
     }
   } finally {
     await database.end();
@@ -44,12 +44,12 @@ export async function benchLeases({ rounds = 3 }: { readonly rounds?: number }):
   }
   return {
     title: 'The lease on PostgreSQL',
-    conditions: `Idle cost as the median of ${windows} windows of ${windowMs / 1000} s, of two instances that only run jobs and of three with acrossInstances(). Then the duration of a follower's first write through the cache after the leader has failed, in ${rounds} rounds.`,
+    conditions: `Three instances. Idle cost as the median of ${windows} windows of ${windowMs / 1000} s, without and with acrossInstances(). Then the duration of a follower's first write through the cache after the leader has failed, in ${rounds} rounds. With the default lease, two idle instances that only run jobs cost ${byDefault}.`,
     columns: [
       'leaseMs',
-      'statements/s',
+      'commits/s',
       'WAL, MB/day',
-      'with cache: statements/s',
+      'with cache: commits/s',
       'WAL, MB/day',
       'after kill -9, s',
       'after SIGSTOP, s',
@@ -59,26 +59,50 @@ export async function benchLeases({ rounds = 3 }: { readonly rounds?: number }):
   };
 }
 
-async function idleCost(group: JobGroup, database: Client): Promise<string[]> {
+async function defaultCost(server: string, database: Client): Promise<string> {
   const position = async (): Promise<readonly [number, number]> => {
     const { rows } = await database.query<{ statements: string; bytes: string }>(
-      `SELECT (SELECT sum(calls) FROM pg_stat_statements WHERE query NOT LIKE '%pg_stat_statements%') AS statements,
-        pg_current_wal_lsn() - '0/0' AS bytes`,
+      `SELECT sum(calls) AS statements, pg_current_wal_lsn() - '0/0' AS bytes
+        FROM pg_stat_statements WHERE query NOT LIKE '%pg_stat_statements%'`,
     );
     return [Number(rows[0]?.statements), Number(rows[0]?.bytes)];
   };
+  await database.query('CREATE EXTENSION pg_stat_statements');
+  const group = await JobGroup.start({ server, jobCount: 0, workload: 'schedules' }, 2);
+  try {
+    await group.leader();
+    await sleep(3000);
+    const before = await position();
+    await sleep(defaultWindowMs);
+    const after = await position();
+    const statements = ((after[0] - before[0]) * 1000) / defaultWindowMs;
+    const megabytes = ((after[1] - before[1]) * 86.4) / defaultWindowMs;
+    return `${statements.toFixed(1)} statements/s and ${megabytes.toFixed(0)} MB of WAL a day`;
+  } finally {
+    await group.kill();
+  }
+}
+
+async function idleCost(group: JobGroup, database: Client): Promise<string[]> {
+  const position = async (): Promise<readonly [number, number]> => {
+    const { rows } = await database.query<{ slots: string; bytes: string }>(
+      `SELECT (SELECT sum(last) FROM (SELECT max(slot) AS last FROM quorumkit.quorumkit_log GROUP BY name) AS logs) AS slots,
+        pg_current_wal_lsn() - '0/0' AS bytes`,
+    );
+    return [Number(rows[0]?.slots), Number(rows[0]?.bytes)];
+  };
   await group.leader();
   await sleep(3000);
-  const statements: number[] = [];
+  const commits: number[] = [];
   const megabytes: number[] = [];
   for (let window = 0; window < windows; window++) {
     const before = await position();
     await sleep(windowMs);
     const after = await position();
-    statements.push(((after[0] - before[0]) * 1000) / windowMs);
+    commits.push(((after[0] - before[0]) * 1000) / windowMs);
     megabytes.push(((after[1] - before[1]) * 86.4) / windowMs);
   }
-  return [median(statements).toFixed(1), median(megabytes).toFixed(0)];
+  return [median(commits).toFixed(1), median(megabytes).toFixed(0)];
 }
 
 async function firstWrite(group: JobGroup, rounds: number, fail: (leader: JobMember) => unknown): Promise<string> {
