@@ -39,7 +39,9 @@ export class ClaimWatch {
   /** The time since which every poll has found that the leader's presence has ended. */
   private absentSince = Infinity;
   /** The presence that the last record states. */
-  leaderPresence: Presence | undefined;
+  private leaderPresence: Presence | undefined;
+  private presenceCheckedAt = -Infinity;
+  private hasReadFailed = false;
   ownPresence: Presence | undefined;
   /** The time since which the log is known to have no leader. */
   private vacantAt: number | undefined = -Infinity;
@@ -72,11 +74,26 @@ export class ClaimWatch {
     return Math.min(this.leaseMs / pollsInLease, this.leaderPresence === undefined ? Infinity : presencePollMs);
   }
 
-  get isLeaderAbsent(): boolean {
-    return this.absentSince !== Infinity;
+  /**
+   * Returns the presence that a read which is sent now should check. The check costs an extra call if there are slots,
+   * so it is omitted while the leader keeps writing.
+   */
+  presenceToCheck(now: number, { isLeaderLive }: { readonly isLeaderLive: boolean }): Presence | undefined {
+    const { hasReadFailed } = this;
+    this.hasReadFailed = false;
+    const isQuiet = now >= Math.max(this.movedAt, this.presenceCheckedAt) + this.pollMs;
+    // The check itself may be what failed, and that must not keep this member from reading.
+    if (hasReadFailed || !(isQuiet || !isLeaderLive || this.absentSince !== Infinity)) return undefined;
+    this.presenceCheckedAt = now;
+    return this.leaderPresence;
   }
 
-  /** Called after each read that failed or found no new slots, with what it found out about the leader's presence. */
+  readFailed(): void {
+    this.hasReadFailed = true;
+    this.absentSince = Infinity;
+  }
+
+  /** Called after each read that found no new slots, with what it found out about the leader's presence. */
   sawPresence(found: PresencePoll | undefined, now: number): void {
     this.absentSince = found === 'ended' ? Math.min(this.absentSince, now) : Infinity;
   }

@@ -1,4 +1,4 @@
-import type { Entry, LogIndex, Snapshot, Term } from '@quorumkit/raft';
+import type { Entry, LogIndex, RaftStatus, Snapshot, Term } from '@quorumkit/raft';
 import { LogPlaces } from './log-places.js';
 import type { LogRecord } from './log-record.js';
 import type { LogCall, LogInput } from './member-effects.js';
@@ -26,6 +26,28 @@ export class LogMemory {
 
   get firstIndex(): number {
     return this.lastIndex - this.entries.length + 1;
+  }
+
+  /** Every entry in a shared log is committed. */
+  get extent(): Pick<RaftStatus, 'firstLogIndex' | 'lastLogIndex' | 'lastLogTerm' | 'commitIndex'> {
+    const lastLogIndex = this.lastIndex as LogIndex;
+    const firstLogIndex = this.firstIndex as LogIndex;
+    return { firstLogIndex, lastLogIndex, lastLogTerm: this.lastTerm as Term, commitIndex: lastLogIndex };
+  }
+
+  /** Numbers entries for the next slot, without adding them to the log. */
+  nextEntries(term: Term, contents: readonly { readonly data: Uint8Array; readonly kind?: Entry['kind'] }[]): Entry[] {
+    return contents.map(({ data, kind = 'command' }, offset) => {
+      return { index: (this.lastIndex + 1 + offset) as LogIndex, term, kind, data };
+    });
+  }
+
+  /** The error message for a slot that does not follow the last one. */
+  describeLoss({ slot, id }: { readonly slot: number; readonly id: SlotId }): string {
+    return (
+      `The server has lost acknowledged writes: slot ${slot} (${id}) does not follow slot ${this.tail.slot} (${this.tail.id}), which this member has read. ` +
+      'Probably a lagging standby was promoted, or the log was emptied or restored from a backup. This member stops. After a restart, it continues from the data that the server has.'
+    );
   }
 
   /** Entries in [from, to). */

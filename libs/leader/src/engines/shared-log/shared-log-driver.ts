@@ -8,7 +8,8 @@ import type { Claimant } from './log-record.js';
 import type { LogCall, LogInput, MemberEffects } from './member-effects.js';
 import { OwnPresence } from './own-presence.js';
 import type { ServerHealth } from './server-health.js';
-import { SharedLogMember, type SharedLogMemberOptions } from './shared-log-member.js';
+import type { SharedLogMemberOptions } from './member-options.js';
+import { SharedLogMember } from './shared-log-member.js';
 import type { SharedLog, StoredSnapshot } from '../../log-store/shared-log.js';
 
 const slotsPerRead = 64;

@@ -5,28 +5,13 @@ import { Claimants } from './claimants.js';
 import { LogMemory } from './log-memory.js';
 import { type Claimant, type LogRecord, decodeRecord } from './log-record.js';
 import { type LogInput, type MemberEffects, noEffects } from './member-effects.js';
+import type { SharedLogMemberOptions } from './member-options.js';
 import { OutstandingWrite } from './outstanding-write.js';
 import { ProposalQueue } from './proposal-queue.js';
 import type { Presence, PresencePoll, Slot, SlotId, StoredSnapshot } from '../../log-store/shared-log.js';
 import type { GroupInput } from '../../group/runtime/group-driver.js';
 
-export interface SharedLogTuning {
-  /** The duration of the lease in ms. It starts when the leader first sent its last acknowledged write. */
-  readonly leaseMs: number;
-  /** The maximum total size of the commands in one slot, in bytes. A single command may exceed it. */
-  readonly batchBytesMax: number;
-  /** The maximum total size of the commands that are waiting for a slot, in bytes. Further commands are rejected. */
-  readonly queueBytesMax: number;
-}
-
-export interface SharedLogMemberOptions extends SharedLogTuning {
-  readonly self: Claimant;
-  /** How long this member leaves a log that is vacant at its start to members with a higher priority, in ms. */
-  readonly startWaitMs?: number;
-  /** Returns a random number in [0, 1). */
-  readonly random: () => number;
-  readonly newSlotId: () => SlotId;
-}
+const noop = { kind: 'noop', data: new Uint8Array() } as const;
 
 /**
  * The protocol of one member of a group whose log is on a server. It is a pure state machine that uses no clock,
@@ -64,8 +49,6 @@ export class SharedLogMember {
   private readAskedAt = 0;
   private readAt = 0;
   private wokenAt = -Infinity;
-  private presenceCheckedAt = -Infinity;
-  private hasReadFailed = false;
   private checksTail = false;
 
   private write: OutstandingWrite | undefined;
@@ -91,10 +74,7 @@ export class SharedLogMember {
       term: this.term as Term,
       leader: (this.isLeaderLive ? leader?.id : undefined) as ReplicaId | undefined,
       votedFor: undefined,
-      firstLogIndex: log.firstIndex as LogIndex,
-      lastLogIndex: log.lastIndex as LogIndex,
-      lastLogTerm: log.lastTerm as Term,
-      commitIndex: log.lastIndex as LogIndex,
+      ...log.extent,
       committedInTerm: role === 'leader',
       // Give up the lease as soon as a release is sent. Other members may act on it before this member gets the
       // acknowledgement.
@@ -166,8 +146,7 @@ export class SharedLogMember {
         return this.slotsRead(input.slots, input.presence, now);
       case 'readFailed':
         this.readFrom = undefined;
-        this.hasReadFailed = true;
-        this.watch.sawPresence(undefined, now);
+        this.watch.readFailed();
         this.readAt = now + this.watch.pollMs / 2;
         return;
       case 'presenceChanged':
@@ -200,7 +179,7 @@ export class SharedLogMember {
         return;
       case 'nominate':
       case 'forgetLeader':
-        return this.nominated(input, now);
+        return this.nominated(input.kind, input.observedTerm, now);
       case 'peerGone':
         if (this.role === 'follower' && input.peer === this.leader?.id) this.watch.leaderEnded();
         this.readAt = now;
@@ -237,19 +216,8 @@ export class SharedLogMember {
   private read(now: number): void {
     this.readFrom = this.checksTail ? this.log.tail.slot : this.log.tail.slot + 1;
     this.readAskedAt = now;
-    const presence = this.isPresenceDue(now) ? this.watch.leaderPresence : undefined;
-    if (presence !== undefined) this.presenceCheckedAt = now;
-    this.hasReadFailed = false;
+    const presence = this.watch.presenceToCheck(now, { isLeaderLive: this.isLeaderLive });
     this.effects.calls.push({ kind: 'read', from: this.readFrom, ...(presence !== undefined && { presence }) });
-  }
-
-  /** The check costs an extra call if there are slots, so it is omitted while the leader keeps writing. */
-  private isPresenceDue(now: number): boolean {
-    const { watch } = this;
-    // The check itself may be what fails, and that must not keep this member from reading.
-    if (this.hasReadFailed) return false;
-    if (watch.isLeaderAbsent || !this.isLeaderLive) return true;
-    return now >= Math.max(watch.seenAt, this.presenceCheckedAt) + watch.pollMs;
   }
 
   private slotsRead(read: readonly Slot[], presence: PresencePoll | undefined, now: number): void {
@@ -339,10 +307,7 @@ export class SharedLogMember {
     this.watch.moved(now);
   }
 
-  private nominated(
-    { kind, observedTerm }: { readonly kind: 'nominate' | 'forgetLeader'; readonly observedTerm: Term },
-    now: number,
-  ): void {
+  private nominated(kind: 'nominate' | 'forgetLeader', observedTerm: Term, now: number): void {
     const why = this.whyNotNominated(observedTerm, now);
     if (why !== undefined) this.effects.trace.push({ kind: 'nominationRefused', term: this.term as Term, why });
     else if (kind === 'nominate') {
@@ -361,11 +326,10 @@ export class SharedLogMember {
 
   private claim(now: number): void {
     const term = (this.term + 1) as Term;
-    const noop: Entry = { index: (this.log.lastIndex + 1) as LogIndex, term, kind: 'noop', data: new Uint8Array() };
     this.role = 'candidate';
     if (this.watch.claimed(term))
       this.effects.trace.push({ kind: 'electionStarted', term, why: 'the log has no leader' });
-    this.send({ kind: 'claim', ...this.headOf(term), entries: [noop] }, now);
+    this.send({ kind: 'claim', ...this.headOf(term), entries: this.log.nextEntries(term, [noop]) }, now);
     this.changed();
   }
 
@@ -413,9 +377,7 @@ export class SharedLogMember {
     if (this.queue.isEmpty && this.reads.length === 0 && now < this.beatAt) return;
     const batch = this.queue.next();
     const head = this.headOf(this.term as Term);
-    const entries = batch.map(({ data, kind = 'command' }, offset): Entry => {
-      return { index: (head.first + offset) as LogIndex, term: this.term as Term, kind, data };
-    });
+    const entries = this.log.nextEntries(this.term as Term, batch);
     for (const [offset, { id }] of batch.entries())
       this.effects.accepted.push({ id, index: (head.first + offset) as LogIndex, term: this.term as Term });
     this.send({ kind: 'entries', ...head, entries }, now, batch);
@@ -526,8 +488,6 @@ export class SharedLogMember {
   }
 
   private brokenAt({ slot, id }: { readonly slot: number; readonly id: SlotId }): void {
-    this.effects.broken =
-      `The server has lost acknowledged writes: slot ${slot} (${id}) does not follow slot ${this.log.tail.slot} (${this.log.tail.id}), which this member has read. ` +
-      'Probably a lagging standby was promoted, or the log was emptied or restored from a backup. This member stops. After a restart, it continues from the data that the server has.';
+    this.effects.broken = this.log.describeLoss({ slot, id });
   }
 }

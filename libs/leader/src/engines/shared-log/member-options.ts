@@ -1,0 +1,20 @@
+import type { SlotId } from '../../log-store/shared-log.js';
+import type { Claimant } from './log-record.js';
+
+interface SharedLogTuning {
+  /** The duration of the lease in ms. It starts when the leader first sent its last acknowledged write. */
+  readonly leaseMs: number;
+  /** The maximum total size of the commands in one slot, in bytes. A single command may exceed it. */
+  readonly batchBytesMax: number;
+  /** The maximum total size of the commands that are waiting for a slot, in bytes. Further commands are rejected. */
+  readonly queueBytesMax: number;
+}
+
+export interface SharedLogMemberOptions extends SharedLogTuning {
+  readonly self: Claimant;
+  /** How long this member leaves a log that is vacant at its start to members with a higher priority, in ms. */
+  readonly startWaitMs?: number;
+  /** Returns a random number in [0, 1). */
+  readonly random: () => number;
+  readonly newSlotId: () => SlotId;
+}
