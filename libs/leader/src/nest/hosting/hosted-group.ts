@@ -41,15 +41,12 @@ import { MemberRefusals } from '../../wire/transport/member-refusals.js';
 import { encodeExport } from '../../engines/moving/exported-state.js';
 import { peerStreamSecret } from '../../wire/transport/peer-stream.js';
 import { isBesideThis, processSocketOf } from '../http/process-socket.js';
+import { catchUpAtStart } from './catch-up-at-start.js';
 import { GroupShutdown } from './group-shutdown.js';
 import { MemberStandings } from './member-standings.js';
 import { refusalOfWorker } from './one-of-a-cluster.js';
 import type { ReplicaFitness, ReplicaStatus } from './replica-status.js';
 import { withRestoreAdvice } from './restore-advice.js';
-
-/** The time limit for a starting script to apply all the entries that were already committed. */
-const catchUpMs = 60_000;
-const lookAgainMs = 10;
 
 /**
  * One group as hosted by this process. It is created, started and stopped together with the application. Get it from
@@ -229,7 +226,7 @@ export class HostedGroup {
         throw error;
       });
     }
-    if (this.canCatchUp) await this.catchUp();
+    if (this.canCatchUp) await catchUpAtStart(this.current as GroupReplica, this.log, this.sharedLog);
   }
 
   /**
@@ -250,27 +247,6 @@ export class HostedGroup {
     await this.run(
       new GroupReplica({ ...config, nodeId: `${config.nodeId}-observer`, limits }, { clock, engine }, user),
     );
-  }
-
-  /**
-   * Waits until this process has caught up with the log. An application without HTTP begins its work as soon as startup
-   * ends, so a script must see the existing state and be able to propose from its first line, whichever process leads.
-   * If there is no leader, the script sees the entries that could be read.
-   */
-  private async catchUp(): Promise<void> {
-    const { clock, log, config } = this;
-    const replica = this.current as GroupReplica;
-    // The log's server does not respond, or the disk is full, so waiting for a leader is pointless.
-    if (replica.status === undefined || replica.storeCondition === 'full') return;
-    const deadline = clock.now() + config.limits.deadlineMs;
-    const isLed = (): boolean => replica.leaderRef() !== undefined;
-    while (replica.status !== undefined && !isLed() && clock.now() < deadline)
-      await new Promise<void>((resolve) => clock.setTimer(clock.now() + lookAgainMs, resolve));
-    const applied = (index: number): Promise<void> => replica.applied(index, clock.now() + catchUpMs);
-    // The server knows the end of the log, so this process does not have to reach the leader.
-    const caughtUp =
-      this.sharedLog?.readEnd().then(applied) ?? log.read(() => undefined, { consistency: 'linearizable', deadline });
-    await caughtUp.catch(() => applied(log.commitIndex));
   }
 
   /**

@@ -1,0 +1,30 @@
+import type { SharedLogReplica } from '../../engines/shared-log/shared-log-replica.js';
+import type { GroupLog } from '../../group/replicated-log/group-log.js';
+import type { GroupReplica } from '../../group/runtime/group-replica.js';
+
+/** The time limit for a starting script to apply all the entries that were already committed. */
+const catchUpMs = 60_000;
+const lookAgainMs = 10;
+
+/**
+ * Waits until this process has caught up with the log. An application without HTTP begins its work as soon as startup
+ * ends, so a script must see the existing state and be able to propose from its first line, whichever process leads.
+ * If there is no leader, the script sees the entries that could be read.
+ */
+export async function catchUpAtStart(
+  replica: GroupReplica,
+  log: GroupLog<unknown, unknown>,
+  server: SharedLogReplica | undefined,
+): Promise<void> {
+  const { clock } = replica.ports;
+  // The log's server does not respond, or the disk is full, so waiting for a leader is pointless.
+  if (replica.status === undefined || replica.storeCondition === 'full') return;
+  const deadline = clock.now() + replica.config.limits.deadlineMs;
+  while (replica.status !== undefined && replica.leaderRef() === undefined && clock.now() < deadline)
+    await new Promise<void>((resolve) => clock.setTimer(clock.now() + lookAgainMs, resolve));
+  const applied = (index: number): Promise<void> => replica.applied(index, clock.now() + catchUpMs);
+  // The server knows the end of the log, so this process does not have to reach the leader.
+  const caughtUp =
+    server?.readEnd().then(applied) ?? log.read(() => undefined, { consistency: 'linearizable', deadline });
+  await caughtUp.catch(() => applied(log.commitIndex));
+}
