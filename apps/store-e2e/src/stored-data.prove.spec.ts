@@ -40,6 +40,7 @@ const formats = [
   { format: 6, about: 'orders have notes, in the snapshot and in the log', key: 'fixture-0' },
   { format: 7, about: 'as 0bb942a left it, without costs', key: 'stored-0' },
   { format: 8, about: 'orders have costs, in the snapshot and in the log', key: 'fixture-0' },
+  { format: 9, about: 'as f488cf2 left it', key: 'stored-0' },
 ];
 
 describe('data that an earlier release has stored', () => {

@@ -6,14 +6,26 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterEach, describe, expect, it } from '@jest/globals';
-import { type INestApplication, Injectable, Module } from '@nestjs/common';
+import { type INestApplication, Injectable, Module, type Type } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
-import { type Election, electionToken, LeaderCron, LeaderJobs, LeaderModule } from '@quorumkit/leader';
+import {
+  type Election,
+  electionToken,
+  type Fence,
+  type GroupOptions,
+  type JobRun,
+  LeaderCron,
+  LeaderJob,
+  LeaderJobs,
+  LeaderModule,
+  sharedSecret,
+} from '@quorumkit/leader';
+import { SystemClock } from '@quorumkit/leader/internal';
+import { hasPostgres, startPostgres, type TestServer } from '@quorumkit/leader/internal/testing';
+import { postgres } from '@quorumkit/leader/postgres';
 import { freePort } from '@quorumkit/leader/testing';
 import { until } from './store-under-test.js';
-
-/** The folder of a one-member group of 0bb942a, with a paused job (`resting`) and a keyed run (`yearly`, `ticket-1`). */
-const fixture = fileURLToPath(new URL('../fixtures/jobs-1.tar.gz', import.meta.url));
+import { restoreReleasedDatabase } from './stored-postgres.js';
 
 @Injectable()
 class Jobs {
@@ -24,34 +36,112 @@ class Jobs {
   resting(): void {}
 }
 
-@Module({ providers: [Jobs] })
+@Injectable()
+class Digests {
+  readonly calls: Pick<JobRun, 'id' | 'data'>[] = [];
+
+  @LeaderJob('digest')
+  send(_fence: Fence, _signal: AbortSignal, { id, data }: JobRun): void {
+    this.calls.push({ id, data });
+  }
+}
+
+@Module({})
 class JobsModule {}
 
-let dataDir: string;
+/** Starts two days after f488cf2 stored its schedules, because a finished schedule is forgotten after 30 days. */
+class ClockAfterStoring extends SystemClock {
+  private readonly offsetMs = Date.parse('2026-12-29T00:00:00Z') - Date.now();
+
+  override epochMs(): number {
+    return super.epochMs() + this.offsetMs;
+  }
+}
+
+type Storage = Pick<GroupOptions, 'name' | 'auth' | 'dataDir' | 'engine' | 'clock'>;
+
+let dataDir: string | undefined;
+let server: TestServer | undefined;
 let app: INestApplication | undefined;
 
 afterEach(async () => {
   await app?.close();
-  await rm(dataDir, { recursive: true, force: true });
+  await server?.dispose();
+  if (dataDir !== undefined) await rm(dataDir, { recursive: true, force: true });
+  app = server = dataDir = undefined;
 });
+
+/** Unpacks the folder of a one-member group. */
+async function folderFrom(fixture: string): Promise<Storage> {
+  dataDir = await mkdtemp(join(tmpdir(), 'toystore-jobs-'));
+  const archive = fileURLToPath(new URL(`../fixtures/${fixture}`, import.meta.url));
+  await promisify(execFile)('tar', ['-xzf', archive, '-C', dataDir]);
+  return { name: 'main', dataDir, auth: 'none' };
+}
+
+async function releasedDatabase(): Promise<Storage> {
+  server = await startPostgres();
+  restoreReleasedDatabase(server);
+  return { name: 'jobs', engine: postgres(server.url), auth: sharedSecret('x'.repeat(40)) };
+}
+
+async function lead(storage: Storage, provider: Type): Promise<INestApplication> {
+  const port = await freePort();
+  const member = { id: 'a', url: `http://127.0.0.1:${port}`, priority: 1 };
+  const group = { ...storage, nodeId: member.id, members: [member] };
+  const imports = [LeaderModule.forRoot({ metrics: false, groups: [group] })];
+  const root = { module: JobsModule, imports, providers: [provider] };
+  app = await NestFactory.create(root, { logger: false, abortOnError: false });
+  await app.listen(port, '127.0.0.1');
+  const election = app.get<Election>(electionToken(storage.name));
+  await until('the member leads', () => Promise.resolve(election.state().inOffice));
+  return app;
+}
 
 describe('the jobs that 0bb942a has stored', () => {
   it('keep their history, their keys and their pause', async () => {
-    dataDir = await mkdtemp(join(tmpdir(), 'toystore-jobs-'));
-    await promisify(execFile)('tar', ['-xzf', fixture, '-C', dataDir]);
-    const port = await freePort();
-    const member = { id: 'a', url: `http://127.0.0.1:${port}`, priority: 1 };
-    const group = { name: 'main', nodeId: member.id, members: [member], dataDir, auth: 'none' } as const;
-    const imports = [LeaderModule.forRoot({ metrics: false, groups: [group] })];
-    app = await NestFactory.create({ module: JobsModule, imports }, { logger: false, abortOnError: false });
+    const jobs = (await lead(await folderFrom('jobs-1.tar.gz'), Jobs)).get(LeaderJobs);
 
-    await app.listen(port, '127.0.0.1');
-    const election = app.get<Election>(electionToken('main'));
-    await until('the member leads', () => Promise.resolve(election.state().inOffice));
-
-    const jobs = app.get(LeaderJobs);
     expect(await jobs.history('yearly')).toContainEqual(expect.objectContaining({ key: 'ticket-1', outcome: 'done' }));
     expect(await jobs.run('yearly', { key: 'ticket-1' })).toMatchObject({ replayed: true });
     await expect(jobs.run('resting')).rejects.toMatchObject({ reason: 'paused' });
   }, 120_000);
 });
+
+const storages: readonly [string, boolean, () => Promise<Storage>][] = [
+  ['in a folder', true, () => folderFrom('jobs-2.tar.gz')],
+  ['on PostgreSQL', hasPostgres, releasedDatabase],
+];
+
+for (const [place, isInstalled, open] of storages) {
+  (isInstalled ? describe : describe.skip)(`the schedules that f488cf2 has stored ${place}`, () => {
+    it('keep their times, data and pause, and a finished one does not run again', async () => {
+      const application = await lead({ ...(await open()), clock: new ClockAfterStoring() }, Digests);
+      const jobs = application.get(LeaderJobs);
+      const { calls } = application.get(Digests);
+      const onceAt = new Date('2026-01-01T00:00:00Z');
+      const run = async (id: string): Promise<void> => {
+        await jobs.run('digest', { id });
+        await until(`${id} has run`, () => Promise.resolve(calls.some((call) => call.id === id)));
+      };
+
+      expect(await jobs.list()).toEqual(
+        expect.arrayContaining([
+          expect.objectContaining({ id: 'trial-8', paused: false, nextDueAt: new Date('2099-01-01T00:00:00Z') }),
+          expect.objectContaining({ id: 'user-7', paused: true, schedule: '0 8 * * *', timeZone: 'Asia/Tokyo' }),
+        ]),
+      );
+      await expect(run('user-7')).rejects.toMatchObject({ reason: 'paused' });
+      await jobs.schedule('digest', { id: 'once', at: onceAt, data: { user: 1 } });
+      await run('trial-8');
+      await jobs.resume('digest', { id: 'user-7' });
+      await run('user-7');
+
+      expect(calls).toEqual([
+        { id: 'trial-8', data: { user: 8 } },
+        { id: 'user-7', data: { user: 7 } },
+      ]);
+      expect(await jobs.history('digest', { id: 'once' })).toMatchObject([{ dueAt: onceAt, outcome: 'done' }]);
+    }, 120_000);
+  });
+}
