@@ -5,7 +5,7 @@ import { afterEach, describe, expect, it } from '@jest/globals';
 import { hasPostgres, startPostgres, type TestServer } from '@quorumkit/leader/internal/testing';
 import type { OrderPlaced, OrderRequest } from '@toystore/contracts';
 import type { AcknowledgedOrder } from '@toystore/lab';
-import { EarlierRelease, previousRelease } from './earlier-release/earlier-release.js';
+import { EarlierRelease, previousRelease, release0bb942a } from './earlier-release/earlier-release.js';
 import { readBack } from './read-back.js';
 import { Shoppers } from './shoppers.js';
 import { startStoreUnderTest, toys, until, type StoreUnderTest } from './store-under-test.js';
@@ -200,12 +200,9 @@ describe('a store of the first release', () => {
   }, 360_000);
 });
 
-describe.each([
-  ['the previous release', previousRelease],
-  ['5c0d30e', 2],
-])('a store of %s', (_, release) => {
+describe('a store of 0bb942a', () => {
   it('is upgraded process by process, the frontend first, and goes back: no order is lost or doubled', async () => {
-    const store = await UpgradedStore.start(release, allProcesses);
+    const store = await UpgradedStore.start(release0bb942a, allProcesses);
 
     await store.replaceUnderLoad(allProcesses.slice(0, -1));
     expect(store.acknowledged.filter(({ cost }) => cost !== undefined)).toEqual([]);
@@ -254,8 +251,8 @@ describe('a store of 5c0d30e', () => {
 });
 
 describe('a store with corrections', () => {
-  it('takes the first one when its last stand-by catalog is upgraded, alongside a frontend of the previous release', async () => {
-    const store = await UpgradedStore.start(previousRelease, ['catalog-3', 'frontend'], {}, { catalogs: 3 });
+  it('takes the first one when its last stand-by catalog is upgraded, alongside a frontend of 0bb942a', async () => {
+    const store = await UpgradedStore.start(release0bb942a, ['catalog-3', 'frontend'], {}, { catalogs: 3 });
     const { store: lab, shop } = store.under;
     const removal = { key: 'removal', action: 'remove', name: 'tux' } as const;
     await expect(lab.correctToy(removal)).rejects.toThrow(/is of an earlier release.*Nothing was changed/);
@@ -274,8 +271,8 @@ describe('a store with corrections', () => {
 });
 
 describe('a store with costs', () => {
-  it('works with a catalog, then a frontend, then a leader of the previous release', async () => {
-    const store = await UpgradedStore.start(previousRelease, []);
+  it('works with a catalog, then a frontend, then a leader of 0bb942a', async () => {
+    const store = await UpgradedStore.start(release0bb942a, []);
     const first = { name: 'tux', quantity: 3, key: 'first' };
     await store.place(first);
     await store.untilStatusReports({ hasEarlierRelease: false });
@@ -297,7 +294,7 @@ describe('a store with costs', () => {
   }, 600_000);
 
   it('is rolled back through snapshots with open sales, and is upgraded again', async () => {
-    const store = await UpgradedStore.start(previousRelease, []);
+    const store = await UpgradedStore.start(release0bb942a, []);
     const { store: lab } = store.under;
     const [first, open, old, last] = ['first', 'still-open', 'old', 'last'].map((key) => ({
       name: 'tux',
@@ -327,14 +324,14 @@ describe('a store with costs', () => {
 
     const replays = await Promise.all([first, open, old, last].map((order) => store.send(order)));
     const costs = replays.map(({ cost }) => cost);
-    // An earlier cost is gone if the previous release has taken a snapshot since. It never follows the new price.
+    // An earlier cost is gone if 0bb942a has taken a snapshot since. It never follows the new price.
     for (const cost of costs.slice(0, 2)) expect([29.97, undefined]).toContain(cost);
     expect(costs.slice(2)).toEqual([undefined, 3.3]);
     await store.expectEveryOrderOnce({ wasRolledBack: true });
   }, 600_000);
 
-  it('verifies after one replica has lost its costs in a snapshot of the previous release', async () => {
-    const store = await UpgradedStore.start(previousRelease, []);
+  it('verifies after one replica has lost its costs in a snapshot of 0bb942a', async () => {
+    const store = await UpgradedStore.start(release0bb942a, []);
     const csv = (name: string): Promise<string> => readFile(join(store.under.dataDir, name, 'orders.csv'), 'utf8');
     await store.place({ name: 'tux', quantity: 3, key: 'first' });
     await store.replaceUnderLoad(['order-1'], 'earlier');
@@ -351,6 +348,18 @@ describe('a store with costs', () => {
 });
 
 describe('a store of the previous release', () => {
+  it('is upgraded process by process, the frontend first, and goes back: every order keeps its cost', async () => {
+    const store = await UpgradedStore.start(previousRelease, allProcesses);
+
+    await store.replaceUnderLoad(allProcesses);
+    await store.expectEveryOrderOnce();
+    expect(await store.logVersion()).toBe(2);
+    await store.replaceUnderLoad(allProcesses.toReversed(), 'earlier');
+
+    await store.expectEveryOrderOnce();
+    expect(store.acknowledged.filter(({ cost, quantity }) => cost !== (999 * quantity) / 100)).toEqual([]);
+  }, 600_000);
+
   (hasPostgres ? it : it.skip)(
     'is upgraded process by process, the frontend last, with its log on PostgreSQL: no order is lost or doubled',
     async () => {

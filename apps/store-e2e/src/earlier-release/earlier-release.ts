@@ -9,8 +9,10 @@ const hook = new URL('run-earlier.mjs', import.meta.url).href;
 /** What the release has from npm is taken from here. */
 const packages = fileURLToPath(new URL('../../../../node_modules', import.meta.url));
 
-/** The number of the previous release (0bb942a), whose processes run alongside the tested ones during a rolling upgrade. */
-export const previousRelease = 3;
+/** The number of the previous release (f488cf2), whose processes run alongside the tested ones during a rolling upgrade. */
+export const previousRelease = 4;
+/** The number of 0bb942a, the last release without costs, corrections and run-time schedules. */
+export const release0bb942a = 3;
 
 /** An installation of an earlier release, for some processes until they are upgraded. */
 export class EarlierRelease {

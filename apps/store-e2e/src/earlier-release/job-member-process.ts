@@ -52,14 +52,20 @@ class JobsController {
     await this.election.transferLeadership(to);
   }
 
+  /** Only the schedule `user-7` becomes due during a test. */
+  @Post('schedule/:id')
+  schedule(@Param('id') id: string): Promise<void> {
+    return this.jobs.schedule('digest', { id, cron: id === 'user-7' ? '* * * * * *' : never, data: { userId: 7 } });
+  }
+
+  @Post('unschedule/:id')
+  async unschedule(@Param('id') id: string): Promise<void> {
+    await this.jobs.unschedule('digest', id);
+  }
+
   @Post('jobs/:job/:action')
-  act(
-    @Param('job') job: string,
-    @Param('action') action: 'list' | 'history' | 'run' | 'pause' | 'schedule',
-  ): Promise<unknown> {
+  act(@Param('job') job: string, @Param('action') action: 'list' | 'history' | 'run' | 'pause'): Promise<unknown> {
     if (action === 'list') return this.jobs.list();
-    if (action === 'schedule')
-      return this.jobs.schedule(job, { id: 'user-7', cron: '* * * * * *', data: { userId: 7 } });
     return action === 'run' ? this.jobs.run(job, { key: 'ticket-4711' }) : this.jobs[action](job);
   }
 }

@@ -3,11 +3,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, it } from '@jest/globals';
-import type { JobRow } from '@quorumkit/leader';
+import type { JobRow, JobStatus } from '@quorumkit/leader';
+import { etcd } from '@quorumkit/leader/etcd';
 import { hasEtcd, hasPostgres, startEtcd, startPostgres, type TestServer } from '@quorumkit/leader/internal/testing';
+import { postgres } from '@quorumkit/leader/postgres';
 import { findFreeBasePort, portBlock } from '@toystore/lab';
 import { until } from '../store-under-test.js';
-import { EarlierRelease, previousRelease } from './earlier-release.js';
+import { EarlierRelease, previousRelease, release0bb942a } from './earlier-release.js';
 import { Member } from './upgraded-group.js';
 
 const program = fileURLToPath(new URL('../../dist/earlier-release/job-member-process.js', import.meta.url));
@@ -32,13 +34,15 @@ let members: Member[] = [];
 afterEach(async () => {
   await Promise.all(members.map((member) => member.end('SIGKILL').then(() => member.transport.close())));
   await server?.dispose();
+  server = undefined;
   await earlier.remove();
   await rm(folder, { recursive: true, force: true });
 });
 
-async function startEarlierGroup(): Promise<[Member, Member, Member]> {
+/** @param earlierNames - The members that run `release`. The others run the tested one. */
+async function startGroup(release: number, earlierNames: readonly string[]): Promise<[Member, Member, Member]> {
   folder = await mkdtemp(join(tmpdir(), 'upgraded-jobs-'));
-  earlier = await EarlierRelease.install(previousRelease, names);
+  earlier = await EarlierRelease.install(release, earlierNames);
   const urls = portBlock(await findFreeBasePort(), {}).orders.map((port) => `http://127.0.0.1:${port}`);
   const env = { ...earlier.env, MEMBERS: urls.join(), ENGINE: server?.url ?? '' };
   members = names.map((name, place) => new Member(name, urls[place] ?? '', join(folder, name), env));
@@ -47,14 +51,17 @@ async function startEarlierGroup(): Promise<[Member, Member, Member]> {
   return members as [Member, Member, Member];
 }
 
-async function replace(member: Member, step: 'upgrade' | 'goBack', signal: NodeJS.Signals = 'SIGTERM'): Promise<void> {
-  await member.end(signal);
+async function replace(member: Member, step: 'upgrade' | 'goBack'): Promise<void> {
+  await member.end('SIGTERM');
   await earlier[step](member.name);
   member.start(program);
 }
 
 function listens(member: Member): Promise<void> {
-  return until(`${member.name} listens`, async () => (await ask(member, '/status')).status > 0);
+  return until(`${member.name} listens`, async () => {
+    expect(member.failure).toBeUndefined();
+    return (await ask(member, '/status')).status > 0;
+  });
 }
 
 /** Status 0: no answer. */
@@ -94,35 +101,85 @@ function expectNoGaps(history: string): void {
   expect(rows.slice(0, -1).map(({ dueAt }) => new Date(dueAt).getTime())).toEqual(followers);
 }
 
+/** The ids of the schedules, as `leader` lists them while it leads. */
+async function schedulesUnder(leader: Member): Promise<readonly string[]> {
+  const jobs = JSON.parse(await under(leader, leader, '/jobs/all/list')) as JobStatus[];
+  return jobs.flatMap(({ id }) => id ?? []);
+}
+
+/** Resolves when a member has replaced the snapshot that the server has now. */
+async function nextSnapshot({ url }: TestServer): Promise<void> {
+  const log = (url.startsWith('etcd') ? etcd(url) : postgres(url)).open('main');
+  const slot = async (): Promise<number> => (await log.loadSnapshot())?.mark.slot ?? 0;
+  try {
+    await log.open();
+    const before = await slot();
+    await until('the server has a new snapshot', async () => (await slot()) > before);
+  } finally {
+    await log.close();
+  }
+}
+
 for (const [place, isInstalled, startServer] of engines) {
   (isInstalled ? describe : describe.skip)(`jobs of a group with its log on ${place}`, () => {
     it('run alongside members of the previous release, and keep their schedules through a rollback', async () => {
       server = await startServer?.();
-      const [first, second, old] = await startEarlierGroup();
+      const [first, second, old] = await startGroup(previousRelease, names);
       await runsTheJob(old);
       await under(old, old, '/jobs/idle/pause');
+      await under(old, old, '/schedule/before-upgrade');
 
       await replace(first, 'upgrade');
+      await replace(second, 'upgrade');
+      await under(old, first, '/schedule/to-old-leader');
+      await under(old, first, '/unschedule/before-upgrade');
+      expect(await schedulesUnder(old)).toEqual(['to-old-leader']);
+
       await runsTheJob(first);
       await under(first, old, '/jobs/idle/run', /^409 .*is paused/);
-      await under(first, first, '/jobs/digest/schedule');
+      await under(first, first, '/schedule/user-7');
       await under(first, first, '/jobs/digest/history', /"outcome":"done"/);
+      await under(first, old, '/schedule/to-new-leader');
+      // On a server, this request stays in the request log, and the one that undoes it is not there.
+      await under(first, second, '/schedule/withdrawn');
+      expect(await schedulesUnder(first)).toContain('withdrawn');
+      await under(first, old, '/unschedule/withdrawn');
+      const kept = ['to-new-leader', 'to-old-leader', 'user-7'];
+      expect(await schedulesUnder(first)).toEqual(kept);
       await runsTheJob(old);
-      await under(old, old, '/jobs/all/list', /^201 .*"tick"/);
-      await under(old, first, '/jobs/digest/schedule', /^409 .*after the upgrade/);
+      expect(await schedulesUnder(old)).toEqual(kept);
+
+      await second.end('SIGTERM');
       await under(first, old, '/jobs/report/run');
       await under(first, old, '/jobs/report/history', /"outcome":"(running|done)"/);
-      await replace(first, 'goBack', 'SIGKILL');
+      await first.end('SIGKILL');
+      // Only the previous release is running, so the other members will start from its snapshot.
+      if (server !== undefined) await nextSnapshot(server);
+      await replace(first, 'goBack');
       const reports = await under(old, old, '/jobs/report/history', /"outcome":"done"/);
       await runsTheJob(first);
-      await replace(second, 'upgrade');
+      second.start(program);
       await runsTheJob(second);
       const digests = await under(second, second, '/jobs/digest/history', new RegExp(`"instance":"${second.name}"`));
 
       expect(JSON.parse(reports)).toMatchObject([{ key: 'ticket-4711' }]);
+      expect(await schedulesUnder(second)).toEqual(kept);
       expect(await under(second, second, '/jobs/all/list')).toContain('"id":"user-7","data":{"userId":7}');
       expectNoGaps(digests);
       expectNoGaps(await under(second, second, '/jobs/tick/history'));
     }, 400_000);
   });
 }
+
+describe('a leader of 0bb942a', () => {
+  it('accepts no schedule, and keeps those that exist', async () => {
+    const [tested, , old] = await startGroup(release0bb942a, names.slice(1));
+    await under(tested, tested, '/schedule/user-7');
+
+    await runsTheJob(old);
+    await under(old, old, '/jobs/all/list', /^201 .*"tick"/);
+    await under(old, tested, '/schedule/too-early', /^409 .*after the upgrade/);
+
+    expect(await schedulesUnder(tested)).toEqual(['user-7']);
+  }, 400_000);
+});

@@ -1,6 +1,6 @@
 // Packs a built checkout as an earlier release for the upgrade tests, without the files that no process loads:
-// `node apps/store-e2e/src/earlier-release/pack.mjs 3 [checkout]` writes `fixtures/release-3.tar.gz`.
-// The default is this checkout. Release 1 is ee1dd80, release 2 is 5c0d30e, and release 3 is 0bb942a.
+// `node apps/store-e2e/src/earlier-release/pack.mjs 4 [checkout]` writes `fixtures/release-4.tar.gz`.
+// The default is this checkout. Release 1 is ee1dd80, 2 is 5c0d30e, 3 is 0bb942a, and 4 is f488cf2.
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -13,7 +13,7 @@ const archive = fileURLToPath(new URL(`../../fixtures/release-${process.argv[2]}
 const packages = {
   apps: ['catalog', 'frontend', 'order'],
   'node_modules/@quorumkit': ['cache', 'leader', 'raft'],
-  'node_modules/@toystore': ['contracts', 'demo', 'domain', 'service'],
+  'node_modules/@toystore': ['cluster', 'contracts', 'demo', 'domain', 'service'],
 };
 const isLoaded = (file) =>
   /^dist\/.*\.js$|^src\/.*\.(?:html|css|svg)$/.test(file) && !/^dist\/(?:cjs|spec|trials)\/|\/testing\//.test(file);
