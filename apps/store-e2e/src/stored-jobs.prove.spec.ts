@@ -82,7 +82,8 @@ async function folderFrom(fixture: string): Promise<Storage> {
 async function releasedDatabase(): Promise<Storage> {
   server = await startPostgres();
   restoreReleasedDatabase(server);
-  return { name: 'jobs', engine: postgres(server.url), auth: sharedSecret('x'.repeat(40)) };
+  dataDir = await mkdtemp(join(tmpdir(), 'toystore-jobs-'));
+  return { name: 'jobs', dataDir, engine: postgres(server.url), auth: sharedSecret('x'.repeat(40)) };
 }
 
 async function lead(storage: Storage, provider: Type): Promise<INestApplication> {
