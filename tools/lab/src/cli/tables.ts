@@ -5,8 +5,8 @@ import { rejectionLines, unreachableLines } from '../observation/rejection.js';
 import { entriesBehind, type StatusReport } from '../observation/status-report.js';
 import type { VerifyReport } from '../verification/verify-report.js';
 
-/** The newest log version that the previous release (0bb942a) can apply. */
-const previousReleaseLogVersion = 3;
+/** The newest log version that release 0.1.2 can apply. */
+const logVersionOf012 = 3;
 
 const hashDigitsShown = 12;
 
@@ -68,7 +68,7 @@ function releasesBefore(services: StatusReport['services']): readonly string[] {
   if (known.length === 0) return [];
   const version = Math.max(...known);
   if (version < logVersionMin) return ['Rollback is possible to every earlier release.'];
-  if (version > previousReleaseLogVersion)
+  if (version > logVersionOf012)
     return [`Rollback needs a backup: the logs have version ${version} (docs/upgrading.md).`];
   const releases = version === logVersionMin ? '0.1.2 or 0.1.1' : '0.1.2';
   return [

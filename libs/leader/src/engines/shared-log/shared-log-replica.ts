@@ -196,6 +196,6 @@ export class SharedLogReplica implements GroupEngine {
     const { record } = this.end;
     if (record === undefined || record.kind === 'release') return;
     const calls = (this.prompts = new GroupCalls(config.name, config.auth));
-    void Promise.allSettled([calls.readIndex(record.by, promptMs).finally(() => calls.close())]);
+    void Promise.allSettled([calls.prompt(record.by, promptMs).finally(() => calls.close())]);
   }
 }

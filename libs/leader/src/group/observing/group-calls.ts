@@ -65,6 +65,12 @@ export class GroupCalls extends HttpMemberCalls {
     return index;
   }
 
+  /** Makes the leader confirm its leadership, as `readIndex` does, but outside any trace. */
+  async prompt(leader: MemberOptions, timeoutMs: number): Promise<void> {
+    const body = Buffer.from(JSON.stringify({ group: this.name, to: leader.id }));
+    await this.ask(leader, 'POST', `/leader/read-index?group=${this.name}`, timeoutMs, body);
+  }
+
   async propose(
     leader: MemberOptions,
     commandJson: string,
