@@ -24,7 +24,7 @@ export const requestMutants = mutantsIn('libs/leader/dist/group/jobs', shared, [
   },
   {
     name: 'direct-request-overtakes',
-    sentence: 'A new leader handles its own request before the stored ones.',
+    sentence: 'A new leader handles a direct call from the previous release before the stored ones.',
     rule: 'A direct request waits for the requests from earlier terms.',
     edits: [[feed, 'if (this.scheduler.hasBacklog)', 'if (false)']],
   },

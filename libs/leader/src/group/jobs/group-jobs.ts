@@ -98,9 +98,12 @@ export class GroupJobs {
 
   /** Returns the facts about this process that the leader needs in order to decide a request. */
   private callerOf(target: JobTarget): JobCaller {
+    const { own } = this.running.runtime;
+    const name = recordName(target);
     return {
       declaresHandler: this.declared.get(target.job)?.handler && true,
-      isRunning: this.started?.runtime.own.isBusy(recordName(target)) || undefined,
+      // A call that has timed out may hang for days, so a request in that time is taken to come from outside.
+      isRunning: (own.isBusy(name) && !own.isOverrunning(name)) || undefined,
     };
   }
 

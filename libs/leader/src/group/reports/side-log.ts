@@ -32,6 +32,11 @@ export class SideLog {
     this.poll = poll;
   }
 
+  /** Notifies this process's own reader without waiting for the server's notification. */
+  grew(): void {
+    this.poll?.();
+  }
+
   /** @param began - Called when the earlier operations have ended, before the log is opened. */
   use<Result>(work: (log: SharedLog) => Promise<Result>, began?: () => void): Promise<Result> {
     const done = this.queue.then(async () => {

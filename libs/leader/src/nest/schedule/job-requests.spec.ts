@@ -78,6 +78,46 @@ describe('job requests on a server', () => {
     await expect(jobs.run('mail')).rejects.toMatchObject({ reason: 'needsId' });
   });
 
+  it("are not overtaken by the leader's own, when the leader is slow to read them", async () => {
+    const worker = await startWorker();
+    const { jobs } = await startApi({ limits: { deadlineMs: 200 } });
+    const log = engine.open('main.requests');
+    const { read } = log;
+    // Callers read single slots.
+    log.read = (from, count) => (count > 1 ? Promise.reject(new Error('timed out')) : read(from, count));
+    await jobs.schedule('mail', { id: 'user-1', at: nextWeek });
+
+    const removed = worker.jobs.unschedule('mail', 'user-1');
+    log.read = read;
+
+    expect(await removed).toBe(true);
+  });
+
+  it('do not stop the leader if they are damaged', async () => {
+    const worker = await startWorker();
+    const log = engine.open('main.requests');
+    const damaged = ['{"requ', 'null', '{"requests":[null,{"kind":"schedule","job":"mail","id":"a"}]}'];
+    for (const [before, text] of damaged.entries())
+      await log.append(before + 1, before === 0 ? 'genesis' : `log-${before}`, `log-${before + 1}`, Buffer.from(text));
+
+    await worker.jobs.schedule('mail', { id: 'user-1', at: new Date(), data: 'today' });
+
+    await until(() => sent.includes('user-1 today'));
+    expect(warnings.filter((text) => text.includes('was rejected'))).toHaveLength(4);
+  });
+
+  it('do not undo pauseJobs with a resume that was stored before', async () => {
+    const worker = await startWorker();
+    const { jobs } = await startApi();
+    await worker.stop();
+    await jobs.resume('mail');
+
+    const next = await startWorker({ pauseJobs: true });
+    await next.jobs.schedule('mail', { id: 'user-1', at: nextWeek });
+
+    expect((await next.jobs.list())[0]).toMatchObject({ name: 'mail', paused: true });
+  });
+
   it('are stored while no worker runs, and applied before the next worker starts a run', async () => {
     const worker = await startWorker();
     const { jobs } = await startApi();

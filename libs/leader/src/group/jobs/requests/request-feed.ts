@@ -7,6 +7,8 @@ import type { JobScheduler } from '../scheduling/job-scheduler.js';
 import { type StoredBatch, batchLength } from './request-batch.js';
 
 const tryAgainMs = 250;
+/** The caller of a request that is applied sooner than this still waits, and receives a rejection itself. */
+const awaitedMs = 1000;
 
 /** The request log, as its reader uses it. A callback receives undefined if the server did not respond. */
 export interface RequestSource {
@@ -22,7 +24,7 @@ export interface RequestSource {
 export interface RequestFeedPorts {
   readonly clock: Clock;
   readonly ledger: JobLedger;
-  /** Called when the rejection of a stored request is committed. Its caller may have stopped waiting. */
+  /** Called when the rejection of a stored request is committed, if its caller may have stopped waiting. */
   rejected(request: JobRequest, answer: JobAnswer): void;
 }
 
@@ -44,7 +46,7 @@ export class RequestFeed {
   /** Undefined until the server has responded. */
   private place: Place | undefined;
   private unapplied: readonly StoredBatch[] = [];
-  /** The direct requests that wait for the backlog. */
+  /** The direct requests of the previous release that wait for the backlog. */
   private readonly deferred: Parameters<JobScheduler['request']>[] = [];
   private isBusy = false;
   private isWoken = false;
@@ -125,7 +127,9 @@ export class RequestFeed {
         results: batches.map(({ id, requests }) => ({ id, answers: requests.map((each) => answerTo(each, answers)) })),
       }),
       applied: (answers) => {
-        for (const request of stored) {
+        const now = this.ports.clock.epochMs();
+        const late = batches.filter(({ slot, storedAt }) => slot <= place.backlogEnd || now - storedAt > awaitedMs);
+        for (const request of late.flatMap(({ requests }) => requests)) {
           const answer = answerTo(request, answers);
           if (answer.kind !== 'recorded') this.ports.rejected(request, answer);
         }
@@ -161,6 +165,7 @@ function leadingBatches(batches: readonly StoredBatch[]): readonly StoredBatch[]
 
 function problemOf(request: JobRequest): [JobRequest, JobAnswer][] {
   // A schedule that this version of Node.js cannot evaluate is still stored, and runs under a leader that can.
-  const problem = request.kind === 'schedule' ? undefined : jobRequestProblem(request);
+  const isSchedule = request.kind === 'schedule' && typeof request.schedule?.kind === 'string';
+  const problem = jobRequestProblem(isSchedule ? { ...request, schedule: { kind: 'once', at: 1 } } : request);
   return problem === undefined ? [] : [[request, { kind: 'invalid', problem }]];
 }

@@ -24,6 +24,7 @@ const retryMsMax = 50;
 interface StoredRecord {
   /** The number of requests in all earlier slots. */
   readonly before: number;
+  readonly storedAt: number;
   readonly requests: readonly JobRequest[];
 }
 
@@ -61,7 +62,10 @@ export class RequestLog implements RequestSource {
     try {
       do {
         const batch = await this.log.use((log) => this.appendAtEnd(log, requests, deadline));
-        if (batch !== undefined) return batch;
+        if (batch !== undefined) {
+          this.log.grew();
+          return batch;
+        }
         // Another instance took the slot. The random pause keeps the two from colliding again.
         await this.sleep(randomInt(retryMsMax));
       } while (clock.now() < deadline);
@@ -121,8 +125,10 @@ export class RequestLog implements RequestSource {
     if ((await this.backlogLength(log, tail)) + requests.length > backlogRequestsMax)
       throw new JobRefusedError(requests[0]?.job ?? '', 'backlogFull');
     const logId = tail.slot === genesis.slot ? randomBytes(4).toString('hex') : logIdOf(tail);
-    const batch = { log: logId, slot: tail.slot + 1, id: `${logId}-${randomBytes(12).toString('hex')}`, requests };
-    const record = Buffer.from(JSON.stringify({ before, requests } satisfies StoredRecord));
+    const id = `${logId}-${randomBytes(12).toString('hex')}`;
+    const storedAt = this.place.clock.epochMs();
+    const batch = { log: logId, slot: tail.slot + 1, id, requests, storedAt };
+    const record = Buffer.from(JSON.stringify({ before, storedAt, requests } satisfies StoredRecord));
     // After an unknown outcome, only the same write may be repeated. A new slot could store the requests twice.
     for (;;) {
       try {
@@ -179,14 +185,30 @@ function logIdOf({ id }: Slot): string {
   return id.split('-', 1)[0] as string;
 }
 
+/** A damaged record must not stop the leader. What is unreadable becomes a request that the leader rejects. */
 function recordIn({ slot, record }: Slot): StoredRecord {
-  return slot === genesis.slot
-    ? { before: 0, requests: [] }
-    : (JSON.parse(Buffer.from(record).toString()) as StoredRecord);
+  if (slot === genesis.slot) return { before: 0, storedAt: 0, requests: [] };
+  const { before, storedAt, requests } = Object(jsonIn(record)) as Partial<StoredRecord>;
+  return {
+    before: Number(before) || 0,
+    storedAt: Number(storedAt) || 0,
+    requests: (Array.isArray(requests) ? requests : [undefined]).map((request: Partial<JobRequest> | undefined) =>
+      typeof request?.job === 'string' ? (request as JobRequest) : ({ job: '' } as JobRequest),
+    ),
+  };
+}
+
+function jsonIn(bytes: Uint8Array): unknown {
+  try {
+    return JSON.parse(Buffer.from(bytes).toString());
+  } catch {
+    return undefined;
+  }
 }
 
 function batchIn(slot: Slot): StoredBatch {
-  return { log: logIdOf(slot), slot: slot.slot, id: slot.id, requests: recordIn(slot).requests };
+  const { requests, storedAt } = recordIn(slot);
+  return { log: logIdOf(slot), slot: slot.slot, id: slot.id, requests, storedAt };
 }
 
 function requestsThrough(slot: Slot): number {

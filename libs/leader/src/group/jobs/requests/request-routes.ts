@@ -21,7 +21,8 @@ export interface RequestRoutePorts {
 }
 
 /**
- * Chooses how a batch reaches the leader. On PostgreSQL and etcd it goes through the server. With embedded Raft, and
+ * Chooses how a batch reaches the leader. On PostgreSQL and etcd it goes through the server, even on the leader,
+ * where it could otherwise overtake a stored request that has been acknowledged. With embedded Raft, and
  * while the previous release leads, it is sent to the leader's address.
  */
 export class RequestRoutes {
@@ -31,11 +32,11 @@ export class RequestRoutes {
     const { replica, stored } = this.ports;
     const { status } = replica;
     if (status === undefined) throw replica.notLeader();
-    if (status.role === 'leader' && stored?.hasUnapplied !== true) {
+    if (stored?.isLedByEarlierRelease === false) return stored.store(requests, deadline);
+    if (status.role === 'leader') {
       const timeoutMs = deadline - replica.ports.clock.now();
       return Promise.all(requests.map((request) => this.deliveryOf(this.ports.take(request, timeoutMs), deadline)));
     }
-    if (stored?.isLedByEarlierRelease === false) return stored.store(requests, deadline);
     const found = replica.leaderRef();
     if (found === undefined) throw replica.notLeader();
     const leader = { ...found, priority: 1 };

@@ -30,7 +30,6 @@ export interface ServerLog {
 
 /** The caller's side of the request log. It stores requests, and waits for the results that a leader records. */
 export class StoredRequests {
-  private lastStored: StoredBatch | undefined;
   private readonly sleepers = new Set<() => void>();
 
   constructor(
@@ -38,12 +37,6 @@ export class StoredRequests {
     private readonly log: RequestLog,
     private readonly server: ServerLog,
   ) {}
-
-  /** Whether a request of this process may be stored but not applied. A direct request would overtake it. */
-  get hasUnapplied(): boolean {
-    const { lastStored } = this;
-    return lastStored !== undefined && this.replica.state.jobs.lastAppliedSlot(lastStored.log) < lastStored.slot;
-  }
 
   /** Whether the leader, or the last one, runs a release that does not read the request log. */
   get isLedByEarlierRelease(): boolean {
@@ -68,7 +61,6 @@ export class StoredRequests {
       request.kind === 'run' ? { ...request, dueAt: request.dueAt ?? now } : request,
     );
     const batch = await this.log.append(requests, deadline);
-    this.lastStored = batch;
     // A leader that has died is known to be gone only when its lease has expired.
     const isSettled = this.untilSettled(batch, deadline + 2 * (config.sharedLog?.leaseMs ?? 0));
     const isDurable = new Promise<true>((resolve) => {
@@ -94,7 +86,7 @@ export class StoredRequests {
     const isForNewHandler = ({ job, caller }: JobRequest): boolean =>
       caller?.declaresHandler === true && !jobs.has(job);
     const later = requests.filter(isForNewHandler);
-    if (later.length > 0) this.lastStored = await this.log.append(later, deadline);
+    if (later.length > 0) await this.log.append(later, deadline);
     return requests.map((request) => {
       if (later.includes(request)) return { receipt: this.receiptOf(request, undefined, true) };
       // The next upgraded leader would apply the stored request after this one, and undo it.

@@ -210,8 +210,7 @@ export class JobScheduler {
     const { agenda, coverage } = this;
     const { clock, jobs, ledger, instance, owner } = this.ports;
     this.unmarked = this.initialPause.pendingOf(this.unmarked, ledger, jobs);
-    // The initial pause takes a whole round.
-    const stored = this.unmarked.length === 0 ? this.stored : undefined;
+    const stored = this.isPausing ? undefined : this.stored;
     const now = clock.epochMs();
     this.fillAgenda(now);
     const id = { term: this.term, sequence: this.sequence + 1 };
@@ -257,7 +256,7 @@ export class JobScheduler {
     const handlers = [...this.ports.jobs].flatMap(([job, { handler }]) => (handler ? { job, handler } : []));
     const held = new Set(handlers.flatMap(({ job }) => (this.asked.has(job) ? job : [])));
     const round: Round = { leader, held, decided: [], bytes: 0 };
-    if (this.decideInitialPause(round)) return round.decided;
+    if (this.isPausing) return this.decideInitialPause(round);
     const isBelow = (factor: number): boolean =>
       round.decided.length < factor * changesMax && round.bytes < factor * entryBytesMax;
 
@@ -283,8 +282,13 @@ export class JobScheduler {
     return round.decided;
   }
 
-  /** Returns true if it has used the round. No schedule may be decided until the pause of its handler is applied. */
-  private decideInitialPause(round: Round): boolean {
+  /** Whether the initial pause is due. It follows the backlog, in which a stored `resume` would otherwise undo it. */
+  private get isPausing(): boolean {
+    return this.unmarked.length > 0 && !this.hasBacklog;
+  }
+
+  /** Takes the whole round, because no schedule may be decided until the pause of its handler is applied. */
+  private decideInitialPause(round: Round): readonly Decided[] {
     const { initialPause } = this;
     const { ledger } = this.ports;
     const names = this.unmarked.slice(0, changesMax);
@@ -295,7 +299,7 @@ export class JobScheduler {
       this.asked.set(job, [pause, ...(this.asked.get(job) ?? [])]);
     }
     for (const name of names) this.decide(round, name, (change) => initialPause.marked(name, change, ledger));
-    return names.length > 0;
+    return round.decided;
   }
 
   private decide(round: Round, name: string, amend = (change: Decided['change']) => change): void {

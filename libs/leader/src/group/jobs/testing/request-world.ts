@@ -67,7 +67,7 @@ export class RequestWorld {
         { kind: random.pick(['pause', 'resume', 'resume'] as const), job: 'h' },
       ]);
     });
-    stored.push({ log: 'log', slot, id: `log-${slot}`, requests: wanted.slice(0, batchLength(wanted)) });
+    stored.push({ log: 'log', slot, id: `log-${slot}`, storedAt: 0, requests: wanted.slice(0, batchLength(wanted)) });
     // A notification may be lost.
     if (random.chance(0.8)) this.wake?.();
   }
@@ -113,7 +113,7 @@ export class RequestWorld {
       },
     });
     runtime.lead(term);
-    // An `@OnElected` method calls the leader directly. The request must not overtake the backlog.
+    // An instance of the previous release calls the leader directly. The request must not overtake the backlog.
     runtime.request({ kind: 'cancel', job: 'h', id: 'user-1', dueAt: 1 }, () =>
       demand(this.model.slot >= this.backlog, 'a direct request has overtaken the stored ones'),
     );
