@@ -245,8 +245,11 @@ const behaviours: Record<string, Behaviour> = {
     (['stay_silent', 'stall_answer'] as const).map((kind): [string, Behaviour] => [
       `gives up at the deadline when the peer does ${kind}`,
       {
-        peer: always({ kind }),
+        peer: ({ method }) => (method === 'POST' ? { kind } : { kind: 'answer', status: 200, body: new Uint8Array() }),
         body: async ({ transport }) => {
+          // The first call loads the client and connects. On a busy machine, that alone can outlast the deadline.
+          await transport.request(get('/'));
+
           const error = await failureOf(transport.request({ method: 'POST', path: '/', deadlineMs: shortMs }));
 
           assert.ok(error instanceof DeadlineExceededError, String(error));
