@@ -61,7 +61,7 @@ const runMutants = mutantsIn('libs/leader/dist/group/jobs', shared, [
     sentence: 'A member that starts from a snapshot has lost the idempotency keys.',
     rule: 'Idempotency keys are part of the snapshot.',
     breaks: 'Once a Key',
-    edits: [['core/job-ledger.js', 'new Map(keys)', 'new Map()']],
+    edits: [['core/job-ledger.js', 'keys.filter((each) => !isPosition(each))', '[]']],
   },
   {
     name: 'key-taken-twice-at-once',
