@@ -62,7 +62,12 @@ async function startWorker(options: SoleGroupOptions = {}, port?: number) {
   return worker;
 }
 
-const startApi = async (options: SoleGroupOptions = {}) => start({ lead: false, ...options }, await freePort());
+async function startApi(options: SoleGroupOptions = {}) {
+  const api = await start({ lead: false, ...options }, await freePort());
+  await until(async () => (await api.jobs.list()).length > 0);
+  return api;
+}
+
 const requestSlots = async () => (await engine.open('main.requests').read(1, Infinity)).length;
 
 describe('job requests on a server', () => {
