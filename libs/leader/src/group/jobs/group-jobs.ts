@@ -297,8 +297,8 @@ export class GroupJobs {
   }
 
   /** Waits until the ledger has every change that a leader recorded before the call. Rejects if it cannot. */
-  catchUp(): Promise<void> {
-    return this.running.calls.catchUp();
+  catchUp(patienceMs?: number): Promise<void> {
+    return this.running.calls.catchUp(patienceMs);
   }
 
   /**

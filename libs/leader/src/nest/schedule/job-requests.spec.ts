@@ -98,6 +98,20 @@ describe('job requests on a server', () => {
     expect(await removed).toBe(true);
   });
 
+  it('wait in order until an instance that has just started has read the handler', async () => {
+    const worker = await startWorker();
+    const log = engine.open('main');
+    const { read } = log;
+    const gate = sleep(1500);
+    // Only a member that follows the log reads several slots.
+    log.read = async (from, count) => (count > 1 ? gate.then(() => read(from, count)) : read(from, count));
+    const { jobs } = await start({ lead: false }, await freePort());
+
+    await Promise.all(numbers(3).map((data) => jobs.schedule('mail', { id: 'user-1', at: nextWeek, data })));
+
+    expect((await worker.jobs.list()).at(-1)).toMatchObject({ id: 'user-1', data: 2 });
+  });
+
   it('do not stop the leader if they are damaged', async () => {
     const worker = await startWorker();
     const log = engine.open('main.requests');

@@ -5,7 +5,12 @@ import type { JobReceipt, JobRequest } from '../../group/jobs/core/job-request.j
 import type { JobRow, JobStatus, ListOptions, RequestedRun } from '../../group/jobs/job-views.js';
 import { listJobs } from '../../group/jobs/list-jobs.js';
 import { jobRequestProblem } from '../../group/jobs/request-rules.js';
-import { InvalidJobRequestError, JobRefusedError, UnknownJobError } from '../../primitives/errors/leader-errors.js';
+import {
+  InvalidJobRequestError,
+  JobRefusedError,
+  NoLeaderError,
+  UnknownJobError,
+} from '../../primitives/errors/leader-errors.js';
 import { traceToKeep } from '../../primitives/tracing.js';
 import type { HostedGroup } from '../hosting/hosted-group.js';
 import { LeaderGroups } from '../hosting/leader-groups.js';
@@ -51,6 +56,9 @@ const clockSkewMsMax = 60_000;
  */
 @Injectable()
 export class LeaderJobs {
+  /** The lookups in flight, by group and job. Calls share them, so that they keep their order. */
+  private readonly lookups = new Map<string, Promise<void>>();
+
   constructor(private readonly groups: LeaderGroups) {}
 
   /**
@@ -179,7 +187,13 @@ export class LeaderJobs {
     const problem = jobRequestProblem(request);
     if (problem !== undefined) throw new InvalidJobRequestError(problem);
     const groups = this.groupsCalled(groupName);
-    if (!groups.some(({ jobs }) => jobs.knows(request.job))) await catchUp(groups);
+    const key = JSON.stringify([groupName, request.job]);
+    if (!this.lookups.has(key) && !isKnown(request.job, groups))
+      this.lookups.set(
+        key,
+        lookUp(request.job, groups).finally(() => this.lookups.delete(key)),
+      );
+    if (this.lookups.has(key)) await this.lookups.get(key);
     const group = groupWith(request.job, groups, { needsHandler: request.kind === 'schedule' });
     return group.jobs.request(request);
   }
@@ -194,6 +208,24 @@ export class LeaderJobs {
 
 async function catchUp(groups: readonly HostedGroup[]): Promise<void> {
   await Promise.allSettled(groups.map(({ jobs }) => jobs.catchUp()));
+}
+
+function isKnown(job: string, groups: readonly HostedGroup[]): boolean {
+  return groups.some(({ jobs }) => jobs.knows(job));
+}
+
+/**
+ * Catches up in order to find a job, because a process that has just started may not have read its record yet.
+ *
+ * @throws NoLeaderError if it remains unknown whether the job exists.
+ */
+async function lookUp(job: string, groups: readonly HostedGroup[]): Promise<void> {
+  const results = await Promise.allSettled(groups.map(({ jobs, config }) => jobs.catchUp(config.limits.deadlineMs)));
+  for (const [offset, { config }] of groups.entries()) {
+    const result = results[offset];
+    if (result?.status === 'rejected' && !isKnown(job, groups))
+      throw new NoLeaderError(config.name, config.limits.deadlineMs, { cause: result.reason });
+  }
 }
 
 function groupWith(job: string, groups: readonly HostedGroup[], { needsHandler = false } = {}): HostedGroup {
