@@ -51,8 +51,8 @@ const clockSkewMsMax = 60_000;
  * read returns this instance's local copy instead.
  *
  * A method that changes a job resolves when the change is in the log. On PostgreSQL and etcd, it also resolves while
- * there is no leader: the request is then stored, and the next leader applies it before it starts any run. It is safe to repeat the call after an
- * `IndeterminateError`, provided that a repeated `run` has the same `key`.
+ * there is no leader: the request is then stored, and the next leader applies it before it starts any run. It is safe to
+ * repeat the call after an `IndeterminateError`, provided that a repeated `run` has the same `key`.
  */
 @Injectable()
 export class LeaderJobs {
