@@ -33,9 +33,9 @@ jobs:
       - run: npm run demo
 
   everything:
-    name: .ci/run (Debian)
+    name: .ci/run --all (Debian)
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: 150
     # .ci/run installs Debian packages, and its tests create network namespaces and containers.
     container:
       image: node:20-bookworm
@@ -47,4 +47,4 @@ jobs:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: .ci/run
+      - run: .ci/run --all
