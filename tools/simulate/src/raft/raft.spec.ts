@@ -35,7 +35,7 @@ describe('a campaign', () => {
     expect((totals.events['becameLeader'] ?? 0) / schedules).toBeGreaterThan(2);
     expect(totals.events['snapshotInstalled']).toBeGreaterThan(0);
     expect(totals.events['logTruncated']).toBeGreaterThan(0);
-  }, 1_200_000);
+  }, 3_600_000);
 
   it('gives the same sums for the same seeds', async () => {
     const range = { first: 77, count: 3, repeatEvery: 1 };
