@@ -1,9 +1,10 @@
-import type { CatalogFacts, RelationFacts } from './sql/catalog-queries.js';
+import { clockCalls, type CatalogFacts, type RelationFacts } from './sql/catalog-queries.js';
 import type { RelationName, Statement } from './sql/statement.js';
 
 /** Why a value must not be cached. `reason` is a metric label, and `because` completes "… is not cached, because". */
 export interface Doubt {
-  readonly reason: 'function' | 'unanalysed' | 'unwatched' | 'no_trigger' | 'write' | 'uncommitted' | 'other_server';
+  readonly reason:
+    'function' | 'clock' | 'unanalysed' | 'unwatched' | 'no_trigger' | 'write' | 'uncommitted' | 'other_server';
   readonly because: string;
 }
 
@@ -96,12 +97,26 @@ export class Catalog {
       else if (!statement.localNames.has(qualifiedName(name)) && !isIgnored(name, ignored))
         found.doubts.push(unknownDoubt(qualifiedName(name)));
     }
+    if (!this.namesOnlyIgnored(statement, ignored)) found.doubts.push(...clockDoubts([...statement.calls]));
     if (found.tables.size + found.doubts.length === 0) return undefined;
     if (statement.kind === 'write') {
       const because = `it writes to or locks rows of ${statement.relations.map(qualifiedName)[0]}. ${ignoreTable}`;
       found.doubts.unshift({ reason: 'write', because });
     }
     return found;
+  }
+
+  private namesOnlyIgnored({ relations, localNames }: Readonly<Statement>, ignored: readonly string[]): boolean {
+    const isEachIgnored = relations.flatMap((name) => {
+      const known = this.byName.get(qualifiedName(name));
+      if (known !== undefined) return known.map((relation) => this.ignores(relation, ignored));
+      return localNames.has(qualifiedName(name)) ? [] : [isIgnored(name, ignored)];
+    });
+    return isEachIgnored.length > 0 && !isEachIgnored.includes(false);
+  }
+
+  private ignores(relation: RelationFacts, ignored: readonly string[]): boolean {
+    return isIgnored(relation, ignored) || ignored.includes((this.families.get(relation.id) as Family).name);
   }
 
   private opaqueCallOf({ calls, attributes }: Readonly<Statement>): string | undefined {
@@ -116,13 +131,14 @@ export class Catalog {
     const reached = new Set(start);
     for (const relation of reached) {
       const family = this.families.get(relation.id) as Family;
-      if (isIgnored(relation, ignored) || ignored.includes(family.name)) continue;
+      if (this.ignores(relation, ignored)) continue;
       if (relation.kind !== 'v') {
         const doubt = family.members.map(doubtAbout).find((each) => each !== undefined);
         if (doubt === undefined) found.tables.add(family.name);
         else found.doubts.push(doubt);
       }
       found.doubts.push(...relation.calls.filter((name) => this.opaqueCalls.has(name)).map(callDoubt));
+      found.doubts.push(...clockDoubts(relation.calls));
       for (const id of relation.uses) {
         const used = this.byId.get(id);
         if (used === undefined) found.doubts.push(unknownDoubt(`a relation behind ${qualifiedName(relation)}`));
@@ -178,6 +194,13 @@ function doubtAbout(relation: RelationFacts): Doubt | undefined {
 
 function callDoubt(name: string): Doubt {
   return { reason: 'function', because: `it calls ${name}, which may access any table. ${declareTables}` };
+}
+
+function clockDoubts(calls: readonly string[]): Doubt[] {
+  const name = calls.find((call) => clockCalls.has(call));
+  if (name === undefined) return [];
+  const because = `it reads the clock with ${name}, so its result can change without a write. Set ttlMs on the route or in wrap to the staleness that you accept`;
+  return [{ reason: 'clock', because }];
 }
 
 function unknownDoubt(name: string): Doubt {

@@ -49,6 +49,11 @@ export class ChangeFeed {
     private readonly now: () => number,
   ) {}
 
+  /** When the followed server started, as `extract(epoch from pg_postmaster_start_time())`. Unknown after a failed poll. */
+  get serverStartedAt(): string | undefined {
+    return this.previous?.log.split(' ')[0];
+  }
+
   /** Makes the next poll check the catalog. */
   expireCheck(): void {
     this.checkedAt = -Infinity;

@@ -16,7 +16,7 @@ export interface RelationFacts {
   readonly parents: readonly string[];
   /**
    * The relations that its view definition or its row-security policies refer to. `calls` lists the functions that they
-   * call.
+   * call, and the keywords with which they read the clock.
    */
   readonly uses: readonly string[];
   readonly calls: readonly string[];
@@ -33,6 +33,19 @@ export interface CatalogFacts {
 
 /** Objects with lower oids belong to PostgreSQL itself. */
 const firstUserOid = 16384;
+
+/** The keywords that read the clock, in the order of PostgreSQL's enum `SQLValueFunctionOp`. */
+const clockKeywords = [
+  'CURRENT_DATE',
+  // Each of these has a second form with a precision.
+  ...['CURRENT_TIME', 'CURRENT_TIMESTAMP', 'LOCALTIME', 'LOCALTIMESTAMP'].flatMap((keyword) => [keyword, keyword]),
+];
+
+/** The functions and keywords that read the clock. */
+export const clockCalls: ReadonlySet<string> = new Set([
+  ...['now', 'transaction_timestamp', 'statement_timestamp', 'clock_timestamp', 'timeofday', 'age'],
+  ...clockKeywords,
+]);
 
 const versionsIn = (rows: string, version = 'xmin'): string =>
   `(select count(*) || ':' || coalesce(sum(${version}::text::bigint), 0) from ${rows})`;
@@ -65,7 +78,7 @@ export const catalogFingerprint = `select to_json(concat_ws(' ', ${[
  */
 const isOpaqueFunction = `not case
   when p.oid < ${firstUserOid} then p.provolatile = 'i'
-    or p.proname in ('set_config', 'clock_timestamp', 'pg_sleep', 'pg_typeof')
+    or p.proname in ('set_config', 'clock_timestamp', 'timeofday', 'pg_sleep', 'pg_typeof')
     or (p.provolatile = 's' and p.proname !~ '^(pg_|txid_|has_)|_to_xml|_description$')
   else exists (select from pg_depend where classid = 'pg_proc'::regclass and objid = p.oid and deptype in ('e', 'i'))
     and (p.provolatile = 'i' or (p.provolatile = 's' and p.probin is not null and not p.proretset))
@@ -87,12 +100,17 @@ export function catalogFacts(selection: TableSelection): string {
   union
   select relation, case found[1] when 'relid' then 'pg_class'::regclass else 'pg_proc'::regclass end::oid, found[2]::oid
     from definition, regexp_matches(tree, ':(relid|funcid) ([1-9][0-9]*)', 'g') found
+), named (relation, used_id, name) as (
+  select relation, case when class = 'pg_class'::regclass then id::text end, coalesce(proname, oprname)::text
+    from reference left join pg_operator o on class = 'pg_operator'::regclass and o.oid = id
+      -- Immutable built-in functions are left out, because age() reads the clock only in its other form.
+      left join pg_proc p on class = 'pg_proc'::regclass and p.oid = id and (id >= ${firstUserOid} or provolatile <> 'i')
+  union
+  select relation, null, ('{${clockKeywords.join()}}'::text[])[found[1]::int + 1]
+    from definition, regexp_matches(tree, 'SQLVALUEFUNCTION :op ([0-9]+)', 'g') found
 ), used as (
-  select relation, array_agg(id::text) filter (where class = 'pg_class'::regclass) as uses,
-    array_agg(coalesce(proname, oprname)) filter (where coalesce(proname, oprname) is not null) as calls
-  from reference left join pg_proc p on class = 'pg_proc'::regclass and p.oid = id
-    left join pg_operator o on class = 'pg_operator'::regclass and o.oid = id
-  group by relation
+  select relation, array_remove(array_agg(used_id), null) as uses, array_remove(array_agg(name), null) as calls
+    from named group by relation
 ), opaque as (select oid, proname, proargtypes from pg_proc p where ${isOpaqueFunction})
 select json_build_object(
   'hasChangeLog', ${hasChangeLog},

@@ -123,6 +123,34 @@ export const schemaTraps: readonly Trap[] = [
     [catalog, 'relation.calls.filter(', '[].filter('],
     ['postgres/sql/catalog-queries.js', '(relid|funcid)', '(relid)'],
   ),
+  {
+    title: 'a statement, a view or a policy reads the clock',
+    async run(bed) {
+      const keywords = ['CURRENT_DATE', 'CURRENT_TIME', 'CURRENT_TIMESTAMP', 'LOCALTIME', 'LOCALTIMESTAMP'];
+      const inViews = [...keywords, 'LOCALTIMESTAMP(0)', 'now()', 'timeofday()', `age(date '2000-01-01')`];
+      await bed.sql(`${inViews.map((call, n) => `create view view${n} as select ${call} from toys;`).join('')}
+        create view timeless as select current_user, age(timestamp '2001-01-01', timestamp '2000-01-01') from toys;
+        alter table users enable row level security; create policy recent on users using (current_date > '2000-01-01')`);
+      const cases = [
+        ...inViews.map((call, n) => [`table view${n}`, call.split('(')[0]] as const),
+        ['select now()', 'now'],
+        ['with t as (select clock_timestamp()) table t', 'clock_timestamp'],
+        ['select statement_timestamp() from toys, sessions', 'statement_timestamp'],
+        ['table users', 'CURRENT_DATE'],
+      ] as const;
+      const routes = {
+        ...Object.fromEntries(cases.map(([query], n) => [`clock${n}`, query])),
+        timeless: 'table timeless',
+        ignored: () => bed.read('select now() from sessions').then(() => bed.read('table toys')),
+      };
+      const instance = await bed.start({ routes, ignoreTables: ['sessions'] });
+
+      for (const [n, [, name]] of cases.entries())
+        await expectUncached(bed, instance, `clock${n}`, new RegExp(`reads the clock with ${name},`));
+      for (const route of ['timeless', 'ignored']) await instance.warm(route);
+    },
+    bugs: [[catalog, 'clockDoubts(relation.calls)', '[]']],
+  },
   uncached(
     'a materialized view is read',
     'create materialized view totals as table toys',
