@@ -212,8 +212,10 @@ export class CacheInterceptor implements NestInterceptor {
   }
 }
 
-function databaseTermsOf({ tables, ignoreTables, maxStalenessMs }: CachedOptions, context: ExecutionContext): LookUp {
-  return { tables, ignoreTables, maxStalenessMs, route: `${context.getClass().name}.${context.getHandler().name}` };
+function databaseTermsOf(routeOptions: CachedOptions, context: ExecutionContext): LookUp {
+  const { tables, ignoreTables, maxStalenessMs } = routeOptions;
+  const route = `${context.getClass().name}.${context.getHandler().name}`;
+  return { tables, ignoreTables, maxStalenessMs, route, routeOptions };
 }
 
 const keepTerms = new WeakMap<CachedOptions, KeepTerms>();

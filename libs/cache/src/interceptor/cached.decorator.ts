@@ -61,6 +61,11 @@ export interface CachedOptions<R extends object = CachedRequest> extends Databas
    */
   readonly vary?: readonly string[];
   /**
+   * Request headers that the response does not depend on, in addition to the `ignoreHeaders` of `followPostgres`. Only a
+   * cache that follows a database puts headers in the key without `vary`.
+   */
+  readonly ignoreHeaders?: readonly string[];
+  /**
    * The groups that the route's entries belong to. To add groups that depend on the loaded data, call
    * {@link CoherentCache.dependsOn}.
    */
@@ -68,6 +73,8 @@ export interface CachedOptions<R extends object = CachedRequest> extends Databas
   /**
    * The time after which an entry expires even if it was not invalidated. It ranges from 1 to 86,400,000, and is capped
    * by the module's `maxTtlMs`. Default: the module's `ttlMs`.
+   *
+   * If the cache follows a database, setting it also accepts that inputs other than tables are stale for this long.
    */
   readonly ttlMs?: number;
   /**
@@ -179,6 +186,11 @@ function checked(options: CachedOptions, where: string): CachedOptions {
     check.integer(name, options[name], { min: 0, max: dayMs, fallback: 0 });
   for (const name of ['tables', 'ignoreTables'] as const) check.names(name, options[name]);
   check.integer('maxStalenessMs', options.maxStalenessMs, { min: 0, max: 60_000, fallback: 0 });
+  const ignoreHeaders = check.names('ignoreHeaders', options.ignoreHeaders)?.map((name) => name.toLowerCase());
   if (check.problems.length > 0) throw new CacheOptionsError(where, check.problems);
-  return Object.freeze(vary === undefined ? { ...options } : { ...options, vary: Object.freeze(vary) });
+  return Object.freeze({
+    ...options,
+    ...(vary && { vary: Object.freeze(vary) }),
+    ...(ignoreHeaders && { ignoreHeaders: Object.freeze(ignoreHeaders) }),
+  });
 }

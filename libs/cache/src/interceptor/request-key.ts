@@ -3,6 +3,7 @@ import { isEntryKey, isVariant, variantOf, type CacheKey } from '../core/cache-k
 import type { CacheRuntime } from '../serving/cache-runtime.js';
 import type { CachedOptions } from './cached.decorator.js';
 import { keyForHost } from './host-key.js';
+import { nodeRequestOf } from './node-request.js';
 import { pathKey } from './path-key.js';
 
 /**
@@ -12,8 +13,9 @@ import { pathKey } from './path-key.js';
  * - `authorization`, `cookie`, `authenticated`: it identifies a user, and the route is neither public nor private.
  * - `user`: the route is private, and the user could not be identified.
  * - `name`: the route has no valid key for the request.
+ * - `paused`: the route follows a database, and has had too few hits.
  */
-export type BypassReason = 'method' | 'authorization' | 'cookie' | 'authenticated' | 'user' | 'name';
+export type BypassReason = 'method' | 'authorization' | 'cookie' | 'authenticated' | 'user' | 'name' | 'paused';
 
 /** A description of each reason, for the decision log. */
 export const bypassReasons = {
@@ -23,6 +25,7 @@ export const bypassReasons = {
   authenticated: 'the request has a user and the route is neither public nor private.',
   user: 'the route is private and its user function did not identify a user.',
   name: 'the route has no valid cache key for this request.',
+  paused: 'the route had so few hits that caching it cost more than it saved.',
 } satisfies Record<BypassReason, string>;
 
 /** The key under which a request is served, or the reason why it bypasses the cache. */
@@ -40,8 +43,11 @@ export function requestKey(runtime: CacheRuntime, options: CachedOptions, reques
   const credential = isPrivate ? undefined : credentialIn(request.headers, options);
   if (credential !== undefined) return { kind: 'bypass', because: credential };
   if (isForUser(request, options)) return { kind: 'bypass', because: 'authenticated' };
-  const shared = sharedKey(options, request);
-  if (shared === undefined) return { kind: 'bypass', because: 'name' };
+  if (runtime.database?.isPaused(options) === true) return { kind: 'bypass', because: 'paused' };
+  const base = sharedKey(options, request);
+  if (base === undefined) return { kind: 'bypass', because: 'name' };
+  const headers = runtime.database?.headerVariant(nodeRequestOf(request), options);
+  const shared = headers === undefined ? base : variantOf(base, headers);
   const user = isPrivate ? userOf(options, request) : undefined;
   if (isPrivate && user === undefined) return { kind: 'bypass', because: 'user' };
   const own = user === undefined ? shared : variantOf(shared, `user=${JSON.stringify(user)}`);

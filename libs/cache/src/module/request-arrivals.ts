@@ -1,12 +1,18 @@
 import { EventEmitter } from 'node:events';
+import type { IncomingMessage } from 'node:http';
 
 import { Injectable, type OnModuleInit } from '@nestjs/common';
 import { HttpAdapterHost } from '@nestjs/core';
 
 import type { FastifyLike } from '../fast-path/fastify-hit.js';
+import { RouteSurvey } from '../fast-path/route-survey.js';
+import type { CachedOptions } from '../interceptor/cached.decorator.js';
 import { nodeRequestOf } from '../interceptor/node-request.js';
-import { noteArrival } from '../serving/arrival.js';
+import { credentialIn } from '../interceptor/request-key.js';
+import { arrivalOf, noteArrival } from '../serving/arrival.js';
 import { CoherentCache } from '../serving/coherent-cache.service.js';
+import type { FollowedDatabase } from '../serving/followed-database.js';
+import { routePredictor } from './route-predictor.js';
 
 /**
  * Marks the arrival hook as one that hits do not need. An application that uses a raw fast path only if it skips no
@@ -22,10 +28,12 @@ const notForHits = Symbol.for('quorumkit.cache.notForHits');
 @Injectable()
 export class RequestArrivals implements OnModuleInit {
   private isInFramework = false;
+  private predictRoute: (url: string) => CachedOptions | undefined = () => undefined;
 
   constructor(
     private readonly cache: CoherentCache,
     private readonly adapterHost: HttpAdapterHost,
+    private readonly survey: RouteSurvey,
   ) {
     this.mountInFramework();
   }
@@ -33,12 +41,13 @@ export class RequestArrivals implements OnModuleInit {
   onModuleInit(): void {
     // A testing module gets its adapter after the providers were created.
     if (this.adapterHost.httpAdapter?.getType() === 'fastify') this.mountInFramework();
+    const { runtime } = this.cache;
+    if (runtime.database !== undefined) this.predictRoute = routePredictor(this.survey.cachedRoutes());
     const server: unknown = this.adapterHost.httpAdapter?.getHttpServer();
     if (!(server instanceof EventEmitter)) return;
-    const { runtime } = this.cache;
-    server.prependListener('request', (request: object) => {
+    server.prependListener('request', (request: object, response: object) => {
       noteArrival(runtime, request);
-      runtime.database?.enterRequest(request);
+      runtime.database?.enterRequest(request, response);
     });
   }
 
@@ -46,14 +55,31 @@ export class RequestArrivals implements OnModuleInit {
     const { httpAdapter } = this.adapterHost;
     if (!httpAdapter || this.isInFramework) return;
     this.isInFramework = true;
-    const cacheArrival = (request: object, _response: unknown, next: () => void): void => {
+    const cacheArrival = (given: object, response: object, next: (error?: unknown) => void): void => {
       const { runtime } = this.cache;
-      noteArrival(runtime, nodeRequestOf(request));
-      if (runtime.database === undefined) next();
-      else runtime.database.enterRequest(nodeRequestOf(request), next);
+      const { database } = runtime;
+      const request = nodeRequestOf(given) as IncomingMessage;
+      noteArrival(runtime, request);
+      if (database === undefined) return next();
+      database.enterRequest(request, nodeRequestOf(response), () => {
+        const poll = this.pollBeforeGuards(database, request);
+        if (poll instanceof Promise) void poll.then(() => next(), next);
+        else next();
+      });
     };
     Object.assign(cacheArrival, { [notForHits]: true });
     if (httpAdapter.getType() === 'fastify') httpAdapter.getInstance<FastifyLike>().addHook('onRequest', cacheArrival);
     else httpAdapter.use(cacheArrival);
+  }
+
+  /**
+   * Starts the read barrier of a request for a cached route. If a later poll reported an earlier write, the cache could
+   * not know whether the guards and middleware had seen that write, and would have to discard the load.
+   */
+  private pollBeforeGuards(database: FollowedDatabase, request: IncomingMessage): boolean | Promise<boolean> {
+    const route = request.method === 'GET' ? this.predictRoute(request.url ?? '') : undefined;
+    if (route === undefined || database.isPaused(route)) return false;
+    if (route.scope !== 'private' && credentialIn(request.headers, route) !== undefined) return false;
+    return database.barrier(arrivalOf(this.cache.runtime, request) as number, route.maxStalenessMs);
   }
 }

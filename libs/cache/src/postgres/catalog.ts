@@ -4,7 +4,15 @@ import type { RelationName, Statement } from './sql/statement.js';
 /** Why a value must not be cached. `reason` is a metric label, and `because` completes "… is not cached, because". */
 export interface Doubt {
   readonly reason:
-    'function' | 'clock' | 'unanalysed' | 'unwatched' | 'no_trigger' | 'write' | 'uncommitted' | 'other_server';
+    | 'function'
+    | 'clock'
+    | 'mismatch'
+    | 'unanalysed'
+    | 'unwatched'
+    | 'no_trigger'
+    | 'write'
+    | 'uncommitted'
+    | 'other_server';
   readonly because: string;
 }
 

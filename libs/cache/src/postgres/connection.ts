@@ -2,7 +2,8 @@
 import pg, { type Pool, type PoolConfig, type QueryConfig, type QueryResult } from 'pg';
 
 import { withoutTracing } from '../calls/background-call.js';
-import { ownClients, serverOf } from './tracking/pg-driver.js';
+import { ownClients } from './tracking/pg-driver.js';
+import { serverOf } from './tracking/server-identity.js';
 
 const connectTimeoutMs = 5000;
 

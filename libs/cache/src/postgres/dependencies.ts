@@ -1,6 +1,7 @@
 import { groupsPerEntryMax } from '../serving/group-keys.js';
 import type { Catalog, Doubt, Resolution } from './catalog.js';
 import { readsMax, type Read, type ReadScope } from './tracking/read-scope.js';
+import type { ServerIdentity } from './tracking/server-identity.js';
 
 /**
  * A pseudo table name that represents every watched table. Real names are schema-qualified, so they cannot collide with
@@ -27,25 +28,28 @@ export interface FinishedLoad {
   /** The tick at which untracked reads, such as those of declared tables, are assumed to have happened. */
   readonly since: number;
   readonly declared: readonly string[] | undefined;
+  /** The tables that earlier loads of the route have read. This load may have received their rows from a memo. */
+  readonly tablesOfRoute: ReadonlySet<string>;
   /** The tables that the module or the route ignores. */
   readonly ignored: readonly string[];
   readonly isIgnoringMore: boolean;
+  /** Whether the route or the call sets `ttlMs`, which bounds the staleness of inputs other than tables. */
+  readonly hasTtl: boolean;
 }
 
 export interface Dependencies {
   /** The tick at which each table was first read. */
   readonly tables: ReadonlyMap<string, number>;
+  /** The tables that the request or function has read itself. */
+  readonly ownTables: ReadonlySet<string>;
   /** Set if the value must not be cached. */
   readonly doubt: Doubt | undefined;
 }
 
-/**
- * Determines the tables that a load depends on, and whether its value may be cached.
- *
- * @param server - The address of the server that the cache follows.
- */
-export function dependenciesOf(load: FinishedLoad, catalog: Catalog, server: string): Dependencies {
+/** Determines the tables that a load depends on, and whether its value may be cached. */
+export function dependenciesOf(load: FinishedLoad, catalog: Catalog, followed: ServerIdentity): Dependencies {
   const tables = new Map<string, number>();
+  const ownTables = new Set<string>();
   const doubts: Doubt[] = [];
   const add = (found: Resolution, tick: number): void => {
     for (const table of found.tables) tables.set(table, Math.min(tick, tables.get(table) ?? Infinity));
@@ -53,32 +57,37 @@ export function dependenciesOf(load: FinishedLoad, catalog: Catalog, server: str
   };
   let isTracked = false;
   for (const [read, origin] of load.scope.reads) {
-    const found = resolveRead(read, load, catalog, server);
+    const found = resolveRead(read, load, catalog, followed);
     const isOfLoad = load.own.reads.get(read) === 'own';
     if (found === undefined) {
       isTracked ||= isOfLoad && read.kind === 'statement' && read.statement.relations.length > 0;
       continue;
     }
-    isTracked ||= isOfLoad || (origin === 'own' && !load.hasWaited);
-    // A write by other code counts only as a read here, because a hit on this entry would not skip that write.
-    const borrowed = found.doubts.filter(({ reason }) => reason !== 'write').map(ofOtherCode);
-    add(origin === 'own' ? found : { ...found, doubts: borrowed }, read.startedAt);
+    const isOnlyClock = found.tables.size === 0 && found.doubts.length > 0 && found.doubts.every(isClock);
+    isTracked ||= !isOnlyClock && (isOfLoad || (origin === 'own' && !load.hasWaited));
+    if (origin === 'own') for (const table of found.tables) ownTables.add(table);
+    // A guard that checks the expiry of a session reads the clock, but it runs on hits too.
+    const relevant = isOfLoad && !load.hasTtl ? found.doubts : found.doubts.filter((doubt) => !isClock(doubt));
+    add({ tables: found.tables, doubts: origin === 'own' ? relevant : borrowed(relevant) }, read.startedAt);
   }
   if (load.scope.forgottenThrough > 0)
     doubts.push({ reason: 'unanalysed', because: `it ran more than ${readsMax} statements` });
+  if (load.own.connectionsAwaited > 0)
+    doubts.push({ reason: 'write', because: 'it does not wait for one of its queries, which may write' });
 
-  if (load.declared !== undefined) add(catalog.resolveNames(load.declared, load.ignored), load.since);
+  if (load.declared !== undefined) {
+    const declared = catalog.resolveNames(load.declared, load.ignored);
+    add({ ...declared, doubts: declared.doubts.filter((doubt) => !load.hasTtl || !isClock(doubt)) }, load.since);
+  }
+  const unread = [...load.tablesOfRoute].filter((table) => !tables.has(table));
+  const ofRoute = catalog.resolveNames(unread, load.ignored);
+  add({ ...ofRoute, doubts: ofRoute.doubts.filter(lacksTrigger) }, load.since);
+  if (load.tablesOfRoute.has(anyTable)) tables.set(anyTable, tables.get(anyTable) ?? load.since);
   if ((load.declared === undefined && !isTracked) || load.isScopeUncertain) {
     const all = catalog.resolveNames(catalog.wanted, load.ignored);
     const named = load.isIgnoringMore && all.tables.size > 0 ? all.tables : new Set([anyTable]);
-    add(
-      { tables: named, doubts: all.doubts.filter(({ reason }) => reason === 'no_trigger').map(ofAnyTable) },
-      load.since,
-    );
+    add({ tables: named, doubts: all.doubts.filter(lacksTrigger).map(ofAnyTable) }, load.since);
   }
-  // Declaring tables overrides the doubts that arise because the analysis cannot determine the tables.
-  const isWaived = ({ reason }: Doubt): boolean =>
-    load.declared !== undefined && (reason === 'function' || reason === 'unanalysed');
   // An entry with too many groups would not be stored, so a load that reads many tables depends on `anyTable` instead.
   // Half of the limit is reserved for the application's own groups.
   if (tables.size > groupsPerEntryMax / 2) {
@@ -86,24 +95,85 @@ export function dependenciesOf(load: FinishedLoad, catalog: Catalog, server: str
     tables.clear();
     tables.set(anyTable, firstReadAt);
   }
-  return { tables, doubt: doubts.find((doubt) => !isWaived(doubt)) };
+  return { tables, ownTables, doubt: doubts.find((doubt) => !isWaived(doubt, load)) };
 }
 
-function resolveRead(read: Read, load: FinishedLoad, catalog: Catalog, server: string): Resolution | undefined {
+/** Returns why a route cannot be cached if one of its loads has sent this statement after it had returned. */
+export function doubtAboutLateStatement(
+  read: Read,
+  load: Pick<FinishedLoad, 'declared' | 'ignored'>,
+  catalog: Catalog,
+): Doubt | undefined {
+  if (read.kind !== 'statement' || !catalog.mayWrite(read.statement)) return undefined;
+  const doubts = catalog.resolve(read.statement, load.ignored)?.doubts ?? [];
+  const doubt = doubts.find((each) => (each.reason === 'write' || isOpaque(each)) && !isWaived(each, load));
+  return doubt && { reason: doubt.reason, because: `after it has returned, ${doubt.because}` };
+}
+
+function resolveRead(
+  read: Read,
+  { ignored }: FinishedLoad,
+  catalog: Catalog,
+  followed: ServerIdentity,
+): Resolution | undefined {
   if (read.kind === 'entry') return { tables: new Set(read.tables), doubts: [...read.doubts] };
-  const found = catalog.resolve(read.statement, load.ignored);
-  if (found !== undefined && read.server !== server)
-    found.doubts.unshift({
-      reason: 'other_server',
-      because: `it reads from ${read.server}, but the cache follows ${server}. Give followPostgres the address that the application reads from`,
+  const found = catalog.resolve(read.statement, ignored);
+  if (found === undefined) return undefined;
+  const { server, earlierWrites, transaction } = read;
+  // A statement that is still in flight has contributed no rows, and its server may not be identified yet.
+  const isElsewhere = server.startedAt !== followed.startedAt && read.endedAt !== Infinity;
+  if (server.address !== followed.address || isElsewhere) found.doubts.unshift(otherServer(server, followed));
+  if (earlierWrites === 'certain')
+    found.doubts.push({ reason: 'uncommitted', because: 'it reads inside a transaction that has written' });
+  // After the commit, the call of a function counts as it would outside a transaction.
+  if (earlierWrites === 'possible' && transaction?.isCommitted !== true)
+    found.doubts.push({
+      reason: 'uncommitted',
+      because:
+        'it reads inside an uncommitted transaction that has called a function, which may have written. Make the transaction READ ONLY',
     });
-  if (read.isUncommitted)
-    found?.doubts.push({ reason: 'uncommitted', because: 'it reads inside a transaction that has written' });
   return found;
 }
 
-function ofOtherCode({ reason, because }: Doubt): Doubt {
-  return { reason, because: `${because} (other code ran that query, in the same request or in a shared data loader)` };
+function otherServer({ address, startedAt }: ServerIdentity, followed: ServerIdentity): Doubt {
+  const advice = 'Give followPostgres the connection settings that the application reads with';
+  if (address !== followed.address)
+    return {
+      reason: 'other_server',
+      because: `it reads from ${address}, but the cache follows ${followed.address}. ${advice}`,
+    };
+  const because =
+    startedAt === undefined
+      ? 'one of its connections has not reported pg_postmaster_start_time(), which identifies the server'
+      : `it reads from another server than the cache follows, although both have the address ${address}. ${advice}`;
+  return { reason: 'other_server', because };
+}
+
+/** Declaring tables overrides the doubts that arise because the analysis cannot determine the tables. */
+function isWaived(doubt: Doubt, { declared }: Pick<FinishedLoad, 'declared'>): boolean {
+  return declared !== undefined && isOpaque(doubt);
+}
+
+function isOpaque({ reason }: Doubt): boolean {
+  return reason === 'function' || reason === 'unanalysed';
+}
+
+function isClock({ reason }: Doubt): boolean {
+  return reason === 'clock';
+}
+
+function lacksTrigger({ reason }: Doubt): boolean {
+  return reason === 'no_trigger';
+}
+
+/** A write by other code counts only as a read, because a hit on this entry would not skip that write. */
+function borrowed(doubts: readonly Doubt[]): Doubt[] {
+  return doubts
+    .filter(({ reason }) => reason !== 'write')
+    .map(({ reason, because }) => ({
+      reason,
+      because: `${because} (other code ran that query, in the same request or in a shared data loader)`,
+    }));
 }
 
 function ofAnyTable({ reason, because }: Doubt): Doubt {

@@ -14,11 +14,17 @@ export interface FollowPostgresOptions extends TableSelection {
    * response may then miss the commits from that period. The range is 0 to 60,000, and the default is 0.
    */
   readonly maxStalenessMs?: number | undefined;
+  /**
+   * Request headers that no response depends on, such as your own request ID. Every other header is part of a route's
+   * key, except for the well-known ones of transport, conditional requests, browsers, proxies and tracing.
+   */
+  readonly ignoreHeaders?: readonly string[] | undefined;
 }
 
 export interface FollowSettings extends TableSelection {
   readonly connection: string | object;
   readonly ignoreTables: readonly string[];
+  readonly ignoreHeaders: readonly string[];
   readonly install: boolean;
   readonly maxStalenessMs: number;
 }
@@ -40,6 +46,7 @@ export function parseFollowOptions(connection: unknown, options: FollowPostgresO
   const settings = {
     connection: connection as string | object,
     ...selectionOf(check, options),
+    ignoreHeaders: (check.names('ignoreHeaders', options?.ignoreHeaders) ?? []).map((name) => name.toLowerCase()),
     install,
     maxStalenessMs: check.integer('maxStalenessMs', options?.maxStalenessMs, { min: 0, max: 60_000, fallback: 0 }),
   };

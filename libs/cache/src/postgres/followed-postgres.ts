@@ -4,34 +4,39 @@ import { cacheGroup, collectionOf, type CacheKey } from '../core/cache-key.js';
 import { flush } from '../core/cache-session.js';
 import { heldUnder, type Entry } from '../core/cache-state.js';
 import { forget } from '../core/coherent-cache.js';
-import { nextTick } from '../core/recent-changes.js';
+import { groupChangedSince, nextTick } from '../core/recent-changes.js';
 import type { DatabaseExplanation } from '../serving/cache-report.js';
 import type { CacheRuntime } from '../serving/cache-runtime.js';
-import type { FollowedDatabase, TrackedLoad, TrackedTerms } from '../serving/followed-database.js';
+import type { FollowedDatabase, RouteOptions, TrackedLoad, TrackedTerms } from '../serving/followed-database.js';
 import { everything } from '../serving/other-instances.js';
-import { anyTable, dependenciesOf } from './dependencies.js';
+import type { Doubt } from './catalog.js';
+import { anyTable, dependenciesOf, doubtAboutLateStatement } from './dependencies.js';
 import type { FollowSettings } from './follow-options.js';
+import { FollowedRoutes, type Origin } from './followed-routes.js';
+import { digestOf, relevantHeaders } from './header-key.js';
+import { observeLoad } from './load-tracking.js';
 import { LogFollower } from './log-follower.js';
 import { registerPostgresMetrics } from './postgres-metrics.js';
-import { RouteReports, type RouteReport } from './route-reports.js';
+import { RouteReports } from './route-reports.js';
 import { PgDriver } from './tracking/pg-driver.js';
 import { ReadScope } from './tracking/read-scope.js';
 import { ReadTracker } from './tracking/read-tracker.js';
+import type { ServerIdentity } from './tracking/server-identity.js';
 
 const flushCounters = { start: 'flushesAtStart', schema: 'flushesForSchema', gap: 'flushesForSession' } as const;
 
+type ScopedRequest = Record<symbol, ReadScope | undefined>;
+type Reported = Pick<Origin, 'route' | 'report'>;
+
 /** Connects a cache to PostgreSQL. Each table is a group of the cache, and each reported write invalidates that group. */
 export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstrap, OnApplicationShutdown {
-  private readonly tracker = new ReadTracker();
-  private readonly requests = new WeakMap<object, ReadScope>();
+  /** The property of a request that holds its scope. Every request has one, and a WeakMap would slow collection. */
+  private readonly scopeKey = Symbol('read scope');
   private readonly reports = new RouteReports();
   /** Maps the group of each table back to the table's name, because `cacheGroup` cannot be reversed for every name. */
   private readonly tableNames = new Map<CacheKey, string>();
-  /**
-   * Maps an entry to the report of the route that loaded it. The key is the entry's `groups` array, which is the same
-   * object as in the result of its load.
-   */
-  private readonly origins = new WeakMap<readonly CacheKey[], RouteReport>();
+  private readonly tracker: ReadTracker;
+  private readonly routes: FollowedRoutes;
   private readonly driver: PgDriver;
   private readonly follower: LogFollower;
   private readonly removeMetrics: () => void;
@@ -50,14 +55,16 @@ export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstra
         counters[flushCounters[reason]] += 1;
       },
     };
+    this.tracker = new ReadTracker(state.changes);
+    this.routes = new FollowedRoutes(runtime);
     this.follower = new LogFollower(settings, listener, { ...scheduler, tick: this.tick });
     const { feed } = this.follower;
-    this.driver = new PgDriver(
-      this.tracker,
-      this.tick,
-      (statement) => feed.catalog.mayWrite(statement),
-      () => feed.expireCheck(),
-    );
+    this.driver = new PgDriver(this.tracker, {
+      tick: this.tick,
+      followedServer: () => this.server,
+      mayWrite: (statement) => feed.catalog.mayWrite(statement),
+      afterDdl: () => feed.expireCheck(),
+    });
     this.driver.attach();
     this.removeMetrics = registerPostgresMetrics(runtime.config, this.follower, this.reports);
   }
@@ -65,7 +72,7 @@ export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstra
   /** Starts following the database. By this stage, ORMs have loaded their drivers and created their tables. */
   onApplicationBootstrap(): Promise<void> {
     this.driver.attach();
-    return this.follower.start();
+    return this.tracker.runDetached(() => this.follower.start());
   }
 
   async onApplicationShutdown(): Promise<void> {
@@ -83,57 +90,96 @@ export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstra
     return this.tracker.current.isInTransaction;
   }
 
-  enterRequest(request: object, next?: () => void): void {
-    let scope = this.requests.get(request);
-    if (scope === undefined) this.requests.set(request, (scope = new ReadScope(this.tick())));
+  enterRequest(request: object, response: { readonly writableEnded?: boolean }, next?: () => void): void {
+    let scope = (request as ScopedRequest)[this.scopeKey];
+    if (scope === undefined) {
+      scope = (request as ScopedRequest)[this.scopeKey] = new ReadScope(this.tick());
+      scope.isRunning = () => response.writableEnded === false;
+    }
     if (next === undefined) this.tracker.enter(scope);
     else this.tracker.run(scope, next);
   }
 
+  headerVariant(request: object, route: RouteOptions): string | undefined {
+    const headers = this.headersOf(request, route);
+    return headers.length === 0 ? undefined : `headers=${digestOf(headers)}`;
+  }
+
+  isPaused(route: RouteOptions | CacheKey): boolean {
+    const found = this.routes.find(typeof route === 'string' ? collectionOf(route) : route);
+    return found?.hitRate.isPaused(this.runtime.scheduler.now()) === true;
+  }
+
   barrier(since: number, maxStalenessMs = this.settings.maxStalenessMs): boolean | Promise<boolean> {
-    return this.tracker.run(undefined, () => this.follower.barrier.pass(since, maxStalenessMs));
+    return this.tracker.runDetached(() => this.follower.barrier.pass(since, maxStalenessMs));
   }
 
   async track<T>(key: CacheKey, terms: TrackedTerms, load: () => Promise<T>): Promise<TrackedLoad<T>> {
-    const { tracker, follower, settings } = this;
-    const { open } = tracker;
+    const { follower, settings, routes } = this;
     const startedAt = this.tick();
     const isRoute = terms.request !== undefined;
-    const request = terms.request && this.requests.get(terms.request);
-    const isScopeUncertain = isRoute && (request === undefined || !tracker.current.isWithin(request));
-    const own = new ReadScope((request ?? open)?.since ?? startedAt, isRoute ? request : tracker.current);
-    const scope = request ?? own;
-    if (isScopeUncertain) scope.borrow(tracker.current);
-    const isReported = follower.barrier.isUp && (isRoute || !this.isInWrite);
+    const request = (terms.request as ScopedRequest | undefined)?.[this.scopeKey];
+    const route = routes.findOrAdd(terms.routeOptions ?? collectionOf(key));
+    const isPaused = route.hitRate.isPaused(this.runtime.scheduler.now());
+    const isReported = follower.barrier.isUp && !isPaused && (isRoute || !this.isInWrite);
+    const observed = await observeLoad(this.tracker, { terms, request, startedAt, isFirst: !route.hasStored, load });
 
-    // Detect whether the load waits for I/O. A `nextTick` callback that is scheduled from a microtask runs after all
-    // pending promise callbacks, and before any I/O.
-    let hasWaited = false;
-    queueMicrotask(() => process.nextTick(() => (hasWaited = true)));
-    const loaded = await tracker.run(own, load);
-
-    // The function may have used rows that its request had read already, for example through an ORM's identity map.
-    if (!isRoute && terms.tables === undefined && open !== undefined) own.borrow(open.outermost(tracker.background));
     const ignored = [...settings.ignoreTables, ...(terms.ignoreTables ?? [])];
-    const { tables, doubt } = dependenciesOf(
-      {
-        ...{ scope, own, hasWaited, isScopeUncertain, ignored, declared: terms.tables },
-        since: isRoute ? (terms.since ?? startedAt) : own.since,
-        isIgnoringMore: ignored.length > settings.ignoreTables.length,
-      },
-      follower.feed.catalog,
-      follower.connection.server,
-    );
+    const hasTtl = terms.keep?.ttlMs !== undefined;
+    const finished = {
+      ...observed,
+      ignored,
+      hasTtl,
+      declared: terms.tables,
+      tablesOfRoute: route.tables,
+      isIgnoringMore: ignored.length > settings.ignoreTables.length,
+    };
+    const known = hasTtl && route.doubt?.reason === 'mismatch' ? undefined : route.doubt;
+    const { tables, ownTables, doubt = known } = dependenciesOf(finished, follower.feed.catalog, this.server);
+    const { own, loaded } = observed;
     if (doubt !== undefined && !isRoute)
       own.outer?.add({ kind: 'entry', tables: [], doubts: [doubt], startedAt, endedAt: this.tick() });
-    const route = terms.route ?? `wrap(${collectionOf(key)})`;
-    const report = isReported ? this.reports.loaded(key, route, [...tables.keys()].sort(), doubt) : undefined;
+    const readAt = new Map([...tables].map(([table, tick]) => [this.groupOf(table), tick]));
+    if (!isReported)
+      return { loaded, readAt, isUncacheable: isPaused || doubt !== undefined, storedAs: () => undefined };
+
+    const name = terms.route ?? `wrap(${collectionOf(key)})`;
+    const report = this.reports.loaded(key, name, [...tables.keys()].sort(), doubt);
+    this.learn({ route, report }, { terms, ownTables, readAt, doubt });
+    if (doubt === undefined)
+      own.onRead = (read) =>
+        this.stop({ route, report }, doubtAboutLateStatement(read, finished, follower.feed.catalog));
     return {
-      loaded,
-      readAt: new Map([...tables].map(([table, tick]) => [this.groupOf(table), tick])),
-      isUncacheable: doubt !== undefined,
-      storedAs: (groups) => void (report && this.origins.set(groups, report)),
+      ...{ loaded, readAt, isUncacheable: doubt !== undefined },
+      storedAs: (groups) => routes.loaded(key, groups, { route, report, hasTtl }),
     };
+  }
+
+  hit(entry: Entry<unknown>): void {
+    this.routes.hit(entry);
+  }
+
+  isCheckDue(entry: Entry<unknown>, now: number): boolean {
+    // A transaction may read from an older snapshot than the entry.
+    return this.routes.isCheckDue(entry, now) && !this.isInTransaction;
+  }
+
+  async check(key: CacheKey, entry: Entry<unknown>, compare: () => Promise<string | undefined>): Promise<boolean> {
+    const { state, scheduler, counters } = this.runtime;
+    this.routes.postponeCheck(entry, scheduler.now());
+    const path = await compare();
+    if (path === undefined) return true;
+    // A write or DDL that has committed since the request's own poll explains the difference, and removes the entry.
+    this.follower.feed.expireCheck();
+    const isConfirmed = await this.barrier(this.tick(), 0);
+    const origin = this.routes.originOf(entry);
+    if (!isConfirmed || origin === undefined || heldUnder(state, key) !== entry) return false;
+    counters.mismatches += 1;
+    this.stop(origin, {
+      reason: 'mismatch',
+      because: `its result has changed${path === '' ? '' : ` at ${path}`} although none of its tables was written. If it depends on the clock, another service or a cache of the application, set ttlMs on the route or in wrap to the staleness that you accept. If it reads through another driver than pg, declare the tables`,
+    });
+    return false;
   }
 
   readEntry({ groups }: Entry<unknown>, startedAt: number): void {
@@ -147,7 +193,8 @@ export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstra
 
   explain(key: CacheKey, held: Entry<unknown> | undefined): DatabaseExplanation {
     const { barrier, feed } = this.follower;
-    const found = { ...this.reports.explain(key), ...(held && { tables: this.tablesIn(held.groups).sort() }) };
+    const explained = this.reports.explain(key, this.runtime.scheduler.now());
+    const found = { ...explained, ...(held && { tables: this.tablesIn(held.groups).sort() }) };
     if (barrier.isUp) return found;
     return {
       ...found,
@@ -155,13 +202,62 @@ export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstra
     };
   }
 
+  private get server(): ServerIdentity {
+    return { address: this.follower.connection.server, startedAt: this.follower.feed.serverStartedAt };
+  }
+
+  private headersOf(request: object, route: RouteOptions): ReturnType<typeof relevantHeaders> {
+    const isIgnored = (name: string): boolean =>
+      this.settings.ignoreHeaders.includes(name) || route.ignoreHeaders?.includes(name) === true;
+    return relevantHeaders(request, isIgnored);
+  }
+
+  /** Updates the tables and the hit rate of a route with one of its loads. */
+  private learn(
+    { route, report }: Reported,
+    load: Pick<TrackedLoad<unknown>, 'readAt'> & {
+      readonly terms: TrackedTerms;
+      readonly ownTables: ReadonlySet<string>;
+      readonly doubt: Doubt | undefined;
+    },
+  ): void {
+    const { scheduler, state } = this.runtime;
+    const { request, routeOptions } = load.terms;
+    route.hasStored ||= load.doubt === undefined;
+    for (const table of load.ownTables) {
+      if (route.tables.has(table)) continue;
+      route.tables.add(table);
+      // The earlier entries may have received rows of this table from this load's query.
+      const group = this.groupOf(table);
+      this.routes.removeEntries(route, ({ groups }) => !groups.includes(group));
+    }
+    const headers = (): (readonly [string, string])[] =>
+      (request && routeOptions ? this.headersOf(request, routeOptions) : []).map(([name, v]) => [name, digestOf(v)]);
+    const loss = route.hitRate.loaded(scheduler.now(), load.doubt !== undefined, headers);
+    if (loss !== undefined) {
+      this.reports.paused(report, route.hitRate, loss);
+      this.routes.removeEntries(route);
+    }
+    for (const [group, tick] of load.readAt)
+      if (groupChangedSince(state.changes, tick, [group])) route.hitRate.lostTo(this.tableNames.get(group) as string);
+  }
+
+  /** Stops caching a route for the rest of the process, if there is a doubt. */
+  private stop({ route, report }: Reported, doubt: Doubt | undefined): void {
+    if (doubt === undefined || route.doubt !== undefined) return;
+    route.doubt = doubt;
+    this.routes.removeEntries(route);
+    this.reports.warn(report, doubt);
+  }
+
   private invalidate(tables: readonly string[]): void {
     const { state } = this.runtime;
     for (const table of tables) {
       for (const group of [this.groupOf(table), this.groupOf(anyTable)]) {
         for (const key of state.members.get(group) ?? []) {
-          const counts = this.origins.get(heldUnder(state, key)?.groups ?? [])?.invalidations;
-          counts?.set(table, (counts.get(table) ?? 0) + 1);
+          const { route, report } = this.routes.originOf(heldUnder(state, key)) ?? {};
+          report?.invalidations.set(table, (report.invalidations.get(table) ?? 0) + 1);
+          route?.hitRate.lostTo(table);
         }
         forget(state, group);
       }

@@ -4,12 +4,14 @@ import { baseOf, type CacheKey } from '../core/cache-key.js';
 import { LruSlots } from '../core/slots/lru-slots.js';
 import type { DatabaseExplanation } from '../serving/cache-report.js';
 import type { Doubt } from './catalog.js';
+import { anyTable } from './dependencies.js';
+import type { HitRate, Loss } from './hit-rate.js';
 
 /**
  * The maximum number of routes with a report of their own. An application exceeds it only if its route names are
  * derived from data. Further routes share one report.
  */
-const routesMax = 1000;
+export const routesMax = 1000;
 const warningsPerRouteMax = 5;
 const keysMax = 10_000;
 
@@ -19,6 +21,8 @@ export interface RouteReport {
   readonly invalidations: Map<string, number>;
   readonly uncached: Map<Doubt['reason'], number>;
   readonly logged: Set<string>;
+  /** The last pause of the route. */
+  pause?: { readonly hitRate: HitRate; readonly because: string };
 }
 
 interface LastLoad {
@@ -40,22 +44,34 @@ export class RouteReports {
       for (const table of tables) report.invalidations.set(table, report.invalidations.get(table) ?? 0);
       return report;
     }
-    const { uncached, logged } = report;
-    if (!logged.has(doubt.because) && logged.size < warningsPerRouteMax) {
-      logged.add(doubt.because);
-      this.logger.warn(`${route} is not cached, because ${doubt.because}`);
-    }
-    uncached.set(doubt.reason, (uncached.get(doubt.reason) ?? 0) + 1);
+    this.warn(report, doubt);
+    report.uncached.set(doubt.reason, (report.uncached.get(doubt.reason) ?? 0) + 1);
     return report;
   }
 
-  explain(key: CacheKey): DatabaseExplanation {
+  warn({ route, logged }: RouteReport, { because }: Doubt): void {
+    if (logged.has(because) || logged.size >= warningsPerRouteMax) return;
+    logged.add(because);
+    this.logger.warn(`${route} is not cached, because ${because}`);
+  }
+
+  /** Logs the first pause of a route. A route whose loads cannot be cached has logged its reason already. */
+  paused(report: RouteReport, hitRate: HitRate, loss: Loss): void {
+    if (loss.isUncacheable) return;
+    const because = `only ${Math.round(100 * loss.hitRate)} % of its requests were hits: ${causeOf(loss)}`;
+    if (report.pause === undefined)
+      this.logger.warn(`${report.route} is not cached for now, because ${because}. The cache tries again occasionally`);
+    report.pause = { hitRate, because };
+  }
+
+  explain(key: CacheKey, now: number): DatabaseExplanation {
     const { report, tables = [], doubt } = this.lastLoads.peek(baseOf(key)) ?? {};
     const invalidatedBy = [...(report?.invalidations ?? [])]
       .filter(([, count]) => count > 0)
       .map(([table, count]) => ({ table, count }))
       .sort((a, b) => b.count - a.count);
-    return { route: report?.route, tables, invalidatedBy, notCachedBecause: doubt?.because };
+    const pause = report?.pause?.hitRate.isPaused(now) === true ? report.pause : undefined;
+    return { route: report?.route, tables, invalidatedBy, notCachedBecause: (doubt ?? pause)?.because };
   }
 
   private reportOf(route: string): RouteReport {
@@ -64,4 +80,12 @@ export class RouteReports {
       this.routes.set(route, (report = { route, invalidations: new Map(), uncached: new Map(), logged: new Set() }));
     return report;
   }
+}
+
+function causeOf({ header, table }: Loss): string {
+  if (header !== undefined)
+    return `the header ${header} differs in nearly every request. If no response depends on it, name it in \`ignoreHeaders\``;
+  if (table === anyTable) return 'its queries cannot be tracked, so every write invalidates it. Declare its `tables`';
+  if (table !== undefined) return `${table} is written too often. Invalidate such data by key, or do not cache it`;
+  return 'its entries expire or are evicted before they are requested again. Raise `ttlMs` or `capacity`, or do not cache it';
 }

@@ -1,5 +1,6 @@
 import type { CacheKey } from '../core/cache-key.js';
 import type { Entry } from '../core/cache-state.js';
+import type { KeepTerms } from '../core/coherent-cache.js';
 import type { DatabaseExplanation } from './cache-report.js';
 import type { CacheRuntime } from './cache-runtime.js';
 
@@ -17,7 +18,14 @@ export interface DatabaseTerms {
   readonly maxStalenessMs?: number | undefined;
 }
 
+/** The `@Cached` options object of a route, which also identifies the route. */
+export interface RouteOptions {
+  readonly ignoreHeaders?: readonly string[] | undefined;
+}
+
 export interface TrackedTerms extends DatabaseTerms {
+  readonly keep?: KeepTerms | undefined;
+  readonly routeOptions?: RouteOptions | undefined;
   readonly request?: object | undefined;
   readonly since?: number | undefined;
   readonly route?: string | undefined;
@@ -42,13 +50,28 @@ export interface FollowedDatabase {
    * Attributes the queries that `next` makes to the request. Without `next`, it attributes those of the rest of the
    * current call.
    */
-  enterRequest(request: object, next?: () => void): void;
+  enterRequest(request: object, response: object, next?: () => void): void;
+  /** The part of the key that represents the headers of a Node.js request, unless all of them are irrelevant. */
+  headerVariant(request: object, route: RouteOptions): string | undefined;
+  /** Whether a route, or the collection of a key of `wrap`, has had so few hits that it bypasses the cache for now. */
+  isPaused(route: RouteOptions | CacheKey): boolean;
   /**
    * A read barrier. It yields true once every commit from before the tick `since` has been applied to the cache, and
    * false if that cannot be confirmed.
    */
   barrier(since: number, maxStalenessMs?: number): boolean | Promise<boolean>;
   track<T>(key: CacheKey, terms: TrackedTerms, load: () => Promise<T>): Promise<TrackedLoad<T>>;
+  /** Records that the entry has saved a load. */
+  hit(entry: Entry<unknown>): void;
+  /** Whether a hit on the entry must first pass `check`. */
+  isCheckDue(entry: Entry<unknown>, now: number): boolean;
+  /**
+   * Checks that the entry depends only on its key and its tables, and stops caching its route if it does not.
+   *
+   * @param compare - Loads the value again, and resolves with the path of a difference if there is one.
+   * @returns Whether the entry may be served.
+   */
+  check(key: CacheKey, entry: Entry<unknown>, compare: () => Promise<string | undefined>): Promise<boolean>;
   /**
    * Records that the caller has read an entry that was valid at the tick, so that the caller depends on the entry's
    * tables.

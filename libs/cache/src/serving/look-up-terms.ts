@@ -1,7 +1,7 @@
 import type { KeepTerms } from '../core/coherent-cache.js';
 import type { Miss } from '../core/look-up.js';
 import type { Version } from '../core/version.js';
-import type { DatabaseTerms } from './followed-database.js';
+import type { DatabaseTerms, RouteOptions } from './followed-database.js';
 
 /** The options of one read from the cache. */
 export interface LookUp extends DatabaseTerms {
@@ -26,6 +26,8 @@ export interface LookUp extends DatabaseTerms {
   readonly since?: number | undefined;
   /** The name of the route, as `Controller.method`. Only the interceptor sets this. */
   readonly route?: string | undefined;
+  /** The route's `@Cached` options. Only the interceptor sets this. */
+  readonly routeOptions?: RouteOptions | undefined;
   /** True if a value that cannot be copied may be stored in its JSON form. Only the interceptor sets this. */
   readonly mayKeepJson?: boolean | undefined;
 }

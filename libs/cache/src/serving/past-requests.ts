@@ -24,6 +24,7 @@ const fates = {
   write: { outcome: 'bypass', because: 'The key was read inside a write, which may not have been committed yet.' },
   database: { outcome: 'bypass', because: 'The change log of the database could not be read.' },
   uncacheable: { outcome: 'bypass', because: 'The result depends on data whose changes the cache cannot follow.' },
+  paused: { outcome: 'bypass', because: 'The route had so few hits that caching it cost more than it saved.' },
   'no-lease': { outcome: 'bypass', because: 'The cache had no valid lease.' },
   method: { outcome: 'bypass', because: 'Only GET and HEAD are served from the cache.' },
   authorization: {

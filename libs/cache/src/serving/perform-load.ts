@@ -41,8 +41,16 @@ export async function performLoad(
     const result = toResult(config, key, loaded, { ...how, groups });
     if (tracked === undefined) return { ...result, version: scope.versionOf(result.version) };
     const { readAt, isUncacheable } = tracked;
-    tracked.storedAs(result.groups ?? []);
-    return { ...result, groupsReadAt: readAt, isUncacheable, ...(isUncacheable && { bytes: Infinity }) };
+    // The array identifies the entry, so it must not be the shared empty one.
+    const ownGroups = [...(result.groups ?? [])];
+    tracked.storedAs(ownGroups);
+    return {
+      ...result,
+      groups: ownGroups,
+      groupsReadAt: readAt,
+      isUncacheable,
+      ...(isUncacheable && { bytes: Infinity }),
+    };
   } catch (error) {
     if (!(error instanceof UncopyableError)) throw error;
     advice.uncopyable(key, error);

@@ -32,7 +32,7 @@ import type { LookUp } from './look-up-terms.js';
 import { fateOf, type Fate } from './past-requests.js';
 import { performLoad, type PerformedLoad } from './perform-load.js';
 import type { ServedAs } from './served-as.js';
-import { isSampled, verify } from './verification.js';
+import { compareWithLoad, isSampled, verify } from './verification.js';
 
 export type { LookUp };
 
@@ -92,6 +92,8 @@ interface Asked {
   readonly knownGroups?: readonly CacheKey[] | undefined;
   /** The followed database could not confirm that the cache is current. */
   readonly isUnconfirmed?: boolean;
+  /** The key's collection has had too few hits to be worth a poll. */
+  readonly isPaused?: boolean;
 }
 
 interface Way {
@@ -147,9 +149,12 @@ export class ReadThrough {
    * poll would report an earlier write and remove the new entry.
    */
   private async afterBarrier(database: FollowedDatabase, given: Asked): Promise<Served> {
-    const isConfirmed = database.isInWrite || (await database.barrier(given.since, given.how.maxStalenessMs));
+    // A paused route bypasses the cache in the interceptor.
+    const isPaused = given.how.request === undefined && database.isPaused(given.key);
+    const isConfirmed =
+      !isPaused && (database.isInWrite || (await database.barrier(given.since, given.how.maxStalenessMs)));
     const tick = arrive(this.runtime);
-    const served = await this.answer({ ...given, isUnconfirmed: !isConfirmed });
+    const served = await this.answer({ ...given, isUnconfirmed: !isConfirmed, isPaused });
     if (given.how.request === undefined) database.readEntry(served.entry, tick);
     return served;
   }
@@ -172,7 +177,7 @@ export class ReadThrough {
 
   private answer(asked: Asked): Served | Promise<Served> {
     const { key, how } = asked;
-    const { state, scheduler, counters, config, advice } = this.runtime;
+    const { state, scheduler, counters, config, advice, database } = this.runtime;
     const now = scheduler.now();
     const { decision, detail } = this.decide(asked, now);
     if (decision.kind !== 'hit') advice.cached(key);
@@ -186,10 +191,10 @@ export class ReadThrough {
         if (decision.kind === 'stale-hit' && decision.revalidation !== undefined)
           this.revalidate(decision.revalidation, asked);
         const served: Served = { entry, as: { kind: 'hit', negative, ttlMs: entry.freshUntil - now } };
-        if (decision.kind !== 'hit' || !isSampled(this.runtime, how.request)) return served;
-        const load = (): Promise<PerformedLoad> =>
-          performLoad(this.runtime, asked, AbortSignal.timeout(config.fillTimeoutMs));
-        return verify(this.runtime, { key, entry, load }).then(() => served);
+        const isCheckDue = decision.kind === 'hit' && database?.isCheckDue(entry, now) === true;
+        if (!isCheckDue) database?.hit(entry);
+        if (!isCheckDue && (decision.kind !== 'hit' || !isSampled(this.runtime, how.request))) return served;
+        return this.verified(served, asked, isCheckDue ? database : undefined);
       }
       case 'join':
         counters.collapsed += 1;
@@ -204,8 +209,8 @@ export class ReadThrough {
         );
       case 'pass': {
         const { ticket, role, because } = decision;
-        counters[detail === 'lease' || detail === 'database' ? 'passes' : detail === 'write' ? 'bypasses' : 'misses'] +=
-          1;
+        const isBypass = detail === 'write' || detail === 'paused';
+        counters[detail === 'lease' || detail === 'database' ? 'passes' : isBypass ? 'bypasses' : 'misses'] += 1;
         if (role === 'joins') counters.collapsed += 1;
         if (asked.since > (this.latest.get(ticket.id)?.since ?? Infinity)) this.latest.set(ticket.id, asked);
         const outcome =
@@ -228,13 +233,28 @@ export class ReadThrough {
     }
   }
 
+  /**
+   * Compares a hit with a fresh load, for the followed database or else for the `verify` option. If the database finds
+   * a difference, the request is served by a load.
+   */
+  private async verified(served: Served, asked: Asked, database: FollowedDatabase | undefined): Promise<Served> {
+    const { runtime } = this;
+    const load = (): Promise<PerformedLoad> =>
+      performLoad(runtime, asked, AbortSignal.timeout(runtime.config.fillTimeoutMs));
+    const hit = { key: asked.key, entry: served.entry, load };
+    if (database === undefined) return verify(runtime, hit).then(() => served);
+    const isValid = await database.check(hit.key, hit.entry, () => compareWithLoad(runtime, hit));
+    return isValid ? served : this.answer({ ...asked, letDowns: letDownsMax });
+  }
+
   /** Decides how to serve the request. If the decision is `pass`, `detail` gives the reason. */
   private decide(asked: Asked, now: number): { decision: ServeDecision<Payload>; detail: Way['detail'] } {
     const { key, how, since } = asked;
     const { state, instances, database } = this.runtime;
     if (currentWrite(this.runtime) !== undefined || database?.isInWrite === true)
       return { decision: loadAlone(state, key, now, 'miss'), detail: 'write' };
-    if (asked.isUnconfirmed === true) return { decision: loadAlone(state, key, now, 'miss'), detail: 'database' };
+    if (asked.isUnconfirmed === true)
+      return { decision: loadAlone(state, key, now, 'miss'), detail: asked.isPaused === true ? 'paused' : 'database' };
     // The caller holds a database connection, and the load in flight may be waiting for one. Joining it could deadlock.
     if (database?.isInTransaction === true && state.flights.has(key))
       return { decision: loadAlone(state, key, now, 'miss'), detail: undefined };
@@ -281,7 +301,8 @@ export class ReadThrough {
       const isLate = load.isInChangedGroup && anyGroupAt > load.firstReadAt && rules.lateJoinerAsksAgain();
       if (load.since < since && (isLate || load.isBehind))
         return await this.answer({ ...asked, letDowns: asked.letDowns + 1 });
-      const isUncacheable = load.isUncacheable && way.detail !== 'write' && way.detail !== 'database';
+      if (way.collapsed) this.runtime.database?.hit(entry);
+      const isUncacheable = load.isUncacheable && way.detail !== 'write' && asked.isUnconfirmed !== true;
       const detail = isUncacheable ? 'uncacheable' : (way.detail ?? (overtaken ? 'overtaken' : undefined));
       return { entry, as: { kind: 'forward', because: way.because, verdict, collapsed: way.collapsed, detail } };
     } catch (error) {

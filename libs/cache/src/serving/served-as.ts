@@ -12,7 +12,7 @@ export type ServedAs =
       readonly because: MissReason;
       readonly verdict: StoreVerdict | undefined;
       readonly collapsed: boolean;
-      readonly detail: 'lease' | 'changing' | 'overtaken' | 'write' | 'database' | 'uncacheable' | undefined;
+      readonly detail: 'lease' | 'changing' | 'overtaken' | 'write' | 'database' | 'uncacheable' | 'paused' | undefined;
     }
   /** The load failed, so an expired entry was served. */
   | { readonly kind: 'stale-on-error'; readonly ttlMs: number };

@@ -7,6 +7,7 @@ import { heldUnder, type Entry } from '../core/cache-state.js';
 import type { LoadResult } from '../core/coherent-cache.js';
 import { remove } from '../core/held-entries.js';
 import { leaseInForce } from '../core/lease.js';
+import { groupChangedSince } from '../core/recent-changes.js';
 import type { CacheRuntime } from './cache-runtime.js';
 import type { Payload } from './kept/payload.js';
 
@@ -37,18 +38,29 @@ export function isSampled({ config }: CacheRuntime, request: object | undefined)
   return isChosen;
 }
 
+/** Loads the value of a hit again, and returns the path of the first difference if there is one. */
+export async function compareWithLoad(runtime: CacheRuntime, { entry, load }: Hit): Promise<string | undefined> {
+  const { changes } = runtime.state;
+  // A load that has read a table before its last write, for example in a guard, is older than the entry.
+  const isOutdated = ({ groupsReadAt }: LoadResult<Payload>): boolean =>
+    [...(groupsReadAt ?? [])].some(([group, tick]) => groupChangedSince(changes, tick, [group]));
+  const path = await load().then(
+    (fresh) => (isOutdated(fresh) ? undefined : differenceOf(entry, fresh)),
+    // A 404 or 410 means that the row was deleted, which is a difference. Other failures reveal nothing about the data.
+    (error: unknown) => (error instanceof HttpException && [404, 410].includes(error.getStatus()) ? '' : undefined),
+  );
+  runtime.counters.verified += 1;
+  return path;
+}
+
 /**
  * Loads the value of a hit again, and reports a difference that no invalidation explains. It rejects only if
  * `onMismatch` throws.
  */
-export async function verify(runtime: CacheRuntime, { key, entry, load }: Hit): Promise<void> {
+export async function verify(runtime: CacheRuntime, hit: Hit): Promise<void> {
   const { config, state, counters, scheduler } = runtime;
-  const path = await load().then(
-    (fresh) => differenceOf(entry, fresh),
-    // A 404 or 410 means that the row was deleted, which is a difference. Other failures reveal nothing about the data.
-    (error: unknown) => (error instanceof HttpException && [404, 410].includes(error.getStatus()) ? '' : undefined),
-  );
-  counters.verified += 1;
+  const { key, entry } = hit;
+  const path = await compareWithLoad(runtime, hit);
   if (path === undefined) return;
   const report = (): void => {
     if (heldUnder(state, key) !== entry || !leaseInForce(state.lease, scheduler.now())) return;

@@ -10,6 +10,22 @@ function relationsOf(sql: string) {
 
 describe('the analysis of a statement', () => {
   it.each([
+    ['select localtimestamp(0)', true],
+    [`select from a where ends > 'Tomorrow 12:00'`, true],
+    [`select a.current_date, "current_time", 'nowhere' from a`, false],
+  ])('knows whether %s reads the clock', (sql, expected) => {
+    expect(statementOf(sql).calls.has('now')).toBe(expected);
+  });
+
+  it.each([
+    ['start transaction isolation level repeatable read, read only; select f()', true],
+    ['begin read write', false],
+    ['begin; select f(); set transaction read only', false],
+  ])('knows whether %s cannot write', (sql, expected) => {
+    expect(statementOf(sql).isReadOnly).toBe(expected);
+  });
+
+  it.each([
     ['select id, comments from Toys', 'toys'],
     ['select * from "Toys", shop . "a ""b"""', 'Toys shop.a "b"'],
     ['select * from db.shop.toys t left join users u on u.id = t.owner, tags', 'shop.toys users tags'],

@@ -21,6 +21,9 @@ export interface Statement {
   readonly attributes: Set<string>;
   /** Whether a transaction block is open afterwards. Undefined if the text does not change that. */
   leavesTransactionOpen: boolean | undefined;
+  /** Whether the text declares its transaction read-only before it accesses any data. */
+  isReadOnly: boolean;
+  commits: boolean;
   /** Whether the statement may change the schema. */
   isDdl: boolean;
 }
@@ -41,6 +44,9 @@ const endsFromClause = words('select where group having window order limit offse
 /** Functions that use FROM as a separator between their arguments. */
 const keywordFunctions = words('extract substring trim overlay');
 const beforeUpdateWithoutTarget = words('do for key then');
+/** These keywords and literals read the clock, and count as calls of `now`. */
+const clockKeywords = words('current_date current_time current_timestamp localtime localtimestamp');
+const clockLiteral = /^'(now|today|tomorrow|yesterday)( [\d:]+)?'$/i;
 
 const analysed = new Map<string, Statement>();
 let analysedCharacters = 0;
@@ -62,7 +68,8 @@ export function statementOf(sql: string | undefined): Readonly<Statement> {
 
 function emptyStatement(kind: Statement['kind']): Statement {
   const [localNames, calls, attributes] = [new Set<string>(), new Set<string>(), new Set<string>()];
-  return { kind, relations: [], localNames, calls, attributes, leavesTransactionOpen: undefined, isDdl: false };
+  const effects = { leavesTransactionOpen: undefined, isReadOnly: false, commits: false, isDdl: false };
+  return { kind, relations: [], localNames, calls, attributes, ...effects };
 }
 
 function analyse(sql: string): Statement {
@@ -90,6 +97,8 @@ function addCommand(statement: Statement, tokens: readonly Token[]): void {
   const text = tokens.map(({ keyword }) => keyword ?? '?').join(' ');
   if (!neutralCommands.has(head) || /^set transaction snapshot|^\w+ prepared/.test(text)) raise(statement, 'unknown');
   if (/^(create|alter|drop|do)\b/.test(text)) statement.isDdl = true;
+  if (/^(begin|start|set transaction)\b.* read only\b/.test(text)) statement.isReadOnly = statement.kind === 'neutral';
+  if (/^(commit|end)\b/.test(text)) statement.commits = true;
   if (/^(begin|start)\b/.test(text)) statement.leavesTransactionOpen = true;
   else if (/^(commit|end|rollback|abort|prepare transaction)\b/.test(text) && !/ to\b/.test(text))
     statement.leavesTransactionOpen = text.endsWith(' and chain');
@@ -116,6 +125,8 @@ function addAccesses(statement: Statement, tokens: readonly Token[]): void {
     const level = position.levels.at(-1);
     if (level === undefined) return raise(statement, 'unknown');
     if (token.kind === 'operator') statement.calls.add(token.text);
+    if (token.kind === 'literal' ? clockLiteral.test(token.text) : clockKeywords.has(token.keyword))
+      statement.calls.add('now');
     if (token.kind !== 'name') position.expects = afterSymbol(position, level, near);
     else if (!followKeyword(position, level, near)) position.expects = addName(statement, position, near);
     if (['insert', 'update', 'delete', 'merge', 'into'].includes(token.keyword ?? '')) raise(statement, 'write');

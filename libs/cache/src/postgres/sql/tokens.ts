@@ -37,7 +37,7 @@ export function tokensOf(sql: string): readonly Token[] | undefined {
     if (comment !== undefined) offset = endOfComment(sql, offset);
     if (dollarQuote !== undefined) offset = endOfQuote(sql, offset, dollarQuote);
     if (offset < 0) return undefined;
-    if (literal !== undefined || dollarQuote !== undefined) tokens.push({ kind: 'literal', text: '' });
+    if (literal !== undefined || dollarQuote !== undefined) tokens.push({ kind: 'literal', text: literal ?? '' });
     if (operator !== undefined) tokens.push({ kind: 'operator', text: operator });
     if (punctuation !== undefined) tokens.push({ kind: 'punctuation', text: punctuation });
     if (quoted !== undefined) pushName(tokens, quoted.replaceAll('""', '"'), undefined);

@@ -1,19 +1,19 @@
-import { createRequire } from 'node:module';
-import { join } from 'node:path';
-
-// The default import, because `pg` has named exports for ES modules only since 8.15.
-import pg from 'pg';
-
 import { statementOf, type Statement } from '../sql/statement.js';
-import type { Read, Transaction } from './read-scope.js';
+import { findCopiesOfPg } from './pg-copies.js';
+import type { Read } from './read-scope.js';
 import type { ReadTracker } from './read-tracker.js';
+import { identify, identityOf, identitySql, type ServerIdentity } from './server-identity.js';
+import { Transactions } from './transactions.js';
 
 type Method = (this: PgClient, ...parameters: unknown[]) => unknown;
+type Call = (parameters: unknown[]) => unknown;
 
 interface PgClient {
   readonly host: string;
   readonly port: number;
   readonly database?: string | undefined;
+  /** Whether the client is connected and runs no statement. */
+  readonly readyForQuery?: boolean;
   once(event: 'end', listener: () => void): unknown;
 }
 
@@ -21,47 +21,56 @@ interface PgClient {
 interface QueryConfig {
   readonly text?: unknown;
   readonly cursor?: { readonly text?: unknown };
+  readonly submit?: unknown;
 }
 
-interface PgModule {
-  readonly Client?: { readonly prototype?: object };
-  readonly Pool?: { readonly prototype?: object };
+/** What the driver needs to know about the followed database. */
+export interface DriverHost {
+  tick(): number;
+  followedServer(): ServerIdentity;
+  mayWrite(statement: Readonly<Statement>): boolean;
+  /** Called when DDL of this process may have been committed. */
+  afterDdl(): void;
 }
 
 /** The cache's own connections. Their statements are not reads of the application. */
 export const ownClients = new WeakSet<object>();
 
-export function serverOf({ host, port, database }: Omit<PgClient, 'once'>): string {
-  return `${['127.0.0.1', '::1'].includes(host) ? 'localhost' : host}:${port}/${database}`;
-}
+/** The methods of a cursor or stream that `pg` calls when its statement ends, and those that it calls before. */
+const finalHandlers = ['handleReadyForQuery', 'handleError'];
+const handlers = [
+  ...finalHandlers,
+  ...['handleRowDescription', 'handleDataRow', 'handlePortalSuspended', 'handleCommandComplete', 'handleEmptyQuery'],
+  ...['handleCopyInResponse', 'handleCopyData'],
+];
 
 /** Records the statements that the application sends through `pg`, by wrapping `Client.query` and `Pool.connect`. */
 export class PgDriver {
-  private readonly transactions = new WeakMap<PgClient, Transaction | undefined>();
+  private readonly transactions: Transactions;
   private readonly wrapped = new Map<object, () => void>();
+  private stopSearch: (() => void) | undefined;
 
   constructor(
     private readonly tracker: ReadTracker,
-    private readonly tick: () => number,
-    private readonly mayWrite: (statement: Readonly<Statement>) => boolean,
-    /** Called when DDL of this process may have been committed. */
-    private readonly afterDdl: () => void,
-  ) {}
+    private readonly host: DriverHost,
+  ) {
+    this.transactions = new Transactions(
+      () => host.tick(),
+      (statement) => host.mayWrite(statement),
+    );
+  }
 
-  /**
-   * Wraps every loaded copy of `pg`, because an ORM may have its own. Calling this method again wraps only the new
-   * copies.
-   */
+  /** Wraps every copy of `pg`. Call it again to find new copies where the module loader cannot be observed. */
   attach(): void {
-    const loaded = createRequire(join(process.cwd(), 'index.js')).cache;
-    const paths = Object.keys(loaded).filter((path) => /[\\/]pg[\\/]lib[\\/]index\.js$/.test(path));
-    for (const { Client, Pool } of [pg, ...paths.map((path) => (loaded[path]?.exports ?? {}) as PgModule)]) {
+    this.stopSearch?.();
+    this.stopSearch = findCopiesOfPg(({ Client, Pool }) => {
       this.wrap(Client?.prototype, 'query', (client, parameters, call) => this.query(client, parameters, call));
-      this.wrap(Pool?.prototype, 'connect', (_pool, parameters, call) => this.bound(parameters, call));
-    }
+      this.wrap(Pool?.prototype, 'connect', (_pool, parameters, call) => this.connect(parameters, call));
+    });
   }
 
   detach(): void {
+    this.stopSearch?.();
     for (const unwrap of this.wrapped.values()) unwrap();
     this.wrapped.clear();
   }
@@ -69,14 +78,14 @@ export class PgDriver {
   private wrap(
     prototype: object | undefined,
     name: string,
-    around: (self: PgClient, parameters: unknown[], call: (parameters: unknown[]) => unknown) => unknown,
+    around: (self: PgClient, parameters: unknown[], call: Call) => unknown,
   ): void {
     const methods = prototype as Record<string, Method> | undefined;
     const original = methods?.[name];
     if (methods === undefined || typeof original !== 'function' || this.wrapped.has(methods)) return;
     const isActive = (self: object): boolean => this.wrapped.has(methods) && !ownClients.has(self);
     const wrapper: Method = function (...parameters) {
-      const call = (given: unknown[]): unknown => original.apply(this, given);
+      const call: Call = (given) => original.apply(this, given);
       return isActive(this) ? around(this, parameters, call) : call(parameters);
     };
     methods[name] = wrapper;
@@ -84,74 +93,78 @@ export class PgDriver {
     this.wrapped.set(methods, () => methods[name] === wrapper && (methods[name] = original));
   }
 
+  private connect(parameters: unknown[], call: Call): unknown {
+    const scope = this.tracker.current;
+    scope.connectionsAwaited += 1;
+    return this.bound(parameters, call, () => (scope.connectionsAwaited -= 1));
+  }
+
+  private query(client: PgClient, parameters: unknown[], call: Call): unknown {
+    const config = parameters[0] as string | QueryConfig | null | undefined;
+    if (config === null || config === undefined) return call(parameters);
+    const text = typeof config === 'string' ? config : (config.text ?? config.cursor?.text);
+    if (text === identitySql) return call(parameters);
+    const { host, transactions } = this;
+    const statement = statementOf(typeof text === 'string' ? text : undefined);
+    const scope = this.tracker.current;
+    const server = identityOf(client);
+    // A SET may come from a pool's `connect` listener, which does not wait for it. `pg` warns of a longer queue.
+    const isSetting = statement.kind === 'neutral' && statement.leavesTransactionOpen !== true;
+    if (!isSetting) this.identifyIfIdle(client, call);
+    const transaction = transactions.transactionOf(client, statement);
+    const read: Read = {
+      kind: 'statement',
+      statement,
+      server,
+      transaction,
+      earlierWrites: transaction?.writes ?? 'none',
+      // A statement in a transaction may read from a snapshot that was taken when the transaction began.
+      startedAt: transaction?.startedAt ?? host.tick(),
+      endedAt: Infinity,
+    };
+    if (statement.kind !== 'neutral') scope.add(read);
+    if (transaction !== undefined) transactions.sent(transaction, statement, scope);
+    return this.bound(parameters, call, () => {
+      read.endedAt = host.tick();
+      if (statement.isDdl || transaction?.hasDdl === true) host.afterDdl();
+      if (transaction !== undefined) transactions.completed(transaction, statement);
+      this.identifyIfIdle(client, call);
+    });
+  }
+
+  /** An additional query must stay out of transactions, where it could fix the snapshot or abort the transaction. */
+  private identifyIfIdle(client: PgClient, call: Call): void {
+    if (client.readyForQuery !== true || this.transactions.isOpenOn(client)) return;
+    identify(client, this.host.followedServer(), (...query) => this.tracker.runDetached(() => call(query)));
+  }
+
   /**
    * Calls the driver while preserving the caller's scope. The driver completes a call in the async context of the code
    * that opened the socket or released the client. Callbacks are therefore bound to the caller's scope, and the
    * driver's own promises and sockets get no scope.
    */
-  private bound(parameters: unknown[], call: (parameters: unknown[]) => unknown, end?: () => void): unknown {
+  private bound(parameters: unknown[], call: Call, end: () => void): unknown {
     const { tracker } = this;
     const scope = tracker.open;
     let hasCallback = false;
-    const bind = (parameter: unknown): unknown => {
-      if (typeof parameter !== 'function') return parameter;
-      hasCallback = true;
-      return function (this: unknown, ...results: unknown[]): unknown {
-        end?.();
-        return tracker.run(scope, () => parameter.apply(this, results) as unknown);
+    const bind = (callback: Method, isFinal: boolean): Method => {
+      hasCallback ||= isFinal;
+      return function (...results) {
+        if (isFinal) end();
+        return tracker.runCallback(scope, () => callback.apply(this, results));
       };
     };
-    return tracker.run(undefined, () => {
-      const result = call(parameters.map(bind));
-      if (end === undefined || hasCallback) return result;
+    const cursor = parameters[0] as (QueryConfig & Record<string, Method | undefined>) | undefined;
+    if (typeof cursor?.submit === 'function')
+      for (const name of handlers) cursor[name] &&= bind(cursor[name], finalHandlers.includes(name));
+    const given = parameters.map((each) => (typeof each === 'function' ? bind(each as Method, true) : each));
+    return tracker.runDetached(() => {
+      const result = call(given);
+      if (hasCallback) return result;
       if (typeof (result as Partial<Promise<unknown>> | undefined)?.finally === 'function')
         return (result as Promise<unknown>).finally(end);
       end();
       return result;
     });
   }
-
-  private query(client: PgClient, parameters: unknown[], call: (parameters: unknown[]) => unknown): unknown {
-    const config = parameters[0] as string | QueryConfig | null | undefined;
-    if (config === null || config === undefined) return call(parameters);
-    const text = typeof config === 'string' ? config : (config.text ?? config.cursor?.text);
-    const statement = statementOf(typeof text === 'string' ? text : undefined);
-    const scope = this.tracker.current;
-    const transaction = this.transactionOf(client, statement);
-    const read: Read = {
-      ...{ kind: 'statement', statement, server: serverOf(client) },
-      isUncommitted: transaction?.hasWritten === true,
-      // A statement in a transaction may read from a snapshot that was taken when the transaction began.
-      startedAt: transaction?.startedAt ?? this.tick(),
-      endedAt: Infinity,
-    };
-    if (statement.kind !== 'neutral') scope.add(read);
-    if (transaction !== undefined) {
-      transaction.scopes.add(scope);
-      scope.transactions.add(transaction);
-      transaction.hasWritten ||= this.mayWrite(statement);
-      transaction.hasDdl ||= statement.isDdl;
-    }
-    return this.bound(parameters, call, () => {
-      read.endedAt = this.tick();
-      if (statement.isDdl || transaction?.hasDdl === true) this.afterDdl();
-      if (statement.leavesTransactionOpen === false) release(transaction);
-    });
-  }
-
-  /** The transaction that the statement runs in. A client runs statements in the order in which they were sent. */
-  private transactionOf(client: PgClient, { leavesTransactionOpen }: Readonly<Statement>): Transaction | undefined {
-    const { transactions } = this;
-    const open = transactions.get(client);
-    if (leavesTransactionOpen === false && open !== undefined) transactions.set(client, undefined);
-    if (leavesTransactionOpen !== true || open !== undefined) return open;
-    if (!transactions.has(client)) client.once('end', () => release(transactions.get(client)));
-    const begun: Transaction = { startedAt: this.tick(), scopes: new Set(), hasWritten: false, hasDdl: false };
-    transactions.set(client, begun);
-    return begun;
-  }
-}
-
-function release(transaction: Transaction | undefined): void {
-  for (const scope of transaction?.scopes ?? []) scope.transactions.delete(transaction as Transaction);
 }

@@ -1,32 +1,29 @@
 import type { Doubt } from '../catalog.js';
 import type { Statement } from '../sql/statement.js';
+import type { ServerIdentity } from './server-identity.js';
+import type { Transaction, Writes } from './transactions.js';
 
 /** Something that a value may have been built from. Times are ticks of the cache's `RecentChanges`. */
 export type Read = { readonly startedAt: number; endedAt: number } & (
   | {
       readonly kind: 'statement';
       readonly statement: Readonly<Statement>;
-      readonly server: string;
-      /** Whether the statement ran in a transaction that had already written. */
-      readonly isUncommitted: boolean;
+      readonly server: ServerIdentity;
+      readonly transaction: Transaction | undefined;
+      /** What the transaction had written before this statement. */
+      readonly earlierWrites: Writes;
     }
   /** The result of `wrap`. */
   | { readonly kind: 'entry'; readonly tables: readonly string[]; readonly doubts: readonly Doubt[] }
 );
-
-export interface Transaction {
-  readonly startedAt: number;
-  /** The scopes that have run statements in this transaction. */
-  readonly scopes: Set<ReadScope>;
-  hasWritten: boolean;
-  hasDdl: boolean;
-}
 
 /**
  * The maximum number of reads in a scope. Beyond it, the oldest read is dropped, and a load that may depend on that
  * read is not cached.
  */
 export const readsMax = 2000;
+
+const never = (): boolean => false;
 
 /** The reads of a request, of a load, or of all code that runs outside both. A scope includes those nested in it. */
 export class ReadScope {
@@ -36,6 +33,12 @@ export class ReadScope {
   readonly transactions = new Set<Transaction>();
   /** The tick at which the last read that was dropped because of `readsMax` ended, or 0 if none was dropped. */
   forgottenThrough = 0;
+  /** The number of connections that the scope has requested from a pool, and has not received yet. */
+  connectionsAwaited = 0;
+  /** Whether the request or load is still in flight. Its timers and sockets keep the scope after that. */
+  isRunning: () => boolean = never;
+  /** Receives the scope's own reads from the time when it is set. */
+  onRead: ((read: Read) => void) | undefined;
 
   /** @param since - The tick at which the scope's request arrived. */
   constructor(
@@ -44,7 +47,7 @@ export class ReadScope {
   ) {}
 
   get isInWrite(): boolean {
-    for (const { hasWritten } of this.transactions) if (hasWritten) return true;
+    for (const { writes } of this.transactions) if (writes !== 'none') return true;
     return this.outer?.isInWrite === true;
   }
 
@@ -67,14 +70,21 @@ export class ReadScope {
       this.reads.delete(oldest as Read);
       this.forget(Math.min((oldest as Read).endedAt, read.startedAt));
     }
+    if (origin === 'own') this.onRead?.(read);
     this.outer?.add(read, origin);
   }
 
-  /** Adds to this scope everything that the lender has read since this scope's request arrived. */
-  borrow(lender: ReadScope): void {
+  /**
+   * Adds to this scope everything that the lender has read since this scope's request arrived.
+   *
+   * @param workSince - The tick at which the lender began the work whose result this scope receives. If that was before
+   * the request arrived, the reads in between are added too.
+   */
+  borrow(lender: ReadScope, workSince = Infinity): void {
     if (lender.isWithin(this)) return;
-    if (lender.forgottenThrough > this.since) this.forget(lender.forgottenThrough);
-    for (const read of lender.reads.keys()) if (read.endedAt > this.since) this.add(read, 'borrowed');
+    const since = Math.min(this.since, workSince);
+    if (lender.forgottenThrough > since) this.forget(lender.forgottenThrough);
+    for (const read of lender.reads.keys()) if (read.endedAt > since) this.add(read, 'borrowed');
   }
 
   private forget(tick: number): void {

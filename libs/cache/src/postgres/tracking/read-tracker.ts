@@ -1,9 +1,14 @@
-import { AsyncLocalStorage } from 'node:async_hooks';
+import { AsyncLocalStorage, executionAsyncResource } from 'node:async_hooks';
 import { promiseHooks } from 'node:v8';
 
 import { ReadScope } from './read-scope.js';
 
-type Marked = Record<symbol, ReadScope | undefined>;
+/** The promise of another scope that a promise waits for. */
+interface Loan {
+  readonly lender: ReadScope;
+  /** The tick at which the awaited promise was created, or undefined if it had already settled. */
+  readonly since: number | undefined;
+}
 
 /**
  * Tracks the request or load on whose behalf code is running.
@@ -16,25 +21,40 @@ type Marked = Record<symbol, ReadScope | undefined>;
 export class ReadTracker {
   /** The scope of code that runs outside all requests and loads. */
   readonly background = new ReadScope(0);
-  private readonly storage = new AsyncLocalStorage<ReadScope | undefined>();
+  /** The store is null in detached code. */
+  private readonly storage = new AsyncLocalStorage<ReadScope | null | undefined>();
   private readonly stopHooks: () => void;
+  private isInDriverCallback = false;
 
-  constructor() {
-    const [owner, awaited] = [Symbol('read scope'), Symbol('awaited read scope')];
+  /** @param clock - The logical clock of the cache. The tracker only reads it. */
+  constructor(clock: { readonly tick: number }) {
+    const owner = Symbol('read scope');
+    const pendingSince = Symbol('pending since');
+    const loan = Symbol('awaited read scope');
+    type Marked = { [owner]?: ReadScope; [pendingSince]?: number | undefined; [loan]?: Loan };
+    const { storage, background } = this;
     this.stopHooks = promiseHooks.createHook({
-      init: (promise, parent: object | undefined) => {
-        const scope = this.storage.getStore();
-        if (scope === undefined) return;
-        (promise as unknown as Marked)[owner] = scope;
-        const lender = (parent as Marked | undefined)?.[owner];
-        if (lender !== undefined && lender !== scope) (promise as unknown as Marked)[awaited] = lender;
+      init: (promise: object, parent: object | undefined) => {
+        const store = storage.getStore();
+        if (store === null) return;
+        const scope = store ?? background;
+        (promise as Marked)[owner] = scope;
+        (promise as Marked)[pendingSince] = clock.tick;
+        if (parent === undefined || scope === background) return;
+        const { [owner]: lender, [pendingSince]: since } = parent as Marked;
+        if (lender === undefined || lender === scope) return;
+        // A settled promise of the background, such as that of an initialization, owes nothing to what runs there now.
+        if (lender !== background || since !== undefined) (promise as Marked)[loan] = { lender, since };
       },
-      settled: (promise) => {
-        const { [owner]: scope, [awaited]: lender } = promise as unknown as Marked;
+      settled: (promise: object) => {
+        const { [owner]: scope, [loan]: awaited } = promise as Marked;
         if (scope === undefined) return;
-        if (lender !== undefined) scope.borrow(lender);
+        (promise as Marked)[pendingSince] = undefined;
+        if (scope === background) return;
+        if (awaited !== undefined) scope.borrow(awaited.lender, awaited.since);
         const { current } = this;
-        if (current !== scope) scope.borrow(current);
+        if (current !== scope && !this.isInSocketEvent())
+          scope.borrow(current, current.isRunning() ? current.since : undefined);
       },
     }) as () => void;
   }
@@ -45,15 +65,27 @@ export class ReadTracker {
 
   /** The current scope, or undefined in the background scope. */
   get open(): ReadScope | undefined {
-    return this.storage.getStore();
+    return this.storage.getStore() ?? undefined;
   }
 
-  /**
-   * Runs `work` in a scope. If `scope` is undefined, the promises that `work` creates have no owner, so awaiting them
-   * borrows no reads.
-   */
-  run<T>(scope: ReadScope | undefined, work: () => T): T {
+  run<T>(scope: ReadScope, work: () => T): T {
     return this.storage.run(scope, work);
+  }
+
+  /** Runs `work` so that the promises that it creates have no owner. Awaiting them borrows no reads. */
+  runDetached<T>(work: () => T): T {
+    return this.storage.run(null, work);
+  }
+
+  /** Runs a callback of the database driver in the scope of the code that has called the driver. */
+  runCallback<T>(scope: ReadScope | undefined, callback: () => T): T {
+    const before = this.isInDriverCallback;
+    this.isInDriverCallback = true;
+    try {
+      return this.storage.run(scope, callback);
+    } finally {
+      this.isInDriverCallback = before;
+    }
   }
 
   /** Enters a scope for the rest of the current call, and for all asynchronous work that the call starts. */
@@ -64,5 +96,13 @@ export class ReadTracker {
   stop(): void {
     this.stopHooks();
     this.storage.disable();
+  }
+
+  /**
+   * Whether the running code is the listener of a socket to another service, such as Redis. It runs in the scope that
+   * opened the socket, but it delivers that service's data and not the rows that the scope has read.
+   */
+  private isInSocketEvent(): boolean {
+    return !this.isInDriverCallback && 'readStart' in executionAsyncResource();
   }
 }

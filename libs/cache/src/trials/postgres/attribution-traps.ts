@@ -62,7 +62,7 @@ export const attributionTraps: readonly Trap[] = [
       const instance = await bed.start({ guard, routes: { me } });
       await expectFreshAfter(instance, 'me', () => bed.sql(`update users set name = 'Bo'`), ['Bo', 10]);
     },
-    bugs: [['postgres/followed-postgres.js', 'scope = request ?? own', 'scope = own']],
+    bugs: [['postgres/load-tracking.js', 'scope = request ?? own', 'scope = own']],
   },
   {
     title: "a write is reported between the guard's read and the handler",
@@ -72,9 +72,10 @@ export const attributionTraps: readonly Trap[] = [
         request.row = await bed.read(name);
         if (write !== undefined) await bed.sql(write);
         write = undefined;
+        await cache.wrap('polls/1', () => 1, { tables: [] });
       };
       const me = async ({ row }: Request): Promise<unknown> => [row, await bed.read(name)];
-      const { get } = await bed.start({ guard, routes: { me } });
+      const { cache, get } = await bed.start({ guard, routes: { me } });
 
       await get('me');
 
@@ -101,7 +102,7 @@ export const attributionTraps: readonly Trap[] = [
   {
     title: 'a data loader batches the queries of two loads',
     run: (bed) => expectBothFresh(bed, batchOfTwo(bed)),
-    bugs: [['postgres/tracking/read-tracker.js', 'scope.borrow(current)', 'void 0']],
+    bugs: [['postgres/tracking/read-tracker.js', 'current !== scope &&', 'false &&']],
   },
   {
     title: 'a load awaits the query of another',
@@ -109,7 +110,7 @@ export const attributionTraps: readonly Trap[] = [
       let query: Promise<unknown> | undefined;
       return expectBothFresh(bed, async () => await (query ??= bed.read(price)));
     },
-    bugs: [['postgres/tracking/read-tracker.js', 'scope.borrow(lender)', 'void 0']],
+    bugs: [['postgres/tracking/read-tracker.js', 'awaited !== undefined', 'false']],
   },
   {
     title: 'a data loader runs its query outside any request',
@@ -167,12 +168,12 @@ export const attributionTraps: readonly Trap[] = [
       const instance = await bed.start({ routes: { menu } });
       await expectFreshAfter(instance, 'menu', () => bed.sql(`update users set name = 'Bo'`), ['Bo', 10]);
     },
-    bugs: [['postgres/followed-postgres.js', 'own.borrow(open.outermost(tracker.background))', ';']],
+    bugs: [['postgres/load-tracking.js', 'own.borrow(open.outermost(tracker.background))', ';']],
   },
   {
     title: 'wrap declares a table that its request read before a write',
     run: (bed) => expectOldRowNotStored(bed, `update users set name = 'Bo'`, ['users']),
-    bugs: [['postgres/followed-postgres.js', ': own.since', ': startedAt']],
+    bugs: [['postgres/load-tracking.js', ': own.since', ': startedAt']],
   },
   {
     title: 'the cache is emptied between a read and the wrap that uses it',
@@ -238,8 +239,8 @@ export const attributionTraps: readonly Trap[] = [
       deepStrictEqual([inside, await wrap(), cache.stats().hits], [11, 10, 1]);
     },
     bugs: [
-      ['postgres/tracking/pg-driver.js', 'scope.transactions.add(transaction)', ''],
-      ['postgres/tracking/pg-driver.js', 'statement.leavesTransactionOpen === false', 'false'],
+      ['postgres/tracking/transactions.js', 'scope.transactions.add(transaction)', ''],
+      ['postgres/tracking/transactions.js', 'statement.leavesTransactionOpen !== false', 'true'],
     ],
   },
   {
@@ -250,7 +251,7 @@ export const attributionTraps: readonly Trap[] = [
       await Promise.all(['begin', 'commit', `begin; ${setPrice}`].map((sql) => client.query(sql)));
       await expectUncached(bed, instance, 'price', /inside a transaction that has written/);
     },
-    bugs: [['postgres/dependencies.js', 'if (read.isUncommitted)', 'if (false)']],
+    bugs: [['postgres/dependencies.js', "earlierWrites === 'certain'", 'false']],
   },
   {
     title: 'a load reads from the snapshot of an older transaction',
@@ -263,7 +264,7 @@ export const attributionTraps: readonly Trap[] = [
 
       deepStrictEqual([inside, await cache.wrap('toys/1', () => bed.read(price))], [10, 11]);
     },
-    bugs: [['postgres/tracking/pg-driver.js', 'transaction?.startedAt ?? this.tick()', 'this.tick()']],
+    bugs: [['postgres/tracking/pg-driver.js', 'transaction?.startedAt ?? host.tick()', 'host.tick()']],
   },
   {
     title: 'a caller joins a load that turns out to be uncacheable',
@@ -289,6 +290,6 @@ export const attributionTraps: readonly Trap[] = [
       const instance = await bed.start({ routes: { price: () => bed.read(price, pool) } });
       await expectUncached(bed, instance, 'price', /reads from localhost:\d+\/\w+, but the cache follows/);
     },
-    bugs: [['postgres/dependencies.js', 'read.server !== server', 'false']],
+    bugs: [['postgres/dependencies.js', 'found.doubts.unshift(otherServer(server, followed))', 'void 0']],
   },
 ];

@@ -237,7 +237,7 @@ export const schemaTraps: readonly Trap[] = [
         await expectFreshAfter(instance, 'price', recreate, price);
       }
     },
-    bugs: [['postgres/tracking/pg-driver.js', 'this.afterDdl();', ';']],
+    bugs: [['postgres/tracking/pg-driver.js', 'host.afterDdl();', ';']],
   },
   {
     title: 'DDL changes a response without a write',

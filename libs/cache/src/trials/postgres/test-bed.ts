@@ -67,7 +67,9 @@ export interface Reply {
 export interface Instance {
   readonly cache: CoherentCache;
   readonly metrics: Registry;
-  get(route: string): Promise<Reply>;
+  get(route: string, headers?: Record<string, string>): Promise<Reply>;
+  /** Moves the clock by which entries age. It does not affect the polls. */
+  advanceClock(ms: number): void;
   /** Requests the route until it is a hit, and returns the value. */
   warm(route: string): Promise<unknown>;
 }
@@ -191,7 +193,12 @@ export class TestBed {
     prepare?.(app);
     this.onClose(() => app.close());
     await app.listen(0, '127.0.0.1');
-    return { cache: app.get(CoherentCache), metrics, ...clientOf(await app.getUrl()) };
+    const cache = app.get(CoherentCache);
+    const advanceClock = (ms: number): void => {
+      const { scheduler } = cache.runtime;
+      Object.assign(cache.runtime, { scheduler: { ...scheduler, now: () => scheduler.now() + ms } });
+    };
+    return { cache, metrics, advanceClock, ...clientOf(await app.getUrl()) };
   }
 
   async close(): Promise<void> {
@@ -216,8 +223,8 @@ export class TestBed {
 }
 
 function clientOf(origin: string): Pick<Instance, 'get' | 'warm'> {
-  const get = async (route: string): Promise<Reply> => {
-    const response = await fetch(`${origin}/${route}`);
+  const get = async (route: string, headers: Record<string, string> = {}): Promise<Reply> => {
+    const response = await fetch(`${origin}/${route}`, { headers });
     const cacheStatus = response.headers.get('cache-status') ?? '';
     const { value } = JSON.parse(await response.text()) as { readonly value?: unknown };
     return { value, status: response.status, cacheStatus, isHit: cacheStatus.includes('; hit') };

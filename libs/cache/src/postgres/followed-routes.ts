@@ -1,0 +1,112 @@
+import type { CacheKey } from '../core/cache-key.js';
+import { heldUnder, type Entry } from '../core/cache-state.js';
+import { remove } from '../core/held-entries.js';
+import type { CacheRuntime } from '../serving/cache-runtime.js';
+import type { Doubt } from './catalog.js';
+import { HitRate } from './hit-rate.js';
+import { routesMax, type RouteReport } from './route-reports.js';
+
+/** An entry without an explicit `ttlMs` is compared with a fresh load on its first hit at this age. */
+const checkAfterMs = 5000;
+/** It is compared again after the same time and this many hits, so that few requests pay for the comparison. */
+const hitsBetweenChecks = 10;
+
+/** What the cache has learned about a route, or about a collection of `wrap`, in this process. */
+export interface FollowedRoute {
+  /** Every table that the route has read itself. */
+  readonly tables: Set<string>;
+  /** The keys of its loads, including some that have no entry any more. */
+  readonly keys: Set<CacheKey>;
+  readonly hitRate: HitRate;
+  /** Whether one of its loads has been cacheable. */
+  hasStored: boolean;
+  /** Set once the route has shown that it cannot be cached. */
+  doubt: Doubt | undefined;
+}
+
+/** The load that an entry comes from. */
+export interface Origin {
+  readonly route: FollowedRoute;
+  readonly report: RouteReport;
+  /** The time from which a hit compares the entry with a fresh load, provided that `hitsUntilCheck` is not positive. */
+  checkAt: number;
+  hitsUntilCheck: number;
+}
+
+/** Knows the route of each entry, and the entries of each route. */
+export class FollowedRoutes {
+  /** The key is the `@Cached` options object of a route, or the name of a collection. */
+  private readonly routes = new Map<object | string, FollowedRoute>();
+  /** The key is an entry's `groups` array, which is the same object as in the result of its load. */
+  private readonly origins = new WeakMap<readonly CacheKey[], Origin>();
+
+  constructor(private readonly runtime: CacheRuntime) {}
+
+  find(id: object | string): FollowedRoute | undefined {
+    return this.routes.get(this.limited(id));
+  }
+
+  findOrAdd(id: object | string): FollowedRoute {
+    const known = this.find(id);
+    if (known !== undefined) return known;
+    const hitRate = new HitRate((now) => this.countEntries(route, now));
+    const route: FollowedRoute = { tables: new Set(), keys: new Set(), hitRate, hasStored: false, doubt: undefined };
+    this.routes.set(this.limited(id), route);
+    return route;
+  }
+
+  /** Records the origin of a load's result, which may be stored next. */
+  loaded(
+    key: CacheKey,
+    groups: readonly CacheKey[],
+    { route, report, hasTtl }: Pick<Origin, 'route' | 'report'> & { readonly hasTtl: boolean },
+  ): void {
+    const checkAt = hasTtl ? Infinity : this.runtime.scheduler.now() + checkAfterMs;
+    route.keys.add(key);
+    this.origins.set(groups, { route, report, checkAt, hitsUntilCheck: 0 });
+  }
+
+  originOf(entry: Entry<unknown> | undefined): Origin | undefined {
+    return entry && this.origins.get(entry.groups);
+  }
+
+  hit(entry: Entry<unknown>): void {
+    const origin = this.originOf(entry);
+    if (origin === undefined) return;
+    origin.hitsUntilCheck -= 1;
+    origin.route.hitRate.hit();
+  }
+
+  isCheckDue(entry: Entry<unknown>, now: number): boolean {
+    const origin = this.originOf(entry);
+    return origin !== undefined && now >= origin.checkAt && origin.hitsUntilCheck <= 0;
+  }
+
+  postponeCheck(entry: Entry<unknown>, now: number): void {
+    const origin = this.originOf(entry);
+    if (origin !== undefined) [origin.checkAt, origin.hitsUntilCheck] = [now + checkAfterMs, hitsBetweenChecks];
+  }
+
+  removeEntries(route: FollowedRoute, isAffected: (entry: Entry<unknown>) => boolean = () => true): void {
+    const { state } = this.runtime;
+    for (const key of route.keys) {
+      const entry = heldUnder(state, key);
+      if (entry !== undefined && this.originOf(entry)?.route === route && isAffected(entry)) remove(state, key);
+    }
+  }
+
+  private countEntries(route: FollowedRoute, now: number): number {
+    let count = 0;
+    for (const key of route.keys) {
+      const entry = heldUnder(this.runtime.state, key);
+      if (entry === undefined || this.originOf(entry)?.route !== route) route.keys.delete(key);
+      else if (now < entry.revalidatedUntil) count += 1;
+    }
+    return count;
+  }
+
+  /** Collections may be named after data, so those beyond the limit share one record. */
+  private limited(id: object | string): object | string {
+    return typeof id === 'object' || this.routes.size < routesMax || this.routes.has(id) ? id : '';
+  }
+}

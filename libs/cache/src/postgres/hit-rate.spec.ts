@@ -1,0 +1,82 @@
+import { describe, expect, it } from '@jest/globals';
+
+import { HitRate, type Loss } from './hit-rate.js';
+
+/** A route with one request every 10 ms, unless the traffic says otherwise. */
+function route() {
+  const state = { now: 0, entries: 0, losses: [] as Loss[] };
+  const hitRate = new HitRate(() => state.entries);
+  const run = (
+    loads: number,
+    { hits = 0, everyMs = 10, isStored = false, table = '', header = (): string => 'same' } = {},
+  ) => {
+    for (let load = 0; load < loads && !hitRate.isPaused(state.now); load++, state.now += everyMs) {
+      const loss = hitRate.loaded(state.now, false, () => [['x-job', header()]]);
+      if (loss !== undefined) return void state.losses.push(loss);
+      if (isStored) state.entries += 1;
+      if (table !== '') hitRate.lostTo(table);
+      if (Math.floor(load * hits) < Math.floor((load + 1) * hits)) hitRate.hit();
+    }
+  };
+  const waitOutPause = () => {
+    const start = state.now;
+    while (hitRate.isPaused(state.now)) state.now += 1000;
+    return state.now - start;
+  };
+  return { state, hitRate, run, waitOutPause };
+}
+
+describe('the hit rate of a route', () => {
+  it.each([
+    ['a cold start', 50_000, { isStored: true }],
+    ['a test suite that writes before each of 150 reads', 150, { everyMs: 1000 }],
+    ['a burst of writes that lasts 4 s', 4000, { everyMs: 1 }],
+    ['two hits for every three lost loads', 50_000, { hits: 2 / 3 }],
+  ])('does not pause it for %s', (_, loads, traffic) => {
+    const { state, run } = route();
+
+    run(loads, traffic);
+
+    expect(state.losses).toEqual([]);
+  });
+
+  it('names the table whose writes cost the loads', () => {
+    const { state, run } = route();
+
+    run(1000, { hits: 1 / 4, table: 'public.likes' });
+
+    expect(state.losses).toEqual([{ hitRate: 0.2, table: 'public.likes', header: undefined, isUncacheable: false }]);
+  });
+
+  it.each([
+    ['names a header that never repeats', 1e9, 'x-job'],
+    ['does not blame a header with 50 values', 50, undefined],
+  ])('%s', (_, values, expected) => {
+    const { state, run } = route();
+    let count = 0;
+
+    run(1000, { header: () => String(count++ % values) });
+
+    expect(state.losses).toMatchObject([{ header: expected, table: undefined }]);
+  });
+
+  it('pauses a route that starts to lose after a long time of hits', () => {
+    const { state, hitRate, run } = route();
+    run(1);
+    for (let hit = 0; hit < 1e6; hit++) hitRate.hit();
+
+    run(1500);
+
+    expect(state.losses).toHaveLength(1);
+  });
+
+  it('doubles the pause up to five minutes, and starts again from 10 s once the route has paid off', () => {
+    const { run, waitOutPause } = route();
+    const lose = () => (run(2000), waitOutPause() / 1000);
+
+    const pauses = Array.from({ length: 7 }, lose);
+    run(300, { hits: 1 });
+
+    expect([...pauses, lose()]).toEqual([10, 20, 40, 80, 160, 300, 300, 10]);
+  });
+});

@@ -1,0 +1,121 @@
+/** A route is judged after this many lost loads, and on its first pause only after this long. */
+const lostLoadsMin = 200;
+const observationMsMin = 5000;
+/** A miss costs about 1.4 times as much as an uncached request and a hit about 0.3 times, so fewer hits are a loss. */
+const hitRateMin = 1 / 3;
+const pauseMsMin = 10_000;
+const pauseMsMax = 300_000;
+const headersMax = 32;
+
+/** Why a route has been paused. If no cause is set, its URLs are rarely requested twice. */
+export interface Loss {
+  readonly hitRate: number;
+  /** A header that has a new value in nearly every request. */
+  readonly header: string | undefined;
+  /** The table whose writes cost the most loads, if writes cost at least half of them. */
+  readonly table: string | undefined;
+  /** Whether at least half of the loads could not be cached at all. */
+  readonly isUncacheable: boolean;
+}
+
+/** What has happened since a route was last judged. */
+class Observation {
+  hits = 0;
+  loads = 0;
+  uncacheableLoads = 0;
+  readonly lossesByTable = new Map<string, number>();
+  /** The distinct values of each header in the first `lostLoadsMin` loads. */
+  readonly headerValues = new Map<string, Set<string>>();
+
+  constructor(
+    readonly startedAt: number,
+    readonly entriesAtStart: number,
+  ) {}
+}
+
+/**
+ * Decides whether caching pays for one route. A load is lost if its result was not stored, or once its entry is gone.
+ * Loads whose entries are still cached do not count, so a cold start never pauses a route.
+ */
+export class HitRate {
+  private observation: Observation | undefined;
+  private judgeAtLoads = lostLoadsMin;
+  private pausedUntil = -Infinity;
+  /** The length of the last pause, or 0 if the route has paid off since. */
+  private pauseMs = 0;
+
+  /** @param countEntries - Counts the route's entries that can still be hit. It may take linear time. */
+  constructor(private readonly countEntries: (now: number) => number) {}
+
+  isPaused(now: number): boolean {
+    return now < this.pausedUntil;
+  }
+
+  hit(): void {
+    if (this.observation !== undefined) this.observation.hits += 1;
+  }
+
+  /** Records that a write to the table has removed an entry, or has prevented a load from being stored. */
+  lostTo(table: string): void {
+    const losses = this.observation?.lossesByTable;
+    losses?.set(table, (losses.get(table) ?? 0) + 1);
+  }
+
+  /**
+   * Records a load before its result is stored.
+   *
+   * @param headers - Returns the headers in the load's key, with a digest of each value.
+   * @returns The reason, if the route is paused as of this call.
+   */
+  loaded(now: number, isUncacheable: boolean, headers: () => Iterable<readonly [string, string]>): Loss | undefined {
+    if (this.isPaused(now)) return undefined;
+    const observation = (this.observation ??= new Observation(now, 0));
+    const loss = observation.loads >= this.judgeAtLoads ? this.judge(observation, now) : undefined;
+    if (loss === undefined) record(this.observation, isUncacheable, headers);
+    return loss;
+  }
+
+  private judge(observation: Observation, now: number): Loss | undefined {
+    const entries = this.countEntries(now);
+    const { hits, loads, entriesAtStart, startedAt } = observation;
+    const lost = loads - (entries - entriesAtStart);
+    // The interval grows with the number of entries, so that counting them takes constant time per load.
+    const interval = Math.max(lostLoadsMin, entries);
+    this.judgeAtLoads = loads + interval;
+    if (lost < lostLoadsMin) return undefined;
+    const hitRate = hits / (hits + lost);
+    if (hitRate >= hitRateMin) {
+      [this.observation, this.judgeAtLoads, this.pauseMs] = [new Observation(now, entries), interval, 0];
+      return undefined;
+    }
+    if (this.pauseMs === 0 && now - startedAt < observationMsMin) return undefined;
+    this.pauseMs = Math.min(Math.max(2 * this.pauseMs, pauseMsMin), pauseMsMax);
+    [this.observation, this.judgeAtLoads, this.pausedUntil] = [undefined, lostLoadsMin, now + this.pauseMs];
+    return { hitRate: hits / (hits + loads), ...causeOf(observation, lost) };
+  }
+}
+
+function record(
+  observation: Observation,
+  isUncacheable: boolean,
+  headers: () => Iterable<readonly [string, string]>,
+): void {
+  const { headerValues } = observation;
+  observation.loads += 1;
+  if (isUncacheable) observation.uncacheableLoads += 1;
+  if (observation.loads > lostLoadsMin) return;
+  for (const [name, value] of headers())
+    if (headerValues.has(name) || headerValues.size < headersMax)
+      headerValues.set(name, (headerValues.get(name) ?? new Set<string>()).add(value));
+}
+
+function causeOf({ headerValues, lossesByTable, uncacheableLoads }: Observation, lost: number): Omit<Loss, 'hitRate'> {
+  const [header] = [...headerValues].find(([, values]) => values.size >= 0.9 * lostLoadsMin) ?? [];
+  const tables = [...lossesByTable].sort(([, one], [, other]) => other - one);
+  const lostToWrites = tables.reduce((sum, [, count]) => sum + count, 0);
+  return {
+    header,
+    table: lostToWrites >= lost / 2 ? tables[0]?.[0] : undefined,
+    isUncacheable: uncacheableLoads >= lost / 2,
+  };
+}

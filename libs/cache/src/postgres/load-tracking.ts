@@ -1,0 +1,52 @@
+import { setImmediate } from 'node:timers/promises';
+
+import type { TrackedTerms } from '../serving/followed-database.js';
+import type { FinishedLoad } from './dependencies.js';
+import { ReadScope } from './tracking/read-scope.js';
+import type { ReadTracker } from './tracking/read-tracker.js';
+
+export interface LoadToTrack<T> {
+  readonly terms: TrackedTerms;
+  /** The scope of the HTTP request, if the load is a route's handler and the request's arrival was seen. */
+  readonly request: ReadScope | undefined;
+  readonly startedAt: number;
+  /** Whether no load of the route has been cacheable yet, so that it may be one that does not await its writes. */
+  readonly isFirst: boolean;
+  load(): Promise<T>;
+}
+
+export type ObservedLoad<T> = { readonly loaded: T } & Pick<
+  FinishedLoad,
+  'scope' | 'own' | 'hasWaited' | 'isScopeUncertain' | 'since'
+>;
+
+/** Runs a load in a scope of its own, and collects the reads that its value may be built from. */
+export async function observeLoad<T>(
+  tracker: ReadTracker,
+  { terms, request, startedAt, isFirst, load }: LoadToTrack<T>,
+): Promise<ObservedLoad<T>> {
+  const { open } = tracker;
+  const isRoute = terms.request !== undefined;
+  const isScopeUncertain = isRoute && (request === undefined || !tracker.current.isWithin(request));
+  const own = new ReadScope((request ?? open)?.since ?? startedAt, isRoute ? request : tracker.current);
+  const scope = request ?? own;
+  if (isScopeUncertain) scope.borrow(tracker.current);
+
+  // Detect whether the load waits for I/O. A `nextTick` callback that is scheduled from a microtask runs after all
+  // pending promise callbacks, and before any I/O.
+  let hasLeftTurn = false;
+  queueMicrotask(() => process.nextTick(() => (hasLeftTurn = true)));
+  let isRunning = true;
+  own.isRunning = () => isRunning;
+  const loaded = await tracker.run(own, load).finally(() => (isRunning = false));
+  const hasWaited = hasLeftTurn;
+
+  // A query that the load did not await reaches the driver within one turn if a connection is free.
+  if (isFirst || own.connectionsAwaited > 0) await setImmediate();
+  // The function may have used rows that its request had read already, for example through an ORM's identity map.
+  if (!isRoute && terms.tables === undefined && open !== undefined) own.borrow(open.outermost(tracker.background));
+  for (const read of scope.reads.keys())
+    if (read.kind === 'statement' && read.server.pending !== undefined) await read.server.pending;
+  const since = isRoute ? (terms.since ?? startedAt) : own.since;
+  return { loaded, scope, own, hasWaited, isScopeUncertain, since };
+}

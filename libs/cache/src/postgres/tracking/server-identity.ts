@@ -1,0 +1,61 @@
+import { withoutTracing } from '../../calls/background-call.js';
+
+/**
+ * The server behind a connection. The address is not enough to identify it, because a connector or a tunnel can give a
+ * primary and its replica the same one. The start time, in microseconds, distinguishes them.
+ */
+export interface ServerIdentity {
+  readonly address: string;
+  /** Undefined until the server has reported it. */
+  startedAt: string | undefined;
+  /** Set while the query for `startedAt` is in flight. It never rejects. */
+  pending?: Promise<void> | undefined;
+}
+
+interface Address {
+  readonly host: string;
+  readonly port: number;
+  readonly database?: string | undefined;
+}
+
+type Callback = (error: unknown, result?: { readonly rows: readonly (readonly string[])[] }) => void;
+
+/** Its result has the format in which a poll of the change log reports the start time. */
+export const identitySql = 'select extract(epoch from pg_catalog.pg_postmaster_start_time())';
+
+const asText = { getTypeParser: () => (text: string) => text };
+const identities = new WeakMap<Address, ServerIdentity & { queriedFor?: string }>();
+
+export function serverOf({ host, port, database }: Address): string {
+  return `${['127.0.0.1', '::1'].includes(host) ? 'localhost' : host}:${port}/${database}`;
+}
+
+export function identityOf(client: Address): ServerIdentity {
+  let identity = identities.get(client);
+  if (identity === undefined) identities.set(client, (identity = { address: serverOf(client), startedAt: undefined }));
+  return identity;
+}
+
+/**
+ * Queries the start time on a connection that has the address of the followed server. It does so once for each start of
+ * that server, because a connection to a pooler outlives a restart.
+ */
+export function identify(
+  client: Address,
+  followed: ServerIdentity,
+  query: (config: object, callback: Callback) => void,
+): void {
+  const identity = identities.get(client);
+  if (identity?.address !== followed.address) return;
+  if (followed.startedAt === undefined || identity.queriedFor === followed.startedAt) return;
+  identity.queriedFor = followed.startedAt;
+  identity.pending = new Promise((resolve) => {
+    const record: Callback = (_error, result) => {
+      // After an error, the server stays unidentified, and the loads that use the connection log that.
+      identity.startedAt = result?.rows[0]?.[0];
+      identity.pending = undefined;
+      resolve();
+    };
+    withoutTracing(() => query({ text: identitySql, rowMode: 'array', types: asText }, record));
+  });
+}

@@ -1,0 +1,65 @@
+import type { Statement } from '../sql/statement.js';
+import type { ReadScope } from './read-scope.js';
+
+/** `possible` means that the transaction has run a function or a statement whose effect is not known. */
+export type Writes = 'none' | 'possible' | 'certain';
+
+export interface Transaction {
+  readonly startedAt: number;
+  /** The scopes that have run statements in this transaction. */
+  readonly scopes: Set<ReadScope>;
+  writes: Writes;
+  isReadOnly: boolean;
+  isCommitted: boolean;
+  hasDdl: boolean;
+}
+
+interface Client {
+  once(event: 'end', listener: () => void): unknown;
+}
+
+/** Follows the transaction blocks of the application's connections, from the statements that are sent on them. */
+export class Transactions {
+  private readonly open = new WeakMap<Client, Transaction | undefined>();
+
+  constructor(
+    private readonly tick: () => number,
+    private readonly mayWrite: (statement: Readonly<Statement>) => boolean,
+  ) {}
+
+  isOpenOn(client: Client): boolean {
+    return this.open.get(client) !== undefined;
+  }
+
+  /** The transaction that the statement runs in. A client runs statements in the order in which they were sent. */
+  transactionOf(client: Client, { leavesTransactionOpen }: Readonly<Statement>): Transaction | undefined {
+    const current = this.open.get(client);
+    if (leavesTransactionOpen === false && current !== undefined) this.open.set(client, undefined);
+    if (leavesTransactionOpen !== true || current !== undefined) return current;
+    if (!this.open.has(client)) client.once('end', () => release(this.open.get(client)));
+    const flags = { isReadOnly: false, isCommitted: false, hasDdl: false };
+    const begun: Transaction = { startedAt: this.tick(), scopes: new Set(), writes: 'none', ...flags };
+    this.open.set(client, begun);
+    return begun;
+  }
+
+  sent(transaction: Transaction, statement: Readonly<Statement>, scope: ReadScope): void {
+    transaction.scopes.add(scope);
+    scope.transactions.add(transaction);
+    transaction.isReadOnly ||= statement.isReadOnly;
+    transaction.hasDdl ||= statement.isDdl;
+    if (statement.kind === 'write') transaction.writes = 'certain';
+    else if (transaction.writes === 'none' && !transaction.isReadOnly && this.mayWrite(statement))
+      transaction.writes = 'possible';
+  }
+
+  completed(transaction: Transaction, statement: Readonly<Statement>): void {
+    if (statement.leavesTransactionOpen !== false) return;
+    transaction.isCommitted = statement.commits;
+    release(transaction);
+  }
+}
+
+function release(transaction: Transaction | undefined): void {
+  for (const scope of transaction?.scopes ?? []) scope.transactions.delete(transaction as Transaction);
+}
