@@ -24,7 +24,7 @@ function batchOfTwo(bed: TestBed): () => Promise<unknown> {
 async function expectBothFresh(bed: TestBed, shared: () => Promise<unknown>): Promise<void> {
   const { cache } = await bed.start();
   const both = (load: () => Promise<unknown>): Promise<unknown[]> =>
-    Promise.all(['pages/a', 'pages/b'].map((key) => cache.wrap(key, load)));
+    Promise.all(['pages/1', 'menus/1'].map((key) => cache.wrap(key, load)));
   await both(() => bed.read(name).then(shared));
   deepStrictEqual(await both(() => Promise.resolve('loaded again')), [10, 10]);
 

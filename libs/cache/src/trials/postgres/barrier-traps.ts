@@ -30,8 +30,9 @@ export const barrierTraps: readonly Trap[] = [
     title: "a write precedes a hit on Fastify's fast path",
     async run(bed) {
       const instance = await bed.start({ platform: 'fastify' });
+      // With this spelling, the route is not recognized on arrival, so only the hook waits for a poll.
       for (const value of prices)
-        await expectFreshAfter(instance, 'price', () => bed.read(`update toys set price = ${value}`), value);
+        await expectFreshAfter(instance, 'pric%65', () => bed.read(`update toys set price = ${value}`), value);
     },
     bugs: [['fast-path/fastify-fast-path.js', 'database.barrier(since, route.options.maxStalenessMs)', 'true']],
   },
