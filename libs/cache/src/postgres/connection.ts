@@ -1,10 +1,19 @@
 // The default import, because `pg` has named exports for ES modules only since 8.15.
-import pg, { type Pool, type PoolConfig, type QueryConfig, type QueryResult } from 'pg';
+import pg, {
+  type Client,
+  type ClientConfig,
+  type Pool,
+  type PoolClient,
+  type PoolConfig,
+  type QueryConfig,
+  type QueryResult,
+} from 'pg';
 
 import { withoutTracing } from '../calls/background-call.js';
 import { ownClients, serverOf } from './tracking/pg-driver.js';
 
 const connectTimeoutMs = 5000;
+const closeTimeoutMs = 1000;
 
 /**
  * Type parsers that return all values as text, because the application may have replaced the global parsers of `pg`.
@@ -17,6 +26,8 @@ export class Connection {
   /** The number of times that an idle connection has broken. That may be the only sign that the server has crashed. */
   losses = 0;
   private readonly pool: Pool;
+  /** The clients whose sockets are open, including those that are still connecting. Each promise waits for the end. */
+  private readonly clients = new Map<Client, Promise<void>>();
 
   constructor(given: string | object) {
     const config: PoolConfig = typeof given === 'string' ? { connectionString: given } : given;
@@ -26,7 +37,10 @@ export class Connection {
     };
     this.server = serverOf(new pg.Client({ ...config, ...ssl }));
     this.pool = new pg.Pool({
-      ...{ application_name: 'quorumkit_cache', connectionTimeoutMillis: connectTimeoutMs, ...config, ...ssl },
+      ...{ application_name: 'quorumkit_cache', ...config, ...ssl },
+      // To `pg`, 0 means no limit.
+      connectionTimeoutMillis: config.connectionTimeoutMillis || connectTimeoutMs,
+      Client: this.registering((config.Client ?? pg.Client) as typeof Client),
       // The options of an existing pool hide the password from the spread.
       ...(config.password !== undefined && { password: config.password }),
       ...{ min: 0, max: 2, idleTimeoutMillis: 30_000, allowExitOnIdle: true },
@@ -38,19 +52,68 @@ export class Connection {
   /**
    * Runs the statements in one transaction and one round trip, which leaves no state behind in a transaction pooler.
    * READ COMMITTED takes no predicate locks, which could make a serializable writer fail.
+   * The timeout includes connecting. It does not rely on `query_timeout`, which `pg` ignores in a query before 8.13.
    * @returns the JSON in the first column of the last statement, if any
    */
   async run<T = void>(statements: string, timeoutMs: number): Promise<T> {
     const text = `set transaction isolation level read committed; ${statements}`;
-    const query = { text, rowMode: 'array', types: asText, query_timeout: timeoutMs } as QueryConfig;
-    const results = (await withoutTracing(() => this.pool.query(query))) as unknown as QueryResult<string[]>[];
+    const query = { text, rowMode: 'array', types: asText } as QueryConfig;
+    let client: PoolClient | undefined;
+    let isLate = false;
+    const send = async (): Promise<unknown> => {
+      client = await this.pool.connect();
+      let isReusable = isLate;
+      try {
+        const results = isLate ? [] : await client.query(query);
+        isReusable = true;
+        return results;
+      } finally {
+        client.release(!isReusable);
+      }
+    };
+    const results = (await within(timeoutMs, withoutTracing(send), () => {
+      isLate = true;
+      if (client !== undefined) destroy(client);
+      throw new Error(`the server did not respond within ${timeoutMs} ms`);
+    })) as QueryResult<string[]>[];
     const json = results.at(-1)?.rows[0]?.[0];
     return (json ? JSON.parse(json) : undefined) as T;
   }
 
-  close(): Promise<void> {
-    return this.pool.end();
+  /** Closes the connections, and destroys those that are still open after a second. */
+  async close(): Promise<void> {
+    await within<unknown>(closeTimeoutMs, Promise.all([this.pool.end(), ...this.clients.values()]), () => {
+      for (const client of this.clients.keys()) destroy(client);
+    });
   }
+
+  private registering(Base: typeof Client): typeof Client {
+    const { clients } = this;
+    return class extends Base {
+      constructor(config?: string | ClientConfig) {
+        super(config);
+        // Without a listener, a broken socket would crash the process. The running query rejects with the same error.
+        this.on('error', () => undefined);
+        const ended = new Promise<void>((resolve) => this.once('end', resolve));
+        clients.set(this, ended);
+        void ended.then(() => clients.delete(this));
+      }
+    };
+  }
+}
+
+/** `end()` would wait for the server to close its side. The clients of `pg-native` have no socket. */
+function destroy(client: Client | PoolClient): void {
+  const { connection } = client as Partial<Client>;
+  if (connection === undefined) void (client as Client).end();
+  else connection.stream.destroy();
+}
+
+/** Settles like `work`, or like `onTimeout` if the work takes too long. */
+function within<T>(timeoutMs: number, work: Promise<T>, onTimeout: () => T): Promise<T> {
+  let timer: NodeJS.Timeout | undefined;
+  const timeout = new Promise((resolve) => (timer = setTimeout(resolve, timeoutMs))).then(onTimeout);
+  return Promise.race([work, timeout]).finally(() => clearTimeout(timer));
 }
 
 export function messageOf(error: unknown): string {

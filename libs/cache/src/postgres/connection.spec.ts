@@ -1,0 +1,50 @@
+import { afterEach, describe, expect, it } from '@jest/globals';
+import { once } from 'node:events';
+import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
+
+import { Connection } from './connection.js';
+
+/** The messages AuthenticationOk and ReadyForQuery. */
+const greeting = Buffer.from('520000000800000000' + '5a0000000549', 'hex');
+
+describe.each([
+  ['before the login', Buffer.alloc(0)],
+  ['after the login', greeting],
+])('a connection to a server that goes silent %s', (_, response) => {
+  let server: Server;
+  let socket: Socket;
+
+  async function connect(): Promise<Connection> {
+    server = createServer({ allowHalfOpen: true }, (accepted) => {
+      socket = accepted.once('data', () => accepted.write(response));
+    });
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const { port } = server.address() as AddressInfo;
+    return new Connection({ host: '127.0.0.1', port, user: 'app', ssl: false, connectionTimeoutMillis: 0 });
+  }
+
+  afterEach(() => {
+    socket.destroy();
+    server.close();
+  });
+
+  it('rejects a statement by its own timer', async () => {
+    const connection = await connect();
+    const ended = once(server, 'connection').then(() => once(socket, 'end'));
+
+    await expect(connection.run('select', 200)).rejects.toThrow('the server did not respond within 200 ms');
+
+    await Promise.all([ended, connection.close()]);
+  });
+
+  it('closes although a statement is waiting', async () => {
+    const connection = await connect();
+    const outcome = connection.run('select', 60_000).catch((error: unknown) => error);
+    await once(server, 'connection');
+    await once(socket, 'data');
+
+    await connection.close();
+
+    expect(await outcome).toMatchObject({ message: expect.stringContaining('Connection terminated') });
+  });
+});
