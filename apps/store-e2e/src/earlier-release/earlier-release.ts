@@ -34,6 +34,11 @@ export class EarlierRelease {
     return installation;
   }
 
+  /** The path of a file in one of the release's packages. */
+  fileOf(packageName: string, file: string): string {
+    return join(this.folder, 'release', 'node_modules', packageName, file);
+  }
+
   /** For the processes. */
   get env(): Record<string, string> {
     return { EARLIER_RELEASE: this.folder, NODE_OPTIONS: `--import=${hook}` };

@@ -116,7 +116,8 @@ export class Catalog {
   }
 
   private ignores(relation: RelationFacts, ignored: readonly string[]): boolean {
-    return isIgnored(relation, ignored) || ignored.includes((this.families.get(relation.id) as Family).name);
+    const parents = relation.parents.flatMap((id) => this.byId.get(id) ?? []);
+    return isIgnored(relation, ignored) || parents.some((parent) => this.ignores(parent, ignored));
   }
 
   private opaqueCallOf({ calls, attributes }: Readonly<Statement>): string | undefined {
@@ -171,6 +172,7 @@ export function qualifiedName({ schema, name }: RelationName): string {
 }
 
 function isIgnored(relation: RelationName, ignored: readonly string[]): boolean {
+  if (relation.schema !== undefined && ignored.includes(`${relation.schema}.*`)) return true;
   return ignored.includes(relation.name) || ignored.includes(qualifiedName(relation));
 }
 
@@ -183,6 +185,7 @@ function doubtAbout(relation: RelationFacts): Doubt | undefined {
   if (relation.kind === 'm') return unwatchable('a materialized view');
   if (relation.kind === 'f') return unwatchable('a foreign table');
   if (relation.isSubscribed) return unwatchable('a target of logical replication');
+  if (relation.isPglogicalTarget) return unwatchable('a possible target of a pglogical subscription');
   if (!relation.isWanted)
     return { reason: 'unwatched', because: `${reads}, which is not watched. Add it to \`tables\` of followPostgres` };
   if (relation.hasTrigger) return undefined;

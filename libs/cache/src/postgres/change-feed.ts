@@ -28,7 +28,14 @@ export interface ChangeListener {
   changedEverything(reason: 'start' | 'schema' | 'gap'): void;
 }
 
-const noFacts: CatalogFacts = { hasChangeLog: false, relations: [], opaqueCalls: [], opaqueAttributes: [] };
+const noFacts: CatalogFacts = {
+  hasChangeLog: false,
+  isChangeLogCurrent: false,
+  ownsChangeLog: false,
+  relations: [],
+  opaqueCalls: [],
+  opaqueAttributes: [],
+};
 
 /** Reads the change log and the catalog, and reports what has changed since the last time. */
 export class ChangeFeed {
@@ -39,6 +46,8 @@ export class ChangeFeed {
   private readonly logger = new Logger('CoherentCache');
   private previous: (Poll & { readonly losses: number }) | undefined;
   private fingerprint: string | undefined;
+  /** Unlike `fingerprint`, this outlasts a failed poll. */
+  private lastSeen: { readonly fingerprint: string; readonly changedAt: number } | undefined;
   private checkedAt = -Infinity;
   private warnings: readonly string[] = [];
 
@@ -52,6 +61,11 @@ export class ChangeFeed {
   /** When the followed server started, as `extract(epoch from pg_postmaster_start_time())`. Unknown after a failed poll. */
   get serverStartedAt(): string | undefined {
     return this.previous?.log.split(' ')[0];
+  }
+
+  /** Whether a change of the schema was noticed within the last interval between checks. */
+  get isSchemaChanging(): boolean {
+    return this.lastSeen !== undefined && this.now() - this.lastSeen.changedAt < checkEveryMs;
   }
 
   /** Makes the next poll check the catalog. */
@@ -92,6 +106,8 @@ export class ChangeFeed {
   private async checkCatalog(): Promise<void> {
     this.checkedAt = this.now();
     const fingerprint = await this.connection.run<string>(catalogFingerprint, pollTimeoutMs);
+    if (fingerprint !== this.lastSeen?.fingerprint)
+      this.lastSeen = { fingerprint, changedAt: this.lastSeen === undefined ? -Infinity : this.now() };
     if (fingerprint !== this.fingerprint) {
       const sql = `set local jit = off; ${catalogFacts(this.selection)}`;
       this.catalog = new Catalog(await this.connection.run<CatalogFacts>(sql, catalogTimeoutMs));
@@ -109,6 +125,8 @@ export class ChangeFeed {
     const poll = await connection.run<Poll>(`select quorumkit_cache.poll(${snapshot})`, pollTimeoutMs);
     this.previous = { ...poll, losses: connection.losses };
     this.polls += 1;
+    // A restore replaces the application's tables along with the log, and writes to them are logged under new oids.
+    if (previous !== undefined && previous.log !== poll.log) this.expireCheck();
     if (previous === undefined || previous.losses !== connection.losses || hasGap(previous, poll))
       return this.listener.changedEverything(this.polls === 1 ? 'start' : 'gap');
     const tables = new Set(poll.relations.flatMap((id) => this.catalog.tableOf(id) ?? []));

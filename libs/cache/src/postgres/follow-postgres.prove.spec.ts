@@ -262,6 +262,36 @@ const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgreli
       expect(bed.logged(/theirs/)).toEqual([expect.stringContaining('on public.theirs, public.also_theirs.')]);
     });
 
+    it("skips other roles' tables in installSql for all tables, and names them in a warning", async () => {
+      await bed.sql('create schema auth; create table auth.users (); create table theirs ()', 'test');
+      const migration = await bed.session();
+      const warnings: unknown[] = [];
+      migration.on('notice', ({ severity, message }) => severity === 'WARNING' && warnings.push(message));
+
+      await migration.query(postgres.installSql({ tables: 'all' }));
+      await migration.query(postgres.installSql({ tables: 'all', ignoreTables: ['auth.*', 'theirs'] }));
+
+      expect(await bed.sql(triggers)).toBe('sessions toys users');
+      expect(warnings).toEqual([expect.stringMatching(/belong to other roles: auth.users, theirs$/)]);
+      await expect(bed.sql(postgres.installSql({ tables: ['theirs'] }))).rejects.toThrow('permission denied');
+    });
+
+    it.each(['module', 'route'])('lets the %s ignore a schema, and a parent with its children', async (where) => {
+      await bed.sql(`create schema auth; create table auth.users (); create table events ();
+        create table clicks () inherits (events); create table double_clicks () inherits (clicks)`);
+      const ignoreTables = ['auth.*', 'events'];
+      const handler = 'select count(*) from users, double_clicks';
+      const { cache, warm } = await bed.start({
+        ...(where === 'module' && { ignoreTables }),
+        routes: { count: { handler, ...(where === 'route' && { ignoreTables }) } },
+      });
+
+      await warm('count');
+
+      expect(cache.explain('count/index').database?.tables).toEqual(['public.users']);
+      expect((await bed.sql(triggers)) === 'sessions toys users').toBe(where === 'module');
+    });
+
     it('installs again after the schema was dropped', async () => {
       const { get, warm } = await bed.start();
       await warm('price');

@@ -34,7 +34,8 @@ export function followPostgres(
 /**
  * Returns the SQL that creates the schema `quorumkit_cache` and installs the trigger on the selected tables, for use in
  * a migration. The SQL consists of several statements without parameters. Run it again after you add a table or a
- * partition.
+ * partition, and after an upgrade of this package. With `tables: 'all'`, it skips the tables of other roles with a
+ * warning.
  *
  * @example
  * ```ts

@@ -6,7 +6,7 @@ import type { Catalog } from './catalog.js';
 import { ChangeFeed, checkEveryMs, type ChangeListener } from './change-feed.js';
 import { Connection } from './connection.js';
 import type { FollowSettings } from './follow-options.js';
-import { Maintenance } from './maintenance.js';
+import { Maintenance, needsInstallation } from './maintenance.js';
 
 const maintainEveryMs = 10_000;
 
@@ -56,8 +56,7 @@ export class LogFollower {
     this.state = 'stopped';
     this.cancelTimer();
     this.maintenance.stop();
-    await this.barrier.nextPoll();
-    await this.connection.close();
+    await Promise.all([this.barrier.nextPoll(), this.connection.close()]);
   }
 
   private async poll(): Promise<boolean> {
@@ -100,12 +99,16 @@ export class LogFollower {
 
   private async maintain(): Promise<void> {
     const { feed, barrier, maintenance } = this;
-    if (this.settings.install && (await maintenance.install(feed.catalog))) {
+    const mustInstall = this.settings.install && needsInstallation(feed.catalog);
+    // A restore fails if an object or a row that it is about to create exists. The next check tries again.
+    if ((mustInstall || !feed.catalog.facts.isChangeLogCurrent) && (await maintenance.isRestoring(feed))) return;
+    if (mustInstall && (await maintenance.install(feed.catalog))) {
       feed.expireCheck();
       await barrier.nextPoll();
     }
     this.maintained = { at: this.clock.now(), catalog: feed.catalog };
-    if (!barrier.isUp) return;
+    // Trim even if polls fail, because a trim removes the rows that a restore has added to the log.
+    if (!feed.catalog.facts.hasChangeLog) return;
     await maintenance.trim();
     // The first trim after a server start makes the next poll empty the cache. Poll now, so that at application startup
     // this happens before the first request.

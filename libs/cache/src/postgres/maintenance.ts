@@ -2,6 +2,7 @@ import { Logger } from '@nestjs/common';
 
 import { qualifiedName, type Catalog } from './catalog.js';
 import { messageOf, type Connection } from './connection.js';
+import { isRestoring } from './sql/catalog-queries.js';
 import { createChangeLog, lockForInstall } from './sql/change-log.js';
 
 /**
@@ -12,32 +13,53 @@ const tableLockTimeout = '250ms';
 const installLockTimeout = '10s';
 const timeoutMs = 60_000;
 
+export function needsInstallation(catalog: Catalog): boolean {
+  return needsChangeLog(catalog) || catalog.withoutTrigger.some(({ isOwned }) => isOwned);
+}
+
+function needsChangeLog({ facts }: Catalog): boolean {
+  return !facts.hasChangeLog || (!facts.isChangeLogCurrent && facts.ownsChangeLog);
+}
+
 /** Installs and trims the change log. A failure is logged once, and the caller tries again later. */
 export class Maintenance {
   private readonly logger = new Logger('CoherentCache');
   private readonly failing = new Set<string>();
   private isStopped = false;
+  private wasRestoring = false;
 
   constructor(private readonly connection: Connection) {}
 
+  /** Resolves with whether a dump is being restored, or with true if that cannot be determined. */
+  async isRestoring(schema: { readonly isSchemaChanging: boolean }): Promise<boolean> {
+    const outcome = await this.attempt<boolean>('check for a running restore', isRestoring(schema));
+    if (outcome === undefined) return true;
+    if (outcome.result && !this.wasRestoring)
+      this.logger.log('pg_restore or psql is changing the schema. The change log is left alone until it has finished');
+    return (this.wasRestoring = outcome.result);
+  }
+
   /** Resolves with whether anything was installed. */
-  async install({ facts, withoutTrigger }: Catalog): Promise<boolean> {
-    const limitWait = `set local lock_timeout = '${installLockTimeout}';`;
-    if (!facts.hasChangeLog && !(await this.attempt('install the change log', `${limitWait} ${createChangeLog}`)))
-      return false;
+  async install(catalog: Catalog): Promise<boolean> {
+    const { facts, withoutTrigger } = catalog;
+    const lock = `set local lock_timeout = '${installLockTimeout}'; ${lockForInstall}
+      set local lock_timeout = '${tableLockTimeout}';`;
+    const task = `${facts.hasChangeLog ? 'upgrade' : 'install'} the change log`;
+    const isLogInstalled =
+      needsChangeLog(catalog) && (await this.attempt(task, `${lock} ${createChangeLog}`)) !== undefined;
+    if (!facts.hasChangeLog && !isLogInstalled) return false;
     const installed: string[] = [];
     // One transaction per table: holding locks on several tables could deadlock with the application.
     for (const table of withoutTrigger.filter(({ isOwned }) => isOwned)) {
-      const watch = `set local lock_timeout = '${tableLockTimeout}'; select quorumkit_cache.watch(${Number(table.id)}::oid)`;
+      const watch = `${lock} select quorumkit_cache.watch(${Number(table.id)}::oid)`;
       const name = qualifiedName(table);
-      if (await this.attempt(`install the trigger on ${name}`, `${limitWait} ${lockForInstall} ${watch}`))
-        installed.push(name);
+      if ((await this.attempt(`install the trigger on ${name}`, watch)) !== undefined) installed.push(name);
     }
     if (installed.length > 0)
       this.logger.log(
         `Installed the trigger quorumkit_cache on ${installed.length === 1 ? installed[0] : `${installed.length} tables`}`,
       );
-    return !facts.hasChangeLog || installed.length > 0;
+    return isLogInstalled || installed.length > 0;
   }
 
   async trim(): Promise<void> {
@@ -48,17 +70,18 @@ export class Maintenance {
     this.isStopped = true;
   }
 
-  private async attempt(task: string, statements: string): Promise<boolean> {
-    if (this.isStopped) return false;
+  /** Resolves with undefined if the statements failed. */
+  private async attempt<T>(task: string, statements: string): Promise<{ readonly result: T } | undefined> {
+    if (this.isStopped) return undefined;
     try {
-      await this.connection.run(statements, timeoutMs);
+      const result = await this.connection.run<T>(statements, timeoutMs);
       this.failing.delete(task);
-      return true;
+      return { result };
     } catch (error) {
-      if (!this.failing.has(task))
+      if (!this.failing.has(task) && !this.isStopped)
         this.logger.warn(`Could not ${task}: ${messageOf(error)}. Nothing was changed. This is retried every 10 s`);
       this.failing.add(task);
-      return false;
+      return undefined;
     }
   }
 }

@@ -1,4 +1,4 @@
-import { hasChangeLog, hasTrigger } from './change-log.js';
+import { hasChangeLog, hasTrigger, isChangeLogCurrent, lacksKey } from './change-log.js';
 import { isUserRelation, wantedTables, type TableSelection } from './table-selection.js';
 
 export interface RelationFacts {
@@ -13,6 +13,8 @@ export interface RelationFacts {
   readonly isOwned: boolean;
   /** Whether logical replication writes to the relation. Such writes fire no statement triggers. */
   readonly isSubscribed: boolean;
+  /** Whether pglogical may write to the relation. Only its provider knows the tables, so this applies to all of them. */
+  readonly isPglogicalTarget: boolean;
   readonly parents: readonly string[];
   /**
    * The relations that its view definition or its row-security policies refer to. `calls` lists the functions that they
@@ -24,6 +26,10 @@ export interface RelationFacts {
 
 export interface CatalogFacts {
   readonly hasChangeLog: boolean;
+  /** False if the change log is missing, has an older version, or was damaged by a restore. */
+  readonly isChangeLogCurrent: boolean;
+  /** Whether the cache's role owns the change log, and can therefore upgrade it. */
+  readonly ownsChangeLog: boolean;
   readonly relations: readonly RelationFacts[];
   /** Functions and operators that may read or write tables, or whose results can change without a write. */
   readonly opaqueCalls: readonly string[];
@@ -53,6 +59,14 @@ const versionsIn = (rows: string, version = 'xmin'): string =>
 const userRelations = `pg_class where oid >= ${firstUserOid} and relpersistence <> 't'`;
 
 /**
+ * Whether this database has a pglogical subscription. An ordinary role cannot read pglogical's tables, but it can see
+ * their sizes, and the replication origins of the whole server.
+ */
+const hasPglogicalSubscription = `(exists (select from pg_replication_origin where roname ~ '^pgl_')
+  and exists (select from pg_class where case when relname = 'subscription' and relnamespace = to_regnamespace('pglogical')
+    then pg_relation_size(oid) > 0 end))`;
+
+/**
  * A query whose result changes with every DDL statement that can affect a response. It sums row versions, so the result
  * also changes if a trigger was disabled and enabled again between two checks. Temporary tables and refreshes of
  * materialized views do not affect it.
@@ -68,7 +82,11 @@ export const catalogFingerprint = `select to_json(concat_ws(' ', ${[
   versionsIn(`pg_namespace where nspname !~ '^pg_'`),
   versionsIn('pg_subscription_rel', 'srrelid'),
   ...['pg_proc', 'pg_operator'].map((catalog) => versionsIn(`${catalog} where oid >= ${firstUserOid}`)),
-  ...['pg_policy', 'pg_inherits', 'pg_enum'].map((catalog) => versionsIn(catalog)),
+  ...['pg_policy', 'pg_inherits', 'pg_enum', 'pg_auth_members'].map((catalog) => versionsIn(catalog)),
+  // An ordinary role cannot read the row versions of roles.
+  versionsIn('pg_roles', 'hashtext(row(oid, rolname, rolsuper, rolinherit, rolbypassrls)::text)'),
+  '(select datdba from pg_database where datname = current_database())',
+  hasPglogicalSubscription,
 ].join(', ')}))`;
 
 /**
@@ -114,12 +132,16 @@ export function catalogFacts(selection: TableSelection): string {
 ), opaque as (select oid, proname, proargtypes from pg_proc p where ${isOpaqueFunction})
 select json_build_object(
   'hasChangeLog', ${hasChangeLog},
+  'isChangeLogCurrent', ${isChangeLogCurrent},
+  'ownsChangeLog', exists (select from pg_namespace
+    where nspname = 'quorumkit_cache' and pg_get_userbyid(nspowner) = current_user),
   'relations', array(select json_build_object(
       'id', c.oid::text, 'schema', n.nspname, 'name', c.relname, 'kind', c.relkind,
       'isWanted', c.oid in (${wantedTables(selection)}),
       'hasTrigger', ${hasTrigger('c.oid')},
       'isOwned', pg_has_role(c.relowner, 'USAGE'),
       'isSubscribed', c.oid in (select srrelid from pg_subscription_rel),
+      'isPglogicalTarget', ${hasPglogicalSubscription},
       'parents', array(select inhparent::text from pg_inherits where inhrelid = c.oid),
       'uses', coalesce(uses, '{}'), 'calls', coalesce(calls, '{}'))
     from pg_class c join pg_namespace n on n.oid = c.relnamespace left join used on relation = c.oid
@@ -127,4 +149,15 @@ select json_build_object(
   'opaqueCalls', array(select proname from opaque union select oprname from pg_operator
     where oprcode in (select oid from opaque) and oprname not in (select oprname from pg_operator where oid < ${firstUserOid})),
   'opaqueAttributes', array(select proname from opaque where proargtypes[0] in (select oid from pg_type where typtype = 'c')))`;
+}
+
+/**
+ * Returns a query for whether a dump is being restored into this database. `psql` also serves other purposes, so it
+ * counts only while the schema is changing or half restored. An ordinary role can see all that this query reads.
+ */
+export function isRestoring({ isSchemaChanging }: { readonly isSchemaChanging: boolean }): string {
+  return `select to_json(exists (select from pg_stat_activity session where datname = current_database()
+  and (application_name = 'pg_restore' or (application_name = 'psql' and (${isSchemaChanging} or ${lacksKey}
+    or exists (select from pg_locks where pid = session.pid and locktype in ('relation', 'object')
+      and mode in ('ShareLock', 'ShareRowExclusiveLock', 'AccessExclusiveLock')))))))`;
 }

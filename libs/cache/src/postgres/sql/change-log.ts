@@ -4,6 +4,16 @@ import { wantedTables, type TableSelection } from './table-selection.js';
 const installLock = 0x716b636163686531n;
 const trimLock = 0x716b636163686532n;
 
+/** The version of the functions. An installation with a lower version is upgraded. The first one had no number. */
+const version = 2;
+
+/** Shorter than the default `deadlock_timeout`, so that a restore never becomes the victim of a deadlock with a poll. */
+const briefWait = `set lock_timeout = '500ms'`;
+
+const heapOid = 2;
+/** Bounds the list of logged tables. A table that has dropped off the list is logged again, which is harmless. */
+const loggedCharactersMax = 1000;
+
 const asOwner = 'language plpgsql security definer set search_path = pg_catalog, pg_temp';
 
 /**
@@ -22,9 +32,46 @@ export function hasTrigger(relation: string): string {
  */
 export const lockForInstall = `select pg_advisory_xact_lock(${installLock});`;
 
+/** Finds a table of the log without `to_regclass`, which needs a privilege on the schema. */
+const logTable = (name: string): string =>
+  `(select oid from pg_catalog.pg_class where relname = '${name}' and relnamespace = to_regnamespace('quorumkit_cache'))`;
+
+const hasKey = (name: string): string =>
+  `exists (select from pg_catalog.pg_index where indrelid = ${logTable(name)} and indisprimary)`;
+
+/** An SQL condition that is true if the log exists without its key, which a restore adds after it has loaded all data. */
+export const lacksKey = `(${logTable('changes')} is not null and not ${hasKey('changes')})`;
+
+const hasKeys = `(${hasKey('changes')} and ${hasKey('last_trim')})`;
+
+const hasFilters = `(select count(*) = 4 from pg_catalog.pg_trigger
+    where tgrelid in (${logTable('changes')}, ${logTable('last_trim')})
+      and tgname in ('skip_copied_row', 'skip_replicated_delete') and tgenabled = 'A')`;
+
 /**
- * The idempotent SQL that creates the change log and its functions. Other roles use the log only through the functions,
- * so they need no privileges. The text contains no question marks, which Knex would treat as parameters.
+ * Returns the SQL for the triggers that protect a table of the log from a restore or a subscription. The rows of another
+ * database mean nothing here, and could violate the primary key. A replication worker has no current query.
+ */
+function createFilters(table: string, isCopied: string): string {
+  const filters = [
+    ['skip_copied_row', 'insert', isCopied],
+    ['skip_replicated_delete', 'delete', 'pg_catalog.current_query() is null'],
+  ];
+  const create = ([name, event, condition]: string[]): string => `
+    drop trigger if exists ${name} on quorumkit_cache.${table};
+    create trigger ${name} before ${event} on quorumkit_cache.${table}
+      for each row when (${condition}) execute function quorumkit_cache.log_change();
+    alter table quorumkit_cache.${table} enable always trigger ${name};`;
+  return filters.map(create).join('');
+}
+
+/**
+ * The idempotent SQL that creates, upgrades or repairs the change log and its functions. Other roles use the log only
+ * through the functions, so they need no privileges. The text contains no question marks, which Knex would treat as
+ * parameters.
+ *
+ * All versions have the same tables, columns and functions. With an additional column, an older subscriber would stop,
+ * and with an additional table or function, `pg_restore --clean` of an older dump could not drop the schema.
  */
 export const createChangeLog = `${lockForInstall}
 
@@ -44,27 +91,59 @@ create table if not exists quorumkit_cache.changes (xid xid8, relation oid, prim
 
 -- The last trim. The next one deletes the rows that are visible in this snapshot.
 create table if not exists quorumkit_cache.last_trim (
-  is_only_row boolean primary key default true,
+  is_only_row boolean default true,
   generation bigint not null,
   snapshot pg_snapshot not null,
   trimmed_at timestamptz not null,
-  server_started_at timestamptz not null
+  server_started_at timestamptz not null,
+  primary key (is_only_row, trimmed_at)
 );
 
--- A damaged log must not fail a write: instances notice the damage through probe() and stop caching.
--- They would not notice a transient error, so such an error is raised, and a lock is waited for.
-create or replace function quorumkit_cache.log_change() returns trigger ${asOwner} set lock_timeout = 0 as $$
+-- A row trigger that writes runs this function for each row, so it avoids the cost of a SET clause. It therefore runs
+-- with the search path of the writer, and every function, operator and type in it must be qualified.
+create or replace function quorumkit_cache.log_change() returns trigger language plpgsql security definer as $$
+-- version ${version}
 begin
-  insert into quorumkit_cache.changes values (pg_current_xact_id(), tg_relid) on conflict do nothing;
-  return null;
-exception
-  when transaction_rollback or insufficient_resources or system_error or internal_error then raise;
-  when others then
-    raise warning 'quorumkit_cache could not log this write: %', sqlerrm;
+  -- The setting lists the tables that this transaction has logged. A rollback to a savepoint reverts it with the rows.
+  if pg_catalog.strpos(pg_catalog.current_setting('quorumkit_cache.logged', true),
+      pg_catalog.concat('(', tg_relid, ')')) operator(pg_catalog.>) 0 then
     return null;
+  end if;
+  -- As a row trigger on the tables of the log, this function skips the row.
+  if tg_level operator(pg_catalog.=) 'ROW' then return null; end if;
+  -- A transaction without an id has changed no row.
+  if pg_catalog.pg_current_xact_id_if_assigned() is null then return null; end if;
+  -- Neither has one whose counters are zero. They do not count TRUNCATE, child tables or other access methods than heap.
+  if pg_catalog.int8larger(pg_catalog.pg_stat_get_xact_tuples_inserted(tg_relid), pg_catalog.int8larger(
+        pg_catalog.pg_stat_get_xact_tuples_updated(tg_relid), pg_catalog.pg_stat_get_xact_tuples_deleted(tg_relid)))
+      operator(pg_catalog.=) 0
+      and tg_op operator(pg_catalog.<>) 'TRUNCATE' and pg_catalog.current_setting('track_counts')::pg_catalog.bool
+      -- An older snapshot would not show a child table that was attached since.
+      and pg_catalog.current_setting('transaction_isolation') operator(pg_catalog.=) 'read committed' then
+    if exists (select from pg_catalog.pg_class where oid operator(pg_catalog.=) tg_relid and not relhassubclass
+        and relkind operator(pg_catalog.=) 'r' and relam operator(pg_catalog.=) ${heapOid}) then
+      return null;
+    end if;
+  end if;
+  -- A damaged log must not fail a write: instances notice the damage through probe() and stop caching.
+  -- They would not notice a transient error, so such an error is raised, and a lock is waited for.
+  declare
+    writer_timeout pg_catalog.text := pg_catalog.current_setting('lock_timeout');
+    unused pg_catalog.text;
+  begin
+    unused := pg_catalog.set_config('lock_timeout', '0', true);
+    insert into quorumkit_cache.changes values (pg_catalog.pg_current_xact_id(), tg_relid) on conflict do nothing;
+    unused := pg_catalog.set_config('lock_timeout', writer_timeout, true);
+    unused := pg_catalog.set_config('quorumkit_cache.logged', pg_catalog.left(pg_catalog.concat('(', tg_relid, ')',
+      pg_catalog.current_setting('quorumkit_cache.logged', true)), ${loggedCharactersMax}), true);
+  exception
+    when transaction_rollback or insufficient_resources or system_error or internal_error then raise;
+    when others then raise warning 'quorumkit_cache could not log this write: %', sqlerrm;
+  end;
+  return null;
 end $$;
 
-create or replace function quorumkit_cache.probe() returns void ${asOwner} set lock_timeout = '1s' as $$
+create or replace function quorumkit_cache.probe() returns void ${asOwner} ${briefWait} as $$
 begin
   if not pg_is_in_recovery() then
     insert into quorumkit_cache.changes values (pg_current_xact_id(), 0) on conflict do nothing;
@@ -74,7 +153,7 @@ end $$;
 -- Returns the tables written by transactions that were not visible in the previous snapshot.
 -- A stable function runs in the snapshot of its caller, so the rows and the returned snapshot agree.
 create or replace function quorumkit_cache.poll(previous pg_snapshot) returns json stable ${asOwner}
-  set lock_timeout = '1s' set enable_seqscan = off set jit = off set plan_cache_mode = force_generic_plan as $$
+  ${briefWait} set enable_seqscan = off set jit = off set plan_cache_mode = force_generic_plan as $$
 declare
   -- The snapshot of a standby does not list the transactions in progress.
   first_unseen xid8 := case when pg_is_in_recovery() then pg_snapshot_xmin(previous) else pg_snapshot_xmax(previous) end;
@@ -83,7 +162,7 @@ begin
     'snapshot', pg_current_snapshot()::text,
     'log', concat_ws(' ', extract(epoch from pg_postmaster_start_time()), pg_is_in_recovery(),
       pg_relation_filenode('quorumkit_cache.changes'::text::regclass)),
-    'generation', coalesce((select generation from quorumkit_cache.last_trim where is_only_row), 0),
+    'generation', coalesce((select max(generation) from quorumkit_cache.last_trim where is_only_row), 0),
     'relations', array(
       select relation::text from quorumkit_cache.changes
         where xid >= first_unseen and xid < pg_snapshot_xmax(pg_current_snapshot())
@@ -93,17 +172,19 @@ end $$;
 
 -- Deletes the rows that an instance has seen if it has polled since the last trim.
 -- An instance that finds the generation raised by more than one may have missed rows.
-create or replace function quorumkit_cache.trim_log() returns void ${asOwner} set lock_timeout = '1s' as $$
+create or replace function quorumkit_cache.trim_log() returns void ${asOwner} ${briefWait} as $$
 declare
   previous quorumkit_cache.last_trim;
   next_generation bigint;
 begin
   if pg_is_in_recovery() then return; end if;
   if not pg_try_advisory_xact_lock(${trimLock}) then return; end if;
-  select * into previous from quorumkit_cache.last_trim;
-  if previous.server_started_at = pg_postmaster_start_time() then
+  select * into previous from quorumkit_cache.last_trim order by generation desc;
+  if previous.server_started_at = pg_postmaster_start_time() and (select count(*) = 1 from quorumkit_cache.last_trim) then
     if now() between previous.trimmed_at - interval '9s' and previous.trimmed_at + interval '9s' then return; end if;
-    delete from quorumkit_cache.changes where pg_visible_in_snapshot(xid, previous.snapshot);
+    -- A committed row with a future transaction id was copied from another server.
+    delete from quorumkit_cache.changes where pg_visible_in_snapshot(xid, previous.snapshot)
+      or (xid >= pg_snapshot_xmax(pg_current_snapshot()) and xid <> pg_current_xact_id());
     next_generation := previous.generation + 1;
   else
     -- After a restore, the stored transaction ids may be those of another server.
@@ -127,6 +208,22 @@ begin
   execute format('alter table only %s enable always trigger quorumkit_cache', relation);
 end $$;
 
+-- These statements lock the log, so each runs only if it is needed.
+do $$ begin
+  if not ${hasKeys} then
+    -- A restore has failed. Instances notice the truncation, and empty their caches.
+    truncate quorumkit_cache.changes, quorumkit_cache.last_trim;
+    if not ${hasKey('changes')} then alter table quorumkit_cache.changes add primary key (xid, relation); end if;
+  end if;
+  -- The wider key admits a row that is restored with disabled triggers. A subscriber keeps the key of its publisher.
+  if not exists (select from pg_catalog.pg_index where indrelid = ${logTable('last_trim')} and indisprimary
+      and (indnatts = 2 or indrelid in (select srrelid from pg_catalog.pg_subscription_rel))) then
+    alter table quorumkit_cache.last_trim drop constraint if exists last_trim_pkey, add primary key (is_only_row, trimmed_at);
+  end if;
+  if not ${hasFilters} then${createFilters('changes', 'new.xid <> pg_catalog.pg_current_xact_id()')}${createFilters('last_trim', 'new.trimmed_at <> pg_catalog.now()')}
+  end if;
+end $$;
+
 grant execute on all functions in schema quorumkit_cache to public;`;
 
 /** An SQL condition that is true if all objects of `createChangeLog` exist. */
@@ -135,11 +232,32 @@ export const hasChangeLog = `(select count(*) = 7 from (
 ) object (name, namespace) where namespace = to_regnamespace('quorumkit_cache')
   and name in ('changes', 'last_trim', 'log_change', 'probe', 'poll', 'trim_log', 'watch'))`;
 
+/** An SQL condition that is true if `createChangeLog` has nothing to upgrade or repair. */
+export const isChangeLogCurrent = `(${hasKeys} and ${hasFilters} and exists (select from pg_proc
+  where proname = 'log_change' and pronamespace = to_regnamespace('quorumkit_cache')
+    and substring(prosrc from '-- version ([0-9]+)')::int >= ${version}))`;
+
 export function installChangeLog(selection: TableSelection): string {
+  const mayInstall = selection.tables === 'all' ? `pg_catalog.pg_has_role(relowner, 'USAGE')` : 'true';
   return `${createChangeLog}
 
-select quorumkit_cache.watch(oid) from pg_catalog.pg_class
-where relkind in ('r', 'p') and oid in (${wantedTables(selection)});
+do $$
+declare
+  wanted record;
+  skipped text[];
+begin
+  for wanted in select c.oid, ${mayInstall} as may_install from pg_catalog.pg_class c
+    where relkind in ('r', 'p') and c.oid in (${wantedTables(selection)}) and not ${hasTrigger('c.oid')} order by c.oid
+  loop
+    if wanted.may_install then perform quorumkit_cache.watch(wanted.oid);
+    else skipped := skipped || wanted.oid::regclass::text;
+    end if;
+  end loop;
+  if skipped is not null then
+    raise warning 'quorumkit_cache skipped these tables, which belong to other roles: %', array_to_string(skipped, ', ')
+      using hint = 'Responses that read them are not cached. If none depends on them, name them in ignoreTables.';
+  end if;
+end $$;
 `;
 }
 

@@ -89,7 +89,7 @@ function addCommand(statement: Statement, tokens: readonly Token[]): void {
   if (dataCommands.has(head) || isPunctuation(tokens[0], '(')) return addAccesses(statement, tokens);
   const text = tokens.map(({ keyword }) => keyword ?? '?').join(' ');
   if (!neutralCommands.has(head) || /^set transaction snapshot|^\w+ prepared/.test(text)) raise(statement, 'unknown');
-  if (/^(create|alter|drop|do)\b/.test(text)) statement.isDdl = true;
+  if (/^(create|alter|drop|do|grant|revoke|reassign)\b/.test(text)) statement.isDdl = true;
   if (/^(begin|start)\b/.test(text)) statement.leavesTransactionOpen = true;
   else if (/^(commit|end|rollback|abort|prepare transaction)\b/.test(text) && !/ to\b/.test(text))
     statement.leavesTransactionOpen = text.endsWith(' and chain');

@@ -8,14 +8,17 @@ export interface TableSelection {
    * schema, or `blog.articles`. `'all'` covers every table except those of extensions and of `@quorumkit/leader`.
    */
   readonly tables: 'all' | readonly string[];
-  /** Tables that get no trigger, and that no entry depends on. Changes to them never invalidate anything. */
+  /**
+   * Tables that get no trigger, and that no entry depends on. Changes to them never invalidate anything. `auth.*` means
+   * all tables of a schema. Ignoring a table also ignores its partitions and child tables.
+   */
   readonly ignoreTables?: readonly string[] | undefined;
 }
 
 /** A condition on `pg_class c` and `pg_namespace n`. */
 export const isUserRelation = `n.nspname !~ '^pg_' and n.nspname not in ('information_schema', 'quorumkit_cache')`;
 
-/** Partitions are selected through their parents, so that ignoring a parent ignores them too. */
+/** Partitions are selected through their parents. */
 const isApplicationTable = `not c.relispartition
       and c.relname not in ('quorumkit_log', 'quorumkit_snapshots', 'quorumkit_barriers')
       and not exists (select from pg_catalog.pg_depend
@@ -27,10 +30,15 @@ const isApplicationTable = `not c.relispartition
  */
 export function wantedTables({ tables, ignoreTables = [] }: TableSelection): string {
   const isSelected = tables === 'all' ? isApplicationTable : isNamedIn(tables);
-  return `with recursive family (id) as (
+  return `with recursive ignored (id) as (
+  select c.oid from pg_catalog.pg_class c join pg_catalog.pg_namespace n on n.oid = c.relnamespace
+    where ${isNamedIn(ignoreTables)} or n.nspname || '.*' = any(${arrayOf(ignoreTables)})
+  union
+  select inhrelid from ignored join pg_catalog.pg_inherits on id = inhparent
+), family (id) as (
   select c.oid from pg_catalog.pg_class c join pg_catalog.pg_namespace n on n.oid = c.relnamespace
     where c.relkind in ('r', 'p') and ${isUserRelation} and ${isSelected}
-      and not ${isNamedIn(ignoreTables)}
+      and c.oid not in (select id from ignored)
   union
   select case id when inhrelid then inhparent else inhrelid end
     from family join pg_catalog.pg_inherits on id = inhrelid or id = inhparent
@@ -38,9 +46,14 @@ export function wantedTables({ tables, ignoreTables = [] }: TableSelection): str
 }
 
 function isNamedIn(names: readonly string[]): string {
-  return `(array[c.relname::text, n.nspname || '.' || c.relname] && array[${names.map(literal).join(', ')}]::text[])`;
+  return `(array[c.relname::text, n.nspname || '.' || c.relname] && ${arrayOf(names)})`;
 }
 
+function arrayOf(names: readonly string[]): string {
+  return `array[${names.map(literal).join(', ')}]::text[]`;
+}
+
+/** Also escapes `$`, which could end an enclosing DO block, and `?`, which Knex would treat as a parameter. */
 function literal(text: string): string {
-  return `E'${text.replace(/['\\?]/g, (character) => `\\x${character.charCodeAt(0).toString(16)}`)}'`;
+  return `E'${text.replace(/['\\?$]/g, (character) => `\\x${character.charCodeAt(0).toString(16)}`)}'`;
 }

@@ -40,11 +40,71 @@ export const schemaTraps: readonly Trap[] = [
         await expectFreshAfter(instance, 'tags', () => bed.sql(write, 'test'), count);
     },
     bugs: [
-      [
-        changeLog,
-        'values (pg_current_xact_id(), tg_relid)',
-        "select pg_current_xact_id(), tg_relid where tg_op <> 'DELETE'",
-      ],
+      [changeLog, 'pg_stat_get_xact_tuples_deleted', 'pg_stat_get_xact_tuples_updated'],
+      [changeLog, "tg_op operator(pg_catalog.<>) 'TRUNCATE'", 'true'],
+    ],
+  },
+  {
+    title: 'a statement changes no row',
+    async run(bed) {
+      const { get, warm } = await bed.start();
+      const noRows = `update toys set price = 0 where id = 9; delete from toys where id = 9;
+        insert into toys select 9, 9 where false`;
+      await warm('price');
+
+      const id = await bed.sql(`${noRows}; select pg_current_xact_id_if_assigned()`);
+      await bed.sql(`update sessions set seen = 1; ${noRows}; insert into toys values (1, 0) on conflict do nothing`);
+
+      deepStrictEqual([id, (await get('price')).isHit], [null, true]);
+    },
+    bugs: [[changeLog, 'not relhassubclass', 'false']],
+  },
+  {
+    title: "a write does not show in its table's counters, or follows one that was rolled back",
+    async run(bed) {
+      await bed.sql(`create table kids (price int); create table big_kids () inherits (kids);
+        create table sales (price int) partition by list (price); create table all_sales partition of sales default;
+        insert into big_kids values (0); insert into sales values (0)`);
+      const total =
+        'select (select sum(price) from (select price from toys union all table kids union all table sales) t)::int';
+      const instance = await bed.start({ routes: { total } });
+      const raise = (table: string): string => `update ${table} set price = price + 1 where price <> 20`;
+      const writes = [
+        raise('kids'),
+        raise('sales'),
+        `set track_counts = off; ${raise('toys')}`,
+        'insert into toys values (1, 0) on conflict (id) do update set price = toys.price + 1',
+        `begin; savepoint a; ${raise('toys')}; rollback to a; ${raise('toys')}; commit`,
+        `do $$ begin ${raise('toys')}; raise 'undo'; exception when raise_exception then ${raise('toys')}; end $$`,
+        `begin; update toys set price = 0 where false; with w as (${raise('toys')}) select; commit`,
+        `${raise('toys')}; update quorumkit_cache.last_trim set trimmed_at = 'epoch'; select quorumkit_cache.trim_log()`,
+      ];
+      for (const [n, write] of writes.entries())
+        await expectFreshAfter(instance, 'total', () => bed.sql(write, 'test'), 31 + n);
+    },
+    bugs: [
+      [changeLog, 'and not relhassubclass', ''],
+      [changeLog, 'and xid <> pg_current_xact_id()', ''],
+      [changeLog, "pg_catalog.current_setting('track_counts')::pg_catalog.bool", 'true'],
+    ],
+  },
+  {
+    title: 'a transaction writes a table repeatedly',
+    async run(bed) {
+      const [instance, writer] = [await bed.start(), await bed.session()];
+      await writer.query(`set lock_timeout = '7s'; begin; ${setPrice}`);
+      const logScans = `select pg_stat_get_xact_blocks_fetched('quorumkit_cache.changes_pkey'::regclass)`;
+      const before = await bed.read(logScans, writer);
+
+      await writer.query(setPrice);
+
+      deepStrictEqual([await bed.read(logScans, writer), await bed.read('show lock_timeout', writer)], [before, '7s']);
+      await writer.query('commit');
+      await expectFreshAfter(instance, 'price', () => writer.query('update toys set price = 12'), 12);
+    },
+    bugs: [
+      [changeLog, 'operator(pg_catalog.>) 0', 'operator(pg_catalog.<) 0'],
+      [changeLog, '${loggedCharactersMax}), true)', '${loggedCharactersMax}), false)'],
     ],
   },
   {
@@ -200,6 +260,44 @@ export const schemaTraps: readonly Trap[] = [
     bugs: [[catalog, 'if (relation.isSubscribed)', 'if (false)']],
   },
   {
+    title: 'the database has a pglogical subscription',
+    async run(bed) {
+      // What an ordinary role can see of the extension.
+      await bed.sql('create schema pglogical; create table pglogical.subscription (sub_name name)', 'test');
+      const instance = await bed.start({ tables: ['toys'] });
+      await instance.warm('price');
+
+      const origin = `pg_replication_origin_create('pgl_' || current_database())`;
+      await bed.sql(`insert into pglogical.subscription values ('prices'); select ${origin}`, 'test');
+      await schemaWindow();
+
+      await expectUncached(bed, instance, 'price', /pglogical/);
+    },
+    bugs: [[catalog, 'if (relation.isPglogicalTarget)', 'if (false)']],
+  },
+  {
+    title: 'a role loses a membership, an attribute or a privilege',
+    async run(bed) {
+      const [reader, staff] = ['reader', 'staff'].map((role) => `${role}_${new URL(bed.url).pathname.slice(1)}`);
+      await bed.sql(
+        `create role ${reader} login bypassrls; create role ${staff} role ${reader}; grant select (id) on toys to ${reader};
+        alter table toys enable row level security; create policy first on toys to ${staff} using (id = 1)`,
+        'test',
+      );
+      const pool = bed.newPool({ connectionString: bed.urlOf(reader as string) });
+      const instance = await bed.start({ routes: { toys: () => bed.read('select count(id)::int from toys', pool) } });
+      const after = (sql: string) => (): Promise<void> => bed.sql(sql, 'test').then(schemaWindow);
+
+      await expectFreshAfter(instance, 'toys', after(`alter role ${reader} nobypassrls`), 1);
+      await expectFreshAfter(instance, 'toys', after(`revoke ${staff} from ${reader}`), 0);
+      await expectFreshAfter(instance, 'toys', () => bed.read(`revoke select (id) on toys from ${reader}`), undefined);
+    },
+    bugs: [
+      ['postgres/sql/catalog-queries.js', ', rolbypassrls', ''],
+      ['postgres/sql/catalog-queries.js', "'pg_auth_members'", "'pg_enum'"],
+    ],
+  },
+  {
     title: 'a trigger is no longer enabled ALWAYS, or is dropped',
     async run(bed) {
       await bed.sql(bed.build.installSql({ tables: 'all' }));
@@ -212,7 +310,7 @@ export const schemaTraps: readonly Trap[] = [
       for (const route of ['price', 'name']) await expectUncached(bed, instance, route, /missing or disabled/);
     },
     bugs: [
-      [changeLog, "tgenabled = 'A'", "tgenabled <> 'D'"],
+      [changeLog, "tgenabled = 'A' and", "tgenabled <> 'D' and"],
       ['postgres/change-feed.js', 'this.now() - this.checkedAt >= checkEveryMs', 'this.checkedAt === -Infinity'],
     ],
   },
@@ -260,8 +358,8 @@ export const schemaTraps: readonly Trap[] = [
       await expectFreshAfter(await bed.start(), 'price', () => bed.sql(write, 'writer'), 11);
     },
     bugs: [
-      [changeLog, 'security definer', ''],
-      [changeLog, 'set search_path = pg_catalog, pg_temp', ''],
+      [changeLog, 'trigger language plpgsql security definer', 'trigger language plpgsql'],
+      [changeLog, 'values (pg_catalog.pg_current_xact_id()', 'values (pg_current_xact_id()'],
     ],
   },
   {
