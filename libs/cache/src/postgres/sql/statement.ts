@@ -96,7 +96,7 @@ function addCommand(statement: Statement, tokens: readonly Token[]): void {
   if (dataCommands.has(head) || isPunctuation(tokens[0], '(')) return addAccesses(statement, tokens);
   const text = tokens.map(({ keyword }) => keyword ?? '?').join(' ');
   if (!neutralCommands.has(head) || /^set transaction snapshot|^\w+ prepared/.test(text)) raise(statement, 'unknown');
-  if (/^(create|alter|drop|do)\b/.test(text)) statement.isDdl = true;
+  if (/^(create|alter|drop|do|grant|revoke|reassign)\b/.test(text)) statement.isDdl = true;
   if (/^(begin|start|set transaction)\b.* read only\b/.test(text)) statement.isReadOnly = statement.kind === 'neutral';
   if (/^(commit|end)\b/.test(text)) statement.commits = true;
   if (/^(begin|start)\b/.test(text)) statement.leavesTransactionOpen = true;
