@@ -43,6 +43,7 @@ export function requestKey(runtime: CacheRuntime, options: CachedOptions, reques
   const shared = sharedKey(options, request);
   if (shared === undefined) return { kind: 'bypass', because: 'name' };
   const user = isPrivate ? userOf(options, request) : undefined;
+  if (isPrivate) runtime.advice.privateRequest(options, user);
   if (isPrivate && user === undefined) return { kind: 'bypass', because: 'user' };
   const own = user === undefined ? shared : variantOf(shared, `user=${JSON.stringify(user)}`);
   const key = keyForHost(runtime, own, request.headers);

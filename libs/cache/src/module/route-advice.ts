@@ -1,4 +1,4 @@
-import { Injectable, Logger, type OnModuleInit } from '@nestjs/common';
+import { Injectable, Logger, RequestMethod, type OnModuleInit } from '@nestjs/common';
 import { METHOD_METADATA } from '@nestjs/common/constants.js';
 import { DiscoveryService, MetadataScanner } from '@nestjs/core';
 
@@ -8,6 +8,8 @@ import { RouteSurvey, sentByDecorator } from '../fast-path/route-survey.js';
 import { cachedMetadata } from '../interceptor/cached.decorator.js';
 import { pathCollection } from '../interceptor/path-key.js';
 import { CoherentCache } from '../serving/coherent-cache.service.js';
+
+const cacheableMethods: readonly RequestMethod[] = [RequestMethod.GET, RequestMethod.HEAD, RequestMethod.ALL];
 
 /** At startup, gives the cache what it needs to know about the routes, and warns of `@Cached` where it has no effect. */
 @Injectable()
@@ -23,6 +25,12 @@ export class RouteAdvice implements OnModuleInit {
     const { advice, routesCachedAlone } = this.cache.runtime;
     const all = this.survey.cachedRoutes();
     for (const route of all) {
+      const method = Reflect.getMetadata(METHOD_METADATA, route.handler) as RequestMethod | undefined;
+      if (method !== undefined && !cacheableMethods.includes(method)) {
+        advice.uncacheableMethod(route.name, RequestMethod[method]);
+        continue;
+      }
+      if (route.options.scope === 'private') advice.routesAwaitingUser.set(route.options, route.name);
       const collection = route.options.key === undefined ? pathCollection(route.options) : undefined;
       if (collection === undefined) advice.unknownRoutes.add(route.options);
       else advice.cached(wholeCollection(collection));

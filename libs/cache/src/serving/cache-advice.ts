@@ -13,6 +13,8 @@ const namesMax = 1000;
 export class CacheAdvice {
   /** Routes with a key function that has not run yet. Any of them may cache any collection. */
   readonly unknownRoutes = new Set<object>();
+  /** The names of the private routes that have not received a request yet, by their options. */
+  readonly routesAwaitingUser = new Map<object, string>();
   private readonly logger = new Logger('CoherentCache');
   private readonly collections = new Set<string>();
   private readonly given = new Set<string>();
@@ -39,6 +41,28 @@ export class CacheAdvice {
       `uncopyable ${collection}`,
       `A value in the collection ${JSON.stringify(collection)} is not cached, because callers would share its state: ${message}. ` +
         'Return plain data instead, for example with toJSON(), toObject() or a DTO',
+    );
+  }
+
+  uncacheableMethod(route: string, method: string): void {
+    this.once(
+      `method ${route}`,
+      `@Cached on ${route} has no effect, because the route handles ${method}, and only GET and HEAD are cached. ` +
+        'If the handler only reads, call CoherentCache.wrap in it, with a key that contains everything that the result depends on',
+    );
+  }
+
+  /** Once a route has identified a user, its `user` function is known to work, and visitors cause no warning. */
+  privateRequest(options: object, user: string | undefined): void {
+    const route = this.routesAwaitingUser.get(options);
+    if (route === undefined) return;
+    this.routesAwaitingUser.delete(options);
+    if (user !== undefined) return;
+    this.once(
+      `user ${route}`,
+      `A request for the private route ${route} was not cached, because the route's user function returned no valid ID. ` +
+        'Check that the function reads the property that your guard sets, such as request.user.sub. ' +
+        'If login is optional, return a fixed ID for requests without credentials: see "One entry per user" in docs/cache-usage.md',
     );
   }
 
