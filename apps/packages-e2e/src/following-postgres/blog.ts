@@ -9,6 +9,11 @@ export interface Stack {
   readonly platform: 'Express' | 'Fastify';
   readonly role: 'a superuser' | 'an ordinary role';
   readonly pooler?: 'pgbouncer';
+  /**
+   * The explicit `ttlMs` of the article routes, for tests that make entries stale on purpose. Without it, the cache may
+   * detect such an entry and stop caching the route, depending on how long the test takes.
+   */
+  readonly ttlMs?: number;
 }
 
 export interface Reply {
@@ -80,6 +85,7 @@ export class Blog {
       DATABASE_URL: this.entrance.url,
       STORE: this.stack.store,
       PLATFORM: this.stack.platform,
+      ROUTE: JSON.stringify({ ttlMs: this.stack.ttlMs }),
       ...(url !== this.uncached && { FOLLOW: JSON.stringify({ tables: 'all', install: true, ...follow }) }),
     });
     this.running.set(url, instance);

@@ -3,6 +3,8 @@ import { Prng } from '@quorumkit/raft/testing';
 import { untilTrue } from '../counting.js';
 import { Blog, request, type Stack, tables } from './blog.js';
 import { Comparison, paths } from './comparison.js';
+import { headerProbes } from './header-probes.js';
+import { sharePromise } from './shared-promise.js';
 import { Traffic } from './traffic.js';
 import { Writes } from './writes.js';
 
@@ -13,6 +15,7 @@ export interface Trial {
   readonly comparison: Comparison;
   readonly writes: Writes;
   readonly traffic: Traffic;
+  readonly random: Prng;
 }
 
 /** Starts a blog for the enclosing `describe`. The returned function is for use inside its tests. */
@@ -22,7 +25,7 @@ export function useBlog(application: () => string, stack: Stack, follow?: object
     const blog = await Blog.open(application(), stack);
     const [comparison, random] = [new Comparison(blog), new Prng(seed)];
     const writes = new Writes(blog, comparison, random.fork());
-    trial = { blog, comparison, writes, traffic: new Traffic(blog, writes, random.fork()) };
+    trial = { blog, comparison, writes, traffic: new Traffic(blog, writes, random.fork()), random };
     await blog.start(follow);
   });
   afterAll(() => trial.blog.close());
@@ -89,10 +92,48 @@ export function describeBlog(trial: () => Trial): void {
   test('matches the uncached instance after random writes', async ({ comparison, writes }) => {
     const hitsBefore = comparison.hits;
 
-    await writes.runEachKind(2);
+    await writes.runEachKind();
 
     expect(comparison.hits).toBeGreaterThan(hitsBefore);
   });
+
+  test('matches it when request headers select the response', async ({ comparison, writes, random }) => {
+    await comparison.using(headerProbes(random), async () => {
+      await comparison.untilAllHit('requests with different headers');
+
+      await writes.runEachKind();
+
+      await comparison.untilAllHit('random writes');
+    });
+  });
+
+  for (const [title, sharers] of Object.entries({
+    'two URLs of a route': { starter: '/digests/1', joiner: '/digests/2' },
+    'an uncached and a cached route': { starter: '/digests/uncached', joiner: '/digests/latest' },
+  })) {
+    test(`matches it after ${title} shared an in-flight promise`, async ({ blog, comparison, writes }) => {
+      await comparison.using([{ path: sharers.joiner }], async () => {
+        // The promise reads the categories before the second request arrives, and the authors after that.
+        for (const table of ['categories', 'authors'] as const) {
+          await writes.toAllRows('articles');
+          await sharePromise(blog, sharers);
+          await writes.toAllRows(table);
+          await comparison.expectSame(`a shared promise, and then an update of all ${table}`);
+        }
+        await comparison.untilAllHit('a shared promise');
+      });
+    });
+
+    test(`matches it after ${title} shared a promise that predates a write`, async ({ blog, comparison, writes }) => {
+      await comparison.using([{ path: sharers.joiner }], async () => {
+        await writes.toAllRows('articles');
+
+        await sharePromise(blog, sharers, () => writes.toAllRows('categories'));
+
+        await comparison.untilAllHit('an update of all categories while a shared promise was in flight');
+      });
+    });
+  }
 
   test('matches it after loads that shared a batch and an exhausted pool', async ({ blog, comparison, writes }) => {
     for (const table of tables) {

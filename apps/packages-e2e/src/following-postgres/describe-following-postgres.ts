@@ -27,7 +27,7 @@ const onNest12: Readonly<Record<string, Stack>> = {
 const onNest11: Readonly<Record<string, Stack>> = {
   Knex: { store: 'knex', platform: 'Express', role: 'an ordinary role', pooler: 'pgbouncer' },
   Kysely: { store: 'kysely', platform: 'Fastify', role: 'an ordinary role' },
-  'MikroORM 7': { store: 'mikro-orm', platform: 'Express', role: 'an ordinary role' },
+  'MikroORM 7': { store: 'mikro-orm', platform: 'Express', role: 'an ordinary role', ttlMs: 600_000 },
 };
 
 /** The application of `fixtures/blog` with `followPostgres`, on each supported ORM. */
@@ -43,7 +43,7 @@ export function describeFollowingPostgres(installed: () => Installed): void {
     describeStacks(application, onNest12);
 
     describe('with a planted stale cache', () => {
-      const stack: Stack = { store: 'pg', platform: 'Fastify', role: 'a superuser' };
+      const stack: Stack = { store: 'pg', platform: 'Fastify', role: 'a superuser', ttlMs: 600_000 };
       const trial = useBlog(application, stack, { ignoreTables: ['authors'] });
 
       it('fails the comparison and the check of concurrent reads', async () => {
@@ -152,6 +152,6 @@ function describeSchemaSynchronization(trial: () => Trial): void {
     await untilTrue(() => comparison.expectSame('the synchronization').then(() => true));
     await untilTrue(async () => (await triggerIds()).filter((id) => !before.includes(id)).length === tables.length);
     await comparison.untilAllHit('the triggers were installed again');
-    await writes.runEachKind(1);
+    await writes.runEachKind();
   });
 }

@@ -5,6 +5,8 @@ import { paths } from './comparison.js';
 import type { Writes } from './writes.js';
 
 const readsPerWrite = 12;
+/** Repeated reads keep the hit rate well above the level at which the cache pauses a route. */
+const readsPerUrl = 3;
 
 /**
  * Concurrent reads and writes. The uncached instance is no reference here, because the data changes between two
@@ -59,8 +61,10 @@ export class Traffic {
       for (const [key, version] of versionsIn(row.name)) this.acknowledged.set(key, version);
     }, tolerate);
 
+    let url = '';
     for (let count = 0; count < readsPerWrite; count += 1) {
-      const url = `${this.blog.cached[random.integer(0, 2)]}${paths[random.integer(0, paths.length - 1)]}`;
+      if (count % readsPerUrl === 0)
+        url = `${this.blog.cached[random.integer(0, 2)]}${paths[random.integer(0, paths.length - 1)]}`;
       const required = new Map(this.acknowledged);
       const reply = await request(url).catch(tolerate);
       if (reply?.status !== 200) return tolerate(new Error(`GET ${url} failed: ${JSON.stringify(reply)}`));

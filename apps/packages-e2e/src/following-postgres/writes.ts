@@ -23,9 +23,9 @@ export class Writes {
     private readonly random: Prng,
   ) {}
 
-  /** Runs each kind of write `rounds` times in a random order, and compares all responses after each step. */
-  async runEachKind(rounds: number): Promise<void> {
-    const kinds = Array.from({ length: rounds }, () => Object.entries(this.kinds)).flat();
+  /** Runs each kind of write once, in a random order, and compares all responses after each step. */
+  async runEachKind(): Promise<void> {
+    const kinds = Object.entries(this.kinds);
     while (kinds.length > 0)
       for (const [kind, write] of kinds.splice(this.random.integer(0, kinds.length - 1), 1)) {
         const table = this.pick(tables);

@@ -1,0 +1,32 @@
+import { expect } from '@jest/globals';
+import { untilTrue } from '../counting.js';
+import { type Blog, request } from './blog.js';
+
+export interface Sharers {
+  /** The path whose request starts the promise. */
+  readonly starter: string;
+  /** The path whose request joins the promise after its first query has ended. */
+  readonly joiner: string;
+}
+
+/**
+ * Makes two requests share one in-flight promise on each cached instance. Neither path may have an entry. The bodies
+ * are not compared, because even without a cache they may predate a write in `whilePaused`.
+ */
+export async function sharePromise(
+  blog: Blog,
+  { starter, joiner }: Sharers,
+  whilePaused?: () => Promise<void>,
+): Promise<void> {
+  const onEach = <T>(work: (url: string) => Promise<T>): Promise<T[]> => Promise.all(blog.cached.map(work));
+  await onEach((url) => blog.post(url, '/digests/pause', {}));
+
+  const replies = await Promise.all([
+    onEach((url) => request(url + starter)),
+    onEach((url) => untilTrue(() => blog.post<boolean>(url, '/digests/is-paused', {})))
+      .then(whilePaused)
+      .then(() => onEach((url) => request(url + joiner))),
+  ]);
+
+  for (const reply of replies.flat()) expect(reply).toMatchObject({ status: 200, isHit: false });
+}
