@@ -128,7 +128,11 @@ export function describeBlog(trial: () => Trial): void {
       await comparison.using([{ path: sharers.joiner }], async () => {
         await writes.toAllRows('articles');
 
-        await sharePromise(blog, sharers, () => writes.toAllRows('categories'));
+        await sharePromise(blog, sharers, async () => {
+          await writes.toAllRows('categories');
+          // Each instance polls, and so learns of the write before the second request arrives.
+          await Promise.all(blog.cached.map((url) => request(`${url}/categories`)));
+        });
 
         await comparison.untilAllHit('an update of all categories while a shared promise was in flight');
       });
