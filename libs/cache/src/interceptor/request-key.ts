@@ -49,6 +49,7 @@ export function requestKey(runtime: CacheRuntime, options: CachedOptions, reques
   const headers = runtime.database?.headerVariant(nodeRequestOf(request), options);
   const shared = headers === undefined ? base : variantOf(base, headers);
   const user = isPrivate ? userOf(options, request) : undefined;
+  if (isPrivate) runtime.advice.privateRequest(options, user);
   if (isPrivate && user === undefined) return { kind: 'bypass', because: 'user' };
   const own = user === undefined ? shared : variantOf(shared, `user=${JSON.stringify(user)}`);
   const key = keyForHost(runtime, own, request.headers);
