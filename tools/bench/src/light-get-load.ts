@@ -10,6 +10,9 @@ export interface GetLoadOptions {
   readonly seconds: number;
   /** Requests in flight on each connection. Default: 1. */
   readonly pipelining?: number;
+  readonly headers?: Readonly<Record<string, string>>;
+  /** A connection waits for this before it sends requests. */
+  readonly beforeRequest?: (() => Promise<unknown>) | undefined;
 }
 
 export interface GetRound {
@@ -25,15 +28,22 @@ interface Tally {
   hits: number;
 }
 
+interface Requests extends Pick<GetLoadOptions, 'beforeRequest'> {
+  readonly request: Buffer;
+  readonly pipelining: number;
+  readonly tally: Tally;
+}
+
 /**
  * Requests one URL over kept-alive connections. Unlike `loadGet`, it supports rounds shorter than a second, and it
  * parses only the head of a response, which leaves more CPU time to a server on the same cores.
  * Rejects if a response has a status other than 200, or no `Content-Length`.
  */
 export async function lightGetLoad(options: GetLoadOptions): Promise<GetRound> {
-  const { url, pid, connections, seconds, pipelining = 1 } = options;
+  const { url, pid, connections, seconds, pipelining = 1, headers, beforeRequest } = options;
   const { host, hostname, port, pathname } = new URL(url);
-  const request = Buffer.from(`GET ${pathname} HTTP/1.1\r\nhost: ${host}\r\n\r\n`);
+  const headerLines = Object.entries({ host, ...headers }).map(([name, value]) => `${name}: ${value}\r\n`);
+  const request = Buffer.from(`GET ${pathname} HTTP/1.1\r\n${headerLines.join('')}\r\n`);
   const sockets = Array.from({ length: connections }, () =>
     connect({ host: hostname, port: Number(port), noDelay: true }),
   );
@@ -43,7 +53,9 @@ export async function lightGetLoad(options: GetLoadOptions): Promise<GetRound> {
     const cpuBefore = cpuMicrosOf(pid);
     const startedAtMs = performance.now();
     const endsAtMs = startedAtMs + seconds * 1000;
-    await Promise.all(sockets.map((socket) => requestUntil(endsAtMs, socket, { request, pipelining, tally })));
+    await Promise.all(
+      sockets.map((socket) => requestUntil(endsAtMs, socket, { request, pipelining, beforeRequest, tally })),
+    );
     return {
       ...tally,
       requestsPerSecond: (tally.responses * 1000) / (performance.now() - startedAtMs),
@@ -57,15 +69,17 @@ export async function lightGetLoad(options: GetLoadOptions): Promise<GetRound> {
 function requestUntil(
   endsAtMs: number,
   socket: Socket,
-  { request, pipelining, tally }: { readonly request: Buffer; readonly pipelining: number; readonly tally: Tally },
+  { request, pipelining, beforeRequest, tally }: Requests,
 ): Promise<void> {
   return new Promise((resolve, reject) => {
     let received: Buffer = Buffer.alloc(0);
     let inFlight = 0;
     const refill = (): void => {
       if (inFlight === pipelining) return;
-      socket.write(Buffer.concat(Array<Buffer>(pipelining - inFlight).fill(request)));
+      const requests = Buffer.concat(Array<Buffer>(pipelining - inFlight).fill(request));
       inFlight = pipelining;
+      if (beforeRequest === undefined) socket.write(requests);
+      else beforeRequest().then(() => socket.write(requests), reject);
     };
     socket.on('data', (bytes: Buffer) => {
       received = received.length === 0 ? bytes : Buffer.concat([received, bytes]);

@@ -1,15 +1,29 @@
 // Serves a list of articles with the cache that `CACHE` names. Prints its port and runs until stopped.
 import 'reflect-metadata';
 
+import type { IncomingMessage } from 'node:http';
 import { createKeyv } from '@keyv/redis';
 import { CACHE_MANAGER, CacheInterceptor as StockInterceptor, CacheModule } from '@nestjs/cache-manager';
-import { Controller, Get, Inject, Module, type ModuleMetadata, Param, Put, UseInterceptors } from '@nestjs/common';
-import { NestFactory } from '@nestjs/core';
+import {
+  type CanActivate,
+  Controller,
+  type ExecutionContext,
+  Get,
+  Inject,
+  Module,
+  type ModuleMetadata,
+  Param,
+  Put,
+  UseInterceptors,
+} from '@nestjs/common';
+import { APP_INTERCEPTOR, NestFactory } from '@nestjs/core';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
 import { Cached, CoherentCacheModule } from '@quorumkit/cache';
 import { followPostgres } from '@quorumkit/cache/postgres';
 import type { Cache } from 'cache-manager';
+import pg from 'pg';
 import { Articles } from './articles.js';
+import { FloorInterceptor } from './floor.interceptor.js';
 import { loadTypeorm } from './typeorm.js';
 
 function setting(name: string): string {
@@ -18,41 +32,40 @@ function setting(name: string): string {
   return value;
 }
 
-const ttlMs = 60_000;
 const articles = await Articles.connect(loadTypeorm(setting('TYPEORM_FOLDER')), setting('DATABASE_URL'));
 
-@Controller('uncached')
-class UncachedController {
+class ApiKeyGuard implements CanActivate {
+  private readonly apiKey = setting('API_KEY');
+
+  canActivate(context: ExecutionContext): boolean {
+    return context.switchToHttp().getRequest<IncomingMessage>().headers['x-api-key'] === this.apiKey;
+  }
+}
+
+/** `@Cached()` has no effect in an application without the module. */
+@Controller()
+class ArticlesController {
   @Get('list')
+  @Cached()
   list(): Promise<object[]> {
     return articles.list();
   }
 
-  @Get('find')
-  listWithFind(): Promise<object[]> {
-    return articles.listWithFind();
+  /** A route of its own, because the cache stops storing the responses of a route that keeps missing. */
+  @Get('written')
+  @Cached()
+  written(): Promise<object[]> {
+    return articles.list();
   }
 
-  @Get('constant')
-  async constant(): Promise<object> {
-    return { status: 'ok' };
+  @Get('unmarked')
+  unmarked(): Promise<object[]> {
+    return articles.list();
   }
-}
 
-@Controller()
-class RevisionController {
   @Put('revision/:revision')
   revise(@Param('revision') revision: string): Promise<void> {
     return articles.revise(Number(revision));
-  }
-}
-
-@Controller()
-class FollowingController {
-  @Get('list')
-  @Cached({ ttlMs })
-  list(): Promise<object[]> {
-    return articles.list();
   }
 }
 
@@ -73,26 +86,29 @@ class RedisController {
   }
 }
 
-function metadataFor(cache: string): ModuleMetadata {
-  if (cache === 'none') return { controllers: [UncachedController, RevisionController] };
+async function metadataFor(cache: string): Promise<ModuleMetadata> {
+  if (cache === 'none') return { controllers: [ArticlesController] };
   if (cache === 'redis') {
     const stores = [createKeyv(setting('REDIS_URL'))];
-    return { imports: [CacheModule.register({ stores, ttl: ttlMs })], controllers: [RedisController] };
+    return { imports: [CacheModule.register({ stores, ttl: 60_000 })], controllers: [RedisController] };
   }
-  const maxStalenessMs = Number(setting('MAX_STALENESS_MS'));
-  const database = followPostgres(setting('DATABASE_URL'), { tables: 'all', install: true, maxStalenessMs });
-  return {
-    imports: [CoherentCacheModule.forRoot({ database })],
-    controllers: [FollowingController, UncachedController, RevisionController],
-  };
+  if (cache === 'floor') {
+    const client = new pg.Client(setting('DATABASE_URL'));
+    await client.connect();
+    const floor = { provide: APP_INTERCEPTOR, useValue: new FloorInterceptor(client) };
+    return { controllers: [ArticlesController], providers: [floor] };
+  }
+  const database = followPostgres(setting('DATABASE_URL'), { tables: 'all', install: true });
+  return { imports: [CoherentCacheModule.forRoot({ database })], controllers: [ArticlesController] };
 }
 
-@Module(metadataFor(setting('CACHE')))
+@Module(await metadataFor(setting('CACHE')))
 class ArticlesModule {}
 
 const app = await (setting('PLATFORM') === 'Fastify'
   ? NestFactory.create(ArticlesModule, new FastifyAdapter(), { logger: ['error'] })
   : NestFactory.create(ArticlesModule, { logger: ['error'] }));
+app.useGlobalGuards(new ApiKeyGuard());
 await app.listen(0, '127.0.0.1');
 process.stdout.write(`${new URL(await app.getUrl()).port}\n`);
 process.on('disconnect', () => process.exit(0));

@@ -66,11 +66,6 @@ export class Articles {
       .getMany();
   }
 
-  /** Returns the same as `list`. With `take` and relations, TypeORM selects the ids in a statement of their own. */
-  listWithFind(): Promise<object[]> {
-    return this.repository.find({ relations: { author: true, category: true }, order: { id: 'DESC' }, take: pageSize });
-  }
-
   async revise(revision: number): Promise<void> {
     await this.repository.update(newestArticleId, { revision });
   }

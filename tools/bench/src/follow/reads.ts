@@ -8,21 +8,25 @@ import type { Yardstick } from '../yardstick.js';
 import { articlesSql, newestArticleId } from './articles.js';
 import { machineConditions, withoutPostgres } from './conditions.js';
 import { PrivateDatabase } from './private-database.js';
-import { maxStalenessMs, readsReport, type RouteName, type RouteSeries, type StaleCounts } from './reads-report.js';
+import { readsReport, type RouteName, type RouteSeries, type StaleCounts } from './reads-report.js';
 import { countStaleReads } from './stale-reads.js';
 import { installTypeorm, typeormVersion } from './typeorm.js';
 
 const platforms = ['Express', 'Fastify'] as const;
 const roundSeconds = 0.2;
 const writeCount = 100;
+const headers = { 'x-api-key': 'benchmark' };
+/** Counts and not durations, because V8 optimizes a function after a number of calls. */
+const warmUpRequests = { hits: 10_000, queries: 3_000 };
+/** The cache needs at least 5 s to find out that a route keeps missing. */
+const warmUpSecondsMin = { hits: 0, queries: 8 };
 
 interface Route {
   readonly name: RouteName;
   readonly server: Yardstick;
   readonly path: string;
-  /** A count and not a duration, because V8 optimizes a function after a number of calls. */
-  readonly warmUpRequests: number;
-  readonly isCached: boolean;
+  readonly serves: 'hits' | 'queries';
+  readonly beforeRequest?: () => Promise<unknown>;
 }
 
 interface Setup {
@@ -32,8 +36,8 @@ interface Setup {
   readonly rounds: number;
 }
 
-/** Measures a TypeORM list endpoint without a cache, with `followPostgres` and with cache-manager on Redis. */
-export async function benchFollowReads({ rounds = 10 } = {}): Promise<readonly Measurement[]> {
+/** Measures the CPU time of a TypeORM list endpoint with `followPostgres`, and with the alternatives to it. */
+export async function benchFollowReads({ rounds = 15 } = {}): Promise<readonly Measurement[]> {
   if (!hasPostgres) return [withoutPostgres('A list endpoint')];
   const typeormFolder = await installTypeorm();
   const measurements: Measurement[] = [];
@@ -41,7 +45,7 @@ export async function benchFollowReads({ rounds = 10 } = {}): Promise<readonly M
     const redis = await startRedis();
     try {
       const setup = { platform, typeormFolder, redis, rounds };
-      measurements.push(...(await PrivateDatabase.during((database) => measure(database, setup))));
+      measurements.push(await PrivateDatabase.during((database) => measure(database, setup)));
     } finally {
       redis?.stop();
     }
@@ -49,58 +53,73 @@ export async function benchFollowReads({ rounds = 10 } = {}): Promise<readonly M
   return measurements;
 }
 
-async function measure(database: PrivateDatabase, setup: Setup): Promise<readonly Measurement[]> {
+async function measure(database: PrivateDatabase, setup: Setup): Promise<Measurement> {
   const { platform, redis, rounds } = setup;
   const client = await database.connect();
   await client.query(articlesSql);
   const routes = await startRoutes(database, setup);
-  await Promise.all(routes.map(warmUp));
-  const one = await interleavedRounds(routes, rounds, (route) => load(route, 1));
-  const sixteen = await interleavedRounds(routes, rounds, (route) => load(route, 16));
+  // Separately, because the writes that accompany the queries would invalidate the hits.
+  for (const kind of ['hits', 'queries']) await Promise.all(routes.filter(({ serves }) => serves === kind).map(warmUp));
+  const concurrent = await interleavedRounds(routes, rounds, (route) => load(route, 16));
+  const lists = routes.filter(({ path }) => path === '/list');
+  const sequential = await interleavedRounds(lists, Math.ceil(rounds / 3), (route) => load(route, 1));
   const machine = await machineConditions(client);
   const series: Partial<Record<RouteName, RouteSeries>> = {};
   for (const [offset, route] of routes.entries()) {
-    const stale = route.isCached || route.name === 'list' ? await staleCountsOf(route, client) : undefined;
-    series[route.name] = { 1: one[offset] ?? [], 16: sixteen[offset] ?? [], stale };
+    const stale = route.name === 'hit' || route.name === 'redis' ? await staleCountsOf(route, client) : undefined;
+    series[route.name] = { concurrent: concurrent[offset] ?? [], sequential: sequential[lists.indexOf(route)], stale };
   }
   const conditions =
-    `TypeORM ${typeormVersion}, two joins, 20 rows; ${rounds} interleaved rounds of ${roundSeconds} s. ` +
+    `TypeORM ${typeormVersion}, two joins, 20 rows, a guard; ${rounds} interleaved rounds of ${roundSeconds} s at 16 connections. ` +
+    `Stale responses are counted after ${writeCount} writes of each kind. ` +
     (redis ? `cache-manager uses ${redis.program}. ` : 'Neither valkey-server nor redis-server is installed. ') +
     machine;
   return readsReport(series, { platform, conditions });
 }
 
 async function startRoutes(database: PrivateDatabase, { platform, typeormFolder, redis }: Setup): Promise<Route[]> {
+  const shared = { PLATFORM: platform, TYPEORM_FOLDER: typeormFolder, API_KEY: headers['x-api-key'] };
   const start = (env: Record<string, string>): Promise<Yardstick> =>
-    database.startApplication('article-server.js', { PLATFORM: platform, TYPEORM_FOLDER: typeormFolder, ...env });
-  const [plain, following, relaxed, stock] = await Promise.all([
+    database.startApplication('article-server.js', { ...shared, ...env });
+  const [plain, following, floor, stock] = await Promise.all([
     start({ CACHE: 'none' }),
-    start({ CACHE: 'following', MAX_STALENESS_MS: '0' }),
-    start({ CACHE: 'following', MAX_STALENESS_MS: String(maxStalenessMs) }),
+    start({ CACHE: 'following' }),
+    start({ CACHE: 'floor' }),
     redis && start({ CACHE: 'redis', REDIS_URL: redis.url }),
   ]);
-  const cached = { path: '/list', warmUpRequests: 10_000, isCached: true };
-  const list = { path: '/uncached/list', warmUpRequests: 1_500, isCached: false };
-  const constant = { path: '/uncached/constant', warmUpRequests: 10_000, isCached: false };
+  const write = await startWriter(database);
+  const hits = { path: '/list', serves: 'hits' } as const;
+  const written = { path: '/written', serves: 'queries', beforeRequest: write } as const;
   // The terms of a ratio are neighbours where possible, so that they see the same speed of the machine.
   return [
-    { name: 'constant', server: plain, ...constant },
-    { name: 'constantWhileFollowing', server: following, ...constant },
-    { name: 'listWhileFollowing', server: following, ...list },
-    { name: 'list', server: plain, ...list },
-    { name: 'following', server: following, ...cached },
-    ...(stock ? [{ name: 'redis', server: stock, ...cached } as const] : []),
-    { name: 'relaxed', server: relaxed, ...cached },
-    { name: 'find', server: plain, ...list, path: '/uncached/find', warmUpRequests: 500 },
+    { name: 'written', server: following, ...written },
+    { name: 'plainWritten', server: plain, ...written },
+    { name: 'unmarked', server: following, path: '/unmarked', serves: 'queries' },
+    { name: 'plain', server: plain, path: '/list', serves: 'queries' },
+    { name: 'floor', server: floor, ...hits },
+    { name: 'hit', server: following, ...hits },
+    ...(stock ? [{ name: 'redis', server: stock, ...hits } as const] : []),
   ];
 }
 
-async function warmUp(route: Route): Promise<void> {
-  for (let count = 0; count < route.warmUpRequests;) count += (await load(route, 16)).responses;
+/** Returns a function that updates an article. Concurrent calls run one after another. */
+async function startWriter(database: PrivateDatabase): Promise<() => Promise<unknown>> {
+  const writer = await database.connect();
+  // The rate must not depend on the disk.
+  await writer.query('set synchronous_commit = off');
+  let last: Promise<unknown> = Promise.resolve();
+  return () => (last = last.then(() => writer.query('update articles set revision = revision + 1 where id = 1')));
 }
 
-function load({ server: { url, pid }, path }: Route, connections: number): Promise<GetRound> {
-  return lightGetLoad({ url: url + path, pid, connections, seconds: roundSeconds });
+async function warmUp(route: Route): Promise<void> {
+  const endsAtMs = performance.now() + warmUpSecondsMin[route.serves] * 1000;
+  let count = 0;
+  while (count < warmUpRequests[route.serves] || performance.now() < endsAtMs)
+    count += (await load(route, 16)).responses;
+}
+
+function load({ server: { url, pid }, path, beforeRequest }: Route, connections: number): Promise<GetRound> {
+  return lightGetLoad({ url: url + path, pid, connections, seconds: roundSeconds, headers, beforeRequest });
 }
 
 async function staleCountsOf({ server: { url }, path }: Route, client: pg.Client): Promise<StaleCounts> {
@@ -115,14 +134,13 @@ async function staleCountsOf({ server: { url }, path }: Route, client: pg.Client
   };
   const update = 'update articles set revision = $1 where id = $2';
   return {
-    writes: writeCount,
     afterOwnWrites: await count((revision) => request('PUT', `${url}/revision/${revision}`)),
     afterOutsideWrites: await count((revision) => client.query(update, [revision, newestArticleId])),
   };
 }
 
 async function request(method: 'GET' | 'PUT', url: string): Promise<string> {
-  const response = await fetch(url, { method });
+  const response = await fetch(url, { method, headers });
   const body = await response.text();
   if (!response.ok) throw new Error(`${method} ${url} failed with status ${response.status}: ${body}`);
   return body;

@@ -17,7 +17,6 @@ export interface Typeorm {
 }
 
 export interface Repository {
-  find(options: object): Promise<object[]>;
   update(id: number, values: object): Promise<unknown>;
   createQueryBuilder(alias: string): QueryBuilder;
 }
