@@ -74,6 +74,15 @@ describe('a copy', () => {
     expect([copy.isAdmin, JSON.stringify(copy)]).toEqual([undefined, '{"__proto__":{"isAdmin":true}}']);
   });
 
+  it('keeps the attributes of a property, and a property that shadows an accessor of the class', () => {
+    const toy = Object.defineProperties(new Toy(), {
+      first: { value: 'own', enumerable: true, writable: true, configurable: true },
+      hidden: { value: 1, writable: true, configurable: true },
+    });
+
+    expect(Object.getOwnPropertyDescriptors(copyOf(toy))).toEqual(Object.getOwnPropertyDescriptors(toy));
+  });
+
   it('shares neither the non-enumerable properties of an instance nor a URL', () => {
     const hidden = Object.defineProperty(new Toy(), 'data', { value: { price: 10 } }) as Toy & { data: object };
     const link = new URL('http://127.0.0.1/');

@@ -118,7 +118,7 @@ function copiedInstance(value: object, prototype: object, walk: Walk): object {
   const within = outer ?? `an instance of ${(prototype as { constructor?: { name?: string } }).constructor?.name}`;
   if (value instanceof EventEmitter) throw new UncopyableError(`${within} is or holds an event emitter`);
   if (keepsSomethingPrivate(prototype)) throw new UncopyableError(`${within} has private state`);
-  const copy = Object.create(prototype) as object;
+  const copy = Object.create(prototype) as Record<PropertyKey, unknown>;
   walk.known.set(value, copy);
   walk.within = within;
   for (const name of Reflect.ownKeys(value)) {
@@ -126,7 +126,10 @@ function copiedInstance(value: object, prototype: object, walk: Walk): object {
     if (!('value' in property)) throw new UncopyableError(`${within} has the accessor ${String(name)}`);
     // decimal.js, which Prisma uses, stores its class in each instance.
     if (name !== 'constructor') property.value = copied(property.value, walk);
-    Object.defineProperty(copy, name, property);
+    // An assignment is several times faster, and equivalent unless the prototype has a setter or a read-only property.
+    if (property.enumerable && property.writable && property.configurable && !(name in prototype))
+      copy[name] = property.value;
+    else Object.defineProperty(copy, name, property);
   }
   walk.within = outer;
   return copy;

@@ -32,23 +32,25 @@ interface Picture {
  * were already there, such as CORS headers and session cookies, which each request gets independently of the cache.
  */
 export class ResponseRecord {
-  private readonly response: AnyResponse | undefined;
   private before: Picture | undefined;
   /** True if the handler has finished without setting a status or a header. */
   private isUntouched = false;
 
   constructor(
-    response: unknown,
+    private readonly given: unknown,
     private readonly setHeader: SetHeader,
-  ) {
-    const candidate = Object(response) as Partial<AnyResponse>;
+  ) {}
+
+  /** Checked on use, because most hits do not need it, and each property of an Express response is slow to look up. */
+  private get response(): AnyResponse | undefined {
+    const candidate = Object(this.given) as Partial<AnyResponse>;
     const isUsable = typeof candidate.getHeaders === 'function' && typeof candidate.removeHeader === 'function';
-    this.response = isUsable ? (candidate as AnyResponse) : undefined;
+    return isUsable ? (candidate as AnyResponse) : undefined;
   }
 
-  /** The current status of the response, or 200 if the response is not of a supported type. */
+  /** The current status of the response, or 200 if it has none. */
   get status(): number {
-    return this.response?.statusCode ?? 200;
+    return (Object(this.given) as Partial<AnyResponse>).statusCode ?? 200;
   }
 
   /** The `Vary` header as it was before the handler ran. */
@@ -68,8 +70,9 @@ export class ResponseRecord {
 
   /** Undoes the changes that the handler made to this request's response. */
   restore(): void {
-    const { before, response } = this;
-    if (before === undefined || response === undefined || this.isUntouched) return;
+    const { before } = this;
+    const response = before === undefined || this.isUntouched ? undefined : this.response;
+    if (before === undefined || response === undefined) return;
     const { status, headers } = this.changes() ?? { status: undefined, headers: new Map<string, HeaderValue>() };
     if (status !== undefined) response.statusCode = before.status;
     for (const name of headers.keys()) {
