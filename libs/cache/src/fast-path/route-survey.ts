@@ -7,6 +7,7 @@ import {
 } from '@nestjs/common/constants.js';
 import { ApplicationConfig, DiscoveryService, MetadataScanner, ModulesContainer } from '@nestjs/core';
 
+import { AutomaticInterceptor } from '../interceptor/automatic-interceptor.js';
 import { CacheInterceptor } from '../interceptor/cache.interceptor.js';
 import { cachedMetadata, type CachedOptions } from '../interceptor/cached.decorator.js';
 import type { CoherentCache } from '../serving/coherent-cache.service.js';
@@ -26,6 +27,8 @@ export interface CachedRoute {
    * application has been given so far.
    */
   readonly paths: readonly string[];
+  /** Nest's record of the module that declares the controller. */
+  readonly host: ControllerWrapper['host'];
   readonly controller: object;
   readonly handler: object;
   readonly options: CachedOptions;
@@ -69,7 +72,7 @@ export class RouteSurvey {
 
   cachedRoutes(): readonly CachedRoute[] {
     return this.discovery.getControllers().flatMap((wrapper) => {
-      const { metatype } = wrapper;
+      const { metatype, host } = wrapper;
       const instance: unknown = wrapper.instance;
       if (instance === null || typeof instance !== 'object' || metatype === null) return [];
       const prototype = Object.getPrototypeOf(instance) as Record<string, unknown>;
@@ -86,9 +89,10 @@ export class RouteSurvey {
                 paths: servedPaths(this.application, {
                   controller: metatype,
                   handler,
-                  module: wrapper.host?.metatype,
+                  module: host?.metatype,
                   applicationId: this.modules.applicationId,
                 }),
+                host,
                 controller: metatype,
                 handler,
                 options,
@@ -97,7 +101,9 @@ export class RouteSurvey {
                   this.missingInternal === undefined
                     ? guardsOf(wrapper, { controller: metatype, handler, application: this.application })
                     : undefined,
-                caches: this.interceptorsOf(metatype, handler).flatMap((step) => cacheBehind(step, wrapper)),
+                caches: this.interceptorsOf({ host, controller: metatype, handler, options }).flatMap((step) =>
+                  cacheBehind(step, wrapper),
+                ),
               },
             ];
       });
@@ -105,9 +111,14 @@ export class RouteSurvey {
   }
 
   /** Returns whether the route has `CacheInterceptor` itself, not a subclass, and no other interceptor. */
-  isCachedAlone({ controller, handler }: CachedRoute): boolean {
-    const bindings = this.interceptorsOf(controller, handler);
+  isCachedAlone(route: CachedRoute): boolean {
+    const bindings = this.interceptorsOf(route);
     return bindings.length > 0 && bindings.every(isExactlyTheCache);
+  }
+
+  /** Returns whether the route's first interceptor is `CacheInterceptor` itself, so that no other one sees a hit. */
+  isCacheOutermost(route: CachedRoute): boolean {
+    return isExactlyTheCache(this.interceptorsOf(route)[0]);
   }
 
   /** A private API that this version of Nest lacks. While one is missing, no route qualifies for a fast path. */
@@ -122,14 +133,23 @@ export class RouteSurvey {
     return missing;
   }
 
-  private interceptorsOf(controller: object, handler: object): readonly unknown[] {
+  private interceptorsOf({
+    host,
+    controller,
+    handler,
+    options,
+  }: Pick<CachedRoute, 'host' | 'controller' | 'handler' | 'options'>): readonly unknown[] {
     if (this.missingInternal !== undefined) return [];
+    const automatic = interceptorBehind(host?.injectables.get(AutomaticInterceptor));
     return [
       ...this.application.getGlobalInterceptors(),
       ...this.application.getGlobalRequestInterceptors(),
       ...bound<NestInterceptor>(INTERCEPTORS_METADATA, controller),
       ...bound<NestInterceptor>(INTERCEPTORS_METADATA, handler),
-    ];
+    ].flatMap((step): unknown[] => {
+      if (step !== AutomaticInterceptor) return [step];
+      return automatic?.onlyRoutes?.has(options) === true ? [automatic] : [];
+    });
   }
 
   /**
@@ -174,7 +194,9 @@ function steps(
   where: SkippedStep['where'],
   found: readonly unknown[],
 ): readonly SkippedStep[] {
-  return found.filter((step) => !isCache(step)).map((step) => ({ kind, where, name: nameOf(step) }));
+  return found
+    .filter((step) => step !== AutomaticInterceptor && !isCache(step))
+    .map((step) => ({ kind, where, name: nameOf(step) }));
 }
 
 /**

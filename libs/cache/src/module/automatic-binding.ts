@@ -1,7 +1,10 @@
 import { Injectable, Logger } from '@nestjs/common';
-import { ApplicationConfig, HttpAdapterHost, Reflector } from '@nestjs/core';
+import { INTERCEPTORS_METADATA } from '@nestjs/common/constants.js';
+import { HttpAdapterHost, Reflector } from '@nestjs/core';
 
-import { RouteSurvey } from '../fast-path/route-survey.js';
+import { bound } from '../fast-path/route-guards.js';
+import { RouteSurvey, type CachedRoute } from '../fast-path/route-survey.js';
+import { AutomaticInterceptor } from '../interceptor/automatic-interceptor.js';
 import { CacheInterceptor } from '../interceptor/cache.interceptor.js';
 import { CoherentCache } from '../serving/coherent-cache.service.js';
 
@@ -11,29 +14,23 @@ export class AutomaticBinding {
   constructor(
     private readonly cache: CoherentCache,
     private readonly survey: RouteSurvey,
-    private readonly application: ApplicationConfig,
     private readonly adapterHost: HttpAdapterHost,
     private readonly reflector: Reflector,
   ) {}
 
   /**
-   * Adds the cache as the last global interceptor, so that the other global interceptors still run on hits. Call this
-   * before Nest registers the routes.
+   * Adds the cache to each marked route, after the global interceptors and before all others. A global binding would
+   * make every route run Nest's interceptor chain. Call this before Nest registers the routes.
    */
   bind(): void {
     const { cache, survey } = this;
     if (cache.runtime.database === undefined) return;
     const routes = survey.cachedRoutes().filter(({ caches }) => caches.length === 0);
-    if (routes.length === 0) return;
-    // Nest runs request-scoped global interceptors after all others, so hits would skip them and share their results.
-    if (this.application.getGlobalRequestInterceptors().length > 0)
-      return new Logger('CoherentCache').warn(
-        `These routes are not cached, because the application has a request-scoped global interceptor: ${routes.map(({ name }) => name).join(', ')}. Add @UseInterceptors(CacheInterceptor) to their controllers`,
-      );
     const interceptor = new CacheInterceptor(cache, this.adapterHost, this.reflector);
     interceptor.onlyRoutes = new Set(routes.map(({ options }) => options));
-    this.application.addGlobalInterceptor(interceptor);
     for (const route of routes) {
+      route.host?.addInjectable({ provide: AutomaticInterceptor, useValue: interceptor }, 'interceptor');
+      prependInterceptor(route);
       const skipped = survey
         .stepsBefore(route)
         .filter(({ kind, where }) => kind === 'interceptor' && where !== 'global');
@@ -43,4 +40,11 @@ export class AutomaticBinding {
       );
     }
   }
+}
+
+/** Nest runs the interceptors of a controller before those of its handlers, so the cache must lead them if there are any. */
+function prependInterceptor({ controller, handler }: CachedRoute): void {
+  const target = bound(INTERCEPTORS_METADATA, controller).length > 0 ? controller : handler;
+  const others = bound(INTERCEPTORS_METADATA, target).filter((step) => step !== AutomaticInterceptor);
+  Reflect.defineMetadata(INTERCEPTORS_METADATA, [AutomaticInterceptor, ...others], target);
 }

@@ -62,7 +62,7 @@ const modules = new WeakMap<object, DynamicModule>();
 export class CoherentCacheModule implements NestModule {
   @Optional() @Inject(AutomaticBinding) private readonly binding?: AutomaticBinding;
 
-  /** Nest calls this after the application has added its global interceptors, and before it registers the routes. */
+  /** Nest calls this before it registers the routes. */
   configure(): void {
     this.binding?.bind();
   }

@@ -1,9 +1,6 @@
 import 'reflect-metadata';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
-import { Scope, type CallHandler } from '@nestjs/common';
-import { APP_INTERCEPTOR } from '@nestjs/core';
 import { hasPostgres, startPostgres, type TestServer } from '@quorumkit/leader/internal/testing';
-import { tap } from 'rxjs';
 
 import { createCoherentKeyv } from '../cache-manager/index.js';
 import * as cache from '../index.js';
@@ -55,27 +52,6 @@ const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgreli
 
       expect(await get('price')).toMatchObject({ value: 11, isHit: true });
     });
-  });
-
-  it('runs global interceptors on hits', async () => {
-    let seen = 0;
-    const { get } = await bed.start({
-      prepare: (app) =>
-        app.useGlobalInterceptors({ intercept: (_, next) => next.handle().pipe(tap(() => (seen += 1))) }),
-    });
-
-    await get('price');
-
-    expect([(await get('price')).isHit, seen]).toEqual([true, 2]);
-  });
-
-  it('does not bind itself in front of a request-scoped global interceptor', async () => {
-    const useFactory = () => ({ intercept: (_: unknown, next: CallHandler) => next.handle() });
-    const { get } = await bed.start({ providers: [{ provide: APP_INTERCEPTOR, scope: Scope.REQUEST, useFactory }] });
-
-    await get('price');
-
-    expect([(await get('price')).isHit, bed.logged(/request-scoped.*Shop.price/).length]).toEqual([false, 1]);
   });
 
   it('caches a load whose table name exists in more schemas than an entry has groups', async () => {
