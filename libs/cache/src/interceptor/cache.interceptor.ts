@@ -184,6 +184,7 @@ export class CacheInterceptor implements NestInterceptor {
       options,
       ifNoneMatch: isConditional(status) && !exchange.redirects ? singleHeader(request, 'if-none-match') : undefined,
       declaredCacheControl,
+      acceptsJson: this.cache.runtime.acceptsJson?.(options, response) === true,
     };
     const answer = answerOf(this.cache.runtime, served, asked);
     if (answer === undefined) {

@@ -94,6 +94,9 @@ export interface CachedOptions<R extends object = CachedRequest> extends Databas
    * - With `true`, a hook serves them before Nest's pipeline. The application fails at startup if that would skip a
    *   guard or another interceptor.
    * - With `false`, the interceptor serves all hits.
+   *
+   * On Express, the interceptor always serves them. If the cache follows a database, it sends the stored JSON unless
+   * this option is `false`, or an outer interceptor, a replaced `res.json` or a JSON setting needs the value.
    */
   readonly fastPath?: boolean;
 }

@@ -1,7 +1,7 @@
 import type { CacheKey } from '../core/cache-key.js';
 import type { CacheRuntime } from '../serving/cache-runtime.js';
 import type { KeptResponse } from '../serving/kept/kept-response.js';
-import { cacheControlFor, matchesEtag, representationOf } from '../serving/kept/representation.js';
+import { cacheControlFor, jsonContentType, matchesEtag, representationOf } from '../serving/kept/representation.js';
 import type { Served } from '../serving/read-through.js';
 import type { ServedAs } from '../serving/served-as.js';
 import { cacheStatus } from './cache-status.js';
@@ -14,7 +14,7 @@ export interface HttpCacheAnswer {
   readonly headers: readonly Header[];
   /** The status and headers that the handler set. They must be applied before `headers`. */
   readonly response: KeptResponse | undefined;
-  /** The body, or undefined for a 304. It is not serialized, because outer interceptors may still transform it. */
+  /** The body, or undefined for a 304. It is serialized only with `acceptsJson`. */
   readonly body: unknown;
 }
 
@@ -25,6 +25,8 @@ export interface AskedFor {
   readonly ifNoneMatch: string | undefined;
   /** The `Cache-Control` value from the route's `@Header`. */
   readonly declaredCacheControl?: string | undefined;
+  /** True if nothing needs the value, so that the body may be its stored JSON. */
+  readonly acceptsJson: boolean;
 }
 
 export type Header = readonly [name: string, value: string];
@@ -47,7 +49,7 @@ export function absenceHeaders(runtime: CacheRuntime, { entry, as }: Served, { o
 export function answerOf(
   runtime: CacheRuntime,
   served: Served,
-  { key, options, ifNoneMatch, declaredCacheControl }: AskedFor,
+  { key, options, ifNoneMatch, declaredCacheControl, acceptsJson }: AskedFor,
 ): HttpCacheAnswer | undefined {
   const { entry, as } = served;
   if (entry.kind === 'absence') return undefined;
@@ -68,7 +70,10 @@ export function answerOf(
     headers.push(['cache-groups', representation.groups]);
   // A 304 response must carry all of the headers above too (RFC 9110 §15.4.5).
   if (matchesEtag(ifNoneMatch, representation.etag)) return { status: 304, headers, response, body: undefined };
-  return { status: 200, headers, response, body: entry.value.value };
+  if (!acceptsJson || representation.text === undefined)
+    return { status: 200, headers, response, body: entry.value.value };
+  headers.push(['content-type', jsonContentType]);
+  return { status: 200, headers, response, body: representation.text };
 }
 
 /**

@@ -1,3 +1,4 @@
+import { ExpressFastPath } from '../fast-path/express-fast-path.js';
 import { FastifyFastPath } from '../fast-path/fastify-fast-path.js';
 import { FastifyRoutes } from '../fast-path/fastify-routes.js';
 import { RouteSurvey } from '../fast-path/route-survey.js';
@@ -16,6 +17,7 @@ export const cacheServing = [
   RouteCheck,
   RouteAdvice,
   RequestArrivals,
+  ExpressFastPath,
   FastifyRoutes,
   FastifyFastPath,
 ] as const;

@@ -32,6 +32,8 @@ export interface CacheRuntime {
    * object.
    */
   readonly routesCachedAlone: Set<object>;
+  /** Whether the route's response would be the same if the interceptor returned the JSON of the value. */
+  acceptsJson?: (route: object, response: unknown) => boolean;
   /**
    * The first host that sent a request. Its responses are stored under the plain keys, and those of other hosts under
    * variants.
