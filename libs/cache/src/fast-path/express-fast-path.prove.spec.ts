@@ -201,7 +201,7 @@ const setups: Record<string, Setup> = {
 
   /** Requests a miss, a hit, a HEAD, a revalidation and a request that the guard rejects. */
   async function transcriptOf(url: string): Promise<readonly object[]> {
-    const requests = [
+    const requests: RequestInit[] = [
       {},
       {},
       { method: 'HEAD' },
