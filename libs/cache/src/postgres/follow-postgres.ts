@@ -8,8 +8,9 @@ import type { TableSelection } from './sql/table-selection.js';
  * Makes the cache follow a PostgreSQL database (version 13 or later). Pass the result as the `database` option of
  * `CoherentCacheModule`.
  *
- * A cached response then reflects every transaction that committed before its request arrived, regardless of which
- * client ran it. Schema changes are detected within one second.
+ * A cached response then reflects every transaction that committed before its request arrived, provided that it depends
+ * only on the request and on the tables that it reads. Other inputs need an explicit `ttlMs` on the route. Schema
+ * changes are detected within one second.
  *
  * @example
  * ```ts
