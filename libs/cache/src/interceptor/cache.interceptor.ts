@@ -96,8 +96,7 @@ export class CacheInterceptor implements NestInterceptor {
     if (found.kind === 'bypass') return this.uncached(exchange, next, found.because);
     const { key } = found;
     this.cache.runtime.advice.unknownRoutes.delete(options);
-    const terms = this.lookUpFor(exchange);
-    const how = this.cache.runtime.database === undefined ? terms : { ...terms, ...databaseTermsOf(options, context) };
+    const how = this.lookUpFor(exchange, context);
     logDecision(this.cache.runtime, key, how.minimum);
     const served = this.cache.lookUp(key, () => runHandler(this.cache.runtime, exchange, next), how);
     if (!(served instanceof Promise)) {
@@ -112,7 +111,7 @@ export class CacheInterceptor implements NestInterceptor {
     return from(served.then((fetched) => this.answer(exchange, key, fetched), failed));
   }
 
-  private lookUpFor({ request, options }: Exchange): LookUp {
+  private lookUpFor({ request, options }: Exchange, context: ExecutionContext): LookUp {
     const { groups } = options;
     const { runtime } = this.cache;
     const nodeRequest = nodeRequestOf(request);
@@ -126,6 +125,11 @@ export class CacheInterceptor implements NestInterceptor {
       request: nodeRequest,
       since: arrivalOf(runtime, nodeRequest),
       mayKeepJson: runtime.routesCachedAlone.has(options),
+      tables: options.tables,
+      ignoreTables: options.ignoreTables,
+      maxStalenessMs: options.maxStalenessMs,
+      route: runtime.database && `${context.getClass().name}.${context.getHandler().name}`,
+      routeOptions: options,
     };
   }
 
@@ -211,12 +215,6 @@ export class CacheInterceptor implements NestInterceptor {
       httpAdapter.setHeader(response, name, others === undefined ? value : mergedVary(others, value));
     }
   }
-}
-
-function databaseTermsOf(routeOptions: CachedOptions, context: ExecutionContext): LookUp {
-  const { tables, ignoreTables, maxStalenessMs } = routeOptions;
-  const route = `${context.getClass().name}.${context.getHandler().name}`;
-  return { tables, ignoreTables, maxStalenessMs, route, routeOptions };
 }
 
 const keepTerms = new WeakMap<CachedOptions, KeepTerms>();

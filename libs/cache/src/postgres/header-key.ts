@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 
 /** The headers of a request. `rawHeaders` still has those that middleware has read and then deleted. */
 export interface RequestHeaders {
@@ -61,5 +61,5 @@ export function relevantHeaders(
 
 /** Returns a digest, because keys appear in logs and statistics, and a header may be a secret such as an API key. */
 export function digestOf(value: unknown): string {
-  return createHash('sha256').update(JSON.stringify(value)).digest('base64url').slice(0, 22);
+  return hash('sha256', JSON.stringify(value), 'base64url').slice(0, 22);
 }

@@ -148,15 +148,19 @@ export class ReadThrough {
    * Serves the request after the database's read barrier. Misses wait for the barrier too, because otherwise the next
    * poll would report an earlier write and remove the new entry.
    */
-  private async afterBarrier(database: FollowedDatabase, given: Asked): Promise<Served> {
+  private afterBarrier(database: FollowedDatabase, given: Asked): Served | Promise<Served> {
+    const isRoute = given.how.request !== undefined;
     // A paused route bypasses the cache in the interceptor.
-    const isPaused = given.how.request === undefined && database.isPaused(given.key);
-    const isConfirmed =
-      !isPaused && (database.isInWrite || (await database.barrier(given.since, given.how.maxStalenessMs)));
-    const tick = arrive(this.runtime);
-    const served = await this.answer({ ...given, isUnconfirmed: !isConfirmed, isPaused });
-    if (given.how.request === undefined) database.readEntry(served.entry, tick);
-    return served;
+    const isPaused = !isRoute && database.isPaused(given.key);
+    const barrier = !isPaused && (database.isInWrite || database.barrier(given.since, given.how.maxStalenessMs));
+    // The request of a route has usually passed the barrier on arrival.
+    if (isRoute && barrier === true) return this.answer(given);
+    return Promise.resolve(barrier).then(async (isConfirmed) => {
+      const tick = arrive(this.runtime);
+      const served = await this.answer({ ...given, isUnconfirmed: !isConfirmed, isPaused });
+      if (!isRoute) database.readEntry(served.entry, tick);
+      return served;
+    });
   }
 
   private async noted(key: CacheKey, pending: Promise<Served>, outer: LoadScope | undefined): Promise<Served> {

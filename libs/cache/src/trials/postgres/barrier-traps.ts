@@ -24,7 +24,7 @@ export const barrierTraps: readonly Trap[] = [
         await expectFreshAfter(instance, 'price', () => bed.read(`update toys set price = ${-value}`), -value);
       }
     },
-    bugs: [['serving/read-through.js', 'await database.barrier(given.since, given.how.maxStalenessMs)', 'true']],
+    bugs: [['serving/read-through.js', 'database.barrier(given.since, given.how.maxStalenessMs)', 'true']],
   },
   {
     title: "a write precedes a hit on Fastify's fast path",
