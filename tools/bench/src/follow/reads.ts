@@ -17,7 +17,7 @@ const roundSeconds = 0.2;
 const writeCount = 100;
 const headers = { 'x-api-key': 'benchmark' };
 /** Counts and not durations, because V8 optimizes a function after a number of calls. */
-const warmUpRequests = { hits: 10_000, queries: 3_000 };
+const warmUpRequests = { hits: 15_000, queries: 2_500 };
 /** The cache needs at least 5 s to find out that a route keeps missing. */
 const warmUpSecondsMin = { hits: 0, queries: 8 };
 
@@ -59,7 +59,7 @@ async function measure(database: PrivateDatabase, setup: Setup): Promise<Measure
   await client.query(articlesSql);
   const routes = await startRoutes(database, setup);
   // Separately, because the writes that accompany the queries would invalidate the hits.
-  for (const kind of ['hits', 'queries']) await Promise.all(routes.filter(({ serves }) => serves === kind).map(warmUp));
+  for (const kind of ['queries', 'hits']) await Promise.all(routes.filter(({ serves }) => serves === kind).map(warmUp));
   const concurrent = await interleavedRounds(routes, rounds, (route) => load(route, 16));
   const lists = routes.filter(({ path }) => path === '/list');
   const sequential = await interleavedRounds(lists, Math.ceil(rounds / 3), (route) => load(route, 1));
@@ -81,8 +81,10 @@ async function startRoutes(database: PrivateDatabase, { platform, typeormFolder,
   const shared = { PLATFORM: platform, TYPEORM_FOLDER: typeormFolder, API_KEY: headers['x-api-key'] };
   const start = (env: Record<string, string>): Promise<Yardstick> =>
     database.startApplication('article-server.js', { ...shared, ...env });
-  const [plain, following, floor, stock] = await Promise.all([
+  const [plain, following, hitting, floor, stock] = await Promise.all([
     start({ CACHE: 'none' }),
+    start({ CACHE: 'following' }),
+    // Hits get their own process, like the floor, so that they do not pay for the garbage of the other routes.
     start({ CACHE: 'following' }),
     start({ CACHE: 'floor' }),
     redis && start({ CACHE: 'redis', REDIS_URL: redis.url }),
@@ -97,7 +99,7 @@ async function startRoutes(database: PrivateDatabase, { platform, typeormFolder,
     { name: 'unmarked', server: following, path: '/unmarked', serves: 'queries' },
     { name: 'plain', server: plain, path: '/list', serves: 'queries' },
     { name: 'floor', server: floor, ...hits },
-    { name: 'hit', server: following, ...hits },
+    { name: 'hit', server: hitting, ...hits },
     ...(stock ? [{ name: 'redis', server: stock, ...hits } as const] : []),
   ];
 }
@@ -118,7 +120,9 @@ async function warmUp(route: Route): Promise<void> {
     count += (await load(route, 16)).responses;
 }
 
-function load({ server: { url, pid }, path, beforeRequest }: Route, connections: number): Promise<GetRound> {
+async function load({ server: { url, pid }, path, beforeRequest }: Route, connections: number): Promise<GetRound> {
+  // The writes of an earlier round may have invalidated the entry.
+  await request('GET', url + path);
   return lightGetLoad({ url: url + path, pid, connections, seconds: roundSeconds, headers, beforeRequest });
 }
 
