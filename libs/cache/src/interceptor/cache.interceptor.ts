@@ -146,7 +146,9 @@ export class CacheInterceptor implements NestInterceptor {
       this.statusHeader(because),
       ...routeHeaders(exchange.options, exchange.declaredCacheControl),
     ]);
-    return handlerResult(exchange, next).pipe(map((result) => bodyOf(exchange, result)));
+    // Only an inner interceptor needs the result of `versioned()` unwrapped, which costs an async context.
+    const isAlone = this.cache.runtime.routesCachedAlone.has(exchange.options);
+    return (isAlone ? next.handle() : handlerResult(exchange, next)).pipe(map((result) => bodyOf(exchange, result)));
   }
 
   /**

@@ -1,6 +1,7 @@
-/** A route is judged after this many lost loads, and on its first pause only after this long. */
+/** A route is judged after this many lost loads and this time. After a pause, fewer loads are enough. */
 const lostLoadsMin = 200;
 const observationMsMin = 5000;
+const lostLoadsMinAfterPause = 50;
 /** A miss costs about 1.4 times as much as an uncached request and a hit about 0.3 times, so fewer hits are a loss. */
 const hitRateMin = 1 / 3;
 const pauseMsMin = 10_000;
@@ -80,9 +81,10 @@ export class HitRate {
     const { hits, loads, entriesAtStart, startedAt } = observation;
     const lost = loads - (entries - entriesAtStart);
     // The interval grows with the number of entries, so that counting them takes constant time per load.
-    const interval = Math.max(lostLoadsMin, entries);
+    const lostMin = this.pauseMs === 0 ? lostLoadsMin : lostLoadsMinAfterPause;
+    const interval = Math.max(lostMin, entries);
     this.judgeAtLoads = loads + interval;
-    if (lost < lostLoadsMin) return undefined;
+    if (lost < lostMin) return undefined;
     const hitRate = hits / (hits + lost);
     if (hitRate >= hitRateMin) {
       [this.observation, this.judgeAtLoads, this.pauseMs] = [new Observation(now, entries), interval, 0];
@@ -90,7 +92,7 @@ export class HitRate {
     }
     if (this.pauseMs === 0 && now - startedAt < observationMsMin) return undefined;
     this.pauseMs = Math.min(Math.max(2 * this.pauseMs, pauseMsMin), pauseMsMax);
-    [this.observation, this.judgeAtLoads, this.pausedUntil] = [undefined, lostLoadsMin, now + this.pauseMs];
+    [this.observation, this.judgeAtLoads, this.pausedUntil] = [undefined, lostLoadsMinAfterPause, now + this.pauseMs];
     return { hitRate: hits / (hits + loads), ...causeOf(observation, lost) };
   }
 }
@@ -109,8 +111,9 @@ function record(
       headerValues.set(name, (headerValues.get(name) ?? new Set<string>()).add(value));
 }
 
-function causeOf({ headerValues, lossesByTable, uncacheableLoads }: Observation, lost: number): Omit<Loss, 'hitRate'> {
-  const [header] = [...headerValues].find(([, values]) => values.size >= 0.9 * lostLoadsMin) ?? [];
+function causeOf(observation: Observation, lost: number): Omit<Loss, 'hitRate'> {
+  const { loads, headerValues, lossesByTable, uncacheableLoads } = observation;
+  const [header] = [...headerValues].find(([, { size }]) => size >= 0.9 * Math.min(loads, lostLoadsMin)) ?? [];
   const tables = [...lossesByTable].sort(([, one], [, other]) => other - one);
   const lostToWrites = tables.reduce((sum, [, count]) => sum + count, 0);
   return {
