@@ -15,7 +15,7 @@ RUN npm ci --omit=dev --ignore-scripts --workspaces=false \
 FROM ${NODE_IMAGE} AS build
 WORKDIR /build
 COPY . .
-RUN npm ci --ignore-scripts && npm run build && node tools/packing/dist/main.js assemble \
+RUN npm ci --ignore-scripts && node tools/workspace/build.mjs && node tools/packing/dist/main.js assemble \
   && cp "$(command -v node)" /node && mkdir -p -m 770 /folders/data /folders/secret
 
 FROM ${BASE_IMAGE}

@@ -1,7 +1,7 @@
 import js from '@eslint/js';
 import nx from '@nx/eslint-plugin';
 import tseslint from 'typescript-eslint';
-import { supportedApi } from './tools/eslint-supported-api.mjs';
+import { supportedApi } from './tools/workspace/eslint/supported-api.mjs';
 
 /** Who may depend on whom. There is no catch-all: a project without its tags may import no library at all. */
 const boundaries = [

@@ -4,12 +4,14 @@ on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: '17 2 * * *'
 
 permissions:
   contents: read
 
 concurrency:
-  group: ${{ github.workflow }}-${{ github.ref }}
+  group: ${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: true
 
 jobs:
@@ -32,11 +34,11 @@ jobs:
       - run: npm test
       - run: npm run demo
 
-  everything:
-    name: .ci/run --all (Debian)
+  debian:
+    name: .ci/run, or npm run prove at night
     runs-on: ubuntu-latest
-    timeout-minutes: 150
-    # .ci/run installs Debian packages, and its tests create network namespaces and containers.
+    timeout-minutes: 360
+    # The scripts install Debian packages, and the tests create network namespaces and containers.
     container:
       image: node:20-bookworm
       options: --privileged --init
@@ -47,4 +49,7 @@ jobs:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: .ci/run --all
+      - if: github.event_name != 'schedule'
+        run: .ci/run
+      - if: github.event_name == 'schedule'
+        run: npm ci && npm run prove

@@ -1,20 +1,21 @@
-const { relative } = require('node:path');
+const { join, relative } = require('node:path');
 const { default: TestRunner } = require('jest-runner');
 
 /**
  * The files that run two at a time. Each leaves a core idle while it waits for one process to start, or for npm.
  * A file belongs here only if it waits for conditions, and asserts nothing about durations or failed requests.
  */
-const paired = new Set([
-  'src/upgrade.prove.spec.ts',
-  'src/containers.prove.spec.ts',
-  'src/stored-data.prove.spec.ts',
-  'src/earlier-release/group-upgrade.prove.spec.ts',
-]);
+const paired = new Set(
+  `upgrade stored-data earlier-release/group-upgrade nightly/older-releases nightly/containers nightly/nx-serve
+  bundles monitoring/alerts npm-scripts nx-targets operation order-cost order-history pages public-api released/released
+  starting`
+    .split(/\s+/)
+    .map((name) => join('src', `${name}.e2e-spec.ts`)),
+);
 
 const isPaired = ({ path, context }) => paired.has(relative(context.config.rootDir, path));
 
-/** Jest's runner for `prove`: first the paired files, then every other file with the machine to itself. */
+/** Runs the paired files first, and then every other file with the machine to itself. */
 module.exports = class extends TestRunner {
   async runTests(tests, watcher, options) {
     const together = tests.filter(isPaired);

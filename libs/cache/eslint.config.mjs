@@ -1,5 +1,5 @@
 import workspace from '../../eslint.config.mjs';
-import { layers } from '../../tools/eslint-layers.mjs';
+import { layers } from '../../tools/workspace/eslint/layers.mjs';
 
 export default [
   ...workspace,
@@ -20,7 +20,7 @@ export default [
     // Architecture invariant: the package works without @quorumkit/leader, which only `@quorumkit/cache/leader` loads,
     // and without pg, which only `@quorumkit/cache/postgres` loads.
     files: ['src/**/*.ts'],
-    ignores: ['src/leader/**', 'src/trials/postgres/**', '**/*.spec.ts'],
+    ignores: ['src/leader/**', '**/*.spec.ts'],
     rules: {
       '@typescript-eslint/no-restricted-imports': [
         'error',

@@ -10,6 +10,6 @@ if (process.env.npm_package_resolved) {
   } catch {
     // Nobody is watching.
   }
-  execSync('npm run build', { stdio: 'inherit' });
+  execSync('node tools/workspace/build.mjs', { stdio: 'inherit' });
   execSync('node tools/packing/dist/main.js assemble', { stdio: 'inherit' });
 }

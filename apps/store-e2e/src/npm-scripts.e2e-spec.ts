@@ -19,16 +19,17 @@ describe('the npm scripts', () => {
       .flatMap((script) => script.split(' && '));
 
     // On Windows, `exec` is the file exec.cmd.
-    const portable = /^(exec node|node|npm|nx|prettier)( [\w./:=-]+)+$/;
+    // `npm run prove` runs only on Linux, and says so before it gets to bash.
+    const portable = /^(exec node|node|npm|nx|prettier)( [\w./:=-]+)+$|^bash \.ci\/prove$/;
 
-    expect(commands).toContain('node tools/build.mjs');
+    expect(commands).toContain('node tools/workspace/build.mjs');
     expect(commands.filter((command) => !portable.test(command))).toEqual([]);
   });
 
   it('have exec.cmd on their PATH after an installation, for a cmd.exe that does not search the working directory', () => {
     const clone = mkdtempSync(join(tmpdir(), 'toystore-prepare-'));
     try {
-      for (const file of ['package.json', 'exec.cmd', 'tools/install-exec.mjs', 'tools/packing/prepare.mjs'])
+      for (const file of ['package.json', 'exec.cmd', 'tools/workspace/install-exec.mjs', 'tools/packing/prepare.mjs'])
         cpSync(join(workspace, file), join(clone, file));
 
       const { status } = spawnSync('npm run prepare', { cwd: clone, shell: true });

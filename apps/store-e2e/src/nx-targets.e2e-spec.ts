@@ -1,173 +1,32 @@
-import { type ChildProcess, exec, spawn } from 'node:child_process';
-import { once } from 'node:events';
-import {
-  cpSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  realpathSync,
-  renameSync,
-  rmSync,
-  symlinkSync,
-  utimesSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
-import { basename, join, relative } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { promisify } from 'node:util';
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
-import { findFreeBasePort } from '@toystore/lab';
-import { until } from './store-under-test.js';
+import { describe, expect, it, jest } from '@jest/globals';
+import { taskGraph } from './task-graph.js';
 
 jest.setTimeout(400_000);
 
-const workspace = fileURLToPath(new URL('../../../', import.meta.url));
+const tasksOf = async (command: string): Promise<string[]> => Object.keys((await taskGraph(command)).tasks.tasks);
 
-interface TaskGraph {
-  readonly graph: { nodes: Record<string, { data: { targets: Record<string, { options?: { command?: string } }> } }> };
-  readonly tasks: { tasks: Record<string, { target: { project: string; target: string } }> };
-}
+describe('the task graph of Nx', () => {
+  it('has the unit tests of every project for nx test', async () => {
+    const { graph, tasks } = await taskGraph('test');
+    const projects = Object.entries(graph.nodes).filter(([, { data }]) => 'test' in data.targets);
+    const tests = Object.keys(tasks.tasks).filter((task) => task.endsWith(':test'));
 
-async function taskGraph(command: string): Promise<TaskGraph> {
-  const { stdout } = await promisify(exec)(`npx nx ${command} --graph=stdout`, { cwd: workspace, maxBuffer: 2 ** 26 });
-  return JSON.parse(stdout) as TaskGraph;
-}
-
-const testedBy = ({ tasks }: TaskGraph): string[] =>
-  Object.values(tasks.tasks).flatMap(({ target }) => (target.target === 'test' ? [target.project] : []));
-
-describe('nx test', () => {
-  it('runs the unit tests of every project', async () => {
-    const plan = await taskGraph('test');
-    const projects = Object.entries(plan.graph.nodes).filter(([, { data }]) => 'test' in data.targets);
-
-    expect(testedBy(plan)).toEqual(expect.arrayContaining(['raft', 'frontend', 'lab']));
-    expect(testedBy(plan).sort()).toEqual(projects.map(([name]) => name).sort());
+    expect(tests).toEqual(expect.arrayContaining(['raft:test', 'frontend:test', 'lab:test']));
+    expect(tests.sort()).toEqual(projects.map(([name]) => `${name}:test`).sort());
   });
 
-  it('leaves out the projects that a change does not affect, with nx affected', async () => {
-    const tested = testedBy(await taskGraph('affected -t test --files=README.md,libs/service/src/index.ts'));
+  it("selects the store's end-to-end tests and their builds for a frontend edit, but no test of a package", async () => {
+    const tasks = await tasksOf('affected -t test e2e --files=apps/frontend/src/main.ts');
 
-    expect(tested).toContain('frontend');
-    expect(tested).not.toContain('raft');
-  });
-});
-
-/** Copies the built services and the lab. Third-party packages are linked. */
-function copyCheckout(copy: string): void {
-  const filter = (path: string): boolean => !['bundle', 'test-results', 'spec'].includes(basename(path));
-  const parts = ['apps/catalog', 'apps/order', 'apps/frontend', 'libs', 'tools/lab', 'data/toys.csv'];
-  for (const part of [...parts, 'tsconfig.base.json'])
-    cpSync(join(workspace, part), join(copy, part), { recursive: true, preserveTimestamps: true, filter });
-  // The compiler's state names the packages by relative paths. With the wrong paths, it would check every file again.
-  const packages = relative(copy, realpathSync(join(workspace, 'node_modules')));
-  for (const file of readdirSync(copy, { recursive: true, encoding: 'utf8' })) {
-    if (!file.endsWith('.tsbuildinfo')) continue;
-    const state = readFileSync(join(copy, file), 'utf8');
-    writeFileSync(join(copy, file), state.replaceAll('../node_modules/', `../${packages}/`));
-  }
-  const link = (name: string, target: string): void =>
-    symlinkSync(target, join(copy, 'node_modules', name), 'junction');
-  mkdirSync(join(copy, 'node_modules'));
-  for (const name of readdirSync(join(workspace, 'node_modules')).filter((name) => !name.startsWith('.'))) {
-    const folder = join(workspace, 'node_modules', name);
-    if (!['@toystore', '@quorumkit'].includes(name)) {
-      link(name, folder);
-      continue;
-    }
-    mkdirSync(join(copy, 'node_modules', name));
-    for (const project of readdirSync(folder)) {
-      const target = join(copy, relative(workspace, realpathSync(join(folder, project))));
-      if (existsSync(target)) link(join(name, project), target);
-    }
-  }
-}
-
-// The tests are the steps of one session. They run the commands of Nx's task graph in a copy of the checkout.
-describe('nx serve frontend [needs a POSIX shell]', () => {
-  const tasks: ChildProcess[] = [];
-  let copy: string;
-  let source: string;
-  let output = '';
-  let port: number;
-
-  async function untilPrinted(text: string): Promise<void> {
-    await until(`"${text}" is printed`, () => Promise.resolve(output.includes(text)), 180_000).catch((error: Error) => {
-      throw new Error(`${error.message}\n${output}`);
-    });
-  }
-
-  function saveByRename(content: string): void {
-    output = '';
-    writeFileSync(`${source}.new`, content);
-    // Like a file that was saved during a build, it is older than the build's output.
-    utimesSync(`${source}.new`, 1000, 1000);
-    renameSync(`${source}.new`, source);
-  }
-
-  const stop = (): Promise<unknown> =>
-    Promise.all(tasks.map((task) => (task.kill('SIGINT') ? once(task, 'exit') : Promise.resolve())));
-  const get = async (path: string): Promise<string> => (await fetch(`http://127.0.0.1:${port}${path}`)).text();
-
-  beforeAll(() => {
-    copy = realpathSync(mkdtempSync(join(tmpdir(), 'toystore-serve-')));
-    source = join(copy, 'apps/frontend/src/products/unknown-product.ts');
-  });
-  afterAll(async () => {
-    await stop();
-    rmSync(copy, { recursive: true, force: true });
-  });
-
-  it('opens the store on the port from .env.local, with readable logs', async () => {
-    const { graph, tasks: plan } = await taskGraph('serve frontend');
-    port = await findFreeBasePort();
-    copyCheckout(copy);
-    writeFileSync(join(copy, '.env.local'), `PORT=${port}\n`);
-    for (const { target } of Object.values(plan.tasks).filter(({ target }) => target.target !== 'build')) {
-      const command = graph.nodes[target.project]?.data.targets[target.target]?.options?.command;
-      const task = spawn(`exec ${command}`, { cwd: copy, shell: true, env: { PATH: process.env['PATH'] } });
-      for (const stream of [task.stdout, task.stderr]) stream.on('data', (text: Buffer) => (output += String(text)));
-      tasks.push(task);
-    }
-
-    await untilPrinted(`The toy store is open: http://127.0.0.1:${port}`);
-    const order = await fetch(`http://127.0.0.1:${port}/orders`, {
-      method: 'POST',
-      body: '{"name":"tux","quantity":1}',
-    });
-    await untilPrinted('The build is up to date');
-
-    expect(await order.json()).toMatchObject({ data: { order_number: 0 } });
-    expect(output).toMatch(new RegExp(`^order-1 +[\\d:]{8} info +listening url=http://127.0.0.1:${port + 11}$`, 'm'));
-    expect(output).not.toContain('{"time"');
-  });
-
-  it('keeps serving after a compile error, and restarts the frontend when the fix is saved by a rename', async () => {
-    const original = readFileSync(source, 'utf8');
-
-    saveByRename(`${original}export const broken: number = '';\n`);
-    await untilPrinted('The build failed');
-    expect(output).toContain('TS2322');
-    expect(await get('/products/Tux')).toContain('did you mean');
-
-    saveByRename(original.replace('did you mean', 'perhaps'));
-    await untilPrinted('The toy store is open');
-
-    expect(await get('/products/Tux')).toContain('perhaps');
-    expect(output.match(/^\S+(?= +Restarting)/gm)).toEqual(['frontend']);
-  });
-
-  it('shuts every service down when its task is interrupted', async () => {
-    output = '';
-
-    await stop();
-
-    await until('five services have stopped', () =>
-      Promise.resolve(output.match(/ stopped .*clean=true/g)?.length === 5),
+    expect(tasks).toEqual(
+      expect.arrayContaining(['frontend:test', 'store-e2e:e2e', 'frontend:build', 'workspace:bundle']),
     );
-    await expect(get('/products')).rejects.toThrow();
+    expect(tasks.filter((task) => /^(raft|leader|cache)(-e2e)?:(test|e2e)$/.test(task))).toEqual([]);
+  });
+
+  it('selects only the documentation checks for a Markdown edit', async () => {
+    const tasks = await tasksOf('affected -t test e2e --files=README.md,docs/cache.md,libs/leader/README.md');
+
+    expect(tasks.filter((task) => !task.endsWith(':build'))).toEqual(['docs:test']);
   });
 });

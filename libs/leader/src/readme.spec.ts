@@ -58,7 +58,7 @@ it('every example of the README and the manual matches the code that a spec runs
     'manual.spec.ts',
     'quick-start.spec.ts',
     'nest/fencing/readme-fences.spec.ts',
-    'engines/engines.prove.spec.ts',
+    '../../../apps/leader-e2e/src/engines.e2e-spec.ts',
     'engines/postgres/connection-options.spec.ts',
   ];
 

@@ -1,0 +1,4 @@
+export default {
+  displayName: 'cache-e2e',
+  preset: '../../jest.preset.js',
+};

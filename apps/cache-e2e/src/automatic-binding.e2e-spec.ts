@@ -1,0 +1,137 @@
+import 'reflect-metadata';
+
+import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
+import {
+  Controller,
+  Get,
+  Module,
+  Scope,
+  UseInterceptors,
+  type INestApplication,
+  type ModuleMetadata,
+  type NestInterceptor,
+  type Type,
+} from '@nestjs/common';
+import { APP_INTERCEPTOR, NestFactory } from '@nestjs/core';
+import { FastifyAdapter } from '@nestjs/platform-fastify';
+import { hasPostgres, startPostgres, type TestServer } from '@quorumkit/leader/internal/testing';
+import { map } from 'rxjs';
+
+import { Cached, CacheInterceptor, CoherentCacheModule } from '@quorumkit/cache';
+import { followPostgres } from '@quorumkit/cache/postgres';
+
+/** Appends its name and its number of calls to the response, which shows its position and whether it ran on a hit. */
+function signing(name: string): NestInterceptor {
+  let calls = 0;
+  return { intercept: (_, next) => next.handle().pipe(map((steps: string[]) => [...steps, `${name} ${++calls}`])) };
+}
+
+function isCalledThroughInterceptors(): boolean {
+  return /transformDeferred/.test(new Error().stack ?? '');
+}
+
+function shopController({ scope = Scope.DEFAULT, interceptors = [] as NestInterceptor[] } = {}): Type {
+  let calls = 0;
+  @Controller({ scope })
+  @UseInterceptors(...interceptors)
+  class Shop {
+    @Get('marked') @Cached() marked() {
+      return [`handler ${++calls}`];
+    }
+    @Get('inner') @UseInterceptors(signing('method')) @Cached() inner() {
+      return [];
+    }
+    @Get('explicit') @UseInterceptors(signing('method'), CacheInterceptor) @Cached() explicit() {
+      return [`handler ${++calls}`];
+    }
+    @Get('unmarked') unmarked() {
+      return isCalledThroughInterceptors();
+    }
+    @Get('intercepted') @UseInterceptors({ intercept: (_, next) => next.handle() }) intercepted() {
+      return isCalledThroughInterceptors();
+    }
+  }
+  return Shop;
+}
+
+(hasPostgres ? describe : describe.skip)('the automatic binding', () => {
+  const apps: INestApplication[] = [];
+  let server: TestServer;
+
+  beforeAll(async () => {
+    server = await startPostgres({ settings: ['fsync=off'] });
+  });
+  afterEach(async () => {
+    for (const app of apps.splice(0)) await app.close();
+  });
+  afterAll(() => server?.dispose());
+
+  describe.each(['express', 'fastify'])('on %s', (platform) => {
+    async function start(metadata: ModuleMetadata): Promise<(path: string) => Promise<unknown>> {
+      const database = followPostgres(server.url, { tables: 'all', install: true });
+      @Module({ imports: [CoherentCacheModule.forRoot({ database, metrics: false })], ...metadata })
+      class Root {}
+      const app = await (platform === 'fastify'
+        ? NestFactory.create(Root, new FastifyAdapter(), { logger: false })
+        : NestFactory.create(Root, { logger: false }));
+      apps.push(app);
+      await app.listen(0, '127.0.0.1');
+      const url = await app.getUrl();
+      return async (path) => (await fetch(`${url}/${path}`)).json();
+    }
+
+    it.each([
+      ['a singleton controller', Scope.DEFAULT, Scope.DEFAULT],
+      ['a request-scoped controller', Scope.REQUEST, Scope.DEFAULT],
+      ['a request-scoped global interceptor', Scope.DEFAULT, Scope.REQUEST],
+    ])('caches after the global interceptors and before all others, with %s', async (_, scope, globalScope) => {
+      const global = signing('global');
+      const providers = [{ provide: APP_INTERCEPTOR, scope: globalScope, useFactory: () => global }];
+      const controllers = [shopController({ scope, interceptors: [signing('class')] })];
+      const get = await start({ controllers, providers });
+
+      await get('inner');
+
+      expect(await get('inner')).toEqual(['method 1', 'class 1', 'global 2']);
+    });
+
+    it("caches before a handler's interceptors in a controller that has none", async () => {
+      const get = await start({ controllers: [shopController()] });
+
+      expect([await get('inner'), await get('inner')]).toEqual([['method 1'], ['method 1']]);
+    });
+
+    it('keeps the position of an explicit binding in the same controller', async () => {
+      const get = await start({ controllers: [shopController({ interceptors: [signing('class')] })] });
+
+      await get('explicit');
+
+      expect(await get('explicit')).toEqual(['handler 1', 'method 2', 'class 2']);
+    });
+
+    it('adds no interceptor to an unmarked route', async () => {
+      const get = await start({ controllers: [shopController()] });
+
+      expect([await get('unmarked'), await get('intercepted')]).toEqual([false, true]);
+    });
+
+    it.each([Scope.DEFAULT, Scope.REQUEST])(
+      'separates applications that share a controller of scope %d',
+      async (scope) => {
+        const controllers = [shopController({ scope })];
+        const [first, second] = await Promise.all([start({ controllers }), start({ controllers })]);
+        const later = await start({ controllers });
+        const withoutDatabase = await start({
+          controllers,
+          imports: [CoherentCacheModule.forRoot({ metrics: false })],
+        });
+
+        const responses: unknown[] = [];
+        for (const get of [first, second, later, withoutDatabase])
+          responses.push(await get('marked'), await get('marked'));
+
+        expect(responses).toEqual([1, 1, 2, 2, 3, 3, 4, 5].map((calls) => [`handler ${calls}`]));
+      },
+    );
+  });
+});

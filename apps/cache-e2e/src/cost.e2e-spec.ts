@@ -1,0 +1,118 @@
+import 'reflect-metadata';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
+import { hasPostgres, startPostgres, type TestServer } from '@quorumkit/leader/internal/testing';
+
+import * as cache from '@quorumkit/cache';
+import { TestBed, type Instance } from './test-bed.js';
+import * as postgres from '@quorumkit/cache/postgres';
+
+const price = 'select price from toys where id = 1';
+
+/** Repeats a request, 50 ms apart on the cache's clock, until it reports a pause. Returns the number of requests. */
+async function loseUntilPaused({ advanceClock }: Instance, request: (count: number) => Promise<string>) {
+  let count = 0;
+  while (count < 1000 && !(await request(++count)).includes('paused')) advanceClock(50);
+  return count;
+}
+
+(hasPostgres ? describe : describe.skip)('the cost of following PostgreSQL', () => {
+  let server: TestServer;
+  let bed: TestBed;
+
+  beforeAll(async () => {
+    server = await startPostgres({ settings: ['fsync=off'] });
+  });
+  beforeEach(async () => {
+    bed = await TestBed.open({ ...cache, ...postgres }, server);
+  });
+  afterEach(() => bed.close());
+  afterAll(() => server?.dispose());
+
+  describe.each(['express', 'fastify'] as const)('on %s', (platform) => {
+    it('stores the first load after a write to a table that a guard reads', async () => {
+      const { get } = await bed.start({ platform, guard: () => bed.read(price) });
+
+      for (let write = 0; write < 5; write++) {
+        await bed.read('update toys set price = price + 1');
+        expect((await get('price')).cacheStatus).toBe('cache; fwd=uri-miss; stored');
+      }
+    });
+
+    it('pauses a route whose table is written before every read, and tries again later', async () => {
+      const instance = await bed.start({ platform });
+
+      const requests = await loseUntilPaused(instance, async () => {
+        await bed.read('update toys set price = price + 1');
+        return (await instance.get('price')).cacheStatus;
+      });
+
+      expect(await instance.get('price')).toMatchObject({
+        value: 10 + requests,
+        cacheStatus: 'cache; fwd=bypass; detail=paused',
+      });
+      expect(bed.logged(/not cached/)).toEqual([
+        expect.stringMatching(/^Shop.price .* only 0 % of its requests were hits: public.toys is written too often/),
+      ]);
+      expect(instance.cache.explain('price/index').because).toContain('public.toys is written too often');
+      instance.advanceClock(10_000);
+      await instance.get('price');
+      expect((await instance.get('price')).isHit).toBe(true);
+    });
+  });
+
+  it('names a header that prevents hits, unless ignoreHeaders lists it', async () => {
+    const routes = { price: { handler: price, ttlMs: 1000 }, lenient: { handler: price, ignoreHeaders: ['X-Job'] } };
+    const instance = await bed.start({ routes, ignoreHeaders: ['X-Span'] });
+    const get = (route: string, count: number) => instance.get(route, { 'x-job': `${count}`, 'x-span': `${count}` });
+    await get('lenient', 1);
+    expect((await get('lenient', 2)).isHit).toBe(true);
+
+    await loseUntilPaused(instance, async (count) => (await get('price', count)).cacheStatus);
+
+    expect(bed.logged(/not cached/)).toEqual([expect.stringContaining('the header x-job differs')]);
+  });
+
+  it('pauses a collection of wrap, whose tables still count for the route that calls it', async () => {
+    const wrap = () => instance.cache.wrap('toys/1', () => bed.sql(price), { tables: ['toys'] });
+    const instance = await bed.start({ routes: { menu: async () => [await bed.read('table users'), await wrap()] } });
+
+    await loseUntilPaused(instance, async () => {
+      await bed.read('update toys set price = price + 1');
+      await instance.cache.wrap('toys/2', () => bed.read(price));
+      return instance.cache
+        .explain('toys/2')
+        .pastRequests.map(({ reason }) => reason)
+        .join();
+    });
+    await instance.warm('menu');
+    await bed.sql('update toys set price = 0');
+
+    expect(bed.logged(/not cached/)).toEqual([expect.stringMatching(/^wrap\(toys\) is not cached for now/)]);
+    expect((await instance.get('menu')).value).toEqual([1, 0]);
+  });
+
+  it('never reloads an entry whose route sets ttlMs', async () => {
+    let loads = 0;
+    const { get, warm, advanceClock } = await bed.start({
+      routes: { count: { handler: () => ++loads, ttlMs: 60_000 } },
+    });
+    await warm('count');
+
+    advanceClock(30_000);
+
+    expect([(await get('count')).isHit, loads]).toEqual([true, 1]);
+  });
+
+  it('identifies the server once for each connection, also behind a SET that the pool does not wait for', async () => {
+    const pool = bed.newPool({ max: 1 });
+    pool.on('connect', (client) => void client.query(`set application_name = 'shop'`));
+    const { get } = await bed.start({ routes: { price: () => bed.read(price, pool) } });
+    const lastQuery = () => bed.sql(`select query from pg_stat_activity where application_name = 'shop'`);
+
+    const first = [(await get('price')).cacheStatus, await lastQuery()];
+    await get('price?again');
+
+    expect(first).toEqual([expect.stringContaining('stored'), expect.stringContaining('pg_postmaster_start_time')]);
+    expect(await lastQuery()).toBe(price);
+  });
+});

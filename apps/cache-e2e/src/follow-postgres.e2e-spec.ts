@@ -1,0 +1,344 @@
+import 'reflect-metadata';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
+import { hasPostgres, startPostgres, type TestServer } from '@quorumkit/leader/internal/testing';
+
+import { createCoherentKeyv } from '@quorumkit/cache/cache-manager';
+import * as cache from '@quorumkit/cache';
+import { schemaWindow, TestBed, until, type Request, type Route } from './test-bed.js';
+import * as postgres from '@quorumkit/cache/postgres';
+
+const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgrelid::regclass::text) from pg_trigger
+  where tgname = 'quorumkit_cache'`;
+
+(hasPostgres ? describe : describe.skip)('a cache that follows PostgreSQL', () => {
+  let server: TestServer;
+  let bed: TestBed;
+
+  beforeAll(async () => {
+    server = await startPostgres({ settings: ['fsync=off'] });
+  });
+  beforeEach(async () => {
+    bed = await TestBed.open({ ...cache, ...postgres }, server);
+  });
+  afterEach(() => bed.close());
+  afterAll(() => server?.dispose());
+
+  describe.each(['express', 'fastify'] as const)('on %s', (platform) => {
+    it('serves hits until a table of the route is written, and stores the next response', async () => {
+      const { get } = await bed.start({ platform, guard: () => bed.read('select name from users') });
+
+      const replies = [await get('price'), await get('price')];
+      await bed.sql('update sessions set seen = 1');
+      replies.push(await get('price'));
+      await bed.sql('update toys set price = 11');
+      replies.push(await get('price'), await get('price'));
+
+      expect(replies.map(({ value, isHit }) => `${String(value)} ${isHit ? 'hit' : 'miss'}`)).toEqual([
+        ...['10 miss', '10 hit', '10 hit', '11 miss', '11 hit'],
+      ]);
+      expect(bed.logged(/not cached|Cannot|Could not|missing/)).toEqual([]);
+    });
+
+    it('needs no poll for a hit within maxStalenessMs, unless the route overrides it', async () => {
+      const strict = { handler: 'select price from toys where id = 1', maxStalenessMs: 0 };
+      const { get, warm } = await bed.start({ platform, maxStalenessMs: 60_000, routes: { strict } });
+      await Promise.all([warm('price'), warm('strict')]);
+      await bed.sql('update toys set price = 11');
+      expect((await get('strict')).value).toBe(11);
+      await warm('price');
+
+      const lock = await bed.session();
+      await lock.query('begin; lock quorumkit_cache.changes');
+
+      expect(await get('price')).toMatchObject({ value: 11, isHit: true });
+    });
+  });
+
+  it('caches a load whose table name exists in more schemas than an entry has groups', async () => {
+    const each = `execute format('create schema s%s; create table s%s.toys ()', n, n)`;
+    await bed.sql(
+      `do $$ begin for n in 1..1000 loop ${each}; end loop; end $$; ${postgres.installSql({ tables: 'all' })}`,
+    );
+    const { cache, warm } = await bed.start();
+
+    await warm('price');
+
+    expect(cache.explain('price/index').database?.tables).toEqual(['*']);
+  });
+
+  it('explains the tables of an entry, what invalidates it, and why a route is not cached', async () => {
+    const routes = { both: 'select count(*) from toys, users', dice: 'select random() from toys' };
+    const { cache, metrics, get, warm } = await bed.start({ routes });
+    for (const table of ['users', 'toys', 'toys']) {
+      await warm('both');
+      await bed.sql(`update ${table} set id = id`);
+    }
+    await warm('both');
+
+    const dice = [await get('dice'), await get('dice')];
+
+    expect(cache.explain('both/index').database).toEqual({
+      route: 'Shop.both',
+      tables: ['public.toys', 'public.users'],
+      invalidatedBy: [
+        { table: 'public.toys', count: 2 },
+        { table: 'public.users', count: 1 },
+      ],
+    });
+    expect(dice[1]?.cacheStatus).toBe('cache; fwd=uri-miss; detail=uncacheable');
+    expect(cache.explain('dice/index').because).toMatch(/not cached, because it calls random/);
+    expect(bed.logged(/is not cached/)).toEqual([
+      expect.stringMatching(/^Shop.dice is not cached, because it calls random/),
+    ]);
+    const text = await metrics.metrics();
+    expect(text).toContain('cache_table_invalidations_total{cache="cache",route="Shop.both",table="public.toys"} 2');
+    expect(text).toContain('cache_uncacheable_loads_total{cache="cache",route="Shop.dice",reason="function"} 2');
+    expect(text).toContain('cache_database_up{cache="cache"} 1');
+  });
+
+  it('caches a route that calls a function once its tables are declared', async () => {
+    await bed.sql(`create function total() returns bigint stable language sql as 'select sum(price) from toys'`);
+    const { get, warm } = await bed.start({ routes: { total: { handler: 'select total()', tables: ['toys'] } } });
+    await warm('total');
+
+    await bed.sql(`update users set name = 'Bo'`);
+    const unrelated = await get('total');
+    await bed.sql('delete from toys where id = 2');
+
+    expect([unrelated.isHit, (await get('total')).value]).toEqual([true, '10']);
+  });
+
+  it.each(['module', 'route'])('caches behind a guard that writes to a table which the %s ignores', async (where) => {
+    const ignoreTables = ['sessions'];
+    const { get, warm } = await bed.start({
+      guard: () => bed.read('update sessions set seen = seen + 1 returning seen'),
+      ...(where === 'module' && { ignoreTables }),
+      routes: { price: { handler: 'select price from toys where id = 1', ...(where === 'route' && { ignoreTables }) } },
+    });
+
+    await warm('price');
+
+    expect((await get('price')).isHit).toBe(true);
+  });
+
+  it("makes a private route that returns its guard's row depend on that row's table alone", async () => {
+    const me: Route = { handler: ({ row }) => row, scope: 'private', user: () => 1 };
+    const guard = async (request: Request) => (request.row = await bed.read('select name from users'));
+    const { cache, get, warm } = await bed.start({ guard, routes: { me } });
+    await warm('me');
+
+    await bed.sql('update toys set price = 11');
+
+    expect([(await get('me')).isHit, cache.explain('me/index').database?.tables]).toEqual([true, ['public.users']]);
+  });
+
+  it('keeps an entry that reads only ignored tables when others are written', async () => {
+    const { get, warm } = await bed.start({
+      routes: { seen: { handler: 'table sessions', ignoreTables: ['sessions'] } },
+    });
+    await warm('seen');
+
+    await bed.sql('update toys set price = 11');
+
+    expect((await get('seen')).isHit).toBe(true);
+  });
+
+  it('still honours mutate, and keeps followed entries from get and CACHE_MANAGER', async () => {
+    const { cache, get, warm } = await bed.start();
+    const manager = createCoherentKeyv(cache);
+    await manager.set('codes/1', 'abc');
+    await warm('price');
+
+    const read = [await manager.get('price/index'), await manager.has('price/index'), await manager.get('codes/1')];
+    await cache.mutate('price/index', () => undefined);
+
+    expect([...read, (await get('price')).isHit]).toEqual([undefined, false, 'abc', false]);
+  });
+
+  it('shares polls between concurrent callers', async () => {
+    const { cache, metrics } = await bed.start();
+    const polls = async () =>
+      (await metrics.getSingleMetric('cache_database_polls_total')?.get())?.values[0]?.value ?? 0;
+    const before = await polls();
+
+    await Promise.all(Array.from({ length: 200 }, () => cache.wrap('toys/all', () => bed.read('table toys'))));
+
+    expect((await polls()) - before).toBeLessThan(20);
+  });
+
+  describe('installation', () => {
+    it('changes nothing without install, and starts caching after a migration has run installSql', async () => {
+      const { get, warm } = await bed.start({ install: false, tables: ['toys'] });
+      const before = [await get('price'), await get('price')].map(({ cacheStatus }) => cacheStatus);
+      expect(await bed.sql(`select to_regnamespace('quorumkit_cache')`)).toBeNull();
+
+      for (const _ of [1, 2]) await bed.sql(postgres.installSql({ tables: ['toys'] }));
+
+      expect(before).toEqual(Array(2).fill('cache; fwd=miss; detail=database'));
+      expect(bed.logged(/Cannot follow/)).toEqual([expect.stringContaining('installSql()')]);
+      expect([await warm('price'), await bed.sql(triggers)]).toEqual([10, 'toys']);
+    });
+
+    it('needs no privileges to follow a log that another role has installed', async () => {
+      await bed.sql(postgres.installSql({ tables: 'all' }));
+      const { get, warm } = await bed.start({ url: bed.urlOf('writer'), install: false });
+      await warm('price');
+
+      await bed.sql('update toys set price = 11');
+
+      expect((await get('price')).value).toBe(11);
+      await expect(bed.sql('delete from quorumkit_cache.changes', 'writer')).rejects.toThrow('permission denied');
+    });
+
+    it("rejects installSql in another role's schema", async () => {
+      await bed.sql('create schema quorumkit_cache');
+
+      await expect(bed.sql(postgres.installSql({ tables: 'all' }), 'test')).rejects.toThrow('belongs to another role');
+    });
+
+    it('leaves nothing behind after uninstallSql', async () => {
+      await bed.sql(postgres.installSql({ tables: 'all', ignoreTables: ['sessions'] }));
+      expect(await bed.sql(triggers)).toBe('toys users');
+
+      await bed.sql(postgres.uninstallSql());
+
+      expect([await bed.sql(triggers), await bed.sql(`select to_regnamespace('quorumkit_cache')`)]).toEqual([
+        null,
+        null,
+      ]);
+    });
+
+    it('succeeds when instances start together', async () => {
+      const instances = await Promise.all([1, 2, 3, 4].map(() => bed.start()));
+
+      expect(await Promise.all(instances.map(({ warm }) => warm('price')))).toEqual([10, 10, 10, 10]);
+      expect([await bed.sql(triggers), bed.logged(/Could not/)]).toEqual(['sessions toys users', []]);
+    });
+
+    it('gives up on a locked table, caches the others, and installs its trigger later', async () => {
+      const writer = await bed.session();
+      await writer.query('begin; update toys set price = 11');
+
+      const { get, warm } = await bed.start({ routes: { name: 'select name from users' } });
+      await warm('name');
+      const meanwhile = [await get('price'), await get('price')];
+      await writer.query('commit; create table news (id int)');
+
+      expect(meanwhile.map(({ isHit }) => isHit)).toEqual([false, false]);
+      expect(bed.logged(/Could not/)).toEqual([expect.stringMatching(/trigger on public.toys: .*lock timeout/)]);
+      expect(await warm('price')).toBe(11);
+    });
+
+    it("skips other roles' tables with one warning", async () => {
+      await bed.sql('create table theirs (id int); create table also_theirs (id int)', 'test');
+
+      const { warm } = await bed.start();
+
+      expect(await warm('price')).toBe(10);
+      expect(bed.logged(/theirs/)).toEqual([expect.stringContaining('on public.theirs, public.also_theirs.')]);
+    });
+
+    it("skips other roles' tables in installSql for all tables, and names them in a warning", async () => {
+      await bed.sql('create schema auth; create table auth.users (); create table theirs ()', 'test');
+      const migration = await bed.session();
+      const warnings: unknown[] = [];
+      migration.on('notice', ({ severity, message }) => severity === 'WARNING' && warnings.push(message));
+
+      await migration.query(postgres.installSql({ tables: 'all' }));
+      await migration.query(postgres.installSql({ tables: 'all', ignoreTables: ['auth.*', 'theirs'] }));
+
+      expect(await bed.sql(triggers)).toBe('sessions toys users');
+      expect(warnings).toEqual([expect.stringMatching(/belong to other roles: auth.users, theirs$/)]);
+      await expect(bed.sql(postgres.installSql({ tables: ['theirs'] }))).rejects.toThrow('permission denied');
+    });
+
+    it.each(['module', 'route'])('lets the %s ignore a schema, and a parent with its children', async (where) => {
+      await bed.sql(`create schema auth; create table auth.users (); create table events ();
+        create table clicks () inherits (events); create table double_clicks () inherits (clicks)`);
+      const ignoreTables = ['auth.*', 'events'];
+      const handler = 'select count(*) from users, double_clicks';
+      const { cache, warm } = await bed.start({
+        ...(where === 'module' && { ignoreTables }),
+        routes: { count: { handler, ...(where === 'route' && { ignoreTables }) } },
+      });
+
+      await warm('count');
+
+      expect(cache.explain('count/index').database?.tables).toEqual(['public.users']);
+      expect((await bed.sql(triggers)) === 'sessions toys users').toBe(where === 'module');
+    });
+
+    it('installs again after the schema was dropped', async () => {
+      const { get, warm } = await bed.start();
+      await warm('price');
+
+      await bed.sql(`${postgres.uninstallSql()} update toys set price = 11`);
+
+      expect([(await get('price')).value, await warm('price')]).toEqual([11, 11]);
+    });
+
+    it('treats table names as text', async () => {
+      const name = `o'Brién \\ $$ "?`;
+      const quoted = `"${name.replaceAll('"', '""')}"`;
+      await bed.sql(`create table ${quoted} (id int); ${postgres.installSql({ tables: [name] })}`);
+      const routes = { odd: `select count(*) from ${quoted}` };
+      const { cache, get, warm } = await bed.start({ tables: [name, 'Toys'], install: false, routes });
+      await warm('odd');
+      expect(cache.explain('odd/index').database?.tables).toEqual([`public.${name}`]);
+
+      await bed.sql(`insert into ${quoted} values (1)`);
+
+      expect((await get('odd')).value).toBe('1');
+      expect(bed.logged(/no such table/)).toEqual([expect.stringContaining('lists Toys,')]);
+    });
+
+    it('starts while the database is down, and caches once it is up', async () => {
+      await server.crash();
+      const { get, warm } = await bed.start({ routes: { plain: () => 1 } });
+      expect(await get('plain')).toMatchObject({ status: 200, isHit: false });
+
+      await server.restart();
+
+      expect(await warm('price')).toBe(10);
+      expect(bed.logged(/Cannot follow/)).toHaveLength(1);
+    });
+  });
+
+  it('keeps its entries when temporary tables are created or a materialized view is refreshed', async () => {
+    await bed.sql('create materialized view totals as select sum(price) from toys');
+    const { get, warm } = await bed.start();
+    await warm('price');
+
+    await bed.sql('create temp table scratch (id int); refresh materialized view totals; analyze toys');
+    await schemaWindow();
+
+    expect((await get('price')).isHit).toBe(true);
+  });
+
+  it('trims the log and keeps its entries while a transaction stays open', async () => {
+    const { get, warm } = await bed.start();
+    const open = await bed.session();
+    await open.query(`begin; update toys set price = 11`);
+    await warm('price');
+    for (let write = 0; write < 20; write++) await bed.read('update sessions set seen = seen + 1');
+
+    await until(async () => {
+      await bed.sql(`update quorumkit_cache.last_trim set trimmed_at = 'epoch'; select quorumkit_cache.trim_log()`);
+      await warm('price');
+      return (await bed.sql('select count(*) from quorumkit_cache.changes')) === '0';
+    });
+    await open.query('commit');
+
+    expect((await get('price')).value).toBe(11);
+  });
+
+  it('trims the log by itself', async () => {
+    await bed.start();
+    const generation = async () => Number(await bed.sql('select generation from quorumkit_cache.last_trim'));
+    const first = await generation();
+
+    await until(async () => (await generation()) > first);
+
+    expect(await generation()).toBe(first + 1);
+  });
+});

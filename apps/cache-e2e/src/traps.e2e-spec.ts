@@ -1,0 +1,21 @@
+import 'reflect-metadata';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { hasPostgres, startPostgres, startStandby, type TestServer } from '@quorumkit/leader/internal/testing';
+
+import * as cache from '@quorumkit/cache';
+import { attempt, traps } from './traps/traps.js';
+import * as postgres from '@quorumkit/cache/postgres';
+
+(hasPostgres ? describe : describe.skip)('a cache that follows PostgreSQL', () => {
+  let server: TestServer;
+  const servers = () => ({ ...server, startStandby: () => startStandby(server) });
+
+  beforeAll(async () => {
+    server = await startPostgres({ settings: ['fsync=off'] });
+  });
+  afterAll(() => server?.dispose());
+
+  it.each(traps.map((trap) => [trap.title, trap] as const))('keeps its guarantee when %s', async (_, trap) => {
+    await expect(attempt(trap, { ...cache, ...postgres }, servers())).resolves.toBeUndefined();
+  });
+});

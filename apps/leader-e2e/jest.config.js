@@ -1,0 +1,4 @@
+export default {
+  displayName: 'leader-e2e',
+  preset: '../../jest.preset.js',
+};

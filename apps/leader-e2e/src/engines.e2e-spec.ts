@@ -1,0 +1,188 @@
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { Injectable, Module } from '@nestjs/common';
+import { NestFactory } from '@nestjs/core';
+import { LeaderInterval, LeaderModule } from '@quorumkit/leader';
+import { etcd } from '@quorumkit/leader/etcd';
+import {
+  hasEtcd,
+  hasPostgres,
+  type SharedLogEngine,
+  SharedLogRefusedError,
+  startEtcd,
+  startPostgres,
+  type TestServer,
+} from '@quorumkit/leader/internal/testing';
+import { postgres } from '@quorumkit/leader/postgres';
+import { describeSharedLog } from '@quorumkit/leader/testing';
+import { slowLineTo } from './slow-line.js';
+
+if (!hasPostgres || !hasEtcd)
+  console.warn(
+    `NO SERVER: ${[hasPostgres ? [] : 'PostgreSQL', hasEtcd ? [] : 'etcd'].flat().join(' and ')} cannot be tested here. Debian: apt-get install postgresql etcd-server.`,
+  );
+
+/** The timeout is long enough that only an unresponsive server triggers it, not a stall of the test machine. */
+const patient = { callMs: 30_000 };
+const kinds: readonly [string, boolean, () => Promise<TestServer>, (url: string) => SharedLogEngine][] = [
+  ['PostgreSQL', hasPostgres, startPostgres, (url) => postgres(url, patient)],
+  ['etcd', hasEtcd, startEtcd, (url) => etcd(url, patient)],
+];
+
+for (const [name, isInstalled, start, engineOf] of kinds) {
+  (isInstalled ? describe : describe.skip)(name, () => {
+    let server: TestServer;
+    let groups = 0;
+    beforeAll(async () => {
+      server = await start();
+    });
+    afterAll(() => server?.dispose());
+
+    describeSharedLog(name, async () => {
+      const group = `group-${++groups}`;
+      const [first, second] = [engineOf(server.url).open(group), engineOf(server.url).open(group)];
+      await first.open();
+      await second.open();
+      return { first, second, dispose: async () => void (await Promise.all([first.close(), second.close()])) };
+    });
+
+    it('keeps acknowledged writes through a server crash, and the log reconnects', async () => {
+      const log = engineOf(server.url).open('crash');
+      await log.open();
+      await log.append(1, 'genesis', 'kept', Buffer.from('kept'));
+      await server.restart();
+
+      await log.read(0, 1).catch(() => undefined);
+      const slots = await log.read(1, 10);
+
+      expect(slots.map(({ id }) => id)).toEqual(['kept']);
+      await log.close();
+    });
+
+    it('serves the log in small responses to a reader on a slow link', async () => {
+      const slots = 32;
+      const log = engineOf(server.url).open('slow');
+      await log.open();
+      for (let slot = 1, after = 'genesis'; slot <= slots; after = `s${slot++}`)
+        await log.append(slot, after, `s${slot}`, Buffer.alloc(100_000));
+      const { port } = new URL(server.url);
+      const line = await slowLineTo(Number(port), 1_500_000);
+      const address = server.url.replace(port, String(line.port));
+      const far = (name === 'etcd' ? etcd : postgres)(address, { callMs: 700 }).open('slow');
+
+      let next = 1;
+      for (let calls = 0; next <= slots && calls < 50; calls++)
+        next += (await far.read(next, slots).catch(() => [])).length;
+
+      expect(next).toBe(slots + 1);
+      await Promise.all([log.close(), far.close()]);
+      await line.dispose();
+    });
+
+    it('rejects a state that is too large before anything is written', async () => {
+      const log = (name === 'etcd' ? etcd : postgres)(server.url, { maxSnapshotBytes: 1024 * 1024 }).open('large');
+      await log.open();
+
+      const refusal = log.saveSnapshot({ index: 1, term: 1, slot: 1, after: 'genesis' }, Buffer.alloc(1024 * 1024 + 1));
+
+      await expect(refusal).rejects.toThrow('has 1048577 bytes, but a snapshot is limited to 1048576');
+      expect(await log.loadSnapshot()).toBeUndefined();
+      await log.close();
+    });
+  });
+}
+
+(hasEtcd ? describe : describe.skip)('an etcd whose storage is full', () => {
+  it('reports the full storage on append and on open, and still serves reads', async () => {
+    const server = await startEtcd();
+    await server.restart(['--quota-backend-bytes', String(6 * 1024 * 1024)]);
+    const log = etcd(server.url).open('full');
+    await log.open();
+    const fill = async (): Promise<void> => {
+      for (let slot = 1; slot < 20; slot++)
+        await log.append(slot, slot === 1 ? 'genesis' : `s${slot - 1}`, `s${slot}`, Buffer.alloc(1024 * 1024));
+    };
+
+    await expect(fill()).rejects.toThrow(/storage is full.*disarm/);
+
+    expect((await log.read(1, 1)).map(({ id }) => id)).toEqual(['s1']);
+    await expect(etcd(server.url).open('full').open()).rejects.toThrow(SharedLogRefusedError);
+    await log.close();
+    await server.dispose();
+  });
+});
+
+(hasPostgres ? describe : describe.skip)('a PostgreSQL server', () => {
+  let server: TestServer;
+  beforeAll(async () => {
+    server = await startPostgres();
+  });
+  afterAll(() => server?.dispose());
+
+  it('runs the jobs of the example in the manual', async () => {
+    process.env['DATABASE_URL'] = server.url;
+    // Use a closed local port, so that requests to the leader's URL never leave this machine.
+    process.env['LEADER_URL'] = 'http://127.0.0.1:1';
+    let ran = (): void => undefined;
+    const firstRun = new Promise<void>((resolve) => (ran = resolve));
+
+    @Injectable()
+    class Reports {
+      @LeaderInterval('jobs', 10)
+      write(): void {
+        ran();
+      }
+    }
+
+    // example: engine
+    @Module({
+      imports: [LeaderModule.forRoot({ groups: [{ name: 'jobs', engine: postgres(process.env.DATABASE_URL) }] })],
+      providers: [Reports],
+    })
+    class ReportsModule {}
+    // end
+
+    const app = await NestFactory.createApplicationContext(ReportsModule, { logger: false });
+    await firstRun;
+    await app.close();
+  });
+
+  it.each([
+    ['fsync=off', /fsync is off/],
+    ['full_page_writes=off', /full_page_writes is off/],
+    ['default_transaction_read_only=on', /standby or read-only/],
+  ])(
+    'that may lose acknowledged writes is rejected, and the error names the setting: %s',
+    async (setting, sentence) => {
+      await server.restart(['-c', setting]);
+      const log = postgres(server.url).open('refused');
+
+      const refusal = log.open();
+
+      await expect(refusal).rejects.toThrow(SharedLogRefusedError);
+      await expect(refusal).rejects.toThrow(sentence);
+      await log.close();
+    },
+  );
+});
+
+describe('an address', () => {
+  it.each([undefined, '', 'db:5432', 'mysql://root@db/shop'])('%j is not a valid PostgreSQL address', (url) => {
+    expect(() => postgres(url)).toThrow(/must have the form postgres:\/\//);
+  });
+
+  it.each([undefined, '', 'etcd://', 'ftp://db:2379', 'etcd://user:secret@db'])(
+    '%j is not a valid etcd address',
+    (url) => {
+      expect(() => etcd(url)).toThrow(/must have the form etcd:\/\//);
+    },
+  );
+
+  it('never reveals its password', () => {
+    expect(postgres('postgres://ada:secret@db1,db2:5433/shop?sslmode=require').server).toBe(
+      'PostgreSQL at db1,db2:5433/shop',
+    );
+    expect(() => postgres('postgres//ada:secret@db1')).toThrow(
+      expect.not.stringContaining('secret') as unknown as Error,
+    );
+  });
+});

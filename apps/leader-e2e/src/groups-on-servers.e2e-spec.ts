@@ -1,0 +1,251 @@
+import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
+import { type INestApplicationContext, Injectable, Module } from '@nestjs/common';
+import { NestFactory } from '@nestjs/core';
+import { setTimeout as sleep } from 'node:timers/promises';
+import {
+  type CommittedEntry,
+  Election,
+  electionToken,
+  FitToLead,
+  LeaderHealthIndicator,
+  LeaderInterval,
+  LeaderModule,
+  NotLeaderError,
+  OnDeposed,
+  OnElected,
+  ProposalRejectedError,
+  ReplicatedLog,
+  replicatedLogToken,
+  ReplicatedStateMachine,
+} from '@quorumkit/leader';
+import { etcd } from '@quorumkit/leader/etcd';
+import {
+  hasEtcd,
+  hasPostgres,
+  type SharedLogEngine,
+  startEtcd,
+  startPostgres,
+  type TestServer,
+} from '@quorumkit/leader/internal/testing';
+import { postgres } from '@quorumkit/leader/postgres';
+
+@ReplicatedStateMachine('jobs')
+class Counter {
+  total = 0;
+
+  apply({ command }: CommittedEntry<number>): number {
+    return (this.total += command);
+  }
+
+  snapshot(): number {
+    return this.total;
+  }
+
+  restore(total: number): void {
+    this.total = total;
+  }
+}
+
+@Injectable()
+class Jobs {
+  runs = 0;
+  readonly hookCalls: string[] = [];
+  isFit = true;
+
+  @LeaderInterval('jobs', 20)
+  sweep(): void {
+    this.runs++;
+  }
+
+  @FitToLead('jobs')
+  canWork(): boolean {
+    return this.isFit;
+  }
+
+  @OnElected('jobs')
+  elected(): void {
+    this.hookCalls.push('elected');
+  }
+
+  @OnDeposed('jobs')
+  deposed(): void {
+    this.hookCalls.push('deposed');
+  }
+}
+
+interface Instance {
+  readonly app: INestApplicationContext;
+  readonly election: Election;
+  readonly log: ReplicatedLog<number, number>;
+  readonly counter: Counter;
+  readonly jobs: Jobs;
+  readonly health: LeaderHealthIndicator;
+  /** The instance's log messages about the server. */
+  readonly news: string[];
+}
+
+// Use a closed local port, so that requests to the leader's URL never leave this machine.
+process.env['LEADER_URL'] = 'http://127.0.0.1:1';
+
+/** Starts an instance with a typical minimal configuration: no member list, no data directory and no name. */
+async function startInstance(engine: SharedLogEngine): Promise<Instance> {
+  const news: string[] = [];
+  const hear = (line: string): void => void (line.includes(engine.server) && news.push(line));
+  const logger = { log: hear, warn: hear, error: hear };
+
+  @Module({
+    imports: [LeaderModule.forRoot({ groups: [{ name: 'jobs', engine, auth: 'none' }], metrics: false, logger })],
+    providers: [Counter, Jobs],
+  })
+  class AppModule {}
+  const app = await NestFactory.createApplicationContext(AppModule, { logger: false });
+  return {
+    app,
+    election: app.get<Election>(electionToken('jobs')),
+    log: app.get<ReplicatedLog<number, number>>(replicatedLogToken('jobs')),
+    counter: app.get(Counter),
+    jobs: app.get(Jobs),
+    health: app.get(LeaderHealthIndicator),
+    news,
+  };
+}
+
+async function until<Found>(what: string, look: () => Found | undefined | Promise<Found | undefined>): Promise<Found> {
+  const deadline = performance.now() + 45_000;
+  while (performance.now() < deadline) {
+    const found = await look();
+    if (found !== undefined && found !== false) return found;
+    await sleep(10);
+  }
+  throw new Error(`Waited in vain until ${what}.`);
+}
+
+const kinds: readonly [string, boolean, () => Promise<TestServer>, (url: string) => SharedLogEngine][] = [
+  ['PostgreSQL', hasPostgres, startPostgres, (url) => postgres(url)],
+  ['etcd', hasEtcd, startEtcd, (url) => etcd(url)],
+];
+
+for (const [name, isInstalled, start, engineOf] of kinds) {
+  (isInstalled ? describe : describe.skip)(`three instances of an application on ${name}`, () => {
+    let server: TestServer;
+    let instances: Instance[] = [];
+    beforeAll(async () => {
+      server = await start();
+      instances = await Promise.all([1, 2, 3].map(() => startInstance(engineOf(server.url))));
+    });
+    afterEach(() => expect(instances.length).toBeGreaterThan(0));
+    afterAll(async () => {
+      await Promise.all(instances.map(({ app }) => app.close()));
+      await server?.dispose();
+    });
+
+    const leader = (): Promise<Instance> =>
+      until('one instance is serving', () => instances.find(({ election }) => election.state().serving));
+
+    /**
+     * Proposes a command as a client would: to the current leader, with the same idempotency key, until the outcome is
+     * definite.
+     */
+    const add = (amount: number, key: string): Promise<number> =>
+      until(`${key} is answered`, async () => {
+        const { log } = await leader();
+        return log.propose(amount, { key }).then(
+          ({ result }) => result,
+          (error: unknown) => {
+            // A leader that was deposed before it sent the command rejects it with the reason `deadlinePassed`.
+            if (error instanceof ProposalRejectedError && error.reason !== 'deadlinePassed') throw error;
+            return undefined;
+          },
+        );
+      });
+
+    it('elects one leader, and only the leader runs the jobs', async () => {
+      const { election, jobs } = await leader();
+      await until('a job has run', () => jobs.runs > 2 || undefined);
+
+      const others = instances.filter((each) => each.election !== election);
+      expect(election.isLeader()).toBe(true);
+      expect(others.map((each) => [each.election.isLeader(), each.jobs.runs])).toEqual([
+        [false, 0],
+        [false, 0],
+      ]);
+      await expect((others[0] as Instance).log.propose(1)).rejects.toThrow(NotLeaderError);
+    });
+
+    it('keeps one log, which every instance applies', async () => {
+      expect(await add(5, 'first')).toBe(5);
+      expect(await add(5, 'first')).toBe(5);
+      expect(await add(2, 'second')).toBe(7);
+
+      await until('everybody has applied it', () => instances.every(({ counter }) => counter.total === 7) || undefined);
+      const { log, counter } = await leader();
+      expect(await log.read(() => counter.total, { consistency: 'linearizable' })).toBe(7);
+    });
+
+    it('is led by an instance that is fit to lead, and has no leader if none is fit', async () => {
+      const unfit = await leader();
+      unfit.jobs.isFit = false;
+      const successor = await until('another instance leads', async () => {
+        const found = await leader();
+        return found === unfit ? undefined : found;
+      });
+      expect(unfit.jobs.hookCalls).toEqual(['elected', 'deposed']);
+
+      for (const { jobs } of instances) jobs.isFit = false;
+      await until('nobody leads', () => !instances.some(({ election }) => election.isLeader()) || undefined);
+      expect(successor.jobs.hookCalls).toEqual(['elected', 'deposed']);
+
+      unfit.jobs.isFit = true;
+      await until('the one that is fit again leads', () => unfit.election.state().serving || undefined);
+      for (const { jobs } of instances) {
+        jobs.isFit = true;
+        jobs.hookCalls.length = 0;
+      }
+      unfit.jobs.hookCalls.push('elected');
+    });
+
+    it('continues when the leader stops, and a new instance receives the whole state', async () => {
+      const gone = await leader();
+      await gone.app.close();
+      instances = instances.filter((each) => each !== gone);
+
+      expect(await add(3, 'third')).toBe(10);
+
+      expect(gone.jobs.hookCalls).toEqual(['elected', 'deposed']);
+      const late = await startInstance(engineOf(server.url));
+      instances.push(late);
+      await until('the new instance has applied it', () => late.counter.total === 10 || undefined);
+    });
+
+    it('continues after a server crash, and applies every acknowledged command once', async () => {
+      const before = await leader();
+      for (const { news } of instances) news.length = 0;
+      const adding = add(1, 'during-the-crash');
+      await server.crash();
+      await until('the leader has stopped leading', () => !before.election.isLeader() || undefined);
+      const saysSo = ({ health }: Instance): boolean => {
+        const [{ ready, obstacle } = { ready: true, obstacle: null }] = health.check();
+        const isNamed = obstacle?.why.startsWith(`${engineOf(server.url).server} does not take part (`) === true;
+        return !ready && obstacle?.kind === 'logServer' && isNamed;
+      };
+      await until('everybody says what is away', () => instances.every(saysSo) || undefined);
+      await server.restart();
+
+      expect(await adding).toBe(11);
+      expect(await add(1, 'after-the-crash')).toBe(12);
+      await until(
+        'everybody has applied it',
+        () => instances.every(({ counter }) => counter.total === 12) || undefined,
+      );
+      for (const { health, news } of instances) {
+        await until('nothing is in the way any more', () => health.isReady() || undefined);
+        // Expect one line for the problem and one for the recovery, or a few more if the test machine stalls.
+        expect([news[0], news.at(-1)]).toEqual([
+          expect.stringContaining('does not take part'),
+          expect.stringContaining('is available to this group again'),
+        ]);
+        expect(news.length).toBeLessThan(6);
+      }
+    });
+  });
+}

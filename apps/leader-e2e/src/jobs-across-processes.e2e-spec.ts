@@ -1,0 +1,231 @@
+import { afterEach, describe, expect, it, jest } from '@jest/globals';
+import type { ElectionState, JobRow, JobStatus } from '@quorumkit/leader';
+import {
+  hasEtcd,
+  hasPostgres,
+  jobsLeaseMs,
+  startEtcd,
+  startPostgres,
+  type TestServer,
+} from '@quorumkit/leader/internal/testing';
+import { freePort } from '@quorumkit/leader/testing';
+import { JobFleet, type JobProcess, type ProcessSetup } from './programs/job-fleet.js';
+
+jest.setTimeout(180_000);
+
+const engines: readonly [string, boolean, (() => Promise<TestServer>) | undefined][] = [
+  ['embedded Raft', true, undefined],
+  ['PostgreSQL', hasPostgres, startPostgres],
+  ['etcd', hasEtcd, startEtcd],
+];
+
+let fleet: JobFleet;
+afterEach(() => fleet.dispose());
+
+const calls = (job: string) => fleet.events.filter((event) => event.startsWith(`${job} #`));
+const without = (all: readonly JobProcess[], one: JobProcess) => all.filter((each) => each !== one);
+
+async function outcome(asked: JobProcess, job: string, key: string): Promise<string> {
+  let row: JobRow | undefined;
+  await fleet.until(`${job} has an outcome for ${key}`, async () => {
+    row = (await asked.call<JobRow[]>('jobs', 'history', job)).find((each) => each.key === key);
+    return row !== undefined && row.outcome !== 'running' && row.outcome !== 'waiting';
+  });
+  return `${row?.outcome} #${row?.attempt} on ${row?.instance}`;
+}
+
+/** Resolves to the process that has begun the run. */
+async function beginLongRun(all: readonly JobProcess[], key: string): Promise<JobProcess> {
+  for (const each of all) each.events.length = 0;
+  await (await fleet.leaderAmong(all)).call('jobs', 'run', 'long', { key });
+  await fleet.until('the run has begun', () => all.some(({ events }) => events.includes('long #1')));
+  return all.find(({ events }) => events.includes('long #1')) as JobProcess;
+}
+
+for (const [engine, isInstalled, startServer] of engines) {
+  (isInstalled ? describe : describe.skip)(`jobs on ${engine}`, () => {
+    async function start(...setups: ProcessSetup[]): Promise<JobProcess[]> {
+      fleet = await JobFleet.on(await startServer?.());
+      return Promise.all(setups.map((setup, offset) => fleet.start('abc'.charAt(offset), setup)));
+    }
+
+    it('belong to their process through a stall, a pause, SIGTERM and a cancellation, but not after a kill', async () => {
+      const short = { leaseMs: 1000 };
+      let all = await start(short, short, short);
+      await (await fleet.leaderAmong(all)).call('jobs', 'run', 'heavy', { key: 'k' });
+      expect(await outcome(all[0] as JobProcess, 'heavy', 'k')).toMatch(/^done #1/);
+      expect(calls('heavy')).toEqual(['heavy #1']);
+      expect(fleet.events).toContainEqual(expect.stringMatching(/blocked for \d+ ms while Work.heavy/));
+
+      let owner = await beginLongRun(all, 'paused');
+      owner.signal('SIGSTOP');
+      let next = await fleet.leaderAmong(without(all, owner));
+      owner.signal('SIGCONT');
+      expect(await next.call('jobs', 'cancel', 'long')).toBe(true);
+      expect(await outcome(next, 'long', 'paused')).toBe(`interrupted #1 on ${owner.id}`);
+
+      owner = await beginLongRun(all, 'stopped');
+      owner.signal('SIGTERM');
+      next = await fleet.leaderAmong(without(all, owner));
+      await owner.call('jobs', 'schedule', 'digest', { id: 'user-7', at: new Date(), data: 'hello' });
+      await fleet.until('another job has run meanwhile', () => fleet.events.includes('digest user-7 hello'));
+      await owner.call('open');
+      await owner.exited;
+      expect(await outcome(next, 'long', 'stopped')).toBe(`done #1 on ${owner.id}`);
+      expect(calls('long')).toEqual(['long #1']);
+
+      all = [...without(all, owner), await fleet.start(owner.id)];
+      owner = await beginLongRun(all, 'killed');
+      owner.signal('SIGKILL');
+      await fleet.until('the run is retried', () => calls('long').includes('long #2'));
+      next = all.find(({ events }) => events.includes('long #2')) as JobProcess;
+      await next.call('open');
+      expect(await outcome(next, 'long', 'killed')).toBe(`done #2 on ${next.id}`);
+      expect(fleet.events).toContainEqual(expect.stringContaining(`job "long" on ${owner.id} was interrupted`));
+    });
+
+    it('move leadership to an instance that has them, and are reported while none has all', async () => {
+      const [api, , first] = (await start({ has: [] }, { has: [], lead: false }, { has: ['polling'] })) as [
+        JobProcess,
+        JobProcess,
+        JobProcess,
+      ];
+      await fleet.until('the interval runs', () => first.events.includes('poll'));
+      first.signal('SIGTERM');
+      await first.exited;
+      await fleet.leaderAmong([api]);
+
+      const worker = await fleet.start('c');
+      await fleet.leaderAmong([worker]);
+      api.signal('SIGTERM');
+      await api.exited;
+      const poller = await fleet.start('a', { has: ['polling'] });
+
+      await fleet.until('the leader warns', () =>
+        fleet.events.some((event) => /do not run.*separate groups/.test(event)),
+      );
+      expect(await poller.call<string[]>('unassigned')).not.toEqual([]);
+    });
+
+    it('keep running while the secret is rotated', async () => {
+      const [old, fresh] = ['the-secret-of-production', 'the-next-secret-of-production'];
+      const before = { env: { LEADER_SECRET: old, LEADER_SECOND_SECRET: fresh } };
+      const after = { env: { LEADER_SECRET: fresh, LEADER_SECOND_SECRET: old } };
+      const all = await start(before, after, after);
+      await fleet.leaderAmong(all);
+
+      for (const each of all) await each.call('jobs', 'schedule', 'digest', { id: each.id, at: new Date(), data: '' });
+
+      await fleet.until('all have run', () => all.every(({ id }) => fleet.events.includes(`digest ${id} `)));
+    });
+
+    if (startServer === undefined) return;
+
+    it('get each request once and in order from an API that cannot reach its worker, while both restart', async () => {
+      const env = { LEADER_URL: `http://127.0.0.1:${await freePort()}` };
+      const setups = { a: { has: [], lead: false, env }, b: { isWorker: true, env } };
+      let [api, worker] = (await start(setups.a, setups.b)) as [JobProcess, JobProcess];
+      await fleet.until('the handler is known', async () => (await api.call<JobStatus[]>('jobs', 'list')).length > 0);
+      const [now, nextWeek] = [new Date(), new Date(Date.now() + 7 * 86_400_000)];
+      // Each user's requests are sent without waiting, so only their order decides the outcome.
+      const requestsOf = (user: number): unknown[][] => {
+        const schedule = (at: Date, data: string) => ['schedule', 'digest', { id: `u${user}`, at, data }];
+        const last = [schedule(now, 'due'), schedule(nextWeek, 'last'), ['unschedule', 'digest', `u${user}`]];
+        return [schedule(nextWeek, 'first'), last[user % 3] as unknown[]];
+      };
+      const send = (users: number[]) =>
+        Promise.all(users.flatMap(requestsOf).map((request) => api.call('jobs', ...request)));
+      const end = (process: JobProcess, signal: NodeJS.Signals) => (process.signal(signal), process.exited);
+      const hundred = (round: number) => Array.from({ length: 100 }, (_, offset) => 100 * round + offset);
+
+      for (const [round, signal] of (['SIGTERM', 'SIGKILL'] as const).entries()) {
+        await Promise.all([send(hundred(5 * round)), send(hundred(5 * round + 1)), end(worker, signal)]);
+        // The API ends as soon as its requests are accepted, while there is no worker to apply them.
+        await send(hundred(5 * round + 2));
+        await end(api, signal);
+        [api, worker] = await Promise.all([fleet.start('a', setups.a), fleet.start('b', setups.b)]);
+        await Promise.all([send(hundred(5 * round + 3)), send(hundred(5 * round + 4))]);
+      }
+
+      const users = Array.from({ length: 1000 }, (_, user) => user);
+      const idsOf = (rest: number) => users.flatMap((user) => (user % 3 === rest ? `u${user}` : [])).sort();
+      const waiting = async () =>
+        (await api.call<JobStatus[]>('jobs', 'list', { name: 'digest' })).filter(({ nextDueAt }) => nextDueAt !== null);
+      const ended = async () =>
+        (await api.call<JobRow[]>('jobs', 'history', 'digest')).filter(({ endedAt }) => endedAt !== null);
+      await fleet.until('the due runs have ended', async () => (await ended()).length >= idsOf(0).length);
+      const ran = fleet.events.filter((event) => event.startsWith('digest '));
+      expect((await ended()).map(({ id }) => id).sort()).toEqual(idsOf(0));
+      expect((await waiting()).map(({ id, data }) => `${id} ${data}`).sort()).toEqual(
+        idsOf(1).map((id) => `${id} last`),
+      );
+      expect(ran.filter((event) => !event.endsWith(' due'))).toEqual([]);
+      expect(new Set(ran).size).toBe(ran.length);
+    });
+
+    it('finish on workers without HTTP, also on the last one to stop', async () => {
+      let all = await start({ isWorker: true }, { isWorker: true });
+
+      for (const key of ['first', 'last']) {
+        const owner = await beginLongRun(all, key);
+        owner.signal('SIGTERM');
+        await fleet.until('it has stopped serving', async () => !(await owner.call<ElectionState>('state')).inOffice);
+        await owner.call('open');
+        await owner.exited;
+        all = without(all, owner);
+      }
+      const next = await fleet.start('c', { isWorker: true });
+
+      expect([await outcome(next, 'long', 'first'), await outcome(next, 'long', 'last')]).toEqual([
+        expect.stringMatching(/^done #1/),
+        expect.stringMatching(/^done #1/),
+      ]);
+    });
+
+    if (engine === 'PostgreSQL')
+      it('continue long before the lease expires when a worker without HTTP is killed', async () => {
+        const worker: ProcessSetup = { isWorker: true, has: ['polling'], env: { LEADER_URL: '' } };
+        const all = await start(worker, worker);
+        const leader = await fleet.leaderAmong(all);
+        const [follower] = without(all, leader) as [JobProcess];
+        await fleet.until('the interval runs', () => leader.events.includes('poll'));
+        follower.events.length = 0;
+
+        leader.signal('SIGKILL');
+        const killedAt = performance.now();
+        await fleet.until('the interval runs again', () => follower.events.includes('poll'));
+
+        // The last heartbeat was at most a third of the lease ago.
+        expect(performance.now() - killedAt).toBeLessThan((2 * jobsLeaseMs) / 3);
+      });
+
+    it('are taken over from an instance that is still starting', async () => {
+      const [slow] = (await start({ startsSlowly: true })) as [JobProcess];
+      await fleet.until(
+        'it leads, as no other does',
+        async () => (await slow.call<ElectionState>('state')).role === 'leader',
+      );
+      const ready = [await fleet.start('b'), await fleet.start('c')];
+      const leader = await fleet.leaderAmong(ready);
+
+      leader.signal('SIGTERM');
+
+      await fleet.leaderAmong(without(ready, leader));
+    });
+
+    it('are not taken over by another environment that shares the server', async () => {
+      const all = await start({});
+      const production = await fleet.leaderAmong(all);
+      const staging = { LEADER_SECRET: 'the-secret-of-staging' };
+
+      for (const env of [staging, { LEADER_SECRET: '' }]) {
+        const { isUp, events } = await fleet.start('b', { env });
+        expect([isUp, events.join('')]).toEqual([false, expect.stringContaining('This process has not joined')]);
+      }
+      production.signal('SIGTERM');
+      await production.exited;
+
+      await fleet.leaderAmong([await fleet.start('b', { env: { ...staging, LEADER_REPLACE_SECRET: 'true' } })]);
+    });
+  });
+}

@@ -1,0 +1,78 @@
+import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { Client } from 'pg';
+import {
+  hasPostgres,
+  type Presence,
+  type PresencePoll,
+  type SharedLog,
+  startPostgres,
+  type TestServer,
+} from '@quorumkit/leader/internal/testing';
+import { postgres } from '@quorumkit/leader/postgres';
+
+(hasPostgres ? describe : describe.skip)('a presence on PostgreSQL', () => {
+  let server: TestServer;
+  const logs: SharedLog[] = [];
+  beforeAll(async () => {
+    server = await startPostgres();
+  });
+  afterEach(() => Promise.all(logs.splice(0).map((log) => log.close())));
+  afterAll(() => server.dispose());
+
+  async function open(group: string): Promise<SharedLog> {
+    const log = postgres(server.url, { callMs: 20_000 }).open(group);
+    logs.push(log);
+    await log.open();
+    return log;
+  }
+
+  async function hold(log: SharedLog): Promise<{ readonly presence: Presence; readonly noticed: Promise<void> }> {
+    let presence = '';
+    let notice = (): void => undefined;
+    const noticed = new Promise<void>((resolve) => (notice = resolve));
+    await log.holdPresence?.((held) => (held === undefined ? notice() : (presence = held)));
+    return { presence, noticed };
+  }
+
+  /** The first result other than `held`. Polls fail while the server is down. */
+  async function afterEnd(log: SharedLog, presence: Presence): Promise<PresencePoll> {
+    for (; ; await sleep(20)) {
+      const found = await log.pollPresence?.(presence, 1).catch(() => undefined);
+      if (found !== undefined && found !== 'held') return found;
+    }
+  }
+
+  async function holderPid(): Promise<number> {
+    const admin = new Client(server.url);
+    await admin.connect();
+    const { rows } = await admin.query<{ pid: number }>(`SELECT pid FROM pg_locks WHERE locktype = 'advisory'`);
+    await admin.end();
+    return rows[0]?.pid ?? NaN;
+  }
+
+  it('is held until its log is closed, and yields to new slots', async () => {
+    const [leader, follower] = [await open('closed'), await open('closed')];
+    const { presence } = await hold(leader);
+    expect(await follower.pollPresence?.(presence, 1)).toBe('held');
+    expect(await follower.pollPresence?.(presence, 0)).toBe('slots');
+
+    await leader.close();
+
+    expect(await afterEnd(follower, presence)).toBe('ended');
+  });
+
+  it.each<[string, PresencePoll, () => Promise<unknown>]>([
+    ['its session is terminated', 'ended', async () => process.kill(await holderPid(), 'SIGTERM')],
+    ['the server recovers from a crashed backend', 'unknown', async () => process.kill(await holderPid(), 'SIGKILL')],
+    ['the server restarts', 'unknown', () => server.restart()],
+  ])('is given up by its holder when %s, and is then %s to others', async (_when, expected, fault) => {
+    const [leader, follower] = [await open('faults'), await open('faults')];
+    const { presence, noticed } = await hold(leader);
+
+    await fault();
+
+    await noticed;
+    expect(await afterEnd(follower, presence)).toBe(expected);
+  });
+});

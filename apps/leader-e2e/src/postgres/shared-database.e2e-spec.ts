@@ -1,0 +1,240 @@
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
+import type { INestApplicationContext, LoggerService } from '@nestjs/common';
+import { NestFactory } from '@nestjs/core';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { Client } from 'pg';
+import { Registry } from 'prom-client';
+import { type Election, electionToken, LeaderModule } from '@quorumkit/leader';
+import {
+  hasPostgres,
+  type SharedLog,
+  type SharedLogEngine,
+  SharedLogRefusedError,
+  startPostgres,
+  startStandby,
+  type TestServer,
+} from '@quorumkit/leader/internal/testing';
+import { postgres, type PostgresOptions } from '@quorumkit/leader/postgres';
+
+async function until(condition: () => boolean | Promise<boolean>): Promise<void> {
+  const deadline = performance.now() + 40_000;
+  while (!(await condition())) {
+    if (performance.now() > deadline) throw new Error(`This did not become true: ${String(condition)}`);
+    await sleep(20);
+  }
+}
+
+(hasPostgres ? describe : describe.skip)('a group in a database that others use too', () => {
+  let server: TestServer;
+  let admin: Client;
+  const logs: SharedLog[] = [];
+  const apps: INestApplicationContext[] = [];
+
+  beforeAll(async () => {
+    server = await startPostgres();
+    admin = new Client({ connectionString: server.url });
+    await admin.connect();
+    await admin.query('CREATE ROLE anon; CREATE ROLE app LOGIN');
+  });
+  beforeEach(async () => {
+    await admin.query(`DROP SCHEMA IF EXISTS quorumkit, public CASCADE; DROP OWNED BY anon;
+      CREATE SCHEMA public; GRANT USAGE, CREATE ON SCHEMA public TO app`);
+  });
+  afterEach(async () => {
+    await Promise.all([...logs.splice(0), ...apps.splice(0)].map((each) => each.close()));
+  });
+  afterAll(async () => {
+    await admin?.end();
+    await server?.dispose();
+  });
+
+  const engineOf = (options: PostgresOptions = {}, role = 'test'): SharedLogEngine =>
+    postgres(server.url.replace('test@', `${role}@`), { callMs: 20_000, ...options });
+  async function opened(name = 'jobs', engine = engineOf()): Promise<SharedLog> {
+    const log = engine.open(name);
+    logs.push(log);
+    await log.open();
+    return log;
+  }
+  const appendFirst = (log: SharedLog): Promise<string> => log.append(1, 'genesis', 's1', Buffer.from('x'));
+  const column = async (text: string): Promise<unknown[]> =>
+    (await admin.query<unknown[]>({ text, rowMode: 'array' })).rows.flat();
+  const schemas = (): Promise<unknown[]> =>
+    column(`SELECT DISTINCT schemaname FROM pg_tables WHERE tablename LIKE 'quorumkit%'`);
+  const dropTables = (schema: string): Promise<unknown> =>
+    admin.query(`DROP TABLE ${schema}.quorumkit_log, ${schema}.quorumkit_snapshots, ${schema}.quorumkit_barriers`);
+  const remedyIn = (message = ''): string => message.replace(/^.* run: /s, '');
+  /** What the previous release leaves in the database. */
+  async function startAsPreviousRelease(): Promise<void> {
+    const log = await opened('jobs', engineOf({ schema: 'public' }));
+    await appendFirst(log);
+    await admin.query('DROP DOMAIN public.quorumkit_marker');
+  }
+
+  async function startLeader(): Promise<{ election: Election; warnings: string[]; metrics: Registry }> {
+    const warnings: string[] = [];
+    const metrics = new Registry();
+    const warn = (line: string): void => void warnings.push(line);
+    const logger: LoggerService = { log: () => undefined, warn, error: warn };
+    const module = LeaderModule.forRoot({ groups: [{ name: 'jobs', engine: engineOf() }], metrics, logger });
+    const app = await NestFactory.createApplicationContext(module, { logger: false, abortOnError: false });
+    apps.push(app);
+    const election = app.get<Election>(electionToken('jobs'));
+    await until(() => election.isLeader());
+    return { election, warnings, metrics };
+  }
+
+  describe('at its first start', () => {
+    it.each([
+      ['test', 'quorumkit'],
+      ['app', 'public'],
+    ])('as the role %s uses the schema %s, and default privileges give others no access', async (role, schema) => {
+      await admin.query(`ALTER DEFAULT PRIVILEGES FOR ROLE ${role} GRANT ALL ON TABLES TO anon;
+        ALTER DEFAULT PRIVILEGES FOR ROLE ${role} GRANT ALL ON SCHEMAS TO anon;
+        ALTER DEFAULT PRIVILEGES FOR ROLE ${role} IN SCHEMA public GRANT ALL ON TABLES TO PUBLIC`);
+
+      expect(await appendFirst(await opened('jobs', engineOf({}, role)))).toBe('appended');
+
+      expect(await schemas()).toEqual([schema]);
+      expect(
+        await column(`SELECT has_table_privilege('anon', oid, 'SELECT, INSERT, UPDATE, DELETE, TRUNCATE')
+          OR has_schema_privilege('anon', relnamespace, 'USAGE') FROM pg_class WHERE relname LIKE 'quorumkit%' AND relkind = 'r'`),
+      ).toEqual([false, false, false]);
+    });
+
+    it('gets one log when instances start together', async () => {
+      // An instance that waits more than a second for the others fails, and tries again as members do.
+      const together = [1, 2, 3, 4].map(() => engineOf().open('jobs'));
+      logs.push(...together);
+      const failures = await Promise.all(together.map((log) => log.open().catch((error: Error) => error.message)));
+      for (const log of together) await log.open();
+
+      expect(failures.filter((failure) => failure !== undefined && !/lock timeout/.test(failure))).toEqual([]);
+      expect(await schemas()).toEqual(['quorumkit']);
+      expect(await column('SELECT name FROM quorumkit.quorumkit_log')).toEqual(['jobs']);
+    });
+
+    it('does not start in public while it may already exist in tables that the role cannot read', async () => {
+      await opened();
+
+      await expect(opened('jobs', engineOf({}, 'app'))).rejects.toThrow(
+        /is not allowed to use the tables in .* "quorumkit"/,
+      );
+      expect(await schemas()).toEqual(['quorumkit']);
+    });
+  });
+
+  describe('alongside the previous release, which uses the schema public', () => {
+    it('finds its log there, and adds side logs and other groups to the same tables', async () => {
+      await startAsPreviousRelease();
+
+      const log = await opened();
+      for (const name of ['jobs.reports', 'jobs.fences.orders', 'other']) await opened(name);
+
+      expect(await log.read(1, 1)).toMatchObject([{ id: 's1' }]);
+      expect(await schemas()).toEqual(['public']);
+      expect(log.advice).toEqual([expect.stringContaining('a migration tool may drop them')]);
+    });
+
+    it('warns about existing tables that default privileges have exposed', async () => {
+      await startAsPreviousRelease();
+      await admin.query(`ALTER DEFAULT PRIVILEGES IN SCHEMA public GRANT ALL ON TABLES TO anon;
+        GRANT ALL ON ALL TABLES IN SCHEMA public TO anon, app`);
+      const engine = engineOf({ schema: 'public' });
+
+      const { advice } = await opened('jobs', engine);
+
+      expect(advice).toEqual([expect.stringMatching(/^anon may write/)]);
+      await admin.query(remedyIn(advice?.[0]));
+      expect((await opened('jobs', engine)).advice).toEqual([]);
+    });
+
+    it('keeps that release from creating the tables of a second group', async () => {
+      await opened();
+
+      await expect(admin.query('CREATE TABLE public.quorumkit_log ()')).rejects.toThrow(/already exists/);
+    });
+
+    it('reports a second log of its name, and starts no further instance', async () => {
+      const running = await opened();
+
+      await startAsPreviousRelease();
+
+      expect((await running.inspect?.())?.warnings).toEqual([expect.stringContaining('two leaders may be running')]);
+      await expect(opened()).rejects.toThrow(SharedLogRefusedError);
+    });
+
+    it('keeps its side logs in its own schema when another group uses public', async () => {
+      await opened();
+      await opened('other', engineOf({ schema: 'public' }));
+
+      await opened('jobs.reports');
+
+      expect(await column('SELECT name FROM quorumkit.quorumkit_log ORDER BY 1')).toEqual(['jobs', 'jobs.reports']);
+    });
+  });
+
+  describe('whose tables are dropped', () => {
+    it('logs the loss and stops leading', async () => {
+      const { election, warnings } = await startLeader();
+
+      await dropTables('quorumkit');
+
+      await until(() => !election.isLeader() && warnings.some((line) => line.includes('DATA LOSS')));
+      expect(warnings.join()).not.toMatch(/nothing is lost/);
+      expect(await schemas()).toEqual([]);
+    });
+
+    it.each([
+      ['one table', 'DROP TABLE quorumkit.quorumkit_snapshots'],
+      ['its schema', 'DROP SCHEMA quorumkit CASCADE'],
+    ])('starts again without %s only after the operator has confirmed the loss', async (_what, drop) => {
+      await appendFirst(await opened());
+      await admin.query(drop);
+
+      const message = await opened().then(String, (error: Error) => error.message);
+
+      expect(message).toMatch(/^DATA LOSS/);
+      await admin.query(remedyIn(message));
+      expect(await (await opened()).read(1, 1)).toEqual([]);
+    });
+
+    it('does not start again in its own schema after an upgrade', async () => {
+      await startAsPreviousRelease();
+      await opened();
+      await dropTables('public');
+
+      await expect(opened()).rejects.toThrow(/DATA LOSS.*"public"/);
+    });
+
+    it('does not create them again for a side log, even if no trace is left', async () => {
+      const engine = engineOf();
+      await opened('jobs', engine);
+      await admin.query('DROP SCHEMA quorumkit, public CASCADE');
+
+      await expect(opened('jobs.fences.orders', engine)).rejects.toThrow(/DATA LOSS/);
+    });
+  });
+
+  it('keeps running when a read replica is added, warns and sets a metric; only a new group is rejected', async () => {
+    const running = await opened('orders');
+    await opened('jobs');
+    expect(await running.inspect?.()).toEqual({ risksLoss: false, warnings: [] });
+    const replica = await startStandby(server);
+    try {
+      await until(async () => (await running.inspect?.())?.warnings[0]?.includes('1 standby') === true);
+
+      const { warnings, metrics } = await startLeader();
+
+      await until(async () => /^leader_log_server_loss_risk\{.*\} 1$/m.test(await metrics.metrics()));
+      expect(warnings).toContainEqual(expect.stringMatching(/keeps running, but it has 1 standby.*acceptLoss/));
+      expect(await appendFirst(await opened('orders.reports'))).toBe('appended');
+      await expect(opened('new')).rejects.toThrow(SharedLogRefusedError);
+      await expect(opened('new')).rejects.toThrow(SharedLogRefusedError);
+      const accepting = await opened('orders', engineOf({ acceptLoss: true }));
+      expect(await accepting.inspect?.()).toEqual({ risksLoss: false, warnings: [] });
+    } finally {
+      await replica.dispose();
+    }
+  });
+});

@@ -1,0 +1,161 @@
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { Client } from 'pg';
+import {
+  hasPostgres,
+  type SharedLog,
+  SharedLogRefusedError,
+  startPostgresPair,
+  type TestServer,
+} from '@quorumkit/leader/internal/testing';
+import { postgres } from '@quorumkit/leader/postgres';
+
+/** Retries a call whose outcome is unknown, as a member does. */
+async function repeated<Result>(call: () => Promise<Result>): Promise<Result> {
+  const deadline = performance.now() + 40_000;
+  for (;;) {
+    try {
+      return await call();
+    } catch (error) {
+      if (performance.now() > deadline) throw error;
+    }
+  }
+}
+
+async function promote(standby: TestServer): Promise<void> {
+  const admin = new Client({ connectionString: standby.url });
+  await admin.connect();
+  await admin.query('SELECT pg_promote()');
+  await admin.end();
+}
+
+(hasPostgres ? describe : describe.skip)('PostgreSQL with a synchronous standby', () => {
+  let primary: TestServer;
+  let standby: TestServer;
+  let log: SharedLog;
+  let follower: SharedLog;
+  let admin: Client;
+
+  beforeAll(async () => {
+    // The outcome of a command must not depend on the language of the server's messages or on the role's message level.
+    ({ primary, standby } = await startPostgresPair({ language: 'de' }));
+    admin = new Client({ connectionString: primary.url });
+    admin.on('error', () => undefined);
+    await admin.connect();
+    await admin.query(`CREATE ROLE app LOGIN; GRANT CREATE ON SCHEMA public TO app;
+      ALTER ROLE app SET client_min_messages = error; ALTER ROLE app SET synchronous_commit = off`);
+    const hosts = [primary, standby].map(({ url }) => new URL(url).host).join(',');
+    const engine = postgres(
+      `postgres://app@${hosts}/postgres?target_session_attrs=read-write&options=-c+client_min_messages=error`,
+      { callMs: 700 },
+    );
+    [log, follower] = [engine.open('watched'), engine.open('watched')];
+    await repeated(() => log.open());
+    await repeated(() => follower.open());
+  });
+  afterAll(async () => {
+    await Promise.all([log?.close(), follower?.close()]);
+    await admin?.end().catch(() => undefined);
+    await Promise.all([standby?.dispose(), primary?.dispose()]);
+  });
+
+  const append = (slot: number, id = `s${slot}`): Promise<string> =>
+    log.append(slot, slot === 1 ? 'genesis' : `s${slot - 1}`, id, Buffer.from(`record ${slot}`));
+  const idsOf = async (from: number): Promise<readonly string[]> => (await follower.read(from, 10)).map(({ id }) => id);
+
+  /** Backends whose commit waits for the standby. */
+  async function waiting(): Promise<readonly number[]> {
+    const { rows } = await admin.query<{ pid: number }>(
+      `SELECT pid FROM pg_stat_activity WHERE wait_event = 'SyncRep'`,
+    );
+    return rows.map(({ pid }) => pid);
+  }
+
+  /** Appends while the standby is down, and cancels the commit's wait so that the row becomes visible. */
+  async function appendAndCancel(slot: number, id?: string): Promise<string> {
+    const outcome = append(slot, id).catch(() => 'unknown');
+    // A cancellation is delivered as a signal, so the row becomes visible some time after it was sent.
+    await repeated(async () => {
+      for (const backend of await waiting()) await admin.query('SELECT pg_cancel_backend($1)', [backend]);
+      const { rows } = await admin.query('SELECT FROM public.quorumkit_log WHERE slot = $1', [slot]);
+      expect(rows).toHaveLength(1);
+    });
+    return outcome;
+  }
+
+  it('does not treat a cancelled wait as an acknowledgement, and hides slots that may be lost from readers', async () => {
+    expect(await repeated(() => append(1))).toBe('appended');
+    expect(await repeated(() => idsOf(1))).toEqual(['s1']);
+    await standby.crash();
+
+    expect(await appendAndCancel(2)).toBe('unknown');
+
+    expect(await idsOf(2).catch(() => 'unknown')).toBe('unknown');
+    expect(await append(2).catch(() => 'unknown')).toBe('unknown');
+    // It is equally unknown whether another write has taken the slot.
+    expect(await append(2, 'other').catch(() => 'unknown')).toBe('unknown');
+  });
+
+  it('leaks few connections while the standby is missing, and continues when it is back', async () => {
+    for (let tries = 0; tries < 8; tries++) {
+      const outcomes = await Promise.allSettled([append(3), idsOf(2)]);
+      expect(outcomes.map(({ status }) => status)).toEqual(['rejected', 'rejected']);
+    }
+    expect((await waiting()).length).toBeLessThanOrEqual(4);
+
+    await standby.restart();
+
+    expect(await repeated(() => append(2))).toBe('appended');
+    expect(await repeated(() => append(3))).toBe('appended');
+    expect(await repeated(() => idsOf(2))).toEqual(['s2', 's3']);
+  });
+
+  it('keeps every slot that was acknowledged or read when the standby is promoted', async () => {
+    await standby.crash();
+    expect(await appendAndCancel(4, 'lost')).toBe('unknown');
+    // After a crash, the unreplicated row looks like any other.
+    await primary.crash();
+    await primary.restart(['-c', 'synchronous_standby_names=*']);
+    expect(await idsOf(1).catch(() => 'unknown')).toBe('unknown');
+    await primary.crash();
+    await standby.restart();
+    await promote(standby);
+
+    expect(await repeated(() => idsOf(1))).toEqual(['s1', 's2', 's3']);
+    expect(await repeated(() => append(4))).toBe('appended');
+    expect(await repeated(() => idsOf(4))).toEqual(['s4']);
+  });
+});
+
+(hasPostgres ? describe : describe.skip)('a PostgreSQL standby', () => {
+  it('is rejected while it follows a primary, and retried if it may be about to take over', async () => {
+    const { primary, standby } = await startPostgresPair();
+    const log = postgres(standby.url).open('early');
+    const answer = (): Promise<unknown> =>
+      log.open().then(
+        () => 'opened',
+        (error: unknown) => error,
+      );
+    // The primary has just been restarted, so the standby is not following it for a moment.
+    expect(
+      await repeated(async () => {
+        const refusal = await answer();
+        return refusal instanceof SharedLogRefusedError ? refusal.message : Promise.reject(refusal);
+      }),
+    ).toMatch(/it is a standby or read-only: use the address of the primary/);
+
+    await primary.crash();
+
+    expect(
+      await repeated(async () => {
+        const failure = await answer();
+        return failure instanceof SharedLogRefusedError ? Promise.reject(failure) : (failure as Error).message;
+      }),
+    ).toMatch(/it is a standby/);
+    await promote(standby);
+
+    await log.open();
+    expect(await log.append(1, 'genesis', 's1', Buffer.from('x'))).toBe('appended');
+    await log.close();
+    await Promise.all([standby.dispose(), primary.dispose()]);
+  });
+});

@@ -1,0 +1,111 @@
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
+import { afterEach, beforeEach, expect, it } from '@jest/globals';
+import { request } from 'undici/index.js';
+import { hasEtcd, startEtcd, type TestServer } from '@quorumkit/leader/internal/testing';
+import { freePort } from '@quorumkit/leader/testing';
+
+const here = (file: string): string => fileURLToPath(new URL(file, import.meta.url));
+/** Compiling in child processes can be slow on a busy machine. The tests never wait for a fixed time. */
+const patienceMs = 120_000;
+
+let folder: string;
+let program: ChildProcess | undefined;
+let allEnded: Promise<unknown> | undefined;
+let server: TestServer | undefined;
+
+beforeEach(async () => {
+  folder = await mkdtemp(join(tmpdir(), 'processes-on-one-port-'));
+});
+
+afterEach(async () => {
+  program?.stdin?.end();
+  await allEnded;
+  await server?.dispose();
+  server = undefined;
+  await rm(folder, { recursive: true });
+});
+
+/** Starts a cluster of three workers. Resolves to their URL and a function that returns their output. */
+async function startCluster(log: string, settings: NodeJS.ProcessEnv = {}): Promise<{ url: string; said(): string }> {
+  const port = String(await freePort());
+  const url = `http://127.0.0.1:${port}`;
+  const { NODE_OPTIONS: _, ...env } = process.env;
+  const child = spawn(
+    process.execPath,
+    ['--no-warnings', here('../dist/programs/cluster-process.js'), log, port, '3'],
+    {
+      env: {
+        ...env,
+        LEADER_URL: url,
+        LEADER_DATA_DIR: folder,
+        LEADER_MEMBERS: log === '' ? `a=${url}` : '',
+        ...settings,
+      },
+    },
+  );
+  program = child;
+  // Wait for 'close', not 'exit'. The workers outlive the primary and may still write to the directory, and they keep
+  // its output open until they end.
+  allEnded = once(child, 'close');
+  let output = '';
+  for (const stream of [child.stdout, child.stderr]) stream.on('data', (text: Buffer) => (output += text.toString()));
+  return { url, said: () => output };
+}
+
+/** Sends each request over a new connection, so that another worker receives it. */
+async function ask(url: string): Promise<string> {
+  try {
+    const { statusCode, body } = await request(`${url}/work`, { method: 'POST', reset: true });
+    return `${statusCode} ${await body.text()}`;
+  } catch (error) {
+    return String(error);
+  }
+}
+
+async function until(isTrue: () => boolean | Promise<boolean>): Promise<boolean> {
+  const deadline = performance.now() + patienceMs * 0.8;
+  while (performance.now() < deadline) {
+    if (await isTrue()) return true;
+    await sleep(50);
+  }
+  return false;
+}
+
+(hasEtcd ? it : it.skip)(
+  'whichever process of a port is asked, the leader answers',
+  async () => {
+    server = await startEtcd();
+    const { url } = await startCluster(server.url);
+    let answers: string[] = [];
+
+    await until(async () => {
+      answers = [];
+      for (let count = 0; count < 9; count++) answers.push(await ask(url));
+      return answers.every((answer) => /^201/.test(answer) && answer === answers[0]);
+    });
+
+    expect(answers).toEqual(answers.map(() => expect.stringMatching(/^201 \d+$/)));
+    expect(new Set(answers).size).toBe(1);
+  },
+  patienceMs,
+);
+
+it(
+  'a process that would duplicate another member on its port explains how to start it correctly',
+  async () => {
+    const { said } = await startCluster('');
+
+    await until(() => said().includes('only one worker of a cluster'));
+
+    expect(said()).toMatch(
+      /only one worker of a cluster .* can be a member, and another worker already is\. Run each member as/,
+    );
+  },
+  patienceMs,
+);

@@ -1,0 +1,99 @@
+import 'reflect-metadata';
+import { once } from 'node:events';
+import { Module } from '@nestjs/common';
+import { NestFactory } from '@nestjs/core';
+import {
+  type Election,
+  electionToken,
+  type Fence,
+  type JobRun,
+  LeaderCron,
+  LeaderGroups,
+  LeaderInterval,
+  LeaderJob,
+  LeaderJobs,
+  LeaderModule,
+} from '@quorumkit/leader';
+import { engineAt } from '@quorumkit/leader/internal/testing';
+import type { ProcessSetup } from './job-fleet.js';
+
+const {
+  server,
+  members,
+  lead = true,
+  leaseMs,
+  has = ['work'],
+  isWorker,
+  startsSlowly,
+} = JSON.parse(process.argv[2] ?? '') as ProcessSetup;
+const tell = (event: string): unknown => process.send?.({ event });
+const gate = new EventTarget();
+const onRequest = { disabled: true, retries: 3, retryDelayMs: 0 };
+
+class Work {
+  /** Runs until the test opens the gate, or its signal is aborted. */
+  @LeaderCron('0 0 1 1 *', { name: 'long', ...onRequest, graceMs: 120_000 })
+  async long(_: Fence, signal: AbortSignal, { attempt }: JobRun): Promise<void> {
+    tell(`long #${attempt}`);
+    await once(gate, 'open', { signal });
+  }
+
+  @LeaderCron('0 0 1 1 *', { name: 'heavy', ...onRequest })
+  heavy(_: Fence, __: AbortSignal, { attempt }: JobRun): void {
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2500);
+    tell(`heavy #${attempt}`);
+  }
+
+  @LeaderJob('digest')
+  digest(_: Fence, __: AbortSignal, { id, data }: JobRun<string>): void {
+    tell(`digest ${id} ${data}`);
+  }
+}
+
+class Polling {
+  @LeaderInterval(200)
+  poll(): void {
+    tell('poll');
+  }
+}
+
+class WarmUp {
+  async onApplicationBootstrap(): Promise<void> {
+    tell('starting');
+    if (startsSlowly === true) await once(gate, 'open');
+  }
+}
+
+const logger = { log: () => undefined, warn: tell, error: tell };
+const times = leaseMs === undefined ? {} : { leaseMs };
+const group = { lead, ...(members && { members }), ...(server !== undefined && { engine: engineAt(server, times) }) };
+
+@Module({
+  imports: [LeaderModule.forRoot({ ...group, logger, metrics: false })],
+  providers: [WarmUp, ...has.map((name) => (name === 'work' ? Work : Polling))],
+})
+class AppModule {}
+
+type Methods = Readonly<Record<string, (...args: unknown[]) => unknown>>;
+let methods: Methods = { open: () => gate.dispatchEvent(new Event('open')) };
+process.on('disconnect', () => process.exit());
+process.on('message', ({ id, name, args }: { id: number; name: string; args: unknown[] }) => {
+  new Promise((resolve) => resolve(methods[name]?.(...args))).then(
+    (result) => process.send?.({ id, result }),
+    (error: Error) => process.send?.({ id, error: error.message }),
+  );
+});
+
+const options = { logger: false as const, abortOnError: false };
+const http = isWorker === true ? undefined : await NestFactory.create(AppModule, options);
+const app = http ?? (await NestFactory.createApplicationContext(AppModule, options));
+const [election, jobs] = [app.get<Election>(electionToken()), app.get(LeaderJobs)];
+methods = {
+  ...methods,
+  state: () => election.state(),
+  unassigned: () => app.get(LeaderGroups).find()?.jobs.unassigned,
+  jobs: (name, ...args) => (jobs as unknown as Methods)[name as string]?.(...args),
+};
+app.enableShutdownHooks();
+await http?.listen(process.env['PORT'] ?? '', '127.0.0.1');
+tell('ready');

@@ -1,0 +1,153 @@
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
+import { Agent, type Dispatcher, request } from 'undici/index.js';
+import type { LedgerState, Step } from './member-process.js';
+import { freePort } from '@quorumkit/leader/testing';
+
+/** One process of the test application. It keeps its URL across restarts. */
+export class FleetMember {
+  private readonly agent = new Agent();
+  private child: ChildProcess | undefined;
+  private output = '';
+
+  private constructor(
+    readonly url: string,
+    private readonly args: readonly string[],
+  ) {}
+
+  static async on(server: string, leaseMs: number): Promise<FleetMember> {
+    const port = String(await freePort());
+    const member = new FleetMember(`http://127.0.0.1:${port}`, [server, port, String(leaseMs)]);
+    member.start();
+    return member;
+  }
+
+  start(): void {
+    // Run the compiled program, so that startup takes as long as in production.
+    const program = fileURLToPath(new URL('../../dist/programs/member-process.js', import.meta.url));
+    const { NODE_OPTIONS: _, ...env } = process.env;
+    const child = spawn(process.execPath, [program, ...this.args], { stdio: ['ignore', 'pipe', 'pipe'], env });
+    const heard = (chunk: Buffer): void => void (this.output = (this.output + chunk.toString()).slice(-4000));
+    child.stdout.on('data', heard);
+    child.stderr.on('data', heard);
+    this.child = child;
+  }
+
+  /** The exit code and last output of the process if it has exited by itself, and otherwise undefined. */
+  get failure(): string | undefined {
+    const { exitCode } = this.child ?? {};
+    return exitCode == null ? undefined : `${this.url} ended with code ${exitCode}: ${this.output}`;
+  }
+
+  async kill(): Promise<void> {
+    const { child } = this;
+    if (child === undefined || child.exitCode !== null || child.signalCode !== null) return;
+    const exited = once(child, 'exit');
+    child.kill('SIGKILL');
+    await exited;
+  }
+
+  async dispose(): Promise<void> {
+    await this.agent.destroy();
+    await this.kill();
+  }
+
+  async pause(ms: number): Promise<void> {
+    this.child?.kill('SIGSTOP');
+    await sleep(ms);
+    this.child?.kill('SIGCONT');
+  }
+
+  /** Returns the member's state, or undefined if it does not respond. */
+  async state(): Promise<LedgerState | undefined> {
+    const answer = await this.ask({ method: 'GET' }, 2000);
+    return answer?.status === 200 ? (answer.json as LedgerState) : undefined;
+  }
+
+  /** Returns the number of members that have received a status response from this process since it started. */
+  async followers(): Promise<number> {
+    const answer = await this.ask({ method: 'GET' }, 2000, '/ledger/followers');
+    return answer?.status === 200 ? (answer.json as number) : 0;
+  }
+
+  /** Proposes a step, and returns the term in which it was committed. Returns undefined if it was not acknowledged. */
+  async take(step: Step): Promise<number | undefined> {
+    const headers = { 'content-type': 'application/json' };
+    const answer = await this.ask({ method: 'POST', headers, body: JSON.stringify(step) }, 1000);
+    return answer?.status === 201 ? (answer.json as { readonly term: number }).term : undefined;
+  }
+
+  private async ask(
+    options: Pick<Dispatcher.RequestOptions, 'method' | 'headers' | 'body'>,
+    timeoutMs: number,
+    path = '/ledger',
+  ): Promise<{ readonly status: number; readonly json: unknown } | undefined> {
+    try {
+      const signal = AbortSignal.timeout(timeoutMs);
+      const { statusCode, body } = await request(`${this.url}${path}`, { ...options, dispatcher: this.agent, signal });
+      return { status: statusCode, json: await body.json() };
+    } catch {
+      // The process has ended, is paused or is unreachable. The caller retries.
+      return undefined;
+    }
+  }
+}
+
+/** A response that confirms that a step was committed. */
+export interface Acknowledgement {
+  readonly at: number;
+  readonly term: number;
+  readonly by: FleetMember;
+}
+
+/**
+ * A client that proposes one step after another. It tries the members in turn, with the same idempotency key, until the
+ * step is acknowledged.
+ */
+export class FleetClient {
+  acknowledged = 0;
+  latest: Acknowledgement | undefined;
+  private isEnding = false;
+  private isAbandoned = false;
+  private readonly run: Promise<void>;
+
+  constructor(
+    private readonly name: string,
+    private readonly members: readonly FleetMember[],
+  ) {
+    this.run = this.work();
+  }
+
+  /** Stops the client, and resolves when the step in flight has been acknowledged. */
+  async end(): Promise<void> {
+    this.isEnding = true;
+    await this.run;
+  }
+
+  /** Stops the client without waiting for the step in flight to be acknowledged. */
+  async abandon(): Promise<void> {
+    this.isAbandoned = true;
+    await this.run;
+  }
+
+  private async work(): Promise<void> {
+    for (let number = 1; !this.isEnding; number++) {
+      const acknowledgement = await this.take({ client: this.name, number });
+      if (acknowledgement === undefined) return;
+      this.latest = acknowledgement;
+      this.acknowledged = number;
+    }
+  }
+
+  private async take(step: Step): Promise<Acknowledgement | undefined> {
+    for (let turn = this.members.indexOf(this.latest?.by as FleetMember); !this.isAbandoned; turn++) {
+      const by = this.members[Math.max(0, turn) % this.members.length] as FleetMember;
+      const term = await by.take(step);
+      if (term !== undefined) return { at: performance.now(), term, by };
+      await sleep(5);
+    }
+    return undefined;
+  }
+}

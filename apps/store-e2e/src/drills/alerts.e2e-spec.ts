@@ -1,0 +1,247 @@
+import { execFile } from 'node:child_process';
+import { cp, mkdir, readFile, rename, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { hasEtcd, startEtcd } from '@quorumkit/leader/internal/testing';
+import { Shoppers } from '../shoppers.js';
+import { startStoreUnderTest, type StoreUnderTest, toys, until } from '../store-under-test.js';
+import { hasPrometheus, monitoringFolder, Prometheus } from '../monitoring/prometheus.js';
+import { Runbook, type StoreInTrouble } from '../monitoring/runbook.js';
+
+const run = promisify(execFile);
+const runbook = new Runbook();
+
+/** Half a second between two measurements; what an operator is told after a minute is told after two seconds. */
+const hasty = 30;
+/** What takes a second looks like five. */
+const strict = 5;
+/** Longer than a change of the leader by a pause, shorter than a shopper's patience. */
+const orderDeadline = { ORDER_DEADLINE_MS: '3000' };
+/** To imitate a small disk. */
+const isRoot = process.getuid?.() === 0;
+
+if (!hasPrometheus) console.warn('NO PROMETHEUS: the alerts are not tested here. Debian: apt-get install prometheus.');
+
+(hasPrometheus ? describe : describe.skip)('alerts on a store', () => {
+  let under: StoreUnderTest;
+  let prometheus: Prometheus;
+  let shoppers: Shoppers;
+  let place: StoreInTrouble;
+
+  beforeAll(async () => {
+    under = await startStoreUnderTest({ stock: 1_000_000, faults: true, env: orderDeadline });
+    place = placeOf(under);
+    prometheus = await Prometheus.watch({ port: place.port, timesFaster: hasty });
+    shoppers = new Shoppers(under.store.url, toys, 4, { look: true });
+  }, 180_000);
+
+  afterAll(async () => {
+    await shoppers?.goHome();
+    await prometheus?.stop();
+    await under?.stop();
+  }, 60_000);
+
+  it('fire for nobody while every process is replaced by a new one', async () => {
+    const watching = await Prometheus.watch({ port: place.port, timesFaster: strict });
+    try {
+      await until('all is measured', async () => (await watching.query('up == 1')).length === 5);
+      for (const { name } of under.store.services) {
+        await under.store.kill(name, 'SIGTERM');
+        under.store.start(name);
+        await under.store.waitUntilReady({ limitMs: 60_000 });
+      }
+      await until('nothing is about to fire', async () => (await watching.alerts()).length === 0, 120_000);
+
+      expect(await watching.query('count_over_time(ALERTS{alertstate="firing"}[1h])')).toEqual([]);
+      expect(await watching.query('changes(process_start_time_seconds[1h]) > 0')).toHaveLength(5);
+    } finally {
+      await watching.stop();
+    }
+  }, 300_000);
+
+  const replicas = ['order-1', 'order-2', 'order-3'];
+  const isMended = async (): Promise<void> => undefined;
+  /** What is broken, what fires then, and what mends it beside the commands of the runbook. */
+  const cases: readonly {
+    readonly alert: string;
+    readonly when: string;
+    readonly also?: readonly string[];
+    readonly hurt: () => Promise<unknown>;
+    readonly mend: () => Promise<unknown>;
+  }[] = [
+    {
+      alert: 'ToystoreNoLeader',
+      when: 'two of three order replicas are dead',
+      also: ['ToystoreOrdersRefused', 'ToystoreTooFewMembers'],
+      hurt: () => Promise.all(replicas.slice(1).map((name) => under.store.kill(name))),
+      mend: isMended,
+    },
+    {
+      alert: 'ToystoreStockNotShown',
+      when: 'the catalog is dead',
+      also: ['ToystoreOrdersRefused', 'ToystoreTooFewMembers'],
+      hurt: () => under.store.kill('catalog'),
+      mend: isMended,
+    },
+    {
+      alert: 'ToystoreOrdersRefused',
+      when: 'no order replica reaches the catalog',
+      hurt: () => Promise.all(replicas.map((name) => under.store.cut('catalog', name))),
+      mend: () => under.store.heal(),
+    },
+    {
+      alert: 'ToystoreTooFewMembers',
+      when: 'an order replica is dead',
+      hurt: () => under.store.kill('order-1'),
+      mend: isMended,
+    },
+    {
+      alert: 'ToystoreMemberFarBehind',
+      when: 'an order replica is cut off from the others',
+      hurt: () => under.store.cut('order-1', 'replicas'),
+      mend: () => under.store.heal(),
+    },
+    {
+      alert: 'ToystoreSlowSyncs',
+      when: 'the disk of an order replica is slow',
+      hurt: () => under.store.fault('order-1', { kind: 'slow-sync', ms: 700 }),
+      mend: () => under.store.fault('order-1', { kind: 'clear' }),
+    },
+    {
+      alert: 'ToystoreStorageNearlyFull',
+      when: 'an order replica has no space to write',
+      also: ['ToystoreMemberFarBehind'],
+      hurt: () => under.store.fault('order-1', { kind: 'disk-full', bytes: 0 }),
+      mend: () => under.store.fault('order-1', { kind: 'clear' }),
+    },
+  ];
+
+  it.each(cases)(
+    '$alert fires when $when, and the runbook helps',
+    async ({ alert, also = [], hurt, mend }) => {
+      await until('nothing is about to fire', async () => (await prometheus.alerts()).length === 0);
+
+      await hurt();
+      await untilFiring(prometheus, [alert, ...also]);
+      await runbook.follow(alert, place);
+      await mend();
+
+      await untilFiring(prometheus, []);
+    },
+    300_000,
+  );
+
+  it('ToystoreManyLeaderChanges fires while leaders stand still one after the other', async () => {
+    await until('nothing is about to fire', async () => (await prometheus.alerts()).length === 0);
+    const deadlineMs = performance.now() + 120_000;
+
+    for (let fired = false; !fired; fired = (await prometheus.firing()).includes('ToystoreManyLeaderChanges')) {
+      expect(performance.now()).toBeLessThan(deadlineMs);
+      const { name } = await under.store.pause('leader');
+      await until('another one leads', async () => ![null, name].includes((await under.store.status()).leader));
+      under.store.resume(name);
+    }
+    await runbook.follow('ToystoreManyLeaderChanges', place);
+
+    await untilFiring(prometheus, []);
+  }, 300_000);
+
+  (isRoot ? it : it.skip)(
+    'ToystoreStorageNearlyFull fires before a disk is full',
+    async () => {
+      const folder = join(under.dataDir, 'order-1');
+      await under.store.kill('order-1');
+      await rename(folder, `${folder}-before`);
+      await mkdir(folder);
+      await run('mount', ['-t', 'tmpfs', '-o', 'size=4g', 'toystore', folder]);
+      try {
+        await cp(`${folder}-before`, folder, { recursive: true, preserveTimestamps: true });
+        under.store.start('order-1');
+        await under.store.waitUntilReady({ limitMs: 60_000 });
+        await until('nothing is about to fire', async () => (await prometheus.alerts()).length === 0);
+
+        await run('mount', ['-o', 'remount,size=900m', folder]);
+        await untilFiring(prometheus, ['ToystoreStorageNearlyFull']);
+        await run('mount', ['-o', 'remount,size=4g', folder]);
+
+        await untilFiring(prometheus, []);
+      } finally {
+        await under.store.kill('order-1');
+        await run('umount', [folder]);
+        await rm(folder, { recursive: true });
+        await rename(`${folder}-before`, folder);
+      }
+    },
+    300_000,
+  );
+
+  it('has no panel on the dashboard that stays empty', async () => {
+    const { panels } = JSON.parse(await readFile(join(monitoringFolder, 'dashboard.json'), 'utf8')) as {
+      panels: { title: string; targets: { expr: string }[] }[];
+    };
+
+    expect(panels.length).toBeGreaterThan(10);
+    for (const { title, targets } of panels)
+      for (const { expr } of targets)
+        await until(`${title} shows something`, async () => {
+          const series = await prometheus.query(expr.replaceAll('$__rate_interval', '4s'));
+          return series.some(({ value: [, value] }) => Number.isFinite(Number(value)));
+        });
+  }, 120_000);
+});
+
+(hasPrometheus && hasEtcd ? describe : describe.skip)('alerts on a store whose log is on etcd', () => {
+  it('ToystoreLogServerAway fires when that is dead, and the runbook helps', async () => {
+    const etcd = await startEtcd();
+    const under = await startStoreUnderTest({ env: { ENGINE: etcd.url, ...orderDeadline } });
+    const place = { ...placeOf(under), etcdPort: Number(new URL(etcd.url).port) };
+    const prometheus = await Prometheus.watch({ port: place.port, timesFaster: hasty });
+    const shoppers = new Shoppers(under.store.url, toys, 2);
+    try {
+      await until('all is measured', async () => (await prometheus.query('up == 1')).length === 5);
+
+      // Whoever is left without a catalog does not blame the server.
+      await under.store.kill('catalog');
+      await until('the order replicas are silent', async () => {
+        const silent = await prometheus.query('min(leader_log_server_silent_seconds{group="orders"}) > 12');
+        return silent.length > 0;
+      });
+      expect(await prometheus.firing()).not.toContain('ToystoreLogServerAway');
+      under.store.startDead();
+      await untilFiring(prometheus, []);
+
+      await etcd.crash();
+      try {
+        // A catalog that is alone goes on showing toys.
+        await untilFiring(prometheus, ['ToystoreLogServerAway', 'ToystoreNoLeader', 'ToystoreOrdersRefused']);
+      } finally {
+        // Shoppers do not go home before their orders are placed.
+        await etcd.restart();
+      }
+      await untilFiring(prometheus, []);
+      await runbook.follow('ToystoreLogServerAway', place);
+    } finally {
+      await shoppers.goHome();
+      await prometheus.stop();
+      await under.stop();
+      await etcd.dispose();
+    }
+  }, 400_000);
+});
+
+function placeOf({ store, dataDir }: StoreUnderTest): StoreInTrouble {
+  return { port: Number(new URL(store.url).port), dataDir };
+}
+
+/** These and no others. */
+async function untilFiring(prometheus: Prometheus, alerts: readonly string[]): Promise<void> {
+  const wanted = [...alerts].sort().join(', ');
+  let firing = '';
+  await until(`exactly these alerts fire: ${wanted || 'none'}`, async () => {
+    firing = (await prometheus.firing()).join(', ');
+    return firing === wanted;
+  }).catch((error: unknown) => {
+    throw new Error(`${String(error)} At last: ${firing || 'none'}.`, { cause: error });
+  });
+}

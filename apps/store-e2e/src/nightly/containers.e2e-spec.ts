@@ -1,0 +1,126 @@
+import { mkdtemp, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { canRunContainers, ContainerEngine } from '../containers/container-engine.js';
+import { until } from '../store-under-test.js';
+import { Manual } from '../three-machines/manual.js';
+import { canHaveMachines, MachineNetwork } from '../three-machines/network-namespaces.js';
+
+const checkout = fileURLToPath(new URL('../../../../', import.meta.url));
+const address = '10.0.0.1';
+const client = ['node', 'apps/client/dist/main.js', '--no-out', '--requests', '20', '--prob', '0.5'];
+
+const isPossible = (await canHaveMachines()) && (await canRunContainers());
+if (!isPossible)
+  console.warn(
+    'NO CONTAINERS: the image is not tested here. That takes root, iproute2, podman, runc and docker-compose.',
+  );
+
+(isPossible ? describe : describe.skip)('the image', () => {
+  let folder: string;
+  let network: MachineNetwork;
+  let engine: ContainerEngine;
+
+  beforeAll(async () => {
+    folder = await mkdtemp(join(tmpdir(), 'toystore-containers-'));
+    network = await MachineNetwork.connect([address], '10.0.0.254');
+    engine = await ContainerEngine.on(network, 1, folder);
+    await engine.build('docker.io/library/toystore', checkout);
+  }, 1_200_000);
+  afterAll(async () => {
+    await engine?.stop();
+    await network?.remove();
+  }, 300_000);
+
+  it('holds the whole store for a user without a name, and its orders outlive the container', async () => {
+    const start = (host: string) =>
+      engine.podman(
+        ...['run', '--detach', '--name', host, '--hostname', host, '--read-only', '--user', '123456:0'],
+        ...['--volume', 'toys:/data', 'toystore'],
+      );
+    const lab = (host: string, ...args: readonly string[]) =>
+      engine.podman('exec', host, 'node', 'tools/lab/dist/main.js', ...args, '--data-dir', '/data', '--json');
+    const open = (host: string) =>
+      until(
+        'the store is open',
+        () =>
+          lab(host, 'status').then(
+            (text) => text.includes('"leader":"order-'),
+            () => false,
+          ),
+        240_000,
+      );
+
+    await start('first');
+    await open('first');
+    await engine.podman('exec', 'first', ...client);
+    const before = JSON.parse(await lab('first', 'verify')) as { orders: number };
+    await engine.podman('kill', 'first');
+    await engine.podman('rm', 'first');
+    await start('second');
+    await open('second');
+    const after = JSON.parse(await lab('second', 'verify')) as { ok: boolean; orders: number };
+    await engine.podman('stop', '--time', '30', 'second');
+
+    expect(before.orders).toBeGreaterThan(0);
+    expect([after.ok, after.orders]).toEqual([true, before.orders]);
+    expect(await engine.podman('inspect', '--format', '{{.State.ExitCode}}', 'second')).toBe('0\n');
+  }, 900_000);
+
+  it('is a process of the store in each container of compose.yaml, of which any can be killed and made anew', async () => {
+    const names = ['catalog', 'order-1', 'order-2', 'order-3', 'frontend'];
+    const files = [join(checkout, 'compose.yaml'), await engine.onItsNetwork(names)];
+    const shop = () => engine.compose(files, 'exec', '-T', 'frontend', ...client, '--json');
+
+    await engine.compose(files, 'up', '--detach', '--no-build');
+    await until(
+      'shoppers can buy',
+      () =>
+        shop().then(
+          () => true,
+          () => false,
+        ),
+      240_000,
+    );
+    await engine.compose(files, 'rm', '--stop', '--force', 'order-1');
+    await shop();
+    await engine.compose(files, 'kill');
+    await engine.compose(files, 'rm', '--force');
+    await engine.compose(files, 'up', '--detach', '--no-build');
+    await until(
+      'shoppers can buy again',
+      () =>
+        shop().then(
+          () => true,
+          () => false,
+        ),
+      240_000,
+    );
+    await engine.compose(files, 'down', '--volumes');
+  }, 900_000);
+
+  it('runs on each of three machines as the manual says', async () => {
+    const manual = new Manual();
+    const place = (text: string) => text.replaceAll('/etc/toystore', folder);
+    // One machine of three has no majority: the others are taken out of the lists.
+    const alone = (text: string) => text.replace(/,[\w-]+=http:\/\/10\.0\.0\.[23]:\d+;1/g, '');
+    for (const name of ['store.env', 'catalog.env', 'machine.env', 'compose.yaml'])
+      await writeFile(join(folder, name), place(alone(manual.file(`/etc/toystore/${name}`))));
+    const files = [join(folder, 'compose.yaml'), await engine.onItsNetwork(['order', 'catalog', 'frontend'])];
+    const settings = ['--env-file', join(folder, 'machine.env')];
+
+    await engine.compose(files, ...settings, 'up', '--detach', '--no-build');
+    await until(
+      'shoppers can buy',
+      () =>
+        engine.compose(files, ...settings, 'exec', '-T', 'frontend', ...client, '--url', `http://${address}:8080`).then(
+          () => true,
+          () => false,
+        ),
+      240_000,
+    );
+    await engine.compose(files, ...settings, 'down', '--volumes');
+  }, 900_000);
+});

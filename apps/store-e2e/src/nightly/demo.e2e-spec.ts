@@ -1,0 +1,87 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { labCommandsPath, type TourResult } from '@toystore/contracts';
+import { labMain } from '../lab-up.js';
+import { startStoreUnderTest } from '../store-under-test.js';
+
+/** `npm run demo`: the guided tour takes itself, on a store of its own. */
+describe('the demo', () => {
+  let folder: string;
+  beforeEach(async () => void (folder = await mkdtemp(join(tmpdir(), 'toystore-demo-test-'))));
+  afterEach(() => rm(folder, { recursive: true, force: true }));
+
+  /** Ends it with a signal as soon as it has said `interruptAt`. */
+  const runDemo = async (interruptAt?: string): Promise<{ exitCode: number | null; output: string }> => {
+    const demo = spawn(process.execPath, [labMain, 'demo'], {
+      stdio: ['ignore', 'pipe', 'inherit'],
+      env: { ...process.env, TMPDIR: folder },
+    });
+    const exited = once(demo, 'exit') as Promise<[number | null]>;
+    let output = '';
+    demo.stdout.on('data', (chunk: Buffer) => {
+      const isSaid = interruptAt !== undefined && output.includes(interruptAt);
+      output += chunk.toString();
+      if (interruptAt !== undefined && !isSaid && output.includes(interruptAt)) demo.kill('SIGINT');
+    });
+    const [exitCode] = await exited;
+    return { exitCode, output };
+  };
+
+  it('takes every step of the guided tour, and each one keeps its promise', async () => {
+    const { exitCode, output } = await runDemo();
+
+    expect([...output.matchAll(/^(\d\. .*)\n.*\n {3}(.)/gm)].map(([, title, mark]) => `${mark} ${title}`)).toEqual([
+      '✓ 1. Buy a toy',
+      '✓ 2. Kill the leader while shoppers buy',
+      '✓ 3. Restart the killed replica',
+      '✓ 4. Partition the leader instead',
+      '✓ 5. Cause a cache miss',
+      '✓ 6. Verify everything',
+    ]);
+    expect(output).toMatch(/\nEvery guarantee held\.\n$/);
+    expect([exitCode, await readdir(folder)]).toEqual([0, []]);
+  }, 600_000);
+
+  it.each(['Starting a store', '2. Kill the leader'])(
+    'ends at the first Ctrl-C after “%s”, calls no promise broken, and leaves nothing behind',
+    async (said) => {
+      const { exitCode, output } = await runDemo(said);
+
+      expect(output).not.toMatch(/✗|broken|violated/);
+      expect([exitCode, await readdir(folder)]).toEqual([130, []]);
+    },
+    300_000,
+  );
+});
+
+describe('the guided tour', () => {
+  it('goes through a shop with other toys, of which the shoppers have bought all', async () => {
+    const folder = await mkdtemp(join(tmpdir(), 'toystore-tour-test-'));
+    const list = join(folder, 'toys.csv');
+    await writeFile(list, 'name,quantity,price\nzebra,1,2.5\n');
+    const under = await startStoreUnderTest({ env: { TOYS_CSV: list } });
+    const [, port, token] = /#lab=(\d+),(.+)$/.exec(under.store.pageUrls[0] ?? '') ?? [];
+    const take = async (step: string): Promise<TourResult> => {
+      const answer = await fetch(`http://127.0.0.1:${port}${labCommandsPath}`, {
+        method: 'POST',
+        headers: { authorization: `Bearer ${token}`, 'content-type': 'application/json' },
+        body: JSON.stringify({ kind: 'tour', step }),
+      });
+      return (await answer.json()) as TourResult;
+    };
+    try {
+      const bought = { name: 'zebra', quantity: 1, key: 'the-last-one', deadlineMs: 60_000 };
+      expect(await under.shop.placeOrder(bought)).toMatchObject({ kind: 'placed' });
+
+      expect(await take('buy')).toEqual({ ok: true, found: 'You placed order 1: one zebra.' });
+      expect(await take('cache')).toMatchObject({ ok: true, found: expect.stringMatching(/^zebra was a hit\./) });
+    } finally {
+      await under.stop();
+      await rm(folder, { recursive: true, force: true });
+    }
+  }, 300_000);
+});

@@ -1,0 +1,204 @@
+import { randomUUID } from 'node:crypto';
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
+import { hasPostgres, startPostgres } from '@quorumkit/leader/internal/testing';
+import { UndiciTransport } from '@toystore/contracts';
+import { ApiServer, hasApiServer } from '../kubernetes/api-server.js';
+import { checkout, LoopbackCluster } from '../kubernetes/loopback-cluster.js';
+import type { KubernetesObject, Workload } from '../kubernetes/manifest.js';
+import { SimulatedNode } from '../kubernetes/simulated-node.js';
+import { PatientShop } from '../patient-shop.js';
+import { until } from '../store-under-test.js';
+
+/** What asks the API server alone. Everything else on the page needs nodes, or Docker. */
+const needsNoNode = /^kubectl (create|apply|rollout restart) /;
+/** What is run in a pod. */
+const inPod = /^kubectl exec deployment\/frontend -- (.*)$/;
+
+const isPossible = hasApiServer && hasPostgres;
+if (!isPossible)
+  console.warn(
+    'NO KUBERNETES: the manifests are not tested here. conda-forge: kubernetes-server, kubernetes-client; Debian: postgresql, etcd-server.',
+  );
+
+(isPossible ? describe : describe.skip)('a cluster, as the manual says', () => {
+  let page: string;
+  let commands: readonly string[];
+  let server: ApiServer;
+  /** By the command that they were answers to. */
+  const warnings = new Map<string, string>();
+
+  beforeAll(async () => {
+    page = await readFile(join(checkout, 'docs/kubernetes.md'), 'utf8');
+    const blocks = [...page.matchAll(/```sh\n(.*?)```/gs)].flatMap(([, block = '']) => block.trim().split('\n'));
+    const inSentences = [...page.matchAll(/`(kubectl [^`]+)`/g)].map(([, command = '']) => command);
+    commands = [...blocks, ...inSentences];
+    server = await ApiServer.start();
+    for (const command of new Set(commands.filter((line) => needsNoNode.test(line))))
+      warnings.set(command, (await server.run(command, checkout)).stderr);
+  }, 300_000);
+  afterAll(() => server?.stop());
+
+  it.each(['store', 'members', 'postgres'])('takes %s.yaml, and warns of nothing', (manifest) => {
+    expect(warnings.get(`kubectl apply -f docs/kubernetes/${manifest}.yaml`)).toBe('');
+  });
+
+  it('runs a store that sells at every frontend, and says how it is', async () => {
+    const cluster = await LoopbackCluster.start(await objectsOf('store'));
+    try {
+      const orders: unknown[] = [];
+      for (const baseUrl of cluster.endpointsOf('frontend')) {
+        const transport = new UndiciTransport({ baseUrl, receiver: 'store', connections: 1 });
+        const shop = new PatientShop(transport, { sessionId: 'kubernetes' });
+        orders.push(await shop.placeOrder({ name: 'tux', quantity: 1, key: baseUrl, deadlineMs: 20_000 }));
+        await transport.close();
+      }
+      const asked = commands.flatMap((command) => inPod.exec(command)?.[1] ?? []);
+      const answers: string[] = [];
+      for (const command of asked) answers.push(await cluster.exec('frontend-0', command));
+
+      expect(orders).toMatchObject([{ orderNumber: 0 }, { orderNumber: 1 }]);
+      expect(answers).toEqual([
+        expect.stringMatching(/catalog-0[^]*catalog-1[^]*catalog-2[^]*order-0[^]*order-1[^]*order-2/),
+        expect.stringContaining('Every invariant holds: 2 orders on 3 replicas'),
+      ]);
+    } finally {
+      await cluster.stop();
+    }
+  }, 300_000);
+
+  it.each([
+    ['members', 3],
+    ['postgres', 2],
+  ])(
+    'runs an application with %s.yaml, whose pods all lead to one of them',
+    async (manifest, size) => {
+      const database = manifest === 'postgres' ? await startPostgres() : undefined;
+      const cluster = await LoopbackCluster.start(await objectsOf(manifest), {
+        args: ['apps/store-e2e/dist/kubernetes/app.js'],
+        // A pod's machine is called like the pod.
+        env: ({ name }) => ({ LEADER_NODE_ID: name, ...(database && { DATABASE_URL: database.url }) }),
+      });
+      try {
+        const urls = cluster.endpointsOf('app');
+
+        expect(urls).toHaveLength(size);
+        await until('every pod gives the answer of the one that leads', async () => {
+          const answers = await Promise.all(urls.map(async (url) => (await fetch(`${url}/leader`)).text()));
+          return new Set(answers).size === 1 && answers[0]?.includes('"leads":true') === true;
+        });
+      } finally {
+        await cluster.stop();
+        await database?.dispose();
+      }
+    },
+    300_000,
+  );
+
+  it.each(['members', 'postgres'])('gives a pod of %s.yaml the time that docs/jobs.md asks for', async (manifest) => {
+    const jobs = await readFile(join(checkout, 'docs/jobs.md'), 'utf8');
+    const [, jobsSeconds, restSeconds] =
+      /or for (\d+) s if the job has no.*?wait about (\d+) s longer/.exec(jobs) ?? [];
+    const workload = (await objectsOf(manifest)).find(({ kind }) => kind === 'StatefulSet' || kind === 'Deployment');
+    const { containers, terminationGracePeriodSeconds } = (workload as Workload).spec.template.spec;
+
+    const afterSigtermSeconds = terminationGracePeriodSeconds - (containers[0].lifecycle?.preStop.sleep.seconds ?? 0);
+
+    expect(afterSigtermSeconds).toBeGreaterThanOrEqual(Number(jobsSeconds) + Number(restSeconds));
+  });
+
+  describe('with the controller manager', () => {
+    /** The TTL of the records of CoreDNS, as clusters configure it. */
+    const dnsSeconds = 30;
+    let node: SimulatedNode;
+
+    beforeAll(() => {
+      server.startControllers();
+      node = new SimulatedNode(server);
+    });
+    beforeEach(async () => {
+      node.failing.clear();
+      await node.runUntilUpdated();
+      node.deletions.length = 0;
+    }, 120_000);
+
+    it.each(['order', 'catalog', 'app'])(
+      'replaces the next pod of %s only when DNS has the address of the last, even if minReadySeconds is ignored',
+      async (name) => {
+        await changeTemplate(name);
+        await node.runUntilUpdated();
+
+        const [first = 0, second = 0, third = 0] = node.deletions.map(({ atSeconds }) => atSeconds);
+        expect(node.deletions).toMatchObject(
+          [2, 1, 0].map((ordinal) => ({ pod: `${name}-${ordinal}`, othersReady: 2 })),
+        );
+        expect(Math.min(second - first, third - second)).toBeGreaterThan(dnsSeconds);
+      },
+    );
+
+    it('lets a drain evict the next pod only when DNS has the address of the last', async () => {
+      await evict('catalog-2');
+      await node.advance(0);
+      await node.advance(dnsSeconds);
+
+      await expect(evict('catalog-1')).rejects.toThrow('disruption budget');
+    });
+
+    it('deletes a pod while another is down, unless the check before the update has stopped it', async () => {
+      const check = `${/^kubectl wait .*(?= &&$)/m.exec(page)?.[0]} --timeout=0`;
+      await server.run(check);
+      node.failing.add('order-0');
+      await node.advance(0);
+
+      await expect(server.run(check)).rejects.toThrow('statefulsets/order');
+      await changeTemplate('order');
+      await node.advance(0);
+      expect(node.deletions).toMatchObject([{ pod: 'order-2', othersReady: 1 }]);
+    });
+
+    it('keeps the majority in an update by eviction, although a pod is down', async () => {
+      const [patch = '', loop = ''] = [/^kubectl patch .*/m, /^for pod in .*?^done/ms].map(
+        (pattern) => pattern.exec(page)?.[0],
+      );
+      await server.run(patch);
+      await server.run('kubectl apply -f docs/kubernetes/store.yaml', checkout);
+      node.failing.add('order-0');
+      await changeTemplate('order');
+      await node.advance(0);
+
+      await expect(evict('order-2')).rejects.toThrow('disruption budget');
+      node.failing.clear();
+      await Promise.all([
+        // The loop retries for ever, so it gives up here once the test has stopped the server.
+        server.run(
+          `NAMESPACE=${server.namespace}; ${loop.replace('sleep 2', '[ -f "$KUBECONFIG" ] || exit 1; sleep 0.2')}`,
+        ),
+        node.runUntilUpdated(),
+      ]);
+      expect(node.deletions).toMatchObject([2, 1, 0].map((ordinal) => ({ pod: `order-${ordinal}`, othersReady: 2 })));
+    });
+
+    function changeTemplate(name: string): Promise<unknown> {
+      const template = { metadata: { annotations: { release: randomUUID() } } };
+      return server.call('PATCH', `/apis/apps/v1/namespaces/${server.namespace}/statefulsets/${name}`, {
+        spec: { template },
+      });
+    }
+
+    function evict(name: string): Promise<unknown> {
+      const eviction = { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name } };
+      return server.call('POST', `/api/v1/namespaces/${server.namespace}/pods/${name}/eviction`, eviction);
+    }
+  });
+
+  /** As the server has them, with every default that it has filled in. */
+  async function objectsOf(manifest: string): Promise<readonly KubernetesObject[]> {
+    const lists = await Promise.all(
+      [`-f docs/kubernetes/${manifest}.yaml`, 'secrets'].map((what) =>
+        server.run(`kubectl get ${what} -o json`, checkout),
+      ),
+    );
+    return lists.flatMap(({ stdout }) => (JSON.parse(stdout) as { items: KubernetesObject[] }).items);
+  }
+});

@@ -1,0 +1,231 @@
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import type { Browser, Page } from 'playwright-core';
+import { hasBrowser, launchBrowser } from '../browser.js';
+import { startStoreUnderTest, type StoreUnderTest, until } from '../store-under-test.js';
+
+/** For a broken store, not for a slow machine. */
+const patienceMs = 60_000;
+
+(hasBrowser ? describe : describe.skip)('the lab page', () => {
+  let under: StoreUnderTest;
+  let browser: Browser;
+  let page: Page;
+  const failures: string[] = [];
+  beforeAll(async () => {
+    under = await startStoreUnderTest({ faults: true });
+    browser = await launchBrowser();
+    page = await openPage();
+    page.on('pageerror', (error) => failures.push(error.message));
+    page.on('console', (message) => {
+      if (message.text().includes('Content Security Policy')) failures.push(message.text());
+    });
+    await page.goto(`${under.store.url}/lab`);
+    // Typed into a tab where the page is open already, as the page itself tells people to.
+    await page.goto(under.store.pageUrls[0] as string);
+  }, 240_000);
+  afterAll(async () => {
+    await browser?.close();
+    await under?.stop();
+  }, 60_000);
+
+  const openPage = async (): Promise<Page> => {
+    const page = await browser.newPage();
+    page.setDefaultTimeout(patienceMs);
+    return page;
+  };
+  const replica = (id: string) => page.locator(`#replicas [data-member="${id}"]`);
+  const happened = (text: string | RegExp) => page.getByRole('log').getByText(text).first().waitFor();
+
+  const buy = async (name: string, quantity: number): Promise<void> => {
+    const key = `lab-page-${name}`;
+    expect(await under.shop.placeOrder({ name, quantity, key, deadlineMs: patienceMs })).toMatchObject({
+      kind: 'placed',
+    });
+  };
+
+  const slot = (toy: string) => page.getByRole('button', { name: new RegExp(`^${toy}, version`) });
+  /** A machine that stalls may lose the lease for a moment, and what is read then is not kept. */
+  const hold = (toy: string): Promise<void> =>
+    until(`${toy} is held`, async () => {
+      await fetch(`${under.store.url}/products/${toy}`);
+      return (await slot(toy).count()) > 0;
+    });
+
+  it('has a leader killed and shows it die, another one being elected, and the dead one come back and catch up', async () => {
+    await page.getByText(/^order-\d leads in term \d+$/).waitFor();
+    // From the card itself: on a busy machine the leader may be another one by the time that a second element is read.
+    const card = page.locator('#replicas [data-member]').filter({ has: page.getByText('leader', { exact: true }) });
+    const leader = (await card.getAttribute('data-member')) ?? '';
+
+    await page.getByRole('button', { name: `Kill ${leader}` }).click();
+
+    await replica(leader).getByText('down', { exact: true }).waitFor();
+    await happened(`${leader} is down: it refuses connections.`);
+    const another = new RegExp(`^(?!${leader} )order-\\d leads in term`);
+    await page.locator('#leader').filter({ hasText: another }).waitFor();
+    await buy('fox', 1);
+
+    // The button that was pressed is gone; the keyboard is where it was.
+    expect(await page.evaluate('document.activeElement.ariaLabel')).toBe(`Start ${leader}`);
+    await page.keyboard.press('Enter');
+
+    await happened(new RegExp(`^${leader} is back`));
+    await replica(leader)
+      .locator('.badge', { hasText: /^(follower|leader)$/ })
+      .waitFor();
+  }, 300_000);
+
+  it('keeps the token out of the address, and takes commands only where it has one', async () => {
+    expect(page.url()).toBe(`${under.store.url}/lab`);
+    await page.reload();
+    await page.getByRole('button', { name: 'Pause order-1' }).waitFor();
+    // Pasted, it must not reach the store in the usual folder.
+    await page.getByTitle(`npm run lab -- kill --data-dir ${under.dataDir} leader`).waitFor();
+
+    const visitor = await openPage();
+    await visitor.goto(`${under.store.url}/lab`);
+    await visitor.locator('#replicas [data-member="order-1"]').waitFor();
+
+    expect(await visitor.getByRole('button', { name: /(Kill|Pause|Start|Resume)/ }).count()).toBe(0);
+    await visitor.close();
+  }, 120_000);
+
+  it('has a replica paused, which then says nothing, and let run again', async () => {
+    await page.getByRole('button', { name: 'Pause order-1' }).click();
+    await replica('order-1').getByText('no response', { exact: true }).waitFor();
+    await happened(/^order-1 does not respond/);
+
+    await page.getByRole('button', { name: 'Resume order-1' }).click();
+
+    await happened(/^order-1 is back/);
+  }, 300_000);
+
+  it('shows why a request is a miss and then a hit, and that a sale invalidates it', async () => {
+    await page.locator('#toy option', { hasText: 'whale' }).waitFor({ state: 'attached' });
+    await page.getByLabel('Toy', { exact: true }).selectOption('whale');
+    await page.getByText(/A request would be a miss\. Nothing is cached/).waitFor();
+
+    await page.getByRole('button', { name: 'Request it' }).click();
+    await page.getByText(/100 × whale\. Cache-Status: frontend; fwd=/).waitFor();
+    await until('a request would be a hit', async () => {
+      await hold('whale');
+      return (await page.getByText(/A request would be a hit\./).count()) > 0;
+    });
+    await until('its slot is marked', async () => {
+      await hold('whale');
+      return (await page.getByRole('button', { name: /^whale, version/, pressed: true }).count()) > 0;
+    });
+
+    await buy('whale', 2);
+
+    await page.getByText(/"products\/whale" was invalidated up to version/).waitFor();
+    await page.getByRole('button', { name: 'Request it' }).click();
+    await page.getByText(/98 × whale\./).waitFor();
+  }, 300_000);
+
+  it('leaves the focus on a slot while others move past it', async () => {
+    let focused: string | undefined;
+    // On a machine that stalls, the cache may lose its lease and with it everything that it held: then once more.
+    await until('tux is asked for again, and moves to the end', async () => {
+      for (const toy of ['lego', 'tux', 'whale', 'dolphin']) await hold(toy);
+      try {
+        await slot('lego').focus({ timeout: 5_000 });
+        await fetch(`${under.store.url}/products/tux`);
+        await page.locator('#slots button').last().filter({ hasText: 'tux' }).waitFor({ timeout: 5_000 });
+        // Not waitForFunction: from its second look on, the page's Content Security Policy refuses it.
+        focused = await page.evaluate('String(document.activeElement.ariaLabel)');
+        return (await slot('lego').count()) > 0;
+      } catch {
+        return false;
+      }
+    });
+
+    expect(focused).toMatch(/^lego, version/);
+  }, 300_000);
+
+  it('keeps its buttons and keys from a link with another token', async () => {
+    await page.goto(`${under.store.url}/lab#lab=1,${'a'.repeat(32)}`);
+    await page.getByRole('button', { name: 'Pause order-1' }).waitFor();
+
+    await page.getByRole('button', { name: 'Pause the leader' }).waitFor();
+    await page.keyboard.press('p');
+    await happened(/^You: Pause the leader: order-\d\.$/);
+    await page.keyboard.press('m');
+    await happened('You: Repair everything.');
+    await until('everybody runs', () =>
+      Promise.resolve(under.store.services.every(({ state }) => state === 'running')),
+    );
+  }, 120_000);
+
+  it('shows that the cache answers nothing without its lease, and says so when the catalog is back', async () => {
+    await under.store.kill('catalog');
+    await page.locator('#catalog').getByText('down', { exact: true }).waitFor();
+    await happened(/^The cache has lost its lease/);
+    await page.getByText('No lease: every request goes to the catalog').waitFor();
+
+    await under.store.start('catalog');
+
+    await happened(/^The catalog restarted or failed over \(epoch \d+\)/);
+    await happened('The cache has a lease again.');
+  }, 300_000);
+
+  it('leads through the tour by keyboard alone: the store does what each step says, and the page shows it', async () => {
+    const focused = () => page.evaluate('document.activeElement.textContent') as Promise<string>;
+    const tourStep = page.locator('#tour-steps > li');
+    /** Takes the step that has the focus; resolves to what it found once it was kept. */
+    const take = async (title: string): Promise<string> => {
+      expect(await focused()).toBe(title);
+      await page.keyboard.press('Enter');
+      const step = tourStep.filter({ has: page.getByRole('button', { name: title, exact: true }) });
+      await step.and(page.locator('[data-step="kept"], [data-step="broken"]')).waitFor();
+      const found = await step.locator('.tour-found').innerText();
+      expect([await step.getAttribute('data-step'), found]).toEqual(['kept', found]);
+      return found;
+    };
+    const marked = (kind: string, text: RegExp) =>
+      page.locator(`.marks span[data-mark="${kind}"]`, { hasText: text }).first().waitFor();
+    await tourStep.first().waitFor({ state: 'attached' });
+    await page.locator('#trace summary').press('Enter');
+    await page.keyboard.press('s');
+    await page.locator('#traffic-check', { hasText: /checked [1-9]/ }).waitFor();
+    await page.keyboard.press('t');
+
+    const [, number] = /^You placed order (\d+): one tux\.$/.exec(await take('Buy a toy')) ?? [];
+    expect(await (await fetch(`${under.store.url}/orders/${number}`)).json()).toMatchObject({
+      data: { name: 'tux', quantity: 1 },
+    });
+
+    // The mark has the time without an order as soon as it is over.
+    const notch = marked('kill', /^order-\d killed( \d+\.\d\d s)?$/);
+    const [killed = ''] = /^order-\d/.exec(await take('Kill the leader while shoppers buy')) ?? [];
+    await Promise.all([notch, marked('election', /^order-\d leads$/)]);
+    await replica(killed).getByText('down', { exact: true }).waitFor();
+    await page.getByLabel('Speed').press('End');
+    await page.getByText(/order-\d to order-\d: “RequestVote: requests a vote for term \d+”/).waitFor();
+    await page.keyboard.press('Tab');
+    await page.keyboard.press('t');
+
+    await take('Restart the killed replica');
+    await replica(killed)
+      .locator('.badge', { hasText: /^(follower|leader)$/ })
+      .waitFor();
+
+    const gap = marked('cut', /^order-\d cut off( \d+\.\d\d s)?$/);
+    expect(await take('Partition the leader instead')).toMatch(
+      /^order-\d was partitioned\. No order was acknowledged for \d+\.\d\d s/,
+    );
+    await gap;
+    expect(under.store.cuts).toEqual([]);
+
+    expect(await take('Cause a cache miss')).toMatch(/^tux was a hit\. Order \d+ sold one/);
+    const { headers } = await fetch(`${under.store.url}/products/tux`);
+    expect(headers.get('cache-status')).toContain('fwd=');
+
+    expect(await take('Verify everything')).toMatch(/ orders are the same on 3 replicas, and the stock is right\./);
+    await page.getByText(/^0 lost, 0 duplicated, checked [\d,]+, on every running replica$/).waitFor();
+    const { totals, check } = under.store.traffic.view();
+    expect(check).toMatchObject({ ok: true, checked: totals.orders });
+    expect(totals.orders).toBeGreaterThan(0);
+    expect(failures).toEqual([]);
+  }, 300_000);
+});

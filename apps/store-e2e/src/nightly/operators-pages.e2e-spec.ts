@@ -1,0 +1,110 @@
+import { exec } from 'node:child_process';
+import { mkdir, mkdtemp, readFile, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { hasEtcd, hasPostgres, startEtcd, startPostgres, type TestServer } from '@quorumkit/leader/internal/testing';
+import { type RunningLab, startLab } from '../lab-up.js';
+
+const checkout = fileURLToPath(new URL('../../../../', import.meta.url));
+/** The same server with users and certificates: secured-server.e2e-spec.ts. */
+const isElsewhere = /etcds:|\/etc\/toystore/;
+
+if (!hasPostgres || !hasEtcd)
+  console.warn(
+    'NO PostgreSQL or etcd: the commands of docs/operations.md do not run. Debian: postgresql, etcd-server.',
+  );
+
+(hasPostgres && hasEtcd ? describe : describe.skip)('the pages for operators', () => {
+  let folder: string;
+  let servers: readonly TestServer[] = [];
+  let store: (RunningLab & { readonly dataDir: string }) | undefined;
+
+  beforeAll(async () => {
+    folder = await mkdtemp(join(tmpdir(), 'toystore-operations-'));
+    for (const name of ['backup', 'data']) await mkdir(join(folder, name));
+    servers = await Promise.all([startPostgres(), startEtcd()]);
+  }, 120_000);
+  afterAll(async () => {
+    await store?.end('SIGINT');
+    await Promise.all(servers.map((server) => server.dispose()));
+    await rm(folder, { recursive: true, force: true });
+  }, 120_000);
+
+  /** What a line of the page means on this machine. */
+  function here(line: string): string {
+    const [postgres = '', etcd = ''] = servers.map(({ url }) => url);
+    return line
+      .replace(/ +#.*$/, '')
+      .replaceAll(/\$\(date \+%F\)|DATE/g, 'today')
+      .replaceAll(/postgres:\/\/\S+/g, postgres)
+      .replaceAll(/etcd:\/\/\S+/g, etcd)
+      .replaceAll(/(?<=[ "])(?:\/backup|\/srv|shop\.toystore|data\/given-up)/g, (path) => join(folder, path))
+      .replaceAll('data/var', store?.dataDir ?? '');
+  }
+
+  /**
+   * Another `npm start` follows when whoever reads has stopped the store before. Without options it goes on with the same
+   * folder, with some it is about another store.
+   */
+  async function start(options: readonly string[]): Promise<void> {
+    await store?.end('SIGINT');
+    const given = options.indexOf('--data-dir');
+    const isSame = options.length === 0 && store !== undefined;
+    const dataDir =
+      (given >= 0 ? options[given + 1] : isSame ? store?.dataDir : undefined) ??
+      (await mkdtemp(join(folder, 'store-')));
+    const others = given >= 0 ? options.toSpliced(given, 2) : options;
+    store = { ...(await startLab(dataDir, others)), dataDir };
+  }
+
+  async function paste(line: string): Promise<string> {
+    const [, options] = /^npm start(?: -- (.+))?$/.exec(line) ?? ['', undefined];
+    if (line.startsWith('npm start')) {
+      await start(options?.split(' ') ?? []);
+      return '';
+    }
+    const place = / --data-dir /.test(line) || / import /.test(line) ? '' : ` --data-dir ${store?.dataDir}`;
+    const command = line
+      .replace('http://127.0.0.1:8080', store?.url ?? '')
+      .replace(/^npm run lab -- (.+)$/, `npm run --silent lab -- $1${place}`);
+    return (await promisify(exec)(command, { cwd: checkout, timeout: 240_000 })).stdout;
+  }
+
+  /**
+   * Returns the commands of a page, or of one section if `place` has the form `page#Heading`. Commands that check out
+   * another release are left to upgrade.e2e-spec.ts.
+   */
+  async function linesOf(place: string): Promise<readonly string[]> {
+    const [page = '', heading] = place.split('#');
+    const whole = await readFile(join(checkout, 'docs', page), 'utf8');
+    const text =
+      heading === undefined ? whole : (whole.split(/^## /m).find((part) => part.startsWith(`${heading}\n`)) ?? '');
+    return [...text.matchAll(/```(?:sh|console)\n(.*?)```/gs)]
+      .flatMap(([, block = '']) => block.trim().split('\n'))
+      .map((line) => line.replace(/^\$ /, '').replace(/^git .* && npm start$/, 'npm start'))
+      .filter((line) => /^(npm|curl|cp|mv|while) /.test(line) && !isElsewhere.test(line));
+  }
+
+  it.each([
+    ['operations.md', 12],
+    ['toy-lists.md#Correcting the catalog', 3],
+    ['upgrading.md', 8],
+  ])(
+    '%s: has commands that work when they are pasted one after the other',
+    async (page, linesMin) => {
+      const lines = await linesOf(page);
+      const said = new Map<string, string>();
+
+      await start([]);
+      for (const line of lines) said.set(line, await paste(here(line)));
+
+      expect(lines.length).toBeGreaterThanOrEqual(linesMin);
+      expect([...said.values()].join('\n')).toMatch(/"status":"ready"|Every invariant holds/);
+      expect(await paste('npm run lab -- verify')).toContain('Every invariant holds');
+    },
+    900_000,
+  );
+});

@@ -1,0 +1,194 @@
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { fileURLToPath } from 'node:url';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { writeRecording } from '@toystore/contracts/recording';
+import type { Browser, Page } from 'playwright-core';
+import { hasBrowser, launchBrowser } from '../browser.js';
+import { startStoreUnderTest } from '../store-under-test.js';
+
+jest.setTimeout(300_000);
+const simulator = fileURLToPath(new URL('../../../../tools/simulate/dist/main.js', import.meta.url));
+
+const markup = '<img src=x>';
+/** As a student's program may write it: nodes, roles and messages that the store does not have. */
+const foreign = writeRecording({
+  title: markup,
+  world: 'live',
+  nodes: ['n1', markup, 'n'.repeat(100)].map((name) => ({ name, kind: 'replica' })),
+  events: [
+    { atMs: 1, kind: 'role', node: 'n1', role: 'proposer', term: 7 },
+    { atMs: 2, kind: 'message', from: 'n1', to: markup, topic: 'other', isAnswer: false, text: markup, heardMs: 3 },
+    { atMs: 4, kind: 'process', node: 'n1', state: 'dead' },
+    { atMs: 5, kind: 'broken', promise: 'linearizability', text: 'A read returned 1.' },
+  ],
+});
+
+(hasBrowser ? describe : describe.skip)('the player', () => {
+  let server: ChildProcess;
+  let ended: Promise<unknown>;
+  let url: string;
+  let browser: Browser;
+  let page: Page;
+  const failures: string[] = [];
+
+  beforeAll(async () => {
+    server = spawn(process.execPath, [simulator, 'rules', '--watch'], { stdio: ['ignore', 'ignore', 'pipe'] });
+    ended = once(server, 'exit');
+    url = await new Promise((resolve, reject) => {
+      let said = '';
+      void ended.then(() => reject(new Error(said)));
+      server.stderr?.on('data', (chunk) => {
+        said += String(chunk);
+        const address = /http:\S+(?=\s)/.exec(said);
+        if (address) resolve(address[0]);
+      });
+    });
+    browser = await launchBrowser();
+  });
+  beforeEach(async () => {
+    page = await browser.newPage({ viewport: { width: 360, height: 740 } });
+    page.setDefaultTimeout(120_000);
+    page.on('pageerror', (error) => failures.push(error.message));
+    page.on('console', (message) => message.text().includes('Content Security') && failures.push(message.text()));
+  });
+  afterEach(async () => {
+    await page.close();
+    expect(failures.splice(0)).toEqual([]);
+  });
+  afterAll(async () => {
+    await browser?.close();
+    server.kill();
+    await ended;
+  });
+
+  const press = async (...keys: string[]): Promise<string[]> => {
+    for (const key of keys) await page.keyboard.press(key);
+    return page.locator('.now').allTextContents();
+  };
+  const pageWidth = () => page.evaluate('document.documentElement.scrollWidth');
+  const open = async (text: string): Promise<void> => {
+    await page.goto(new URL('play', url).href);
+    await page.locator('#file').setInputFiles({ name: 'run.jsonl', mimeType: 'text/plain', buffer: Buffer.from(text) });
+    await page.locator('.now, #notices p').first().waitFor();
+  };
+
+  it.each([
+    [360, 'dark'],
+    [1280, 'light'],
+  ] as const)('takes a rule out by keyboard alone, at %d px, %s', async (width, colorScheme) => {
+    await page.setViewportSize({ width, height: 800 });
+    await page.emulateMedia({ colorScheme });
+    await page.goto(url);
+    await page.locator('.rule-list a').first().waitFor();
+
+    await press('Tab', 'Tab', 'Tab', 'Enter');
+    await page.getByRole('heading', { name: 'With the rule' }).waitFor();
+
+    expect(new Set(await press('d')).size).toBe(2);
+    expect(new Set(await press('ArrowLeft')).size).toBe(1);
+    const pictureBefore = await page.locator('#runs').textContent();
+    expect(await press('b')).toEqual([expect.stringMatching(/^Broken: /), expect.not.stringMatching(/^Broken: /)]);
+    expect(await pageWidth()).toBe(width);
+    await press('d', 'ArrowLeft');
+    expect(await page.locator('#runs').textContent()).toBe(pictureBefore);
+
+    await page.goBack();
+    await page.locator('.rule-list a:focus').waitFor();
+  });
+
+  /** Opens a lesson, and returns a function that reads the texts of a part of its picture in both halves. */
+  const openLesson = async (rule: string): Promise<(selector: string) => Promise<string[][]>> => {
+    await page.goto(`${url}#${new URLSearchParams({ rule })}`);
+    await page.getByRole('heading', { name: 'With the rule' }).waitFor();
+    return (selector) =>
+      Promise.all([0, 1].map((side) => page.locator('.run').nth(side).locator(selector).allTextContents()));
+  };
+
+  it('shows in aligned logs that only the run without the rule of figure 8 loses a committed write', async () => {
+    const halves = await openLesson('old-term-commit');
+
+    await press('b');
+
+    expect(await halves('.once-committed b')).toEqual([['x=1'], []]);
+    expect(await halves('[data-log] [data-once-committed] b')).toEqual([['x=1', 'x=1'], []]);
+    expect(await halves('[data-log="r2"] .lacks')).toEqual([['lacks x=1'], []]);
+    for (const width of [360, 1280]) {
+      await page.setViewportSize({ width, height: 800 });
+      const cells = await page.locator('.run').first().locator('[data-log] td').all();
+      const lefts = await Promise.all(cells.map(async (cell) => (await cell.boundingBox())?.x));
+      expect([cells.length, new Set(lefts).size, await pageWidth()]).toEqual([3, 1, width]);
+    }
+  });
+
+  it('shows the client of a read, and its quorum round as labelled arrows', async () => {
+    const halves = await openLesson('read-without-quorum');
+
+    await press('End');
+
+    expect(await halves('[data-member="client"] .differs')).toEqual([
+      [expect.stringContaining('read returns x=1')],
+      [expect.stringContaining('read rejected')],
+    ]);
+    expect((await halves('.row-arrow .label'))[1]?.slice(-5)).toEqual([
+      'read x',
+      'Heartbeat t1: quorum check for the read',
+      'Heartbeat t1: quorum check for the read',
+      'my term is 2',
+      'read rejected: not the leader',
+    ]);
+  });
+
+  it('lists the rules when the address names none of them', async () => {
+    await page.goto(`${url}#rule=nonsense`);
+
+    await page.getByText('There is no rule “nonsense” here.').waitFor();
+    expect(await page.locator('.rule-list a:visible').count()).toBeGreaterThanOrEqual(12);
+  });
+
+  it("plays a student's recording up to the broken promise and back, and shows its texts as text", async () => {
+    const badge = page.locator('[data-member="n1"] .badge');
+    await open(foreign);
+
+    await press('Space');
+    await page.locator('.now[data-kind="broken"]').waitFor();
+
+    expect(await page.locator('#play').textContent()).toBe('Play');
+    expect(await page.locator('.outcome').textContent()).toBe('Broken at 5 ms: linearizability');
+    expect(await badge.textContent()).toBe('dead');
+    expect(await press('ArrowLeft', 'ArrowLeft')).toEqual([`n1 → ${markup}: ${markup}`]);
+    expect(await badge.textContent()).toBe('proposer');
+    expect([await page.locator('img').count(), await pageWidth()]).toEqual([0, 360]);
+  });
+
+  it.each([
+    ['is truncated', foreign.slice(0, -30), true],
+    ['version 2', foreign.replace('"recording":1', '"recording":2'), true],
+    ['edited', foreign.replace('"term":7', '"term":8'), true],
+    ['Line 2 is skipped', foreign.replace('"term":7', '"term":"seven"'), true],
+    ['not a recording', 'name,price\ntux,3\n', false],
+    ['empty', '', false],
+  ])('says “%s” of a file, and plays what it can', async (problem, text, isPlayed) => {
+    await open(text);
+
+    expect(await page.locator('#notices').textContent()).toContain(problem);
+    expect(await page.locator('#player').isVisible()).toBe(isPlayed);
+  });
+
+  it("takes a rule out from a running store's lab page, for those who have its token", async () => {
+    const under = await startStoreUnderTest();
+    try {
+      await page.goto(`${under.store.url}/lab/rules`);
+      await page.getByText('needs the lab to remove a rule, but cannot reach it').waitFor();
+
+      await page.goto(under.store.pageUrls[0] as string);
+      await page.locator('[data-commands="here"]').waitFor();
+      await page.getByRole('link', { name: 'Rules' }).click();
+      await page.locator('.rule-list a').first().click();
+
+      await page.getByText(/^Broken at /).waitFor();
+    } finally {
+      await under.stop();
+    }
+  });
+});

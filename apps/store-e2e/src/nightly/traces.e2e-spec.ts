@@ -1,0 +1,115 @@
+import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { startStoreUnderTest, type StoreUnderTest, until } from '../store-under-test.js';
+import { monitoringFolder } from '../monitoring/prometheus.js';
+
+type Attributes = readonly { readonly key: string; readonly value: { readonly stringValue?: string } }[];
+
+/** As OTLP writes it in JSON. */
+interface Span {
+  readonly traceId: string;
+  readonly spanId: string;
+  readonly parentSpanId?: string;
+  readonly name: string;
+  readonly attributes: Attributes;
+  readonly links: readonly { readonly spanId: string }[];
+}
+
+interface Export {
+  readonly resourceSpans: readonly {
+    resource: { attributes: Attributes };
+    scopeSpans: readonly { spans: readonly Span[] }[];
+  }[];
+}
+
+const spans: Span[] = [];
+const collector = createServer((request, response) => {
+  let body = '';
+  request.on('data', (chunk: Buffer) => (body += chunk.toString()));
+  request.on('end', () => {
+    for (const { resource, scopeSpans } of (JSON.parse(body) as Export).resourceSpans) {
+      const service = resource.attributes.find(({ key }) => key === 'service.name')?.value.stringValue;
+      for (const span of scopeSpans.flatMap((scope) => scope.spans))
+        spans.push({ ...span, name: `${service} ${span.name}` });
+    }
+    response.end('{}');
+  });
+});
+
+const toLeader = ['frontend POST /orders', 'frontend POST /orders', 'order POST /orders'];
+const toCatalog = [...toLeader, 'order sell', 'order POST /sales', 'catalog POST /sales'];
+const ways = [
+  [...toCatalog, 'catalog propose catalog'],
+  [...toCatalog, 'catalog DELETE /cache/:collection/:key', 'frontend DELETE /cache/:collection/:key'],
+  [...toLeader, 'order record', 'order propose orders'],
+];
+
+let tested: StoreUnderTest;
+beforeAll(async () => {
+  await once(collector.listen(0, '127.0.0.1'), 'listening');
+  const env = {
+    NODE_OPTIONS: `--import ${pathToFileURL(join(monitoringFolder, 'tracing.mjs')).href}`,
+    OTEL_EXPORTER_OTLP_ENDPOINT: `http://127.0.0.1:${(collector.address() as AddressInfo).port}`,
+  };
+  tested = await startStoreUnderTest({ stock: 1_000_000, env });
+});
+afterAll(async () => {
+  await tested.stop();
+  collector.close();
+});
+
+/** Resolves to the id of the shopper's span. */
+async function order(): Promise<string> {
+  const spanId = randomBytes(8).toString('hex');
+  const headers = { 'content-type': 'application/json', traceparent: `00-${spanId}${spanId}-${spanId}-01` };
+  await (
+    await fetch(`${tested.store.url}/orders`, { method: 'POST', headers, body: '{"name":"tux","quantity":1}' })
+  ).text();
+  return spanId;
+}
+
+function leadsThrough(spanId: string, [name, ...further]: readonly string[]): boolean {
+  if (name === undefined) return true;
+  return spans.some(
+    (span) =>
+      span.parentSpanId === spanId &&
+      span.name === name &&
+      [span, ...span.links].some((next) => leadsThrough(next.spanId, further)),
+  );
+}
+
+const isWhole = (spanId: string): boolean => ways.every((way) => leadsThrough(spanId, way));
+const traceOf = (spanId: string): Span[] => spans.filter(({ traceId }) => traceId.startsWith(spanId));
+
+// Orders go on until one has met the circumstance: streams open when they are first used, and a frontend whose lease has ended
+// during a stall is sent no DELETE.
+it('an order is one trace through frontend, order, catalog and back, over streams', async () => {
+  const orders: string[] = [];
+  const streamedIn = (spanId: string): Span[] =>
+    traceOf(spanId).filter(({ attributes }) =>
+      attributes.some(({ value }) => value.stringValue === 'quorumkit-stream'),
+    );
+
+  await until('a whole trace has arrived', async () => {
+    orders.push(await order());
+    return orders.some((spanId) => isWhole(spanId) && streamedIn(spanId).length === 3 && traceOf(spanId).length === 11);
+  });
+
+  expect(spans.filter(({ name }) => /\/(leader|raft|subscribers|health)/.test(name))).toEqual([]);
+});
+
+it('each order of a batch has its own trace, which leads to the work that they share', async () => {
+  const rounds: string[][] = [];
+  const sharesSale = (spanId: string): boolean =>
+    traceOf(spanId).some(({ name, links }) => name === 'order sell' && links.length === 1);
+
+  await until('the traces of a whole batch have arrived', async () => {
+    rounds.push(await Promise.all(Array.from({ length: 8 }, () => order())));
+    return rounds.some((orders) => orders.every(isWhole) && orders.some(sharesSale));
+  });
+});

@@ -1,0 +1,26 @@
+import { describe, expect, it } from '@jest/globals';
+import { startStoreUnderTest } from '../store-under-test.js';
+
+const moduleOf = (code: string): string => `data:text/javascript;base64,${Buffer.from(code).toString('base64')}`;
+const hooks = moduleOf(`export function load(url, context, next) {
+  if (url.includes('/libs/demo/')) throw new Error('The demonstration is not installed.');
+  return next(url, context);
+}`);
+// With source maps a service runs from its modules, which the hook sees, instead of its bundle.
+const NODE_OPTIONS = `--enable-source-maps --import ${moduleOf(`(await import('node:module')).register('${hooks}');`)}`;
+
+describe('services that cannot load the demonstration', () => {
+  it('sell a toy when they are started without observers', async () => {
+    const under = await startStoreUnderTest({ env: { NODE_OPTIONS, LAB_PAGE: 'off', MESSAGE_TRACE: 'off' } });
+    const { store } = under;
+    try {
+      await under.shop.placeOrder({ name: 'tux', quantity: 1, key: 'without-the-demonstration', deadlineMs: 30_000 });
+
+      expect(await store.verify()).toMatchObject({ ok: true, orders: 1 });
+      expect((await fetch(`${store.url}/lab`)).status).toBe(404);
+      expect(await store.messageTraces(0)).toEqual([]);
+    } finally {
+      await under.stop();
+    }
+  }, 300_000);
+});

@@ -1,0 +1,16 @@
+import { exec } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+
+export const workspace = fileURLToPath(new URL('../../../', import.meta.url));
+
+export interface TaskGraph {
+  readonly graph: { nodes: Record<string, { data: { targets: Record<string, { options?: { command?: string } }> } }> };
+  readonly tasks: { tasks: Record<string, { target: { project: string; target: string } }> };
+}
+
+/** Returns the tasks that an Nx command would run. */
+export async function taskGraph(command: string): Promise<TaskGraph> {
+  const { stdout } = await promisify(exec)(`npx nx ${command} --graph=stdout`, { cwd: workspace, maxBuffer: 2 ** 26 });
+  return JSON.parse(stdout) as TaskGraph;
+}

@@ -1,0 +1,40 @@
+import { afterEach, describe, expect, it } from '@jest/globals';
+import { hasPostgres, startPostgres, type TestServer } from '@quorumkit/leader/internal/testing';
+import { previousRelease } from './earlier-release/earlier-release.js';
+import { allProcesses, stopUpgradedStore, UpgradedStore } from './earlier-release/upgraded-store.js';
+
+let server: TestServer | undefined;
+
+afterEach(async () => {
+  await stopUpgradedStore();
+  await server?.dispose();
+  server = undefined;
+}, 60_000);
+
+describe('a store of the previous release', () => {
+  it('is upgraded process by process, the frontend first, and goes back: every order keeps its cost', async () => {
+    const store = await UpgradedStore.start(previousRelease, allProcesses);
+
+    await store.replaceUnderLoad(allProcesses);
+    await store.expectEveryOrderOnce();
+    expect(await store.logVersion()).toBe(2);
+    await store.replaceUnderLoad(allProcesses.toReversed(), 'earlier');
+
+    await store.expectEveryOrderOnce();
+    expect(store.acknowledged.filter(({ cost, quantity }) => cost !== (999 * quantity) / 100)).toEqual([]);
+  }, 600_000);
+
+  (hasPostgres ? it : it.skip)(
+    'is upgraded process by process, the frontend last, with its log on PostgreSQL: no order is lost or doubled',
+    async () => {
+      const processes = ['order-2', 'catalog', 'order-3', 'order-1', 'frontend'];
+      server = await startPostgres();
+      const store = await UpgradedStore.start(previousRelease, processes, { ENGINE: server.url });
+
+      await store.replaceUnderLoad(processes);
+
+      await store.expectEveryOrderOnce();
+    },
+    360_000,
+  );
+});

@@ -1,0 +1,52 @@
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { dirname, join, relative, sep } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { describe, expect, it } from '@jest/globals';
+
+const workspace = fileURLToPath(new URL('../../../', import.meta.url));
+const sources = [
+  ...readdirSync(workspace),
+  ...['docs', 'apps', 'libs', 'tools'].flatMap((folder) =>
+    readdirSync(join(workspace, folder), { recursive: true, encoding: 'utf8' }).map((path) => join(folder, path)),
+  ),
+]
+  .map((path) => path.replaceAll(sep, '/'))
+  .filter((path) => !/(^|\/)(node_modules|dist)\//.test(path));
+const pages = sources.filter((path) => path.endsWith('.md'));
+/** In backticks: a path into the workspace or a project, or a TypeScript file. `test/` is of the reader's application. */
+const sourcePath = /`(?!test\/|[^`]*\bdist\b)((?:apps|libs|tools|docs|src)(?:\/[\w.-]+)+|\w[\w./-]*\.ts)\/?`/g;
+
+describe('the documentation', () => {
+  it.each(pages)('%s: every link has a target', (page) => {
+    const text = readFileSync(join(workspace, page), 'utf8');
+    const links = [...text.matchAll(/\]\((?!https?:)([^)\s]+)\)/g)].map(([, link = '']) => link);
+
+    expect(links.filter((link) => !leadsSomewhere(join(workspace, page), link))).toEqual([]);
+  });
+
+  it.each(pages)('%s: every source path that it names exists', (page) => {
+    const text = readFileSync(join(workspace, page), 'utf8');
+    const paths = [...text.matchAll(sourcePath)].map(([, path = '']) => path);
+
+    expect(paths.filter((path) => !sources.some((source) => `/${source}`.endsWith(`/${path}`)))).toEqual([]);
+  });
+});
+
+function leadsSomewhere(page: string, link: string): boolean {
+  const [path = '', anchor] = link.split('#');
+  const target = path === '' ? page : join(dirname(page), decodeURIComponent(path));
+  if (!existsSync(target) || relative(workspace, target).startsWith('..')) return false;
+  return (
+    anchor === undefined || (statSync(target).isFile() && anchorsIn(readFileSync(target, 'utf8')).includes(anchor))
+  );
+}
+
+/** The anchors that GitHub generates for the headings. */
+function anchorsIn(text: string): readonly string[] {
+  return [...text.matchAll(/^#+ (.+)$/gm)].map(([, heading = '']) =>
+    heading
+      .toLowerCase()
+      .replaceAll(/[^\p{L}\p{N}\s_-]/gu, '')
+      .replaceAll(' ', '-'),
+  );
+}

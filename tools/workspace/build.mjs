@@ -1,0 +1,34 @@
+// `tsc -b` with a line that says how far it is: the first build takes up to a minute.
+import { spawn } from 'node:child_process';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+
+const compiler = join(import.meta.dirname, '../../node_modules/typescript7/bin/tsc');
+const compile = spawn(process.execPath, [compiler, '-b', '--verbose', '--pretty', 'false', 'tsconfig.build.json'], {
+  stdio: ['ignore', 'pipe', 'inherit'],
+});
+const { stderr } = process;
+let total = 0;
+let done = 0;
+let isSaid = false;
+
+for await (const line of createInterface({ input: compile.stdout })) {
+  if (/^ {4}\* \S+\.json$/.test(line)) total++;
+  else if (/^\S+ [AP]M - /.test(line)) {
+    if (/ - Project '/.test(line)) done++;
+    if (!/ - Building project '/.test(line)) continue;
+    if (stderr.isTTY) stderr.write(`\rBuilding the store: part ${done} of ${total} …`);
+    else if (!isSaid) stderr.write('Building the store …\n');
+    isSaid = true;
+  } else if (line !== '') {
+    if (stderr.isTTY && isSaid) stderr.write('\n');
+    console.log(line);
+  }
+}
+if (stderr.isTTY && isSaid) stderr.write(`\r${' '.repeat(50)}\r`);
+process.exitCode = compile.exitCode ?? (await new Promise((resolve) => compile.once('exit', resolve))) ?? 1;
+if (process.exitCode === 0) {
+  // eslint-disable-next-line @nx/enforce-module-boundaries -- the build runs what it has just compiled
+  const { bundlePrograms } = await import('../packing/dist/bundling/bundle-programs.js');
+  await bundlePrograms(join(import.meta.dirname, '../..'));
+}

@@ -1,0 +1,14 @@
+// Jest needs a flag of Node.js to load ES modules. If Jest was started without it, this file restarts Jest with it.
+const { spawnSync } = require('node:child_process');
+const vm = require('node:vm');
+
+// Nx also loads the configuration, to infer its targets.
+const isJest = /[\\/]jest(\.js)?$/.test(process.argv[1] ?? '');
+
+if (isJest && vm.SourceTextModule === undefined) {
+  const env = {
+    ...process.env,
+    NODE_OPTIONS: `${process.env.NODE_OPTIONS ?? ''} --experimental-vm-modules --no-warnings`,
+  };
+  process.exit(spawnSync(process.execPath, process.argv.slice(1), { stdio: 'inherit', env }).status ?? 1);
+}

@@ -1,0 +1,33 @@
+// Runs a compiled program of this workspace in this process, so that it receives npm's signals directly.
+//
+//   node tools/workspace/run.mjs [--build] PROGRAM [ARGUMENTS...]
+//
+// The workspace is built first if PROGRAM does not exist yet. With --build, it is always brought up to date.
+import { spawnSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+
+const root = join(import.meta.dirname, '../..');
+const alwaysBuild = process.argv[2] === '--build';
+const [path, ...args] = process.argv.slice(alwaysBuild ? 3 : 2);
+const program = join(root, path);
+
+// npm keeps an option that is not preceded by `--`, and some versions of npm.ps1 drop the `--` itself. Running the
+// command anyway would make the change that the user only wanted to preview.
+if (process.env.npm_config_dry_run === 'true') {
+  console.error(
+    'npm took --dry-run for itself, so the command was not run and nothing was changed.\n' +
+      'Put -- before the arguments, as in: npm run lab -- toys import FILE --dry-run. In PowerShell, write npm.cmd for npm.',
+  );
+  process.exit(2);
+}
+if (alwaysBuild || !existsSync(program)) {
+  const { status } = spawnSync(process.execPath, [join(root, 'tools/workspace/build.mjs')], {
+    cwd: root,
+    stdio: 'inherit',
+  });
+  if (status !== 0) process.exit(status ?? 1);
+}
+process.argv = [process.execPath, program, ...args];
+await import(pathToFileURL(program).href);
