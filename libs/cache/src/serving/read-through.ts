@@ -305,7 +305,7 @@ export class ReadThrough {
       const isLate = load.isInChangedGroup && anyGroupAt > load.firstReadAt && rules.lateJoinerAsksAgain();
       if (load.since < since && (isLate || load.isBehind))
         return await this.answer({ ...asked, letDowns: asked.letDowns + 1 });
-      if (way.collapsed) this.runtime.database?.hit(entry);
+      if (way.collapsed && verdict === 'stored') this.runtime.database?.hit(entry);
       const isUncacheable = load.isUncacheable && way.detail !== 'write' && asked.isUnconfirmed !== true;
       const detail = isUncacheable ? 'uncacheable' : (way.detail ?? (overtaken ? 'overtaken' : undefined));
       return { entry, as: { kind: 'forward', because: way.because, verdict, collapsed: way.collapsed, detail } };
