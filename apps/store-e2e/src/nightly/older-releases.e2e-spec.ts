@@ -1,9 +1,11 @@
+import { randomUUID } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from '@jest/globals';
+import type { OrderRequest } from '@toystore/contracts';
 import { release0bb942a } from '../earlier-release/earlier-release.js';
 import { allProcesses, stopUpgradedStore, UpgradedStore } from '../earlier-release/upgraded-store.js';
-import { until } from '../store-under-test.js';
+import { toys, until } from '../store-under-test.js';
 
 afterEach(stopUpgradedStore, 60_000);
 
