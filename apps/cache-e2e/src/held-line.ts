@@ -3,7 +3,7 @@ import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 
 import type { TestBed } from './test-bed.js';
 
-/** A TCP relay to the bed's database that can delay one response. */
+/** A TCP relay to the test database that can delay one response. */
 export interface HeldLine {
   readonly url: string;
   /**

@@ -81,7 +81,7 @@ interface Instance {
   readonly jobs: Jobs;
   readonly health: LeaderHealthIndicator;
   /** The instance's log messages about the server. */
-  readonly news: string[];
+  readonly logs: string[];
 }
 
 // Use a closed local port, so that requests to the leader's URL never leave this machine.
@@ -89,8 +89,8 @@ process.env['LEADER_URL'] = 'http://127.0.0.1:1';
 
 /** Starts an instance with a typical minimal configuration: no member list, no data directory and no name. */
 async function startInstance(engine: SharedLogEngine): Promise<Instance> {
-  const news: string[] = [];
-  const hear = (line: string): void => void (line.includes(engine.server) && news.push(line));
+  const logs: string[] = [];
+  const hear = (line: string): void => void (line.includes(engine.server) && logs.push(line));
   const logger = { log: hear, warn: hear, error: hear };
 
   @Module({
@@ -106,7 +106,7 @@ async function startInstance(engine: SharedLogEngine): Promise<Instance> {
     counter: app.get(Counter),
     jobs: app.get(Jobs),
     health: app.get(LeaderHealthIndicator),
-    news,
+    logs,
   };
 }
 
@@ -117,7 +117,7 @@ async function until<Found>(what: string, look: () => Found | undefined | Promis
     if (found !== undefined && found !== false) return found;
     await sleep(10);
   }
-  throw new Error(`Waited in vain until ${what}.`);
+  throw new Error(`Timed out waiting until ${what}.`);
 }
 
 const kinds: readonly [string, boolean, () => Promise<TestServer>, (url: string) => SharedLogEngine][] = [
@@ -147,7 +147,7 @@ for (const [name, isInstalled, start, engineOf] of kinds) {
      * definite.
      */
     const add = (amount: number, key: string): Promise<number> =>
-      until(`${key} is answered`, async () => {
+      until(`the outcome of ${key} is known`, async () => {
         const { log } = await leader();
         return log.propose(amount, { key }).then(
           ({ result }) => result,
@@ -177,7 +177,7 @@ for (const [name, isInstalled, start, engineOf] of kinds) {
       expect(await add(5, 'first')).toBe(5);
       expect(await add(2, 'second')).toBe(7);
 
-      await until('everybody has applied it', () => instances.every(({ counter }) => counter.total === 7) || undefined);
+      await until('every instance has applied it', () => instances.every(({ counter }) => counter.total === 7) || undefined);
       const { log, counter } = await leader();
       expect(await log.read(() => counter.total, { consistency: 'linearizable' })).toBe(7);
     });
@@ -192,7 +192,7 @@ for (const [name, isInstalled, start, engineOf] of kinds) {
       expect(unfit.jobs.hookCalls).toEqual(['elected', 'deposed']);
 
       for (const { jobs } of instances) jobs.isFit = false;
-      await until('nobody leads', () => !instances.some(({ election }) => election.isLeader()) || undefined);
+      await until('no instance leads', () => !instances.some(({ election }) => election.isLeader()) || undefined);
       expect(successor.jobs.hookCalls).toEqual(['elected', 'deposed']);
 
       unfit.jobs.isFit = true;
@@ -219,7 +219,7 @@ for (const [name, isInstalled, start, engineOf] of kinds) {
 
     it('continues after a server crash, and applies every acknowledged command once', async () => {
       const before = await leader();
-      for (const { news } of instances) news.length = 0;
+      for (const { logs } of instances) logs.length = 0;
       const adding = add(1, 'during-the-crash');
       await server.crash();
       await until('the leader has stopped leading', () => !before.election.isLeader() || undefined);
@@ -228,23 +228,23 @@ for (const [name, isInstalled, start, engineOf] of kinds) {
         const isNamed = obstacle?.why.startsWith(`${engineOf(server.url).server} does not take part (`) === true;
         return !ready && obstacle?.kind === 'logServer' && isNamed;
       };
-      await until('everybody says what is away', () => instances.every(saysSo) || undefined);
+      await until('every instance reports that the server is unavailable', () => instances.every(saysSo) || undefined);
       await server.restart();
 
       expect(await adding).toBe(11);
       expect(await add(1, 'after-the-crash')).toBe(12);
       await until(
-        'everybody has applied it',
+        'every instance has applied it',
         () => instances.every(({ counter }) => counter.total === 12) || undefined,
       );
-      for (const { health, news } of instances) {
-        await until('nothing is in the way any more', () => health.isReady() || undefined);
+      for (const { health, logs } of instances) {
+        await until('the instance is ready again', () => health.isReady() || undefined);
         // Expect one line for the problem and one for the recovery, or a few more if the test machine stalls.
-        expect([news[0], news.at(-1)]).toEqual([
+        expect([logs[0], logs.at(-1)]).toEqual([
           expect.stringContaining('does not take part'),
           expect.stringContaining('is available to this group again'),
         ]);
-        expect(news.length).toBeLessThan(6);
+        expect(logs.length).toBeLessThan(6);
       }
     });
   });

@@ -34,7 +34,7 @@ async function outcome(asked: JobProcess, job: string, key: string): Promise<str
   return `${row?.outcome} #${row?.attempt} on ${row?.instance}`;
 }
 
-/** Resolves to the process that has begun the run. */
+/** Starts the long job, and resolves to the process that runs it. */
 async function beginLongRun(all: readonly JobProcess[], key: string): Promise<JobProcess> {
   for (const each of all) each.events.length = 0;
   await (await fleet.leaderAmong(all)).call('jobs', 'run', 'long', { key });
@@ -49,7 +49,7 @@ for (const [engine, isInstalled, startServer] of engines) {
       return Promise.all(setups.map((setup, offset) => fleet.start('abc'.charAt(offset), setup)));
     }
 
-    it('belong to their process through a stall, a pause, SIGTERM and a cancellation, but not after a kill', async () => {
+    it('stay with their process through a stall, a pause, SIGTERM and a cancellation, but move after a kill', async () => {
       const short = { leaseMs: 1000 };
       let all = await start(short, short, short);
       await (await fleet.leaderAmong(all)).call('jobs', 'run', 'heavy', { key: 'k' });
@@ -84,7 +84,7 @@ for (const [engine, isInstalled, startServer] of engines) {
       expect(fleet.events).toContainEqual(expect.stringContaining(`job "long" on ${owner.id} was interrupted`));
     });
 
-    it('move leadership to an instance that has them, and are reported while none has all', async () => {
+    it('move leadership to an instance that has their handlers, and are reported while no instance has all of them', async () => {
       const [api, , first] = (await start({ has: [] }, { has: [], lead: false }, { has: ['polling'] })) as [
         JobProcess,
         JobProcess,
@@ -202,7 +202,7 @@ for (const [engine, isInstalled, startServer] of engines) {
     it('are taken over from an instance that is still starting', async () => {
       const [slow] = (await start({ startsSlowly: true })) as [JobProcess];
       await fleet.until(
-        'it leads, as no other does',
+        'the only instance leads',
         async () => (await slow.call<ElectionState>('state')).role === 'leader',
       );
       const ready = [await fleet.start('b'), await fleet.start('c')];

@@ -35,7 +35,7 @@ class Fleet {
       ['ada', 'ben', 'cem', 'dan'].map((name) => new FleetClient(name, members)),
     );
     await fleet.progress();
-    await fleet.until('all processes answer', async () => (await fleet.states()).every((state) => state !== undefined));
+    await fleet.until('all processes respond', async () => (await fleet.states()).every((state) => state !== undefined));
     return fleet;
   }
 
@@ -58,7 +58,7 @@ class Fleet {
     while (!(await look())) {
       const failures = this.members.flatMap(({ failure }) => failure ?? []);
       if (failures.length > 0 || performance.now() > deadline)
-        throw new Error([`Waited in vain until ${what}.`, ...failures].join('\n'));
+        throw new Error([`Timed out waiting until ${what}.`, ...failures].join('\n'));
       await sleep(10);
     }
   }
@@ -66,7 +66,7 @@ class Fleet {
   /** Waits until every client has an acknowledgement for a step that it proposed after this call. */
   async progress(): Promise<void> {
     const before = this.clients.map(({ acknowledged }) => acknowledged);
-    await this.until('every client has got on', () =>
+    await this.until('every client has made progress', () =>
       this.clients.every(({ acknowledged }, place) => acknowledged > (before[place] as number) + 1),
     );
   }
@@ -80,7 +80,7 @@ class Fleet {
     const next = this.clients.flatMap(({ latest }) => (latest !== undefined && latest.term > term ? latest.at : []));
     this.gapsMs.push(Math.round(Math.min(...next) - killedAt));
     by.start();
-    await this.until('it answers again', async () => (await by.state()) !== undefined);
+    await this.until('the restarted process responds', async () => (await by.state()) !== undefined);
   }
 
   async killFollower(): Promise<void> {
@@ -157,7 +157,7 @@ for (const [name, isInstalled, start] of kinds) {
         await Promise.all(clients.map((client) => client.end()));
 
         const acknowledged = clients.reduce((sum, client) => sum + client.acknowledged, 0);
-        await fleet.until('all have applied everything', async () =>
+        await fleet.until('all members have applied every command', async () =>
           ((await fleet?.states()) ?? []).every((state) => (state?.applied ?? 0) >= acknowledged),
         );
         const [first, ...others] = await fleet.states();
@@ -178,7 +178,7 @@ for (const [name, isInstalled, start] of kinds) {
 
       // A follower that has had no response from the leader yet cannot distinguish a crash from a wrong address, and
       // waits for the lease.
-      await group.until('its followers have heard it', async () => (await group.leading.by.followers()) >= 2);
+      await group.until('both followers have had a response from the leader', async () => (await group.leading.by.followers()) >= 2);
 
       await group.killLeader();
 
@@ -223,7 +223,7 @@ async function cancelCommits(server: TestServer, count: number): Promise<void> {
 
       await Promise.all(fleet.clients.map((client) => client.end()));
       const acknowledged = fleet.clients.reduce((sum, client) => sum + client.acknowledged, 0);
-      await fleet.until('all have applied everything', async () =>
+      await fleet.until('all members have applied every command', async () =>
         (await fleet.states()).every((state) => state?.applied === acknowledged),
       );
       expect((await fleet.states()).flatMap((state) => state?.faults)).toEqual([]);

@@ -32,7 +32,7 @@ afterEach(async () => {
 });
 
 /** Starts a cluster of three workers. Resolves to their URL and a function that returns their output. */
-async function startCluster(log: string, settings: NodeJS.ProcessEnv = {}): Promise<{ url: string; said(): string }> {
+async function startCluster(log: string, settings: NodeJS.ProcessEnv = {}): Promise<{ url: string; printed(): string }> {
   const port = String(await freePort());
   const url = `http://127.0.0.1:${port}`;
   const { NODE_OPTIONS: _, ...env } = process.env;
@@ -55,7 +55,7 @@ async function startCluster(log: string, settings: NodeJS.ProcessEnv = {}): Prom
   allEnded = once(child, 'close');
   let output = '';
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (text: Buffer) => (output += text.toString()));
-  return { url, said: () => output };
+  return { url, printed: () => output };
 }
 
 /** Sends each request over a new connection, so that another worker receives it. */
@@ -78,7 +78,7 @@ async function until(isTrue: () => boolean | Promise<boolean>): Promise<boolean>
 }
 
 (hasEtcd ? it : it.skip)(
-  'whichever process of a port is asked, the leader answers',
+  'the leader serves a request, whichever process on the shared port receives it',
   async () => {
     server = await startEtcd();
     const { url } = await startCluster(server.url);
@@ -99,11 +99,11 @@ async function until(isTrue: () => boolean | Promise<boolean>): Promise<boolean>
 it(
   'a process that would duplicate another member on its port explains how to start it correctly',
   async () => {
-    const { said } = await startCluster('');
+    const { printed } = await startCluster('');
 
-    await until(() => said().includes('only one worker of a cluster'));
+    await until(() => printed().includes('only one worker of a cluster'));
 
-    expect(said()).toMatch(
+    expect(printed()).toMatch(
       /only one worker of a cluster .* can be a member, and another worker already is\. Run each member as/,
     );
   },

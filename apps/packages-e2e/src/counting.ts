@@ -5,14 +5,14 @@ import { RunningProgram } from './run.js';
 
 type Command = readonly [program: string, ...args: string[]];
 
-/** What a member that is alone in its group reads from the environment, and where it listens then. */
+/** Returns the environment variables for a single-member group on a free port, and the member's URL. */
 export async function aloneInItsGroup(): Promise<{ url: string; settings: Readonly<Record<string, string>> }> {
   const port = String(await freePort());
   const url = `http://127.0.0.1:${port}`;
   return { url, settings: { PORT: port, LEADER_MEMBERS: `a=${url}`, LEADER_DATA_DIR: `data/${port}` } };
 }
 
-/** Runs the leader manual's counter alone, twice. */
+/** Runs the leader manual's counter as a single member, kills it, and checks that the count survives the restart. */
 export async function expectToCountOnAfterAKill(application: string, [program, ...args]: Command): Promise<void> {
   const { url, settings } = await aloneInItsGroup();
   const countWith = async (amount: number, signal: NodeJS.Signals): Promise<unknown> => {
@@ -29,7 +29,7 @@ export async function expectToCountOnAfterAKill(application: string, [program, .
   expect(await countWith(3, 'SIGTERM')).toMatchObject({ result: 5 });
 }
 
-/** Runs the leader manual's counter as a group, whose members must reach each other, and stop when they are told to. */
+/** Runs the leader manual's counter as a group of three. The members must reach each other, and stop on SIGTERM. */
 export async function expectThreeToCountTogether(application: string, [program, ...args]: Command): Promise<void> {
   const places = [await aloneInItsGroup(), await aloneInItsGroup(), await aloneInItsGroup()];
   const LEADER_MEMBERS = places.map(({ url }, index) => `${index}=${url}`).join();
@@ -52,7 +52,7 @@ function add(url: string, amount: number): Promise<Response> {
   return fetch(`${url}/counter`, { method: 'POST', headers, body: JSON.stringify({ add: amount }) });
 }
 
-/** Asks again while the answer is no, or there is nobody yet to answer. */
+/** Polls for up to 60 s until `isTrue` resolves to true. A rejection counts as false. */
 export async function untilTrue(isTrue: () => Promise<boolean>): Promise<void> {
   const deadline = performance.now() + 60_000;
   for (;;) {

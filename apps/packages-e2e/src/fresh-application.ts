@@ -13,7 +13,7 @@ export async function packLibraries(folder: string): Promise<readonly string[]> 
   return readdirSync(join(project, 'vendor')).map((file) => join(project, 'vendor', file));
 }
 
-/** An application outside the checkout, with packages from the registry and from files. */
+/** Creates an application outside the checkout, and installs packages from the registry and from tarballs. */
 export async function installInto(
   folder: string,
   manifest: Readonly<Record<string, unknown>>,
@@ -24,11 +24,11 @@ export async function installInto(
   await run(folder, 'npm', 'install', '--prefer-offline', '--no-audit', '--no-fund', ...packages);
 }
 
-/** A built application once more, beside the one that npm has installed. Yarn keeps the packages in archives. */
+/** Copies a built application and installs its dependencies with Yarn, which keeps the packages in archives. */
 export async function installWithYarn(folder: string, yarn: string, application: string): Promise<void> {
   cpSync(join(application, 'dist'), join(folder, 'dist'), { recursive: true });
   const manifest = JSON.parse(readText(application, 'package.json')) as { dependencies: Record<string, string> };
-  // Also for the leader package, which asks for a published one.
+  // Make the leader package use the tarball too. Otherwise, it would request a published version of the Raft package.
   const resolutions = { '@quorumkit/raft': manifest.dependencies['@quorumkit/raft'] };
   writeFileSync(join(folder, 'package.json'), JSON.stringify({ ...manifest, resolutions }));
   writeFileSync(join(folder, 'yarn.lock'), '');
@@ -37,7 +37,7 @@ export async function installWithYarn(folder: string, yarn: string, application:
   await run(folder, yarn, 'install', '--no-immutable');
 }
 
-/** From `src` to `dist`, as ES modules. */
+/** Compiles `src` to `dist`, as ES modules. */
 export async function compile(application: string, options: Readonly<Record<string, unknown>> = {}): Promise<void> {
   const compilerOptions = {
     ...{ module: 'nodenext', target: 'es2023', strict: true, types: ['node'], rootDir: 'src', outDir: 'dist' },
@@ -51,7 +51,7 @@ export function copyFixtures(name: 'blog' | 'both' | 'nest11' | 'nest12' | 'tran
   cpSync(join(checkout, 'apps/packages-e2e/fixtures', name), folder, { recursive: true });
 }
 
-/** Replaces what must be there exactly once: an example that has changed is not run half adapted. */
+/** Replaces text that must occur exactly once, so that a changed example fails instead of running partly adapted. */
 export function replaceOnce(text: string, found: string, replacement: string): string {
   if (text.split(found).length !== 2) throw new Error(`"${found}" must be there once, in:\n${text}`);
   return text.replace(found, () => replacement);

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 
 export const checkout = join(import.meta.dirname, '../../..');
 
-/** The examples of a page that import what they use. The others are parts of a program. */
+/** Returns the examples of a page that begin with an import, and are therefore complete programs. */
 export function programsIn(page: string): readonly string[] {
   const programs = examplesIn(page).filter((code) => code.startsWith('import '));
   if (programs.length === 0) throw new Error(`${page} has no example that is a whole program.`);

@@ -1,14 +1,14 @@
 import { execFile, spawn, type ChildProcess } from 'node:child_process';
 import { promisify } from 'node:util';
 
-/** What npm tells the scripts that it starts, this test among them, is not what a user's terminal says. */
+/** The environment of a user's terminal: without the variables that npm, Nx and Jest set for this test. */
 const env: NodeJS.ProcessEnv = Object.fromEntries(
   Object.entries(process.env).filter(
     ([name]) => !/^(npm_(?!config_)|NODE_OPTIONS$|INIT_CWD$|JEST_|NX_|FORCE_COLOR$)/i.test(name),
   ),
 );
 
-/** Runs a command to its end and resolves to what it printed; rejects with all of it when it fails. */
+/** Runs a command to completion and resolves to its stdout. If it fails, the error includes stdout and stderr. */
 export async function run(folder: string, command: string, ...args: readonly string[]): Promise<string> {
   try {
     const { stdout } = await promisify(execFile)(command, args, { cwd: folder, env, maxBuffer: 64 * 1024 * 1024 });
@@ -19,7 +19,7 @@ export async function run(folder: string, command: string, ...args: readonly str
   }
 }
 
-/** A program that goes on until it is ended. */
+/** A long-running child process. */
 export class RunningProgram {
   private output = '';
   private readonly child: ChildProcess;
@@ -37,7 +37,7 @@ export class RunningProgram {
     this.ended = new Promise((resolve) => this.child.once('exit', (code, signal) => resolve(code ?? signal)));
   }
 
-  /** Resolves to everything it has printed once that contains `text`; rejects when it ends before. */
+  /** Resolves to the whole output once it contains `text`. Rejects if the program exits first. */
   async printed(text: string): Promise<string> {
     const gone = this.ended.then(() => 'ended');
     while (!this.output.includes(text)) {
@@ -48,7 +48,7 @@ export class RunningProgram {
     return this.output;
   }
 
-  /** Signals it and what it has started, as a terminal does: npx passes nothing on. Resolves to what ended it. */
+  /** Signals the process group, because npx does not forward signals. Resolves to the exit code or signal. */
   async end(signal: NodeJS.Signals): Promise<number | NodeJS.Signals | null> {
     if (this.child.pid !== undefined && this.child.exitCode === null) process.kill(-this.child.pid, signal);
     return this.ended;

@@ -10,12 +10,12 @@ interface Backend {
   failuresInARow: number;
 }
 
-/** How often each frontend is asked for its health, and how many failures in a row take it out. */
+/** The health check interval, and the number of consecutive failures that takes a frontend out of rotation. */
 const health = { periodMs: 100, failuresMax: 2 };
 
 /**
- * A load balancer as they stand before stores: asks each frontend for its health again and again, sends requests to those
- * that are up in turn over connections that it keeps, and repeats nothing. What it cannot deliver it answers with 502.
+ * A typical load balancer. It polls the health of each frontend, and distributes requests round-robin among the healthy
+ * ones over keep-alive connections. It never retries, and responds with 502 if it cannot deliver a request.
  */
 export class Balancer {
   private readonly backends: readonly Backend[];
@@ -24,7 +24,7 @@ export class Balancer {
   private turn = 0;
   private isOpen = true;
 
-  /** @param path under which the shop is served here; the frontends know nothing of it */
+  /** @param path - The path prefix under which the shop is served. The balancer strips it before forwarding. */
   private constructor(
     urls: readonly string[],
     private readonly path: string,
@@ -36,7 +36,7 @@ export class Balancer {
       failuresInARow: 0,
     }));
     this.server = createServer((incoming, answer) => this.deliver(incoming, answer));
-    // Connections of shoppers are never ended first: a request could be on its way.
+    // Never close an idle client connection, because a request could already be in flight on it.
     this.server.keepAliveTimeout = 0;
     this.polling = Promise.all(this.backends.map((backend) => this.poll(backend)));
   }
@@ -51,7 +51,7 @@ export class Balancer {
     return `http://127.0.0.1:${(this.server.address() as AddressInfo).port}${this.path}`;
   }
 
-  /** The addresses of the frontends that get requests now. */
+  /** The URLs of the frontends that currently receive requests. */
   up(): readonly string[] {
     return this.backends.filter(({ isUp }) => isUp).map(({ url }) => url);
   }

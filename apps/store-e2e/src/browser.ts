@@ -5,7 +5,7 @@ const executablePath = [process.env['CHROMIUM_PATH'], '/usr/bin/chromium'].find(
   (path) => path !== undefined && existsSync(path),
 );
 
-/** Whether there is a browser to test with; where there is none it is said aloud. */
+/** Whether Chromium is installed. If it is not, a warning is printed. */
 export const hasBrowser = executablePath !== undefined;
 if (!hasBrowser) {
   console.warn(
@@ -13,7 +13,7 @@ if (!hasBrowser) {
   );
 }
 
-/** Headless, and quiet: it looks nothing up and updates nothing. */
+/** Launches headless Chromium without background network traffic or updates. */
 export function launchBrowser(flags: readonly string[] = []): Promise<Browser> {
   return chromium.launch({
     executablePath: executablePath as string,

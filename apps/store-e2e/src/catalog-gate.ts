@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer, request, type IncomingMessage, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
-/** A proxy before the catalog that can hold back its answers about one product, as a slow network would. */
+/** A proxy in front of the catalog that can delay its responses for one product, as a slow network would. */
 export class CatalogGate {
   private held: (() => void)[] | undefined;
   private readonly waiting: (() => void)[] = [];
@@ -42,13 +42,13 @@ export class CatalogGate {
     return gate;
   }
 
-  /** From now on answers about the product are held back. */
+  /** Holds back responses for the product until `release` is called. */
   hold(): void {
     this.held = [];
   }
 
-  /** Resolves when the catalog has answered a question about the product and that answer is being held. */
-  async answerHeld(): Promise<void> {
+  /** Resolves when the catalog has responded to a request for the product and the proxy is holding that response. */
+  async responseHeld(): Promise<void> {
     while ((this.held?.length ?? 0) === 0) await new Promise<void>((resolve) => this.waiting.push(resolve));
   }
 

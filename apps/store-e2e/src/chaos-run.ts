@@ -6,7 +6,7 @@ import { type ChaosOptions, type ChaosReport, runChaos, type Victim } from '@toy
 export interface ChaosCase {
   readonly title: string;
   readonly victims: Victim[];
-  /** How many of the faults are pauses; the rest are kills. */
+  /** The fraction of faults that are pauses. The rest are kills. */
   readonly pauseShare: number;
   readonly seed: number;
   readonly env?: Readonly<Record<string, string>>;
@@ -15,7 +15,7 @@ export interface ChaosCase {
   readonly catalogs?: number;
 }
 
-/** Twelve seconds in which eight shoppers buy and read while processes are killed or paused; then every promise is checked. */
+/** Runs eight shoppers for twelve seconds while processes are killed or paused, and then checks every guarantee. */
 export async function chaosRun({ title: _, ...options }: ChaosCase): Promise<ChaosReport> {
   const dataDir = await mkdtemp(join(tmpdir(), 'toystore-kills-'));
   const report = await runChaos({ seconds: 12, shoppers: 8, meanGapMs: 1500, dataDir, ...options });

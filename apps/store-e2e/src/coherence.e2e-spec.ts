@@ -8,7 +8,7 @@ import { findFreeBasePort, portBlock } from '@toystore/lab';
 import { CatalogGate } from './catalog-gate.js';
 import { startStoreUnderTest, until, type StoreUnderTest } from './store-under-test.js';
 
-describe('what shoppers are shown', () => {
+describe('the stock that shoppers see', () => {
   let under: StoreUnderTest | undefined;
   let gate: CatalogGate | undefined;
   afterEach(async () => {
@@ -20,7 +20,7 @@ describe('what shoppers are shown', () => {
 
   async function stockOf(name: string): Promise<number> {
     const answer = await (under as StoreUnderTest).shop.product(name, { deadlineMs: 15_000 });
-    if (answer.kind !== 'product') throw new Error(`The product was answered with ${JSON.stringify(answer)}.`);
+    if (answer.kind !== 'product') throw new Error(`The product request returned ${JSON.stringify(answer)}.`);
     return answer.product.quantity;
   }
 
@@ -31,16 +31,16 @@ describe('what shoppers are shown', () => {
       key: randomUUID(),
       deadlineMs: 15_000,
     });
-    if (answer.kind !== 'placed') throw new Error(`The order was answered with ${JSON.stringify(answer)}.`);
+    if (answer.kind !== 'placed') throw new Error(`The order request returned ${JSON.stringify(answer)}.`);
   }
 
-  it('is never a fill that a sale has overtaken', async () => {
+  it('is never served from a cache fill that a sale invalidated while it was loading', async () => {
     const port = await findFreeBasePort();
     gate = await CatalogGate.open(portBlock(port).catalog, '/products/tux');
     under = await startStoreUnderTest({ port, stock: 100, env: { CATALOG_URL: gate.url } });
     gate.hold();
     const overtaken = stockOf('tux');
-    await gate.answerHeld();
+    await gate.responseHeld();
 
     await buy('tux', 7);
     gate.release();
@@ -50,7 +50,7 @@ describe('what shoppers are shown', () => {
     expect(await stockOf('tux')).toBe(93);
   }, 240_000);
 
-  it('is restocked to 100 after it sold out, and the sale was refused while it was', async () => {
+  it('is restocked to 100 after it has sold out', async () => {
     under = await startStoreUnderTest({ stock: 100, env: { RESTOCK_INTERVAL_MS: '1500' } });
     expect(await stockOf('fox')).toBe(100);
 
@@ -62,17 +62,18 @@ describe('what shoppers are shown', () => {
     expect((await under.store.verify()).violations).toEqual([]);
   }, 240_000);
 
-  it('is never older than an acknowledged sale at any of three frontends, while they and the catalog are killed, paused and cut off', async () => {
+  it('is never older than an acknowledged sale at any of three frontends, while they and the catalog are killed, paused and partitioned', async () => {
     const dataDir = await mkdtemp(join(tmpdir(), 'toystore-coherence-'));
 
     const report = await runCoherence({
       readers: 6,
       frontends: 3,
       reads: 20_000,
-      // Faults come fast, so that a short run has several; each is over before the next one.
+      // Faults are frequent, so that a short run has several. Each one ends before the next begins.
       meanGapMs: 1000,
       secondsMax: 300,
-      // A machine may stall for seconds in the middle of an order. How long it waited for caches is judged exactly, in the catalog.
+      // The test machine may stall for seconds during an order. The catalog measures the exact wait for caches
+      // separately.
       saleSlackMs: 5000,
       seed: 41,
       dataDir,
@@ -90,7 +91,7 @@ describe('what shoppers are shown', () => {
     await rm(dataDir, { recursive: true, force: true });
   }, 600_000);
 
-  it('is current at once after the frontend or the catalog was killed and restarted', async () => {
+  it('is current immediately after the frontend or the catalog is killed and restarted', async () => {
     under = await startStoreUnderTest({ stock: 1000 });
     expect(await stockOf('lego')).toBe(1000);
     await buy('lego', 1);

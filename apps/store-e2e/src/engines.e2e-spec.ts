@@ -11,13 +11,13 @@ for (const { engine, isInstalled } of engines) {
   if (!isInstalled)
     console.warn(`NO ${engine}: the store is not tested on it here. Debian: apt-get install postgresql etcd-server.`);
   (isInstalled ? describe : describe.skip)(`a store that keeps its log on ${engine}`, () => {
-    it('loses and doubles nothing while its processes are killed and the server crashes', async () => {
+    it('neither loses nor duplicates orders while its processes are killed and the server crashes', async () => {
       const report = await chaosRun({
         title: engine,
         engine,
         victims: ['leader', 'follower', 'catalog', 'frontend', 'server'],
         pauseShare: 0.3,
-        // Its first fault is the crash of the server.
+        // With this seed, the first fault is a crash of the server.
         seed: 4,
       });
 

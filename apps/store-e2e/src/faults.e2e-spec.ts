@@ -9,8 +9,8 @@ import { startStoreUnderTest, toys, until, type StoreUnderTest } from './store-u
 
 const replicas = ['order-1', 'order-2', 'order-3'];
 
-/** One store suffers one fault after the other, under load; each must really have struck, and nothing may be lost. */
-describe('while faults strike inside the processes', () => {
+/** The tests share one store under load. Each checks that its fault occurred and that nothing was lost. */
+describe('with faults injected into the processes', () => {
   let under: StoreUnderTest;
   const acknowledged: AcknowledgedOrder[] = [];
 
@@ -20,8 +20,8 @@ describe('while faults strike inside the processes', () => {
   afterAll(() => under?.stop(), 60_000);
 
   /**
-   * Lets six shoppers order while the fault strikes and until the store serves them afterwards; then every order that was
-   * ever acknowledged must be there, on every replica, and the new ones must be readable as they were acknowledged.
+   * Runs six shoppers during the fault and until the store serves them again. Afterwards, every replica must have every
+   * order acknowledged so far, and the new orders must read back as they were acknowledged.
    */
   async function shopping(strike: (shoppers: Shoppers) => Promise<void>): Promise<void> {
     const shoppers = new Shoppers(under.store.url, toys, 6);
@@ -34,7 +34,7 @@ describe('while faults strike inside the processes', () => {
       await recover();
       throw error;
     } finally {
-      acknowledged.push(...(await shoppers.goHome()));
+      acknowledged.push(...(await shoppers.stop()));
     }
     const report = await under.store.verify({ acknowledged });
     expect(report.violations).toEqual([]);
@@ -53,7 +53,7 @@ describe('while faults strike inside the processes', () => {
     await under.store.waitUntilReady({ limitMs: 60_000 });
   }
 
-  /** After a failure, so that it is not taken for one of the faults that come after. */
+  /** Repairs the store after a failed test, so that the following tests do not fail as well. */
   async function recover(): Promise<void> {
     for (const { name, state } of under.store.services) if (state === 'paused') under.store.resume(name);
     await startTheDead();
@@ -85,7 +85,7 @@ describe('while faults strike inside the processes', () => {
     return term;
   }
 
-  /** It follows in its successor's term, or was elected anew since, by its priority: what it was before is over. */
+  /** Waits until the former leader is a follower in its successor's term, or has reached a later term. */
   async function deposed(name: string, successorTerm: number): Promise<void> {
     await until(`${name} is deposed in term ${successorTerm}`, async () => {
       const { services } = await under.store.status();
@@ -101,7 +101,7 @@ describe('while faults strike inside the processes', () => {
     return exitOf(process);
   }
 
-  /** What the process does to itself; undefined while it cannot answer. */
+  /** Returns the state of the faults injected into the process, or undefined while it does not respond. */
   async function faultsOf(name: string) {
     try {
       return (await under.store.fault(name, { kind: 'show' })).faults;
@@ -111,20 +111,20 @@ describe('while faults strike inside the processes', () => {
     }
   }
 
-  /** The lines about faults that the process has written from now on. */
+  /** Returns a function that reads what the process has logged since this call. */
   async function faultLines(name: string): Promise<() => Promise<string>> {
     const path = join(under.dataDir, name, 'service.log');
     const before = (await readFile(path)).length;
     return async () => (await readFile(path)).subarray(before).toString('utf8');
   }
 
-  /** Leadership may pass on in the moment in which the leader is armed; then the next one is. */
+  /** Injects the fault into the leader and waits until it occurs. If the leader changes first, the fault moves too. */
   async function leaderSuffers(
     wish: FaultWish | readonly FaultWish[],
     hasStruck: (armed: FaultedProcess) => Promise<boolean>,
   ): Promise<FaultedProcess> {
     let armed: FaultedProcess | undefined;
-    await until(`the leader has suffered ${JSON.stringify(wish)}`, async () => {
+    await until(`the fault ${JSON.stringify(wish)} has occurred on the leader`, async () => {
       if (armed !== undefined && (await hasStruck(armed))) return true;
       const { leader } = await under.store.status();
       if (leader === null || leader === armed?.name) return false;
@@ -140,14 +140,14 @@ describe('while faults strike inside the processes', () => {
 
   const hasExited = (armed: FaultedProcess): Promise<boolean> => Promise.resolve(exitOf(armed) !== undefined);
 
-  describe('exactly once', () => {
+  describe('every order is placed exactly once when', () => {
     it.each([
-      ['before-send', 'its log has an order that nobody else has'],
+      ['before-send', 'its log has an order that no follower has'],
       ['before-commit', 'a follower has an order that the leader has not committed'],
-      ['after-intent-commit', 'the catalog has not been asked'],
-      ['after-debit-answer', 'the catalog has sold, and only it knows'],
-      ['before-reply', 'the order is placed and the shopper has no answer'],
-      ['after-reply', 'the shopper has just been answered'],
+      ['after-intent-commit', 'the catalog has not received the sale'],
+      ['after-debit-answer', 'only the catalog has recorded the sale'],
+      ['before-reply', 'the order is placed but not acknowledged'],
+      ['after-reply', 'the order has just been acknowledged'],
       ['before-sync', 'something in its log is not synced'],
     ] as const)(
       'the leader dies %s: %s',
@@ -166,7 +166,7 @@ describe('while faults strike inside the processes', () => {
     );
   });
 
-  describe('the leader stands still', () => {
+  describe('no order is lost when the leader is frozen', () => {
     it.each([[500], [2_000], [5_000], [10_000]])(
       'paused for %i ms',
       async (ms) => {
@@ -175,7 +175,7 @@ describe('while faults strike inside the processes', () => {
 
           expect(under.store.services.find((service) => service.name === name)).toMatchObject({ state: 'paused', pid });
           const resumeAt = performance.now() + ms;
-          // Within a shorter pause another one may lead, or not.
+          // A shorter pause does not necessarily cause an election.
           const successorTerm = ms > 2_000 ? await termOfSuccessor(name) : undefined;
           if (successorTerm !== undefined) await served(shoppers);
           await sleep(Math.max(0, resumeAt - performance.now()));
@@ -202,7 +202,7 @@ describe('while faults strike inside the processes', () => {
     }, 120_000);
   });
 
-  describe('what was not synced is lost', () => {
+  describe('no acknowledged order is lost when a crash discards the unsynced writes of', () => {
     it('all order replicas at once, just after a shopper was answered, each with a write that its disk never had', async () => {
       await shopping(async (shoppers) => {
         const before = await Promise.all(replicas.map((name) => under.store.fault(name, { kind: 'lose-unsynced' })));
@@ -213,12 +213,12 @@ describe('while faults strike inside the processes', () => {
           );
         const unsynced = async (): Promise<boolean> =>
           (await Promise.all(replicas.map(faultsOf))).every((faults) => (faults?.unsyncedBytes ?? 0) > 0);
-        await until('every replica is slow', delayed);
+        await until('the syncs of every replica are delayed', delayed);
 
-        // An answer that was sent before its order was durable would be about an order that is lost now.
-        await until('a shopper is answered while every replica has something that is not synced', async () => {
+        // If an order had been acknowledged before it was durable, this kill would lose it.
+        await until('an order is acknowledged while every replica has unsynced data', async () => {
           const answered = shoppers.acknowledged.length;
-          await until('a shopper is answered', () => Promise.resolve(shoppers.acknowledged.length > answered));
+          await until('an order is acknowledged', () => Promise.resolve(shoppers.acknowledged.length > answered));
           return unsynced();
         });
         const killed = await Promise.all(replicas.map((name) => under.store.kill(name, 'SIGKILL')));
@@ -242,7 +242,7 @@ describe('while faults strike inside the processes', () => {
       });
     }, 120_000);
 
-    it('the catalog, with sales that its disk never had', async () => {
+    it('the catalog, with sales that never reached its disk', async () => {
       await shopping(async () => {
         const written = await faultLines('catalog');
         await under.store.fault('catalog', { kind: 'lose-unsynced' });
@@ -255,11 +255,11 @@ describe('while faults strike inside the processes', () => {
   });
 
   describe('the disk', () => {
-    it('of a follower is full: the others go on, and it does too when there is space again', async () => {
+    it('of a follower is full: the others keep serving, and it catches up when there is space again', async () => {
       await shopping(async (shoppers) => {
         const full = await under.store.fault(await follower(), { kind: 'disk-full', bytes: 2_000 });
 
-        await until('a write found no space', async () => ((await faultsOf(full.name))?.refusedWrites ?? 0) > 0);
+        await until('a write has failed for lack of space', async () => ((await faultsOf(full.name))?.refusedWrites ?? 0) > 0);
         await served(shoppers);
 
         expect(exitOf(full)).toBeUndefined();

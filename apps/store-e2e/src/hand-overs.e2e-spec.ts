@@ -9,11 +9,11 @@ const replicas = ['order-1', 'order-2', 'order-3'] as const;
 const frontends = ['frontend', 'frontend-2'] as const;
 const highestPriority = 'order-3';
 const takeoverStableMs = 3_000;
-/** Many times what the balancer needs to notice. */
+/** Much longer than the load balancer needs to notice that a frontend is shutting down. */
 const shutdownDelayMs = 2_000;
 
-/** One store behind a load balancer, under steady load; not one request of a shopper may fail. */
-describe('while processes come and go under load', () => {
+/** The tests share one store behind a load balancer, under steady load. No shopper's request may fail. */
+describe('while processes are stopped and restarted under load', () => {
   let under: StoreUnderTest;
   let balancer: Balancer;
   const acknowledged: AcknowledgedOrder[] = [];
@@ -38,7 +38,7 @@ describe('while processes come and go under load', () => {
     );
   }
 
-  /** Six shoppers order, look at toys and look up their orders meanwhile. */
+  /** Runs `meanwhile` while six shoppers place orders, read products and look up their orders. */
   async function shopping(meanwhile: (shoppers: Shoppers) => Promise<void>): Promise<void> {
     const shoppers = new Shoppers(balancer.url, toys, 6, { look: true });
     try {
@@ -46,7 +46,7 @@ describe('while processes come and go under load', () => {
       await meanwhile(shoppers);
       await served(shoppers);
     } finally {
-      acknowledged.push(...(await shoppers.goHome()));
+      acknowledged.push(...(await shoppers.stop()));
     }
     expect(shoppers.failed).toEqual([]);
     const report = await under.store.verify({ acknowledged });

@@ -7,20 +7,20 @@ import { until } from './store-under-test.js';
 
 export const labMain = fileURLToPath(new URL('../../../tools/lab/dist/main.js', import.meta.url));
 
-/** A store as `npm start` runs it: by `lab up`, a process of its own. */
+/** A store that runs under a separate `lab up` process, as it does with `npm start`. */
 export interface RunningLab {
   readonly url: string;
-  /** Of the lab itself. */
+  /** The pid of the lab process. */
   readonly pid: number;
   /** What `lab up` printed while it started the store. */
   readonly output: string;
-  /** Of the store's services. */
+  /** The pids of the store's services. */
   readonly pids: readonly number[];
-  /** Resolves with the exit code. */
+  /** Sends the signal to the lab, and resolves to its exit code. */
   end(signal: NodeJS.Signals): Promise<number | null>;
 }
 
-/** @param options of `lab up` */
+/** @param options - Additional arguments for `lab up`. */
 export async function startLab(dataDir: string, options: readonly string[] = []): Promise<RunningLab> {
   const count = (flag: string): number => (options.includes(flag) ? Number(options[options.indexOf(flag) + 1]) : 1);
   const port = await findFreeBasePort({

@@ -9,7 +9,7 @@ interface Ready {
   readonly checks: Readonly<Record<string, string>>;
 }
 
-(hasPostgres ? describe : describe.skip)('a store whose PostgreSQL is away', () => {
+(hasPostgres ? describe : describe.skip)('a store whose PostgreSQL server is down', () => {
   it('reports the outage, resumes afterwards, and never starts empty under another name', async () => {
     const server = await startPostgres();
     const { store, shop, dataDir, stop } = await startStoreUnderTest({
@@ -27,14 +27,14 @@ interface Ready {
       const isNamed = (text: string | null): boolean => text?.startsWith('PostgreSQL at 127.0.0.1') === true;
 
       await server.crash();
-      await until('every member names what is away', async () => (await readiness()).every(isNamed));
+      await until('every member reports that PostgreSQL is unavailable', async () => (await readiness()).every(isNamed));
       const { services } = await store.status();
       expect(services.filter(({ obstacle }) => isNamed(obstacle)).map(({ name }) => name)).toEqual(
         members.map(({ name }) => name),
       );
 
       await server.restart();
-      await until('nothing is in the way', async () => (await readiness()).every((check) => check === 'ready'));
+      await until('every member is ready', async () => (await readiness()).every((check) => check === 'ready'));
       expect(await shop.placeOrder({ name: 'tux', quantity: 1, key: 'after', deadlineMs: 60_000 })).toMatchObject({
         kind: 'placed',
       });

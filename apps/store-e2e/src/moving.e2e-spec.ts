@@ -10,7 +10,7 @@ import { PatientShop } from './patient-shop.js';
 import { Shoppers } from './shoppers.js';
 import { until } from './store-under-test.js';
 
-/** Written by `lab export` of the first release that had it: 32 orders, of which `fixture-0` is the key of order 0. */
+/** Written by the first release that had `lab export`. It contains 32 orders, and order 0 has the key `fixture-0`. */
 const firstExport = fileURLToPath(new URL('../fixtures/export-1.toystore', import.meta.url));
 
 const ending: (() => Promise<unknown>)[] = [];
@@ -36,8 +36,8 @@ const engines = [
 if (engines.length < 2)
   console.warn('NO PostgreSQL or etcd: no store moves there. Debian: apt-get install postgresql etcd-server.');
 
-describe('a store that moves', () => {
-  it('takes orders, keys and stock from an earlier release’s file to its own folders, PostgreSQL, etcd and back', async () => {
+describe('a store that is exported and imported', () => {
+  it('keeps its orders, keys and stock from an earlier release’s export, through embedded Raft, PostgreSQL, etcd and back', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'toystore-moving-'));
     ending.push(() => rm(folder, { recursive: true, force: true }));
     const inFolders = () => Promise.resolve('');
@@ -57,14 +57,14 @@ describe('a store that moves', () => {
       importFrom = join(folder, `${place}.toystore`);
       expect(await store.export(importFrom, { withoutOrders: true })).toMatchObject({ orders });
       await store.stop();
-      // Whatever it holds: two stores are never mixed.
+      // An import into an existing store is always rejected, so the data of two stores is never mixed.
       await expect(startStore({ port: 'free', dataDir, importFrom, env })).rejects.toMatchObject({
         code: 'store-exists',
       });
     }
   }, 600_000);
 
-  it('is backed up while shoppers order, who notice nothing, with everything that was acknowledged by then', async () => {
+  it('is backed up under load without a failed request, and the backup has every order acknowledged before it', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'toystore-backup-'));
     ending.push(() => rm(folder, { recursive: true, force: true }));
     const env = { RESTOCK_INTERVAL_MS: '200' };
@@ -76,7 +76,7 @@ describe('a store that moves', () => {
     const importFrom = join(folder, 'backup.toystore');
     const before = [...shoppers.acknowledged];
     const { orders } = await store.export(importFrom);
-    await shoppers.goHome();
+    await shoppers.stop();
 
     expect(shoppers.failed).toEqual([]);
     expect(orders).toBeGreaterThanOrEqual(before.length);

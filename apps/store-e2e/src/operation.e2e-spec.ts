@@ -39,7 +39,7 @@ describe('operating the store', () => {
   }
 
   it.each(['catalog', 'order', 'frontend'])(
-    '%s lists every problem of a bad configuration at once and exits 1',
+    '%s lists every problem of an invalid configuration and exits with 1',
     async (app) => {
       const env = {
         PORT: 'eighty',
@@ -61,14 +61,14 @@ describe('operating the store', () => {
   );
 });
 
-describe('a store that runs', () => {
+describe('a running store', () => {
   let under: StoreUnderTest;
   beforeAll(async () => {
     under = await startStoreUnderTest();
   }, 180_000);
   afterAll(() => under?.stop(), 60_000);
 
-  it('refuses a second store on the same data folder and says why', async () => {
+  it('rejects a second store on the same data folder, and names the folder', async () => {
     const port = await findFreeBasePort();
 
     const { code, stderr, stdout } = await run([labMain, 'up', '--data-dir', under.dataDir, '--port', String(port)]);
@@ -83,7 +83,7 @@ describe('a store that runs', () => {
 
     const env: Record<string, string> = { ...order?.spec.env, PORT: String(port) };
     const asked = await run([order?.spec.entry ?? ''], env);
-    // A process whose own address leads to itself finds the folder taken.
+    // With its own address in the member list, the process gets as far as the lock on the folder.
     const members = (env['MEMBERS'] ?? '').replace(order?.spec.env['PORT'] ?? '', String(port));
     const moved = await run([order?.spec.entry ?? ''], { ...env, MEMBERS: members });
 
@@ -100,7 +100,7 @@ describe('a store that runs', () => {
     await under.store.waitUntilReady({ limitMs: 60_000 });
   }, 240_000);
 
-  it('answers the lab command line with one JSON document', async () => {
+  it('prints one JSON document for each lab command with --json', async () => {
     const status = JSON.parse((await command('status')).stdout) as {
       services: { name: string; kind: string; state: string; pid: number; hash: string }[];
     };
@@ -126,10 +126,10 @@ describe('a store that runs', () => {
     expect((await command('kill', 'nobody')).code).not.toBe(0);
   }, 240_000);
 
-  it('takes orders as soon as it is ready, though its leader had given the catalog up', async () => {
+  it('takes orders as soon as it is ready, although its leader had marked the catalog as unavailable', async () => {
     const order = { name: 'unicorn', quantity: 1, deadlineMs: 60_000 };
     await under.store.kill('catalog');
-    await under.hastyShop.placeOrder({ ...order, key: 'without-the-catalog' });
+    await under.rawShop.placeOrder({ ...order, key: 'without-the-catalog' });
 
     under.store.start('catalog');
     await under.store.waitUntilReady({ limitMs: 60_000 });
@@ -151,7 +151,7 @@ describe('a store that runs', () => {
     expect(await read('Fox')).not.toContain('did you mean');
   }, 240_000);
 
-  it('goes on from a backup, under another path, with every order and with the next number', async () => {
+  it('resumes from a backup under another path, with every order and the next order number', async () => {
     const order = { name: 'tux', quantity: 2, deadlineMs: 60_000 };
     expect(await under.shop.placeOrder({ ...order, key: 'before-the-backup' })).toMatchObject({ kind: 'placed' });
     await under.store.stop();

@@ -13,7 +13,7 @@ describe('the order history', () => {
 
   async function place(quantity: number, key: string = randomUUID()): Promise<number> {
     const answer = await under.shop.placeOrder({ name: 'tux', quantity, key, deadlineMs: 15_000 });
-    if (answer.kind !== 'placed') throw new Error(`The order was answered with ${JSON.stringify(answer)}.`);
+    if (answer.kind !== 'placed') throw new Error(`The order request returned ${JSON.stringify(answer)}.`);
     return answer.orderNumber;
   }
 
@@ -22,7 +22,7 @@ describe('the order history', () => {
     expect(await under.shop.order(1)).toMatchObject({ kind: 'order', order: { number: 1, name: 'tux', quantity: 2 } });
   }, 60_000);
 
-  it('gives a replica back what it missed while it was dead', async () => {
+  it('is complete on a replica that restarts after missing orders', async () => {
     const { leader } = await under.store.status();
     const [follower = '', other = ''] = ['order-1', 'order-2', 'order-3'].filter((name) => name !== leader);
     await under.store.kill(follower);
@@ -57,7 +57,7 @@ describe('the order history', () => {
     expect((await under.store.verify()).violations).toEqual([]);
   }, 180_000);
 
-  it('refuses a repeated key with another body and changes nothing', async () => {
+  it('rejects a repeated key with a different body and changes nothing', async () => {
     const key = randomUUID();
     const number = await place(1, key);
 

@@ -5,7 +5,7 @@ import { hasBrowser, launchBrowser } from './browser.js';
 import { metStall } from './stalls.js';
 import { startStoreUnderTest, type StoreUnderTest, until } from './store-under-test.js';
 
-/** For a broken store, not for a slow machine. */
+/** The timeout is long enough that only a broken store triggers it, not a slow machine. */
 const patienceMs = 60_000;
 
 (hasBrowser ? describe : describe.skip)('the pages', () => {
@@ -52,7 +52,7 @@ const patienceMs = 60_000;
     expect(await hint.innerText()).toContain('Anyone can read this note');
     await toy.getByRole('button', { name: /buy/i }).click();
 
-    // Who got no answer in time, on a machine that stalls, asks for it.
+    // If the test machine stalled and the order timed out, retry it as a shopper would.
     const placed = page.getByText(/order (number )?#?0\b/i).first();
     const again = toy.getByRole('button', { name: /again/ });
     await placed.or(again).first().waitFor();
@@ -161,7 +161,7 @@ const patienceMs = 60_000;
     }
   }, 300_000);
 
-  it('the shop shows thousands of toys, and has forms only for those near what is in sight', async () => {
+  it('the shop shows thousands of toys, and renders forms only for those near the viewport', async () => {
     const page = await openPage();
     await page.route('**/products?page=*', async (route) => {
       const number = Number(new URL(route.request().url()).searchParams.get('page'));
@@ -197,9 +197,9 @@ const patienceMs = 60_000;
     await page.close();
   }, 120_000);
 
-  it('nothing moves on either page for those who asked for less motion', async () => {
+  it('neither page has animations when the user prefers reduced motion', async () => {
     const page = await openPage();
-    // While the toys are awaited their places shimmer.
+    // Never respond, so that the animated loading placeholders stay visible.
     await page.route('**/products?page=*', () => undefined);
     const moving = `[...document.querySelectorAll('*')].filter((element) => {
       const { animationName, transitionDuration } = getComputedStyle(element);

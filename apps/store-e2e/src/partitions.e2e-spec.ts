@@ -6,13 +6,13 @@ import { startStoreUnderTest, until, type StoreUnderTest } from './store-under-t
 import { PatientShop } from './patient-shop.js';
 import { metStall } from './stalls.js';
 
-/** The catalog's lease and renewal guard, both the defaults, and what timers need: the longest that caches may delay a sale. */
+/** The longest that caches may delay a sale: the default lease and renewal guard, plus an allowance for timers. */
 const cacheWaitMsMax = 2_000 + 250 + timerAllowanceMs;
 
 const takeoverStableMs = 1000;
 const highestPriority = 'order-3';
 
-describe('while the network between processes is cut', () => {
+describe('during a network partition', () => {
   let under: StoreUnderTest;
   let acknowledged: AcknowledgedOrder[];
   let started: StoreUnderTest | undefined;
@@ -27,13 +27,13 @@ describe('while the network between processes is cut', () => {
     under = started;
   }
 
-  /** Asks with one key until the order is acknowledged, as the client does; how often it took. */
+  /** Retries with the same key until the order is acknowledged. Returns the number of attempts. */
   async function buy(name: string, quantity: number): Promise<number> {
     const key = randomUUID();
     let asked = 0;
     await until(`the order of ${quantity} ${name} is acknowledged`, async () => {
       asked += 1;
-      const answer = await under.hastyShop.placeOrder({ name, quantity, key, deadlineMs: 15_000 });
+      const answer = await under.rawShop.placeOrder({ name, quantity, key, deadlineMs: 15_000 });
       if (answer.kind !== 'placed') return false;
       acknowledged.push({ number: answer.orderNumber, name, quantity, key, source: 'e2e' });
       return true;
@@ -57,25 +57,25 @@ describe('while the network between processes is cut', () => {
     return leader ?? '';
   }
 
-  /** Quantity and whether it came from the cache, or undefined when the store has no answer now. */
+  /** Returns the product's quantity and whether it was a cache hit, or undefined if the store responds with 503. */
   async function look(name: string): Promise<{ quantity: number; hit: boolean } | undefined> {
     const answer = await fetch(`${under.store.url}/products/${name}`, { signal: AbortSignal.timeout(15_000) });
     const body = (await answer.json()) as { data?: { quantity: number } };
     if (answer.status === 503) return undefined;
     if (body.data === undefined)
-      throw new Error(`The product was answered with ${answer.status} ${JSON.stringify(body)}.`);
+      throw new Error(`The product request returned ${answer.status} ${JSON.stringify(body)}.`);
     return { quantity: body.data.quantity, hit: (answer.headers.get('cache-status') ?? '').includes('; hit') };
   }
 
-  /** Cuts between the leader, `a` of each cut, and every follower: what is lost, and whether the deposed one hears of later orders. */
+  /** Ways to partition the leader from each follower, and whether the deposed leader still receives later orders. */
   const isolations: readonly (readonly [
     what: string,
     cut: (leader: string, follower: string) => Promise<unknown>,
     hears: boolean,
   ])[] = [
-    ['hears no follower and is heard by none', (leader, follower) => under.store.cut(leader, follower), false],
-    ['is heard by no follower', (leader, follower) => under.store.cut(leader, follower, { oneWay: true }), true],
-    ['hears no follower', (leader, follower) => under.store.cut(follower, leader, { oneWay: true }), false],
+    ['is partitioned from every follower in both directions', (leader, follower) => under.store.cut(leader, follower), false],
+    ['cannot send to any follower', (leader, follower) => under.store.cut(leader, follower, { oneWay: true }), true],
+    ['cannot receive from any follower', (leader, follower) => under.store.cut(follower, leader, { oneWay: true }), false],
     [
       'is refused by every follower and refuses them',
       (leader, follower) => under.store.cut(leader, follower, { refuse: true }),
@@ -110,10 +110,10 @@ describe('while the network between processes is cut', () => {
   );
 
   it.each([
-    ['hears nothing from', {}],
+    ['is partitioned from', {}],
     ['is refused by', { refuse: true }],
   ])(
-    'orders go on without a leader that %s the catalog, which the others reach, until it leads again',
+    'orders continue under another leader when the leader %s the catalog, and it leads again after the repair',
     async (_, how) => {
       acknowledged = [];
       under = started = await startStoreUnderTest({
@@ -129,7 +129,7 @@ describe('while the network between processes is cut', () => {
       await under.store.cut(highestPriority, 'catalog', how);
       await Promise.all(['tux', 'fox', 'lego'].map((name) => buy(name, 2)));
       await leaderOtherThan(highestPriority);
-      // Several times as long as a replica of higher priority has to wait.
+      // Several times the period that a higher-priority replica waits before it takes over.
       const end = performance.now() + 5 * takeoverStableMs;
       while (performance.now() < end) await buy('whale', 1);
       await leaderOtherThan(highestPriority);
@@ -145,7 +145,7 @@ describe('while the network between processes is cut', () => {
     240_000,
   );
 
-  it('an order that a frontend could not place, because the leader refuses its connections, is placed once through another frontend', async () => {
+  it('an order that failed at a frontend whose connections the leader refuses is placed once through another frontend', async () => {
     acknowledged = [];
     under = started = await startStoreUnderTest({
       stock: 1000,
@@ -162,15 +162,15 @@ describe('while the network between processes is cut', () => {
     const otherShop = new PatientShop(transport, { sessionId: 'e2e-2' });
     try {
       await under.store.cut('frontend', leader, { refuse: true });
-      const refused = await under.hastyShop.placeOrder(order);
+      const refused = await under.rawShop.placeOrder(order);
       const placed = await otherShop.placeOrder(order);
       await under.store.heal();
 
       expect(['no_leader', 'outcome_unknown', 'unavailable']).toContain(refused.kind);
-      if (placed.kind !== 'placed') throw new Error(`The order was answered with ${JSON.stringify(placed)}.`);
+      if (placed.kind !== 'placed') throw new Error(`The order request returned ${JSON.stringify(placed)}.`);
       acknowledged.push({ number: placed.orderNumber, name: 'tux', quantity: 3, key, source: 'e2e' });
       await until('the first frontend has found the leader again', async () => {
-        const again = await under.hastyShop.placeOrder(order);
+        const again = await under.rawShop.placeOrder(order);
         return again.kind === 'placed' && again.orderNumber === placed.orderNumber;
       });
       const report = await under.store.verify({ acknowledged });
@@ -183,7 +183,7 @@ describe('while the network between processes is cut', () => {
 
   async function cacheWaits(): Promise<CacheWaits> {
     let found: CacheWaits | undefined;
-    await until('the catalog says how long sales waited', async () => {
+    await until('the catalog reports how long sales waited for caches', async () => {
       found = await under.store.cacheWaits();
       return found !== undefined;
     });
@@ -191,8 +191,8 @@ describe('while the network between processes is cut', () => {
   }
 
   /**
-   * Buys one, and says how long the catalog waited for caches on its account; its own stalls do not count. On a machine
-   * that stalls the order may be sent to it more than once, and each time waits.
+   * Buys one toy, and returns how long the catalog waited for caches, excluding its own stalls. If the test machine
+   * stalls, the sale may be sent more than once, so the result is the mean of the waits.
    */
   async function buyAndMeasure(name: string): Promise<number> {
     const before = await cacheWaits();
@@ -208,10 +208,10 @@ describe('while the network between processes is cut', () => {
 
   it.each([
     ['cannot reach', { oneWay: true }],
-    ['cannot reach and does not hear', {}],
+    ['is partitioned from in both directions', {}],
     ['is refused by and refuses', { refuse: true }],
   ])(
-    'a sale waits a lease at most for a frontend that the catalog %s, which shows no stock from before it, and the next sale does not wait again',
+    'a sale waits at most one lease for a frontend that the catalog %s; that frontend shows no stale stock, and the next sale does not wait',
     async (_, how) => {
       await startCuttable(100);
       await until('the cache is in use', async () => (await look('tux'))?.hit === true);
@@ -226,7 +226,7 @@ describe('while the network between processes is cut', () => {
 
       expect(first).toBeLessThanOrEqual(cacheWaitMsMax);
       expect((await cacheWaits()).longestRunningMs).toBeLessThanOrEqual(cacheWaitMsMax);
-      // A sale that is acknowledged beside a lease that is in force would have broken the promise that it waits for.
+      // If the lease were still valid after the sale was acknowledged, the frontend could serve stale stock.
       expect(atFrontend).toMatchObject({ kind: 'explained', wouldServe: 'pass', leaseRemainingMs: 0 });
       expect([undefined, 99]).toContain(shown?.quantity);
       expect([undefined, 99]).toContain(again?.quantity);

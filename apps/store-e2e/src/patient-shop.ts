@@ -2,11 +2,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { ConnectionFailedError, DeadlineExceededError, StoreClient } from '@toystore/contracts';
 import { metStall } from './stalls.js';
 
-/** Answers after which the same request is worth another try. */
+/** The kinds of response after which the same request may be retried. */
 export const passing: ReadonlySet<string> = new Set(['unavailable', 'no_leader', 'overloaded', 'outcome_unknown']);
 const patienceMs = 60_000;
 
-/** A shopper who asks again, orders under the same key, when a stall of the machine has cost a request its answer; only then. */
+/** A client that retries a request, with the same key, only if it failed during a stall of the test machine. */
 export class PatientShop extends StoreClient {
   override product(...asked: Parameters<StoreClient['product']>): ReturnType<StoreClient['product']> {
     return patiently(() => super.product(...asked));

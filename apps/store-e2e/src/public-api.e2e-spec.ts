@@ -40,7 +40,7 @@ describe('the public API', () => {
     expect(data.find(({ name }) => name === 'tux')).toEqual({ name: 'tux', price: 25.99, quantity: 100 });
   });
 
-  it('answers a product with the headers of a coherent cache, and 304 to its ETag', async () => {
+  it('serves a cached product with cache headers, and responds with 304 to its ETag', async () => {
     await fetch(`${url}/products/whale`);
     const hit = await fetch(`${url}/products/whale`);
     const etag = hit.headers.get('etag') ?? '';
@@ -55,7 +55,7 @@ describe('the public API', () => {
     expect([unchanged.status, await unchanged.text()]).toEqual([304, '']);
   });
 
-  it('places an order and answers it back', async () => {
+  it('places an order and returns it by number', async () => {
     const placed = await order('{"name":"tux","quantity":3}');
     expect(placed.status).toBe(200);
     const { data } = (await placed.json()) as { data: { order_number: number } };
@@ -67,7 +67,7 @@ describe('the public API', () => {
     expect(shown.data.quantity).toBe(97);
   }, 30_000);
 
-  it('takes an order as curl sends it, at an address with a slash at its end', async () => {
+  it("accepts an order with curl's default content type and a trailing slash in the URL", async () => {
     const placed = await fetch(`${url}/orders/`, {
       method: 'POST',
       headers: { 'content-type': 'application/x-www-form-urlencoded' },
@@ -78,22 +78,22 @@ describe('the public API', () => {
   }, 30_000);
 
   const badBodies: [string, string, number][] = [
-    ['no JSON', '{"name":', 400],
+    ['malformed JSON', '{"name":', 400],
     ['an unknown property', '{"name":"fox","quantity":1,"price":0}', 400],
     ['a duplicate property', '{"name":"fox","quantity":1,"quantity":2}', 400],
     ['__proto__', '{"name":"fox","quantity":1,"__proto__":{"x":1}}', 400],
     ['quantity 0', '{"name":"fox","quantity":0}', 400],
     ['a negative quantity', '{"name":"fox","quantity":-5}', 400],
-    ['half a toy', '{"name":"fox","quantity":1.5}', 400],
-    ['a quantity in words', '{"name":"fox","quantity":"1"}', 400],
+    ['a fractional quantity', '{"name":"fox","quantity":1.5}', 400],
+    ['a quantity that is a string', '{"name":"fox","quantity":"1"}', 400],
     ['no quantity', '{"name":"fox"}', 400],
     ['an illegal name', '{"name":" tux","quantity":1}', 400],
     ['an array', '[]', 400],
     ['a body over 16 KiB', JSON.stringify({ name: 'fox', quantity: 1, note: 'x'.repeat(20_000) }), 413],
-    ['a product nobody sells', '{"name":"unicorn","quantity":1}', 404],
-    ['more than there is', '{"name":"fox","quantity":101}', 400],
+    ['an unknown product', '{"name":"unicorn","quantity":1}', 404],
+    ['a quantity above the stock', '{"name":"fox","quantity":101}', 400],
   ];
-  it.each(badBodies)('refuses %s and changes nothing', async (_what, body, status) => {
+  it.each(badBodies)('rejects %s and changes nothing', async (_what, body, status) => {
     await expectProblem(await order(body), status);
 
     const shown = (await (await fetch(`${url}/products/fox`)).json()) as { data: { quantity: number } };
@@ -112,11 +112,11 @@ describe('the public API', () => {
     ['DELETE', '/cache/products/tux', 404],
     ['GET', '/leader/status', 404],
     ['PUT', '/orders', 405],
-  ])('%s %s is answered with %i', async (method, path, status) => {
+  ])('%s %s responds with %i', async (method, path, status) => {
     await expectProblem(await fetch(`${url}${path}`, { method }), status);
   });
 
-  it('tells not enough stock from a bad body by the type of the problem', async () => {
+  it('distinguishes insufficient stock from an invalid body by the problem type', async () => {
     const short = await expectProblem(await order('{"name":"fox","quantity":101}'), 400);
     const bad = await expectProblem(await order('{"name":"fox","quantity":0}'), 400);
 
@@ -124,7 +124,7 @@ describe('the public API', () => {
     expect(bad.type).not.toBe(short.type);
   });
 
-  it('replays the answer to a repeated key in either spelling, and refuses the key with another body', async () => {
+  it('replays the response to a repeated key, quoted or not, and rejects the key with a different body', async () => {
     const key = randomUUID();
     const headers = { 'idempotency-key': key };
     const first = (await (await order('{"name":"lego","quantity":1}', headers)).json()) as {
@@ -140,7 +140,7 @@ describe('the public API', () => {
     await expectProblem(other, 422);
     await expectProblem(await order('{"name":"lego","quantity":1}', { 'idempotency-key': 'ä'.repeat(3) }), 400).catch(
       (error: unknown) => {
-        // fetch itself refuses header values outside latin1; then there was no request to answer.
+        // fetch itself rejects header values outside Latin-1, in which case no request was sent.
         if (!(error instanceof TypeError)) throw error;
       },
     );
@@ -156,11 +156,11 @@ describe('the public API', () => {
     expect(await statusOf('/')).toBe(200);
   });
 
-  it('answers 503 in bounded time while the catalog is dead, and recovers by itself', async () => {
+  it('responds with 503 in bounded time while the catalog is down, and recovers by itself', async () => {
     await under.store.kill('catalog');
     const startMs = performance.now();
     await expectProblem(await fetch(`${url}/products/elephant`), 503);
-    // The first one too, by which the leader learns it: it was certainly not sold.
+    // Even the first order, through which the leader discovers the outage, gets 503: it was certainly not placed.
     await expectProblem(await order('{"name":"elephant","quantity":1}'), 503);
     expect(performance.now() - startMs).toBeLessThan(20_000);
 

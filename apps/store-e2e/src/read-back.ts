@@ -4,7 +4,7 @@ import type { AcknowledgedOrder } from '@toystore/lab';
 
 const readersCount = 8;
 
-/** Each order is in the store under the number that was acknowledged, with what was ordered and any acknowledged cost; no number was given twice. */
+/** Asserts that order numbers are unique, and that the store returns each order as it was acknowledged. */
 export async function readBack(shop: StoreClient, orders: readonly AcknowledgedOrder[]): Promise<void> {
   expect(new Set(orders.map(({ number }) => number)).size).toBe(orders.length);
   const left = [...orders];

@@ -6,20 +6,20 @@ import { passing } from './patient-shop.js';
 import { metStall } from './stalls.js';
 
 const retryAfterMs = 50;
-/** Longer than a frontend takes to answer, whatever happens. */
+/** Longer than a frontend ever takes to respond. */
 const patienceMs = 12_000;
-/** Between two orders, so that processes that start again get their share of the processor. */
+/** The pause between two orders, which leaves CPU time for processes that are restarting. */
 const thinkMs = 20;
 
 /**
- * Shoppers who order one thing after the other, each until it is acknowledged, for as long as they are not told to go
- * home. They ask again with the same key, whatever happens to the store meanwhile.
+ * Clients that place one order after another until they are stopped. Each order is retried with the same idempotency
+ * key until it is acknowledged.
  */
 export class Shoppers {
   readonly acknowledged: AcknowledgedOrder[] = [];
   /**
-   * Every request that was not answered as it would have been had nothing been the matter, in words; but for those that met
-   * a stall of the machine, which no store can answer in time.
+   * A description of every request that failed. Requests that overlapped a stall of the test machine are excluded,
+   * because no store could serve them in time.
    */
   readonly failed: string[] = [];
   private readonly transport: UndiciTransport;
@@ -32,19 +32,19 @@ export class Shoppers {
     private readonly toys: readonly string[],
     count: number,
     private readonly habits: {
-      /** After each order they look at its toy, and at the order. */
+      /** Whether a shopper reads the product and the order after placing each order. */
       readonly look: boolean;
     } = { look: false },
   ) {
     this.transport = new UndiciTransport({ baseUrl: url, receiver: 'store', connections: count });
     this.store = new StoreClient(this.transport, { sessionId: 'e2e-shoppers' });
     this.shopping = Promise.all(Array.from({ length: count }, (_, offset) => this.shop(offset)));
-    // It is awaited when they go home; until then nobody is there to hear of a failure.
+    // The promise is awaited only when the shoppers are stopped. This prevents an unhandled rejection until then.
     this.shopping.catch(() => undefined);
   }
 
-  /** Every order that was begun is acknowledged when this resolves. Rejects when one was refused. */
-  async goHome(): Promise<readonly AcknowledgedOrder[]> {
+  /** Stops the shoppers once their pending orders are acknowledged. Rejects if an order failed permanently. */
+  async stop(): Promise<readonly AcknowledgedOrder[]> {
     this.open = false;
     try {
       await this.shopping;
@@ -73,7 +73,7 @@ export class Shoppers {
       }
       this.fail(sentAtMs, `POST of order ${wish.key}: ${JSON.stringify(answer)}`);
       if (!passing.has(answer.kind))
-        throw new Error(`The order ${wish.key} was answered with ${JSON.stringify(answer)}.`);
+        throw new Error(`The order ${wish.key} returned ${JSON.stringify(answer)}.`);
       await sleep(retryAfterMs);
     }
   }
@@ -102,7 +102,7 @@ export class Shoppers {
       const answer = await this.store.placeOrder({ ...wish, include: 'cost', deadlineMs: patienceMs });
       return answer.kind === 'placed' ? answer : { ...answer, orderNumber: -1 };
     } catch (error) {
-      // The frontend is never a victim here, but an answer may take longer than a shopper waits.
+      // A timeout or a lost connection leaves the outcome unknown, so the order is retried.
       return { kind: 'outcome_unknown', orderNumber: -1, ...(error instanceof Error && { message: error.message }) };
     }
   }

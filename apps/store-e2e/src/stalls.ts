@@ -1,9 +1,9 @@
 import { afterAll } from '@jest/globals';
 
 const lookEveryMs = 100;
-/** Half of what a frontend waits for the catalog. */
+/** A timer gap longer than this counts as a stall. It is half of a frontend's timeout for the catalog. */
 const longMs = 1_000;
-/** Until whoever was away for others has been heard of again. */
+/** How long the processes need after a stall to re-establish contact with each other. */
 const settleMs = 2_000;
 
 let lookedAtMs = performance.now();
@@ -12,8 +12,8 @@ const timer = setInterval(look, lookEveryMs);
 afterAll(() => clearInterval(timer));
 
 /**
- * Whether a request that was sent at `sentAtMs` and is answered now may have met a stall of the whole machine, as shared
- * ones have them: timers then fire late, and calls that waited run out of time.
+ * Returns whether a request that was sent at `sentAtMs` and has just ended may have overlapped a stall of the whole
+ * machine. Shared machines have such stalls, during which timers fire late and pending calls time out.
  */
 export function metStall(sentAtMs: number): boolean {
   look();

@@ -15,7 +15,7 @@ describe('a store of three catalogs', () => {
     under = undefined;
   }, 60_000);
 
-  it('sells on while the catalog that leads stays dead, and the catalogs agree when it is back', async () => {
+  it('keeps selling while the catalog leader is down, and the catalogs agree after it restarts', async () => {
     under = await startStoreUnderTest({ stock: 100_000, catalogs: 3 });
     const { store } = under;
     const shoppers = new Shoppers(store.url, toys, 4, { look: true });
@@ -24,11 +24,11 @@ describe('a store of three catalogs', () => {
 
     const killed = await store.kill('catalog-leader');
     const before = sold();
-    await until('orders go on', async () => sold() > before + 50);
+    await until('more orders are placed', async () => sold() > before + 50);
     const { catalogLeader } = await store.status();
     store.start(killed.name);
     await store.waitUntilReady({ limitMs: 60_000 });
-    const acknowledged = await shoppers.goHome();
+    const acknowledged = await shoppers.stop();
 
     expect(catalogLeader).not.toBe(killed.name);
     expect(await store.verify({ acknowledged })).toMatchObject({
@@ -41,12 +41,12 @@ describe('a store of three catalogs', () => {
   const cases: ChaosCase[] = [
     { title: 'killed', victims: ['catalog'], pauseShare: 0, seed: 31 },
     { title: 'paused', victims: ['catalog'], pauseShare: 1, seed: 32 },
-    { title: 'cut off from the others', victims: ['catalog'], pauseShare: 0, cutShare: 1, seed: 33 },
-    { title: 'killed, as is the leader of the orders', victims: ['catalog', 'leader'], pauseShare: 0.3, seed: 34 },
+    { title: 'partitioned from the others', victims: ['catalog'], pauseShare: 0, cutShare: 1, seed: 33 },
+    { title: 'killed, along with the order leader', victims: ['catalog', 'leader'], pauseShare: 0.3, seed: 34 },
   ];
 
   it.each(cases)(
-    'loses and doubles nothing, and shows no old stock, while the one that leads is $title',
+    'neither loses nor duplicates orders, and shows no stale stock, while the catalog leader is $title',
     async (each) => {
       const report = await chaosRun({ ...each, catalogs: 3 });
 
@@ -58,7 +58,7 @@ describe('a store of three catalogs', () => {
     300_000,
   );
 
-  it('is never older than an acknowledged sale at any frontend, while catalogs and frontends are killed, paused and cut off', async () => {
+  it('shows no stock older than an acknowledged sale at any frontend, while catalogs and frontends are killed, paused and partitioned', async () => {
     const dataDir = await mkdtemp(join(tmpdir(), 'toystore-stand-bys-'));
 
     const report = await runCoherence({
@@ -68,7 +68,8 @@ describe('a store of three catalogs', () => {
       reads: 20_000,
       meanGapMs: 1000,
       secondsMax: 300,
-      // A machine may stall for seconds in the middle of an order. How long it waited for caches is judged exactly, in the catalog.
+      // The test machine may stall for seconds during an order. The catalog measures the exact wait for caches
+      // separately.
       saleSlackMs: 5000,
       seed: 42,
       dataDir,
@@ -88,7 +89,7 @@ const engines: readonly [string, boolean, () => Promise<TestServer>][] = [
 
 for (const [name, isInstalled, start] of engines) {
   (isInstalled ? describe : describe.skip)(`two catalogs that keep their log on ${name}`, () => {
-    it('lose and double nothing, and show no old stock, while the one that leads is killed or paused', async () => {
+    it('neither lose nor duplicate orders, and show no stale stock, while their leader is killed or paused', async () => {
       const server = await start();
       try {
         const report = await chaosRun({

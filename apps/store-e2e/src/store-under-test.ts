@@ -10,16 +10,16 @@ export interface StoreUnderTest {
   readonly store: LocalStore;
   readonly dataDir: string;
   readonly shop: PatientShop;
-  /** The same for tests that want to hear refusals. */
-  readonly hastyShop: StoreClient;
-  /** Every end of a process that nobody asked for, in order. */
+  /** A client that never retries, for tests that expect failures. */
+  readonly rawShop: StoreClient;
+  /** Every unexpected process exit, in order. */
   readonly exits: readonly (ProcessExit & { readonly name: string })[];
   stop(): Promise<void>;
 }
 
 export const toys = ['tux', 'whale', 'fox', 'elephant', 'dolphin', 'monopoly', 'lego', 'marbles', 'frisbee', 'bicycle'];
 
-/** A store of real processes, five with one frontend, on free ports with its own data folder. */
+/** Starts a store of real processes (five by default) on free ports, with a temporary data folder. */
 export async function startStoreUnderTest({
   port = 'free',
   stock,
@@ -60,7 +60,7 @@ export async function startStoreUnderTest({
     dataDir,
     exits,
     shop: new PatientShop(transport, { sessionId: 'e2e' }),
-    hastyShop: new StoreClient(transport, { sessionId: 'e2e' }),
+    rawShop: new StoreClient(transport, { sessionId: 'e2e' }),
     async stop() {
       await transport.close();
       await store.stop();
@@ -69,12 +69,12 @@ export async function startStoreUnderTest({
   };
 }
 
-/** Polls until the condition holds; the limit is for a broken store, not for a slow machine. */
+/** Polls until the condition holds. Only a broken store should reach the limit, not a slow machine. */
 export async function until(what: string, condition: () => Promise<boolean>, limitMs = 60_000): Promise<void> {
   const deadline = performance.now() + limitMs;
   while (performance.now() < deadline) {
     if (await condition()) return;
     await sleep(50);
   }
-  throw new Error(`Waited ${limitMs / 1000} s in vain until ${what}.`);
+  throw new Error(`Timed out after ${limitMs / 1000} s waiting until ${what}.`);
 }

@@ -18,7 +18,7 @@ afterEach(async () => {
   for (const folder of folders.splice(0)) await rm(folder, { recursive: true, force: true });
 });
 
-/** What does not change while nobody buys. */
+/** Selects the parts of a report that stay constant while no orders are placed. */
 const atRest = ({ ok, orders, replicas, products, violations }: VerifyReport): unknown => ({
   ok,
   orders,
@@ -28,15 +28,15 @@ const atRest = ({ ok, orders, replicas, products, violations }: VerifyReport): u
 });
 
 /**
- * One row for each format in which a release has left its data folder: `fixtures/data-N.tar.gz`, and in `data-N.json` what
- * `lab verify --json` said of it. `key` is that of order 0.
+ * One row for each data folder format that a release has written. The folder is in `fixtures/data-N.tar.gz`, and its
+ * `lab verify --json` output is in `data-N.json`. `key` is the idempotency key of order 0.
  */
 const formats = [
   { format: 1, about: 'members have no ids', key: 'af9cbc7e-80c0-48bc-9e1d-3ad4117d0c63' },
-  { format: 2, about: 'folders say whose they are', key: 'fixture-0' },
-  { format: 3, about: 'what does not change lies beside the snapshot', key: 'fixture-0' },
-  { format: 4, about: 'orders were sold in sessions, and snapshots say so', key: 'fixture-0' },
-  { format: 5, about: 'all that was sold in sessions is in the log', key: 'rel-1' },
+  { format: 2, about: 'folders record their member', key: 'fixture-0' },
+  { format: 3, about: 'immutable data is stored alongside the snapshot', key: 'fixture-0' },
+  { format: 4, about: 'snapshots record sales sessions', key: 'fixture-0' },
+  { format: 5, about: 'all sales of sessions are in the log', key: 'rel-1' },
   { format: 6, about: 'orders have notes, in the snapshot and in the log', key: 'fixture-0' },
   { format: 7, about: 'as 0bb942a left it, without costs', key: 'stored-0' },
   { format: 8, about: 'orders have costs, in the snapshot and in the log', key: 'fixture-0' },
@@ -45,7 +45,7 @@ const formats = [
 
 describe('data that an earlier release has stored', () => {
   it.each(formats)(
-    'opens whole, sells on and opens again: format $format, $about',
+    'opens completely, takes a new order and survives a restart: format $format, $about',
     async ({ format, key }) => {
       const dataDir = await mkdtemp(join(tmpdir(), `toystore-data-${format}-`));
       folders.push(dataDir);

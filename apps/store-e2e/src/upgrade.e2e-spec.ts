@@ -12,7 +12,7 @@ afterEach(async () => {
 }, 60_000);
 
 describe('a store of the previous release', () => {
-  it('is upgraded process by process, the frontend first, and goes back: every order keeps its cost', async () => {
+  it('is upgraded process by process, the frontend first, and rolled back: every order keeps its cost', async () => {
     const store = await UpgradedStore.start(previousRelease, allProcesses);
 
     await store.replaceUnderLoad(allProcesses);
@@ -25,7 +25,7 @@ describe('a store of the previous release', () => {
   }, 600_000);
 
   (hasPostgres ? it : it.skip)(
-    'is upgraded process by process, the frontend last, with its log on PostgreSQL: no order is lost or doubled',
+    'is upgraded process by process, the frontend last, with its log on PostgreSQL: no order is lost or duplicated',
     async () => {
       const processes = ['order-2', 'catalog', 'order-3', 'order-1', 'frontend'];
       server = await startPostgres();

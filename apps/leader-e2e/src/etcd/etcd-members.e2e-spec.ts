@@ -94,7 +94,7 @@ const callMs = 60_000;
     );
     const log = logOn([silent.url, server.url]);
     await log.open();
-    silent.answers.set('', 'silence');
+    silent.responses.set('', 'silence');
 
     expect(await append(log, 1)).toBe('appended');
     expect((await log.read(0, 10)).map(({ id }) => id)).toEqual(['genesis', 's1']);

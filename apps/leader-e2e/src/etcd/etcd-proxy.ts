@@ -8,8 +8,8 @@ type Answer = { readonly status: number; readonly body: object | string } | 'sil
 /** A proxy in front of etcd that responds to selected paths itself, to imitate other releases and broken members. */
 export class EtcdProxy {
   /** The proxy's own responses, keyed by the suffix of the path. */
-  readonly answers = new Map<string, Answer>();
-  readonly asked: string[] = [];
+  readonly responses = new Map<string, Answer>();
+  readonly requestedPaths: string[] = [];
 
   private constructor(
     private readonly server: Server,
@@ -21,8 +21,8 @@ export class EtcdProxy {
     const origin = url.replace(/^etcd:/, 'http:');
     const server = createServer((incoming, outgoing) => {
       const { url: target = '', method = 'GET', headers } = incoming;
-      proxy.asked.push(target);
-      const own = [...proxy.answers].find(([end]) => target.endsWith(end))?.[1];
+      proxy.requestedPaths.push(target);
+      const own = [...proxy.responses].find(([end]) => target.endsWith(end))?.[1];
       if (own === 'silence') return;
       if (own !== undefined) {
         const { status, body } = own;

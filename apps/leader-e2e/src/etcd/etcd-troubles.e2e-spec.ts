@@ -55,7 +55,7 @@ async function troubleOf(url: string, options: EtcdOptions = {}): Promise<string
 
     expect(await troubleOf(proxy.url)).toBe('none');
     expect(await troubleOf(proxy.url.replace('/etcd', ''))).toMatch(/404.*all paths under \/v3\//);
-    proxy.answers.set('', { status: 200, body: '<html>Please log in' });
+    proxy.responses.set('', { status: 200, body: '<html>Please log in' });
     expect(await troubleOf(proxy.url)).toMatch(/not an etcd response \(<html>Please log in\): is another service/);
 
     await proxy.dispose();

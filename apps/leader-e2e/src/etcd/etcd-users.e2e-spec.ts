@@ -200,9 +200,9 @@ class Nothing {
     const proxy = await EtcdProxy.before(server);
     disposals.push(() => proxy.dispose());
     const denied = { status: 403, body: { code: 7, message: 'etcdserver: permission denied' } };
-    proxy.answers.set('/v3/maintenance/status', denied);
-    proxy.answers.set('/v3/maintenance/alarm', denied);
-    proxy.answers.set('/version', { status: 200, body: { etcdserver: '3.5.9', etcdcluster: '3.5.0' } });
+    proxy.responses.set('/v3/maintenance/status', denied);
+    proxy.responses.set('/v3/maintenance/alarm', denied);
+    proxy.responses.set('/version', { status: 200, body: { etcdserver: '3.5.9', etcdcluster: '3.5.0' } });
     const log = logWith({ credentials }, proxy.url);
 
     await log.open();
@@ -216,7 +216,7 @@ class Nothing {
     await administrator.enable();
     const proxy = await EtcdProxy.before(server);
     disposals.push(() => proxy.dispose());
-    proxy.answers.set('/v3/maintenance/status', { status: 200, body: { version: '3.5.9' } });
+    proxy.responses.set('/v3/maintenance/status', { status: 200, body: { version: '3.5.9' } });
     // The lease is long, so that a stall of the test machine does not depose the leader.
     const engine = etcd(proxy.url, { callMs, leaseMs: 60_000, credentials });
     @Module({
@@ -250,7 +250,7 @@ class Nothing {
     const proxy = await EtcdProxy.before(server);
     disposals.push(() => proxy.dispose());
     const denied = { status: 403, body: { code: 7, message: 'etcdserver: permission denied' } };
-    for (const path of ['/v3/maintenance/status', '/v3/maintenance/alarm']) proxy.answers.set(path, denied);
+    for (const path of ['/v3/maintenance/status', '/v3/maintenance/alarm']) proxy.responses.set(path, denied);
 
     await expect(logWith({}, proxy.url).open()).rejects.toMatchObject({ code: 'SHARED_LOG_REFUSED' });
   });

@@ -51,7 +51,7 @@ import { postgres } from '@quorumkit/leader/postgres';
     return rows[0]?.pid ?? NaN;
   }
 
-  it('is held until its log is closed, and yields to new slots', async () => {
+  it('is held until its log is closed, and a poll reports new slots first', async () => {
     const [leader, follower] = [await open('closed'), await open('closed')];
     const { presence } = await hold(leader);
     expect(await follower.pollPresence?.(presence, 1)).toBe('held');

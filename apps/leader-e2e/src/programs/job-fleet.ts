@@ -115,7 +115,7 @@ export class JobFleet {
   async until(what: string, holds: () => boolean | Promise<boolean>): Promise<void> {
     for (const deadline = performance.now() + patienceMs; !(await holds()); await sleep(25))
       if (performance.now() > deadline)
-        throw new Error(`Waited in vain until ${what}:\n${[...new Set(this.events)].join('\n')}`);
+        throw new Error(`Timed out waiting until ${what}:\n${[...new Set(this.events)].join('\n')}`);
   }
 
   async dispose(): Promise<void> {

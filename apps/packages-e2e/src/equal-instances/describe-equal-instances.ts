@@ -24,7 +24,7 @@ export async function expectThreeToShowEachChange(application: string, program: 
   }
 }
 
-/** All that `docs/cache-instances.md` shows, in one application. */
+/** Tests every example of `docs/cache-instances.md` in one application. */
 export function describeEqualInstances(orms: () => string): void {
   let application: string;
   let shop: Shop;
@@ -35,19 +35,19 @@ export function describeEqualInstances(orms: () => string): void {
     await writeFile(join(application, 'src/outside-writes.ts'), programWithOutsideWrites());
     await writeFile(join(application, 'src/lines-of-the-manual.ts'), linesOfTheManual());
     await generatePrismaClient(application);
-    // Drizzle's declarations name every database that it knows.
+    // Drizzle's type declarations import drivers that are not installed.
     await compile(application, { skipLibCheck: true });
   });
 
-  it('show each change on all three, also when their leader is killed', async () => {
+  it('show each write on all three instances, also after their leader is killed', async () => {
     await expectThreeToShowEachChange(application, 'dist/instances.js');
   });
 
-  it('reach a leader although another process answers at its port', async () => {
+  it('reach a leader whose advertised port is served by another process', async () => {
     const PORT = `${await freePort()}`;
     const sharing = await Shop.open(application, 'dist/instances.js');
     try {
-      // As among the workers of a cluster, but without their luck: no connection ever goes to the leader.
+      // This imitates the workers of a Node.js cluster in the worst case, where no connection ever reaches the leader.
       await sharing.start({ LEADER_URL: `http://127.0.0.1:${PORT}` });
       await sharing.start({ PORT });
       await sharing.start();
@@ -86,7 +86,7 @@ export function describeEqualInstances(orms: () => string): void {
     });
   });
 
-  describe('show a write that went past the cache', () => {
+  describe('show a write that bypassed the cache', () => {
     afterEach(() => shop.close());
 
     async function threeThatCache(settingsOfTheLast = {}): Promise<void> {
@@ -96,7 +96,7 @@ export function describeEqualInstances(orms: () => string): void {
     }
     const untilAllShow = (price: number) => untilTrue(async () => String(await shop.prices()) === String(price));
 
-    it('when a DELETE at one of them is answered', async () => {
+    it('once a DELETE request to one instance has succeeded', async () => {
       const INTERNAL_PORT = `${await freePort()}`;
       const internal = `http://127.0.0.1:${INTERNAL_PORT}/cache`;
       await threeThatCache({ INTERNAL_PORT });
@@ -109,7 +109,7 @@ export function describeEqualInstances(orms: () => string): void {
       expect(await shop.prices()).toEqual([12]);
     });
 
-    it('when a command has made it', async () => {
+    it('when a separate script made it through mutate', async () => {
       await threeThatCache();
 
       await shop.run({ LEADER_OBSERVER: 'true', PRICE: '12' }).printed('the price is changed');
@@ -117,7 +117,7 @@ export function describeEqualInstances(orms: () => string): void {
       expect(await shop.prices()).toEqual([12]);
     });
 
-    it('after a trigger has told of it, also to the next leader', async () => {
+    it('after a trigger has sent a notification, also under the next leader', async () => {
       await threeThatCache();
       await shop.query(trigger);
 
@@ -130,7 +130,7 @@ export function describeEqualInstances(orms: () => string): void {
       await untilAllShow(14);
     });
 
-    it('after a notification that is no key', async () => {
+    it('after a notification whose payload is not a key', async () => {
       await threeThatCache();
 
       await shop.query('update toys set price = 12; notify cache');

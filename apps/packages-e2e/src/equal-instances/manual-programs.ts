@@ -7,8 +7,9 @@ export const instancesProgram = exampleWith(page, 'class AppModule');
 export const trigger = exampleWith(page, 'create trigger');
 
 /**
- * The program with all three ways for writes that go past the cache: the listener for `trigger`, DELETE at `INTERNAL_PORT`,
- * and a command that sets `PRICE`. Its entries outlast every test, and a change waits out every stall.
+ * Returns the program with all three ways to invalidate after a write that bypasses the cache: the listener for
+ * `trigger`, DELETE at `INTERNAL_PORT`, and a script that sets `PRICE`. Its TTL is longer than any test, and its write
+ * timeout is longer than any stall.
  */
 export function programWithOutsideWrites(): string {
   const edits = [
@@ -23,7 +24,7 @@ export function programWithOutsideWrites(): string {
   return [exampleWith(page, 'class DatabaseChanges'), program, internalListener].join('\n');
 }
 
-/** A module for the fixture of transactions, with the manual's line for each client. */
+/** Generates a module for the `transactions` fixture, with the manual's example for each database client. */
 export function linesOfTheManual(): string {
   const lines = exampleWith(page, 'prisma.$transaction').trim().split('\n');
   const functions = lines.map(

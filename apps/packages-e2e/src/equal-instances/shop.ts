@@ -9,7 +9,7 @@ const secret = 'known-to-three-instances';
 
 type Settings = Readonly<Record<string, string>>;
 
-/** Instances of a program like that of `docs/cache-instances.md`, on a PostgreSQL of their own with one toy. */
+/** Instances of a program like that of `docs/cache-instances.md`, on their own PostgreSQL server with one toy. */
 export class Shop {
   private readonly running = new Map<string, RunningProgram>();
 
@@ -29,7 +29,7 @@ export class Shop {
     return [...this.running.keys()];
   }
 
-  /** Resolves when the instance caches. The first one leads. */
+  /** Starts an instance, and resolves when it serves a cache hit. The first instance becomes the leader. */
   async start(settings: Settings = {}): Promise<void> {
     const PORT = settings['PORT'] ?? `${await freePort()}`;
     const url = `http://127.0.0.1:${PORT}`;
@@ -54,24 +54,24 @@ export class Shop {
     for (const url of this.urls) await untilTrue(async () => (await read(url)).isHit);
   }
 
-  /** Each price that an instance shows, once. */
+  /** Returns the distinct prices that the instances show. */
   async prices(): Promise<readonly number[]> {
     return [...new Set(await Promise.all(this.urls.map(async (url) => (await read(url)).price)))];
   }
 
-  /** At the instance that started last. */
+  /** Sends a write to the instance that started last. */
   change(body: object): Promise<Response> {
     const headers = { 'content-type': 'application/json' };
     return fetch(`${this.urls.at(-1)}/toys/tux`, { method: 'PUT', headers, body: JSON.stringify(body) });
   }
 
-  /** A change is refused, or not acknowledged, while there is no leader. */
+  /** Retries the write, because it is rejected or not acknowledged while there is no leader. */
   async expectChangeEverywhere(price: number): Promise<void> {
     await untilTrue(async () => (await this.change({ price })).ok);
     expect(await this.prices()).toEqual([price]);
   }
 
-  /** False: nobody leads. */
+  /** Returns false if there is no leader. */
   async killLeader(): Promise<boolean> {
     for (const [url, instance] of this.running) {
       const status = await fetch(`${url}/leader/status`, { headers: { 'x-leader-secret': secret } });

@@ -22,7 +22,7 @@ export interface Reply {
   readonly isHit: boolean;
 }
 
-/** In the order in which their foreign keys allow them to be filled. */
+/** Ordered so that filling them in sequence satisfies their foreign keys. */
 export const tables = ['sites', 'authors', 'categories', 'articles'] as const;
 export type Table = (typeof tables)[number];
 
@@ -38,12 +38,12 @@ const schema = `
   );
   create table visits (at timestamptz default now());`;
 
-/** The application of `fixtures/blog` on a PostgreSQL of its own: three instances with a cache, and one without. */
+/** The application of `fixtures/blog` on its own PostgreSQL server: three instances with a cache, and one without. */
 export class Blog {
   readonly cached: string[] = [];
   uncached = '';
   private readonly running = new Map<string, RunningProgram>();
-  /** A client that the application does not know of. */
+  /** A database client outside the application. */
   readonly outside: pg.Pool;
 
   private constructor(

@@ -9,7 +9,7 @@ import { run, RunningProgram } from '../run.js';
 
 let folder: string;
 let url: string;
-/** What npx keeps for the URL: its `node_modules` hold what `npm install URL` would put into an application. */
+/** The folder in which npx caches the URL. Its `node_modules` match those of `npm install URL`. */
 let installation: string | undefined;
 
 beforeAll(async () => {
@@ -23,7 +23,7 @@ afterAll(async () => {
   await rm(folder, { recursive: true, force: true });
 });
 
-/** The checkout as it is, with changes that nobody has committed, as a repository of one commit. */
+/** Copies the checkout, including uncommitted changes, into a new repository with one commit. */
 async function commitCheckout(repository: string): Promise<void> {
   const files = await run(checkout, 'git', 'ls-files', '--cached', '--others', '--exclude-standard', '-z');
   for (const file of files.split('\0').filter((name) => name !== '' && existsSync(join(checkout, name))))
@@ -35,7 +35,7 @@ async function commitCheckout(repository: string): Promise<void> {
 }
 
 describe('a git URL of this repository', () => {
-  it('starts the whole store in an empty folder, and names the commands that exist there', async () => {
+  it('starts the whole store in an empty folder, and suggests commands that work there', async () => {
     const shop = join(folder, 'empty');
     await mkdir(shop);
     const port = await findFreeBasePort();

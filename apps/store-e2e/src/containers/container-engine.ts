@@ -12,18 +12,18 @@ const run = promisify(execFile);
 const outputBytesMax = 64 * 1024 * 1024;
 /** The service exits by itself after this time without a request. It receives none during the build and the first test. */
 const idleSecondsMax = 2400;
-/** What a container may have where the engine itself is in one. */
+/** Resource limits that a container can be granted even if the engine itself runs in a container. */
 const ulimits = { nofile: { soft: 1024, hard: 4096 }, nproc: { soft: 1024, hard: 4096 } };
 
-/** Whether Podman and Docker Compose are here: the second drives the first. */
+/** Whether Podman, runc and Docker Compose are installed. Compose uses Podman as its engine. */
 export async function canRunContainers(): Promise<boolean> {
   const programs = ['podman', 'runc', 'docker-compose'].map((program) => run(program, ['--version']));
   return (await Promise.allSettled(programs)).every(({ status }) => status === 'fulfilled');
 }
 
 /**
- * Podman with images, containers and settings of its own in one folder, on a machine of the test's own network: the
- * containers have that machine's network in place of one that Docker would make for them.
+ * A Podman instance that keeps its images, containers and settings in one folder, and runs on a machine of the test
+ * network. The containers use that machine's network instead of one that Docker would create.
  */
 export class ContainerEngine {
   private constructor(
@@ -51,13 +51,13 @@ export class ContainerEngine {
     };
     const storage = `[storage]\ngraphroot = "${folder}/storage"\nrunroot = "${folder}/run"\n`;
     await writeFile(join(folder, 'storage.conf'), storage);
-    // Podman finds out by itself how images can be stored here, but wants it written down.
+    // Podman detects a working storage driver, but the configuration file must then name it.
     const { stdout: driver } = await run('podman', ['info', '--format', '{{.Store.GraphDriverName}}'], { env });
     await writeFile(join(folder, 'storage.conf'), `${storage}driver = "${driver.trim()}"\n`);
     const serve = ['podman', 'system', 'service', `--time=${idleSecondsMax}`, socket];
     const service = network.spawn(machine, serve, { cwd: folder, env });
     const engine = new ContainerEngine(network, machine, folder, service, env);
-    await until('the engine answers', () =>
+    await until('the container engine responds', () =>
       engine.compose([], 'ls').then(
         () => true,
         () => false,
@@ -66,12 +66,12 @@ export class ContainerEngine {
     return engine;
   }
 
-  /** Builds the repository's image, on a base of this machine's own programs. */
+  /** Builds the repository's image on a base image that is made from this machine's own programs. */
   async build(name: string, checkout: string): Promise<void> {
     await run('sh', [fileURLToPath(new URL('make-base-image.sh', import.meta.url))], { env: this.env });
     const base = ['NODE_IMAGE', 'BASE_IMAGE'].flatMap((image) => ['--build-arg', `${image}=localhost/base`]);
     const args = ['build', '--isolation=chroot', '--layers=false', ...base, '--tag', name, checkout];
-    // Not on the machine of the test's network, from which npm would reach nothing.
+    // The build runs on the host network, because npm cannot reach a registry from the test network.
     await run('podman', args, { env: this.env, maxBuffer: outputBytesMax });
   }
 
@@ -82,10 +82,10 @@ export class ContainerEngine {
   }
 
   /**
-   * A further file for Compose: its own networks need more than a test machine allows, so the services share the machine's,
-   * and find each other there.
+   * Writes a Compose override file that puts the services on the machine's network, and returns its path. Compose's own
+   * networks need more privileges than a test machine grants.
    */
-  async onItsNetwork(services: readonly string[]): Promise<string> {
+  async networkOverride(services: readonly string[]): Promise<string> {
     const shared = { network_mode: 'host', extra_hosts: services.map((name) => `${name}:127.0.0.1`), ulimits };
     const path = join(this.folder, `${services.join('-')}.json`);
     await writeFile(path, JSON.stringify({ services: Object.fromEntries(services.map((name) => [name, shared])) }));

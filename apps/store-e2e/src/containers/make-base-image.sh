@@ -1,6 +1,6 @@
 #!/bin/sh
-# Makes localhost/base out of this machine's own Node.js and libraries, in place of the images that the Dockerfile names:
-# those come from Docker's registry. It trusts the authorities that this machine trusts.
+# Builds localhost/base from this machine's Node.js and libraries. It replaces the Dockerfile's base images, which come
+# from Docker's registry. The image trusts the same certificate authorities as this machine.
 set -eu
 root=$(mktemp -d)
 trap 'rm -rf "$root"' EXIT
@@ -17,7 +17,7 @@ for name in sh node env cp mkdir chmod rm find cat flock; do
   cp "$program" "$root/usr/bin/$name"
   for library in $(ldd "$program" | grep -o '/[^ ]*'); do cp -L --parents "$library" "$root"; done
 done
-# Part of glibc, and so of every Debian: the bundler links to it, and none of the programs above does.
+# The bundler links to this part of glibc, which every Debian image has, but none of the programs above does.
 cp -L --parents "$(dirname "$(ldd /bin/sh | grep -o '/[^ ]*/libc\.so[^ ]*')")/librt.so.1" "$root"
 mkdir "$root/usr/lib/node_modules"
 cp -a "$(npm root --global)/npm" "$root/usr/lib/node_modules"

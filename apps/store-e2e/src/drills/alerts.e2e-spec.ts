@@ -12,13 +12,13 @@ import { Runbook, type StoreInTrouble } from '../monitoring/runbook.js';
 const run = promisify(execFile);
 const runbook = new Runbook();
 
-/** Half a second between two measurements; what an operator is told after a minute is told after two seconds. */
+/** Speeds Prometheus up: it scrapes every 0.5 s, and an alert that normally waits a minute fires after 2 s. */
 const hasty = 30;
-/** What takes a second looks like five. */
+/** A speed-up factor that makes the alerts stricter: a disruption of one second counts as five. */
 const strict = 5;
-/** Longer than a change of the leader by a pause, shorter than a shopper's patience. */
+/** Longer than a failover after the leader is paused, and shorter than a shopper's timeout. */
 const orderDeadline = { ORDER_DEADLINE_MS: '3000' };
-/** To imitate a small disk. */
+/** Mounting a small file system requires root. */
 const isRoot = process.getuid?.() === 0;
 
 if (!hasPrometheus) console.warn('NO PROMETHEUS: the alerts are not tested here. Debian: apt-get install prometheus.');
@@ -37,21 +37,21 @@ if (!hasPrometheus) console.warn('NO PROMETHEUS: the alerts are not tested here.
   }, 180_000);
 
   afterAll(async () => {
-    await shoppers?.goHome();
+    await shoppers?.stop();
     await prometheus?.stop();
     await under?.stop();
   }, 60_000);
 
-  it('fire for nobody while every process is replaced by a new one', async () => {
+  it('do not fire during a rolling restart of all processes', async () => {
     const watching = await Prometheus.watch({ port: place.port, timesFaster: strict });
     try {
-      await until('all is measured', async () => (await watching.query('up == 1')).length === 5);
+      await until('Prometheus scrapes all five processes', async () => (await watching.query('up == 1')).length === 5);
       for (const { name } of under.store.services) {
         await under.store.kill(name, 'SIGTERM');
         under.store.start(name);
         await under.store.waitUntilReady({ limitMs: 60_000 });
       }
-      await until('nothing is about to fire', async () => (await watching.alerts()).length === 0, 120_000);
+      await until('no alert is pending or firing', async () => (await watching.alerts()).length === 0, 120_000);
 
       expect(await watching.query('count_over_time(ALERTS{alertstate="firing"}[1h])')).toEqual([]);
       expect(await watching.query('changes(process_start_time_seconds[1h]) > 0')).toHaveLength(5);
@@ -61,85 +61,85 @@ if (!hasPrometheus) console.warn('NO PROMETHEUS: the alerts are not tested here.
   }, 300_000);
 
   const replicas = ['order-1', 'order-2', 'order-3'];
-  const isMended = async (): Promise<void> => undefined;
-  /** What is broken, what fires then, and what mends it beside the commands of the runbook. */
+  const noRepair = async (): Promise<void> => undefined;
+  /** Each case has a fault, the alerts that it fires, and any repair beyond the runbook's commands. */
   const cases: readonly {
     readonly alert: string;
     readonly when: string;
     readonly also?: readonly string[];
-    readonly hurt: () => Promise<unknown>;
-    readonly mend: () => Promise<unknown>;
+    readonly inject: () => Promise<unknown>;
+    readonly repair: () => Promise<unknown>;
   }[] = [
     {
       alert: 'ToystoreNoLeader',
       when: 'two of three order replicas are dead',
       also: ['ToystoreOrdersRefused', 'ToystoreTooFewMembers'],
-      hurt: () => Promise.all(replicas.slice(1).map((name) => under.store.kill(name))),
-      mend: isMended,
+      inject: () => Promise.all(replicas.slice(1).map((name) => under.store.kill(name))),
+      repair: noRepair,
     },
     {
       alert: 'ToystoreStockNotShown',
       when: 'the catalog is dead',
       also: ['ToystoreOrdersRefused', 'ToystoreTooFewMembers'],
-      hurt: () => under.store.kill('catalog'),
-      mend: isMended,
+      inject: () => under.store.kill('catalog'),
+      repair: noRepair,
     },
     {
       alert: 'ToystoreOrdersRefused',
       when: 'no order replica reaches the catalog',
-      hurt: () => Promise.all(replicas.map((name) => under.store.cut('catalog', name))),
-      mend: () => under.store.heal(),
+      inject: () => Promise.all(replicas.map((name) => under.store.cut('catalog', name))),
+      repair: () => under.store.heal(),
     },
     {
       alert: 'ToystoreTooFewMembers',
       when: 'an order replica is dead',
-      hurt: () => under.store.kill('order-1'),
-      mend: isMended,
+      inject: () => under.store.kill('order-1'),
+      repair: noRepair,
     },
     {
       alert: 'ToystoreMemberFarBehind',
-      when: 'an order replica is cut off from the others',
-      hurt: () => under.store.cut('order-1', 'replicas'),
-      mend: () => under.store.heal(),
+      when: 'an order replica is partitioned from the others',
+      inject: () => under.store.cut('order-1', 'replicas'),
+      repair: () => under.store.heal(),
     },
     {
       alert: 'ToystoreSlowSyncs',
       when: 'the disk of an order replica is slow',
-      hurt: () => under.store.fault('order-1', { kind: 'slow-sync', ms: 700 }),
-      mend: () => under.store.fault('order-1', { kind: 'clear' }),
+      inject: () => under.store.fault('order-1', { kind: 'slow-sync', ms: 700 }),
+      repair: () => under.store.fault('order-1', { kind: 'clear' }),
     },
     {
       alert: 'ToystoreStorageNearlyFull',
       when: 'an order replica has no space to write',
       also: ['ToystoreMemberFarBehind'],
-      hurt: () => under.store.fault('order-1', { kind: 'disk-full', bytes: 0 }),
-      mend: () => under.store.fault('order-1', { kind: 'clear' }),
+      inject: () => under.store.fault('order-1', { kind: 'disk-full', bytes: 0 }),
+      repair: () => under.store.fault('order-1', { kind: 'clear' }),
     },
   ];
 
   it.each(cases)(
-    '$alert fires when $when, and the runbook helps',
-    async ({ alert, also = [], hurt, mend }) => {
-      await until('nothing is about to fire', async () => (await prometheus.alerts()).length === 0);
+    '$alert fires when $when, and clears after the runbook is followed',
+    async ({ alert, also = [], inject, repair }) => {
+      await until('no alert is pending or firing', async () => (await prometheus.alerts()).length === 0);
 
-      await hurt();
+      await inject();
       await untilFiring(prometheus, [alert, ...also]);
       await runbook.follow(alert, place);
-      await mend();
+      await repair();
 
       await untilFiring(prometheus, []);
     },
     300_000,
   );
 
-  it('ToystoreManyLeaderChanges fires while leaders stand still one after the other', async () => {
-    await until('nothing is about to fire', async () => (await prometheus.alerts()).length === 0);
+  it('ToystoreManyLeaderChanges fires when one leader after another is paused', async () => {
+    await until('no alert is pending or firing', async () => (await prometheus.alerts()).length === 0);
     const deadlineMs = performance.now() + 120_000;
 
     for (let fired = false; !fired; fired = (await prometheus.firing()).includes('ToystoreManyLeaderChanges')) {
       expect(performance.now()).toBeLessThan(deadlineMs);
       const { name } = await under.store.pause('leader');
-      await until('another one leads', async () => ![null, name].includes((await under.store.status()).leader));
+      await until('another replica leads', async () => ![null, name].includes((await under.store.status()).leader));
       under.store.resume(name);
     }
     await runbook.follow('ToystoreManyLeaderChanges', place);
@@ -159,7 +159,7 @@ if (!hasPrometheus) console.warn('NO PROMETHEUS: the alerts are not tested here.
         await cp(`${folder}-before`, folder, { recursive: true, preserveTimestamps: true });
         under.store.start('order-1');
         await under.store.waitUntilReady({ limitMs: 60_000 });
-        await until('nothing is about to fire', async () => (await prometheus.alerts()).length === 0);
+        await until('no alert is pending or firing', async () => (await prometheus.alerts()).length === 0);
 
         await run('mount', ['-o', 'remount,size=900m', folder]);
         await untilFiring(prometheus, ['ToystoreStorageNearlyFull']);
@@ -176,7 +176,7 @@ if (!hasPrometheus) console.warn('NO PROMETHEUS: the alerts are not tested here.
     300_000,
   );
 
-  it('has no panel on the dashboard that stays empty', async () => {
+  it('provide data for every panel of the dashboard', async () => {
     const { panels } = JSON.parse(await readFile(join(monitoringFolder, 'dashboard.json'), 'utf8')) as {
       panels: { title: string; targets: { expr: string }[] }[];
     };
@@ -184,7 +184,7 @@ if (!hasPrometheus) console.warn('NO PROMETHEUS: the alerts are not tested here.
     expect(panels.length).toBeGreaterThan(10);
     for (const { title, targets } of panels)
       for (const { expr } of targets)
-        await until(`${title} shows something`, async () => {
+        await until(`the panel ${title} has data`, async () => {
           const series = await prometheus.query(expr.replaceAll('$__rate_interval', '4s'));
           return series.some(({ value: [, value] }) => Number.isFinite(Number(value)));
         });
@@ -192,16 +192,16 @@ if (!hasPrometheus) console.warn('NO PROMETHEUS: the alerts are not tested here.
 });
 
 (hasPrometheus && hasEtcd ? describe : describe.skip)('alerts on a store whose log is on etcd', () => {
-  it('ToystoreLogServerAway fires when that is dead, and the runbook helps', async () => {
+  it("ToystoreLogServerAway fires when etcd is down, and the runbook's commands work", async () => {
     const etcd = await startEtcd();
     const under = await startStoreUnderTest({ env: { ENGINE: etcd.url, ...orderDeadline } });
     const place = { ...placeOf(under), etcdPort: Number(new URL(etcd.url).port) };
     const prometheus = await Prometheus.watch({ port: place.port, timesFaster: hasty });
     const shoppers = new Shoppers(under.store.url, toys, 2);
     try {
-      await until('all is measured', async () => (await prometheus.query('up == 1')).length === 5);
+      await until('Prometheus scrapes all five processes', async () => (await prometheus.query('up == 1')).length === 5);
 
-      // Whoever is left without a catalog does not blame the server.
+      // Order replicas that have only lost the catalog must not report an outage of the log server.
       await under.store.kill('catalog');
       await until('the order replicas are silent', async () => {
         const silent = await prometheus.query('min(leader_log_server_silent_seconds{group="orders"}) > 12');
@@ -213,16 +213,16 @@ if (!hasPrometheus) console.warn('NO PROMETHEUS: the alerts are not tested here.
 
       await etcd.crash();
       try {
-        // A catalog that is alone goes on showing toys.
+        // A single catalog keeps serving product reads.
         await untilFiring(prometheus, ['ToystoreLogServerAway', 'ToystoreNoLeader', 'ToystoreOrdersRefused']);
       } finally {
-        // Shoppers do not go home before their orders are placed.
+        // The shoppers cannot stop until their pending orders are placed, which requires etcd.
         await etcd.restart();
       }
       await untilFiring(prometheus, []);
       await runbook.follow('ToystoreLogServerAway', place);
     } finally {
-      await shoppers.goHome();
+      await shoppers.stop();
       await prometheus.stop();
       await under.stop();
       await etcd.dispose();
@@ -234,7 +234,7 @@ function placeOf({ store, dataDir }: StoreUnderTest): StoreInTrouble {
   return { port: Number(new URL(store.url).port), dataDir };
 }
 
-/** These and no others. */
+/** Waits until exactly these alerts are firing. */
 async function untilFiring(prometheus: Prometheus, alerts: readonly string[]): Promise<void> {
   const wanted = [...alerts].sort().join(', ');
   let firing = '';
@@ -242,6 +242,6 @@ async function untilFiring(prometheus: Prometheus, alerts: readonly string[]): P
     firing = (await prometheus.firing()).join(', ');
     return firing === wanted;
   }).catch((error: unknown) => {
-    throw new Error(`${String(error)} At last: ${firing || 'none'}.`, { cause: error });
+    throw new Error(`${String(error)} Firing at the timeout: ${firing || 'none'}.`, { cause: error });
   });
 }

@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 
 const hook = new URL('run-earlier.mjs', import.meta.url).href;
-/** What the release has from npm is taken from here. */
+/** The earlier release resolves its third-party packages from this folder. */
 const packages = fileURLToPath(new URL('../../../../node_modules', import.meta.url));
 
 /** The number of the previous release (f488cf2), whose processes run alongside the tested ones during a rolling upgrade. */
@@ -14,13 +14,13 @@ export const previousRelease = 4;
 /** The number of 0bb942a, the last release without costs, corrections and run-time schedules. */
 export const release0bb942a = 3;
 
-/** An installation of an earlier release, for some processes until they are upgraded. */
+/** An installation of an earlier release, which selected processes run until they are upgraded. */
 export class EarlierRelease {
   private constructor(private readonly folder: string) {}
 
   /**
-   * @param release of `fixtures/release-N.tar.gz`; `pack.mjs` makes them
-   * @param processes the names of those that run it, which their folders (`DATA_DIR`) have, too
+   * @param release - The N of `fixtures/release-N.tar.gz`, which `pack.mjs` creates.
+   * @param processes - The names of the processes that run it. Each must equal the last segment of its `DATA_DIR`.
    */
   static async install(release: number, processes: readonly string[]): Promise<EarlierRelease> {
     const archive = fileURLToPath(new URL(`../../fixtures/release-${release}.tar.gz`, import.meta.url));
@@ -39,19 +39,19 @@ export class EarlierRelease {
     return join(this.folder, 'release', 'node_modules', packageName, file);
   }
 
-  /** For the processes. */
+  /** The environment variables that make a process load the earlier release if it is selected for it. */
   get env(): Record<string, string> {
     return { EARLIER_RELEASE: this.folder, NODE_OPTIONS: `--import=${hook}` };
   }
 
-  /** From its next start on, the process is of the release that is tested. Rejects when it was of that one all the time. */
+  /** Selects the tested release for the process's next start. Rejects if it never loaded the earlier release. */
   async upgrade(name: string): Promise<void> {
     const run = join(this.folder, 'runs', name);
     if ((await readFile(run, 'utf8')) !== 'loaded') throw new Error(`${name} has not run the earlier release.`);
     await rm(run);
   }
 
-  /** From its next start on, the process is of the earlier release. */
+  /** Makes the process run the earlier release from its next start. */
   async goBack(name: string): Promise<void> {
     await writeFile(join(this.folder, 'runs', name), '');
   }

@@ -4,7 +4,7 @@ import { previousRelease } from './earlier-release.js';
 import { type Member, UpgradedGroup } from './upgraded-group.js';
 
 const engines: readonly [string, boolean, (() => Promise<TestServer>) | undefined][] = [
-  ['the folders of its members', true, undefined],
+  ['the local disks of its members', true, undefined],
   ['PostgreSQL', hasPostgres, startPostgres],
   ['etcd', hasEtcd, startEtcd],
 ];
@@ -18,7 +18,7 @@ for (const [place, isInstalled, startServer] of engines) {
       await server?.dispose();
     });
 
-    it('is upgraded member by member and goes back: nothing is lost or done twice, and all agree', async () => {
+    it('is upgraded member by member and rolled back: no command is lost or applied twice, and all members agree', async () => {
       server = await startServer?.();
       group = await UpgradedGroup.start(previousRelease, server?.url);
       await group.progress();

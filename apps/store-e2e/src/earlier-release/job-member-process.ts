@@ -2,7 +2,7 @@ import 'reflect-metadata';
 import { once } from 'node:events';
 import { Controller, Module, Param, Post } from '@nestjs/common';
 import { ModuleRef, NestFactory } from '@nestjs/core';
-// As a whole, because 0bb942a lacks some of the names.
+// A namespace import, because 0bb942a lacks some of the exports.
 import * as leader from '@quorumkit/leader';
 import { etcd } from '@quorumkit/leader/etcd';
 import { postgres } from '@quorumkit/leader/postgres';
@@ -78,7 +78,7 @@ const options: leader.GroupOptions = {
   dataDir: DATA_DIR,
   auth: leader.sharedSecret('a-secret-for-tests'),
   engine: ENGINE === '' ? leader.raft() : (ENGINE.startsWith('etcd') ? etcd : postgres)(ENGINE),
-  // A member that is replaced begins with a snapshot of the other release.
+  // Frequent snapshots make a replaced member start from a snapshot that the other release wrote.
   limits: { snapshotEveryEntries: 4 },
 };
 

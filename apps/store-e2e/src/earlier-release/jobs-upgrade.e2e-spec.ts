@@ -16,7 +16,7 @@ const program = fileURLToPath(new URL('../../dist/earlier-release/job-member-pro
 const names = ['member-1', 'member-2', 'member-3'];
 
 const engines: readonly [string, boolean, (() => Promise<TestServer>) | undefined][] = [
-  ['the folders of its members', true, undefined],
+  ['the local disks of its members', true, undefined],
   ['PostgreSQL', hasPostgres, startPostgres],
   ['etcd', hasEtcd, startEtcd],
 ];
@@ -64,7 +64,7 @@ function listens(member: Member): Promise<void> {
   });
 }
 
-/** Status 0: no answer. */
+/** Sends a POST request to the member. The status is 0 if there is no response. */
 function ask({ transport }: Member, path: string): Promise<Answer> {
   return transport.request({ method: 'POST', path, deadlineMs: 10_000 }).then(
     ({ status, body }) => ({ status, text: body.toString() }),
@@ -72,10 +72,10 @@ function ask({ transport }: Member, path: string): Promise<Answer> {
   );
 }
 
-/** Makes `leader` lead, again if need be, and asks until the answer is as wanted. */
+/** Sends the request to `target` until the response matches `wanted`, first making `leader` lead if necessary. */
 async function under(leader: Member, asked: Member, path: string, wanted: RegExp = /^201/): Promise<string> {
   let text = '';
-  await until(`${asked.name} answers ${path} with ${wanted} under ${leader.name}`, async () => {
+  await until(`${asked.name} responds to ${path} with ${wanted} while ${leader.name} leads`, async () => {
     expect(members.flatMap(({ failure }) => failure ?? [])).toEqual([]);
     const own = await ask(leader, '/status');
     if (own.text.includes('"serves":false'))
@@ -94,7 +94,7 @@ async function runsTheJob(member: Member): Promise<void> {
   await under(member, member, '/status', new RegExp(`"ticks":(?!${ticks}\\b)`));
 }
 
-/** Every second has exactly one row. */
+/** Asserts that the history has exactly one row for every second. */
 function expectNoGaps(history: string): void {
   const rows = JSON.parse(history) as JobRow[];
   const followers = rows.slice(1).map(({ dueAt, lastDueAt }) => new Date(lastDueAt ?? dueAt).getTime() + 1000);
@@ -172,7 +172,7 @@ for (const [place, isInstalled, startServer] of engines) {
 }
 
 describe('a leader of 0bb942a', () => {
-  it('accepts no schedule, and keeps those that exist', async () => {
+  it('accepts no new schedule, and keeps the existing ones', async () => {
     const [tested, , old] = await startGroup(release0bb942a, names.slice(1));
     await under(tested, tested, '/schedule/user-7');
 

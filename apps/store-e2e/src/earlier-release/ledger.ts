@@ -1,20 +1,20 @@
-/** Whoever takes steps numbers them, and takes the next one when the last was acknowledged. */
+/** The ledger's command. A client proposes its next numbered step when the previous one is acknowledged. */
 export interface Step {
   readonly by: string;
   readonly number: number;
 }
 
-/** What a member knows; equal on all that have applied as much. */
+/** A member's state. It is equal on all members that have applied the same number of commands. */
 export interface Ledger {
   readonly applied: number;
-  /** Of all steps in their order. */
+  /** A hash of all applied steps, in order. */
   readonly digest: string;
-  /** By who takes them. */
+  /** The number of the last step, by client name. */
   readonly last: Readonly<Record<string, number>>;
-  /** Steps that came twice, or behind one that was acknowledged and is not there. */
+  /** Descriptions of steps that were applied twice, or that follow an acknowledged step that is missing. */
   readonly faults: readonly string[];
 }
 
-/** Takes steps where the leader is, until somebody has taken one as `closing`. */
+/** The client name of the job that proposes steps on the leader, until a step by `closing` has been applied. */
 export const jobName = 'job';
 export const closing = 'closing';

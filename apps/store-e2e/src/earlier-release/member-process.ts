@@ -84,7 +84,7 @@ function keyOf({ by, number }: Step): string {
   return `${by}-${number}`;
 }
 
-/** One member of a group of three, whose log is in their folders or on a server. */
+/** Runs one member of a group of three, which uses embedded Raft or stores its log on a server. */
 async function main(env: NodeJS.ProcessEnv): Promise<void> {
   const { MEMBERS = '', NODE_ID = '', LEADER_URL = '', DATA_DIR = '', ENGINE = '' } = env;
   const members = MEMBERS.split(',').map((url, place) => ({ id: `member-${place + 1}`, url, priority: place + 1 }));
@@ -95,7 +95,7 @@ async function main(env: NodeJS.ProcessEnv): Promise<void> {
     members: onServer ? members.filter(({ id }) => id === NODE_ID) : members,
     dataDir: DATA_DIR,
     auth: sharedSecret('a-secret-for-tests'),
-    // Snapshots come often, and logs are short: who comes back is sent a snapshot.
+    // Snapshots are frequent and logs are short, so a restarted member has to catch up from a snapshot.
     engine: onServer ? engineAt(ENGINE) : raft({ trailingEntries: 50 }),
     limits: { snapshotEveryEntries: 200 },
   };
@@ -107,7 +107,7 @@ async function main(env: NodeJS.ProcessEnv): Promise<void> {
   })
   class MemberModule {}
 
-  // Clients that keep their connections busy would keep the process, too.
+  // Otherwise, clients that keep their connections busy would prevent the process from exiting.
   const app = await NestFactory.create(MemberModule, { forceCloseConnections: true });
   app.enableShutdownHooks();
   await app.listen(Number(new URL(LEADER_URL).port), '127.0.0.1');

@@ -28,7 +28,7 @@ for (const [group, names] of Object.entries(packages)) {
       write(join(folder, group, name, file), withoutComments(join(source, file)));
   }
 }
-// Equal for equal builds.
+// These options make the archive reproducible.
 const sameEachTime = ['--sort=name', '--mtime=@0', '--owner=0', '--group=0', '--numeric-owner'];
 const tar = execFileSync('tar', [...sameEachTime, '-C', folder, '-c', '.'], { maxBuffer: 1e9 });
 writeFileSync(archive, execFileSync('gzip', ['-9n'], { input: tar, maxBuffer: 1e9 }));

@@ -8,12 +8,12 @@ import { isMainThread } from 'node:worker_threads';
 const { EARLIER_RELEASE: folder = '', DATA_DIR: dataDir = '' } = process.env;
 const run = join(folder, 'runs', basename(dataDir));
 
-// The same file has the hook, which Node.js runs in a thread of its own.
+// This file also contains the resolve hook, so Node.js loads it again in the hooks thread.
 if (isMainThread && existsSync(run)) register(import.meta.url);
 
 /**
- * In place of a service's entry point, the one of the earlier release is loaded; any other program gets the packages of
- * that release.
+ * Resolves a service's entry point to that of the earlier release. Any other program is given that release's
+ * `@quorumkit` packages.
  */
 export function resolve(specifier, context, nextResolve) {
   const [, app] = /\/apps\/(\w+)\/(?:bundle|dist)\/main\.js$/.exec(specifier) ?? [];

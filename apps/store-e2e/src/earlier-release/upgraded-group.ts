@@ -10,17 +10,17 @@ import { until } from '../store-under-test.js';
 import { EarlierRelease } from './earlier-release.js';
 import { closing, jobName, type Ledger, type Step } from './ledger.js';
 
-// Built, so that a start takes as long as in production.
+// Run the compiled program, so that startup takes as long as in production.
 const ledgerProgram = fileURLToPath(new URL('../../dist/earlier-release/member-process.js', import.meta.url));
-/** Between two steps, so that processes that start get their share of the processor. */
+/** The pause between two steps, which leaves CPU time for processes that are starting. */
 const thinkMs = 10;
 const clientNames = ['ada', 'ben', 'cem'];
 
-/** A process of an application whose members keep a log together. */
+/** One process of the test application, which is a member of a group with a replicated log. */
 export class Member {
   private child: ChildProcess | undefined;
   private output = '';
-  /** Not `fetch`: that of Node.js 20 sends a request without its body now and then while leaders change. */
+  /** Replaces `fetch`, which in Node.js 20 occasionally sends a request without its body during a failover. */
   readonly transport: UndiciTransport;
 
   constructor(
@@ -48,19 +48,19 @@ export class Member {
     await until(`${this.name} has ended`, () => Promise.resolve(child?.exitCode !== null || child.signalCode !== null));
   }
 
-  /** That it has ended by itself, with what it printed last; undefined while it has not. */
+  /** The exit code and last output of the process if it has exited by itself, and otherwise undefined. */
   get failure(): string | undefined {
     const { exitCode } = this.child ?? {};
     return exitCode == null ? undefined : `${this.name} ended with code ${exitCode}: ${this.output}`;
   }
 
-  /** Undefined while it does not answer. */
+  /** Returns the member's state, or undefined if it does not respond. */
   async ledger(): Promise<Ledger | undefined> {
     const answer = await this.ask({ method: 'GET' });
     return answer?.status === 200 ? (JSON.parse(answer.body.toString()) as Ledger) : undefined;
   }
 
-  /** Whether the step is known to have been taken. */
+  /** Proposes a step, and returns whether it was acknowledged. */
   async take(step: Step): Promise<boolean> {
     const headers = { 'content-type': 'application/json' };
     return (await this.ask({ method: 'POST', headers, body: JSON.stringify(step) }))?.status === 201;
@@ -70,13 +70,13 @@ export class Member {
     try {
       return await this.transport.request({ ...request, path: '/steps', deadlineMs: 5_000 });
     } catch {
-      // It has ended, or does not listen yet: whoever asks does so again.
+      // The process has exited or is not listening yet. The caller retries.
       return undefined;
     }
   }
 }
 
-/** Three members of an earlier release that are upgraded one by one, and clients that never stop asking. */
+/** Three members of an earlier release that are upgraded one by one, while clients propose steps continuously. */
 export class UpgradedGroup {
   private readonly clients: readonly Promise<readonly [name: string, acknowledged: number]>[];
   private isOpen = true;
@@ -91,7 +91,7 @@ export class UpgradedGroup {
     this.clients = clientNames.map((name) => this.work(name));
   }
 
-  /** @param engine the address of a server that keeps the log; undefined: the members do */
+  /** @param engine - The URL of the server that stores the log. By default, the members use embedded Raft. */
   static async start(release: number, engine = ''): Promise<UpgradedGroup> {
     const { orders: ports } = portBlock(await findFreeBasePort(), {});
     const urls = ports.map((port) => `http://127.0.0.1:${port}`);
@@ -103,16 +103,16 @@ export class UpgradedGroup {
     return new UpgradedGroup(folder, earlier, members);
   }
 
-  /** Resolves when every client and the job have got on with what they do from now on. */
+  /** Resolves when every client and the job have completed a step that they began after this call. */
   async progress(): Promise<void> {
     const { last: before } = await this.newest();
-    await this.until('everybody gets on', async () => {
+    await this.until('every client and the job have made progress', async () => {
       const { last } = await this.newest();
       return [...clientNames, jobName].every((name) => (last[name] ?? 0) > (before[name] ?? 0) + 1);
     });
   }
 
-  /** Ends a member as an upgrade does, and starts it with the release that is tested, or with the earlier one again. */
+  /** Stops a member with SIGTERM, restarts it with the given release, and waits until it has caught up. */
   async replace(member: Member, release: 'tested' | 'earlier', { losesDisk = false } = {}): Promise<void> {
     await member.end('SIGTERM');
     await this.progress();
@@ -124,14 +124,14 @@ export class UpgradedGroup {
     await this.progress();
   }
 
-  /** What was acknowledged to each client, and what each member has come to when nobody asks any more. */
+  /** Stops the clients. Returns each client's last acknowledged step, and each member's final state. */
   async end(): Promise<{ acknowledged: Readonly<Record<string, number>>; ledgers: readonly (Ledger | undefined)[] }> {
     this.isOpen = false;
     const acknowledged = Object.fromEntries(await Promise.all(this.clients));
     await this.take({ by: closing, number: 1 });
     const ledgers = (): Promise<readonly (Ledger | undefined)[]> =>
       Promise.all(this.members.map((member) => member.ledger()));
-    await this.until('all have applied everything', async () => {
+    await this.until('all members have applied every command', async () => {
       const [first, ...others] = await ledgers();
       return first?.last[closing] === 1 && others.every((ledger) => ledger?.applied === first.applied);
     });
@@ -173,7 +173,7 @@ export class UpgradedGroup {
     return [name, acknowledged];
   }
 
-  /** Asks one member after the other, whoever leads, until the step is acknowledged. */
+  /** Tries the members in turn, regardless of which one leads, until the step is acknowledged. */
   private async take(step: Step): Promise<void> {
     for (let turn = step.number; !this.isGone; turn++) {
       if (await this.members[turn % this.members.length]?.take(step)) return;

@@ -42,7 +42,7 @@ export class UpgradedStore {
     return new UpgradedStore(under, earlier);
   }
 
-  /** Ends the processes one by one, and starts them with the release that is tested, or with the earlier one again. */
+  /** Restarts the processes one by one with the given release, while shoppers place orders. */
   async replaceUnderLoad(names: readonly string[], release: 'tested' | 'earlier' = 'tested'): Promise<void> {
     const { store } = this.under;
     const shoppers = new Shoppers(store.url, toys, 6);
@@ -60,11 +60,11 @@ export class UpgradedStore {
       }
       await served();
     } finally {
-      this.acknowledged.push(...(await shoppers.goHome()));
+      this.acknowledged.push(...(await shoppers.stop()));
     }
   }
 
-  /** How many entries one order adds to the log, while nobody else buys. */
+  /** Returns the number of log entries that one order adds. No other client may place orders meanwhile. */
   async entriesOfAnOrder(): Promise<number> {
     const before = await this.lastLogIndex();
     const order = { name: 'tux', quantity: 1, key: randomUUID(), deadlineMs: 30_000 };
@@ -73,7 +73,7 @@ export class UpgradedStore {
     return (await this.lastLogIndex()) - before;
   }
 
-  /** What a release must know to read the logs. */
+  /** Returns the highest log format version in use, which a release must support to read the logs. */
   async logVersion(): Promise<number> {
     const { services } = await this.under.store.status();
     return Math.max(...services.map(({ logVersion }) => logVersion ?? 0));
@@ -87,7 +87,7 @@ export class UpgradedStore {
     );
   }
 
-  /** Stops these processes, and then starts them with the release that is tested, or with the earlier one again. */
+  /** Kills all of these processes, and then starts them with the given release. */
   async replaceAtOnce(names: readonly string[], release: 'tested' | 'earlier' = 'tested'): Promise<void> {
     const { store } = this.under;
     for (const name of names) await store.kill(name, 'SIGKILL');

@@ -20,7 +20,7 @@ export const hasApiServer =
   spawnSync('kube-controller-manager', ['--version']).status === 0 &&
   spawnSync('kubectl', ['version', '--client']).status === 0;
 
-/** As clusters with strict rules have it: pods that break them are refused, and what would make such pods is warned of. */
+/** With the `restricted` Pod Security level, violating pods are rejected and their workloads cause a warning. */
 const namespace = {
   apiVersion: 'v1',
   kind: 'Namespace',
@@ -30,7 +30,7 @@ const namespace = {
   },
 };
 
-/** The API server of a cluster without nodes, on loopback: it checks and keeps what it is given, and nothing is run. */
+/** The API server of a cluster without nodes, on loopback. It validates and stores objects, but runs no pods. */
 export class ApiServer {
   readonly namespace = namespace.metadata.name;
   private controllers: ChildProcess | undefined;
@@ -73,12 +73,12 @@ export class ApiServer {
     } catch (cause) {
       const { stdout } = await server.run(`tail -n 20 ${inFolder('log')}`);
       await server.stop();
-      throw new Error(`The API server does not get ready: ${stdout}`, { cause });
+      throw new Error(`The API server did not become ready: ${stdout}`, { cause });
     }
     return server;
   }
 
-  /** A command for a shell, in which `kubectl` speaks to this server. */
+  /** Runs a shell command in which `kubectl` connects to this server. */
   run(command: string, cwd?: string): Promise<{ readonly stdout: string; readonly stderr: string }> {
     const env = { ...process.env, KUBECONFIG: join(this.folder, 'kubeconfig') };
     return run('sh', ['-c', command], { env, maxBuffer: 64 * 1024 * 1024, ...(cwd !== undefined && { cwd }) });
@@ -121,7 +121,7 @@ export class ApiServer {
   }
 }
 
-/** A shell ends the program when the shell's input is closed, which also happens when the test is killed. */
+/** A wrapper shell kills the program when its input closes, which also happens if the test process is killed. */
 function startGuarded(program: readonly string[], logPath: string): ChildProcess {
   return spawn('sh', ['-c', '"$@" 2>"$0" & cat >/dev/null; kill $!; wait $!', logPath, ...program], {
     stdio: ['pipe', 'ignore', 'inherit'],

@@ -12,19 +12,19 @@ import type { KubernetesObject } from './manifest.js';
 import { type Pod, Pods, portOf } from './pods.js';
 
 export const checkout = fileURLToPath(new URL('../../../../', import.meta.url));
-/** Ends a process with the test, also when that is killed. */
+/** A preload that ends a child process when the test process ends, even if the test is killed. */
 const orphanGuard = new URL('../../../../tools/lab/preload/orphan-guard.mjs', import.meta.url).href;
 
-/** What pods have besides their manifest. */
+/** What the container image contributes to a pod, in addition to the manifest. */
 export interface Image {
-  /** Of Node.js, where the manifest leaves them to the image. */
+  /** The arguments for Node.js, used if the manifest specifies none. */
   readonly args?: readonly string[];
   readonly env?: (pod: Pod) => Readonly<Record<string, string>>;
 }
 
 /**
- * Runs the pods of a cluster as processes of this machine. Each has an address of loopback to itself, and so the very ports
- * of its manifest; its volume is a folder.
+ * Runs the pods of a cluster as local processes. Each has its own loopback address, so it can use the exact ports of
+ * its manifest. Its volume is a folder.
  */
 export class LoopbackCluster {
   private readonly pods: Pods;
@@ -52,12 +52,12 @@ export class LoopbackCluster {
     return cluster;
   }
 
-  /** Where a Service leads to. */
+  /** Returns the URLs of the pods behind a Service. */
   endpointsOf(service: string): readonly string[] {
     return this.pods.endpointsOf(service);
   }
 
-  /** As `kubectl exec` does it; resolves with what was printed. */
+  /** Runs a command in a pod's environment, like `kubectl exec`, and resolves to its output. */
   async exec(name: string, command: string): Promise<string> {
     const pod = this.pods.all.find((found) => found.name === name);
     if (pod === undefined) throw new Error(`There is no pod ${name}.`);
@@ -94,7 +94,7 @@ export class LoopbackCluster {
     return {
       PATH: process.env['PATH'],
       ...(Object.fromEntries(env) as NodeJS.ProcessEnv),
-      // A pod has its interfaces to itself; a process has not.
+      // A real pod has its own network interfaces. These processes share them, so each binds to its own address.
       HOST: pod.address,
       ...this.image.env?.(pod),
     };
@@ -112,7 +112,7 @@ export class LoopbackCluster {
         );
       };
       try {
-        await until(`${url} answers`, isUp, 180_000);
+        await until(`${url} responds with success`, isUp, 180_000);
       } catch (cause) {
         const log = await readFile(this.logOf(pod), 'utf8');
         throw new Error(`${pod.name} is not ready: ${log.slice(-2000)}`, { cause });

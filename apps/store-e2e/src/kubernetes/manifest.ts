@@ -1,4 +1,4 @@
-/** What the API server has made of a manifest, as far as pods are started by it here. */
+/** An object as the API server returns it, limited to the fields that the tests need to start pods. */
 export type KubernetesObject = ConfigMap | Secret | Service | Workload;
 
 interface Named {
@@ -12,7 +12,7 @@ interface ConfigMap extends Named {
 
 interface Secret extends Named {
   readonly kind: 'Secret';
-  /** In base64. */
+  /** The values are base64-encoded. */
   readonly data: Readonly<Record<string, string>>;
 }
 

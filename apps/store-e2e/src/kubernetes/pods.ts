@@ -7,11 +7,11 @@ export interface Pod {
   readonly container: Container;
 }
 
-/** What a cluster without nodes would run: its pods, and what their environment and their names come to. */
+/** Computes the pods that a cluster would run for these objects, with their environment variables and DNS names. */
 export class Pods {
   readonly all: readonly Pod[];
 
-  /** @param addressOf by a pod's number */
+  /** @param addressOf - Returns the IP address for a pod's position in `all`. */
   constructor(
     private readonly objects: readonly KubernetesObject[],
     addressOf: (number: number) => string,
@@ -26,7 +26,7 @@ export class Pods {
     this.all = named.map((pod, number) => ({ ...pod, address: addressOf(number) }));
   }
 
-  /** Where a Service leads to. */
+  /** Returns the URLs of the pods behind a Service. */
   endpointsOf(name: string): readonly string[] {
     const { selector, ports } = this.service(name).spec;
     return this.all
@@ -34,7 +34,7 @@ export class Pods {
       .map((pod) => `http://${pod.address}:${portOf(pod, ports[0].targetPort)}`);
   }
 
-  /** The variables of a pod in their order, with all names of pods as addresses. */
+  /** Evaluates a pod's environment variables in order, and replaces the DNS names of pods with their addresses. */
   environmentOf({ name, address, container }: Pod): Readonly<Record<string, string>> {
     const fields: Readonly<Record<string, string>> = { 'metadata.name': name, 'status.podIP': address };
     const env: Record<string, string> = {};
@@ -47,7 +47,7 @@ export class Pods {
         (configMapKeyRef && this.dataOf('ConfigMap', configMapKeyRef.name)[configMapKeyRef.key]) ??
         (secretKeyRef && this.dataOf('Secret', secretKeyRef.name)[secretKeyRef.key]) ??
         (valueFrom ? undefined : value.replaceAll(/\$\((\w+)\)/g, (_, earlier: string) => env[earlier] ?? ''));
-      if (found === undefined) throw new Error(`${name}: nothing says what ${variable} is.`);
+      if (found === undefined) throw new Error(`${name}: the value of ${variable} cannot be resolved.`);
       env[variable] = found;
     }
     const resolved = Object.entries(env).map(([variable, text]) => [variable, this.resolved(text)]);
@@ -60,7 +60,7 @@ export class Pods {
     );
   }
 
-  /** As the cluster's DNS does it: the pods of a StatefulSet have names below its headless Service. */
+  /** Resolves a name as the cluster's DNS does: the pods of a StatefulSet have names under its headless Service. */
   private lookUp(name: string, serviceName: string): string {
     const { clusterIP, selector } = this.service(serviceName).spec;
     const found = this.all.find(
@@ -93,7 +93,7 @@ export class Pods {
   }
 }
 
-/** Ports may be given by their names. */
+/** Resolves a port that is given by name or by number. */
 export function portOf({ name, container }: Pod, port: number | string): number {
   const found = typeof port === 'number' ? port : container.ports.find((named) => named.name === port)?.containerPort;
   if (found === undefined) throw new Error(`${name} has no port ${port}.`);

@@ -47,7 +47,7 @@ export class SimulatedNode {
 
   constructor(private readonly server: ApiServer) {}
 
-  /** Moves the clock, and resolves when the controllers have reacted. The result says whether all pods are updated and ready. */
+  /** Advances the clock and waits for the controllers to react. Returns whether all pods are updated and ready. */
   async advance(seconds: number): Promise<boolean> {
     this.nowSeconds += seconds;
     let isUpdated = false;

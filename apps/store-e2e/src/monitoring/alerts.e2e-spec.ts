@@ -23,7 +23,7 @@ if (!hasPrometheus) console.warn('NO PROMETHEUS: the alerts are not tested here.
     expect(stdout).toMatch(/SUCCESS: \d+ rules found/);
   });
 
-  it('alert when somebody has to act, and not before', async () => {
+  it('raise alerts when an operator has to act, and not earlier', async () => {
     const tests = fileURLToPath(new URL('./alerts.test.yml', import.meta.url));
 
     await expect(run('promtool', ['test', 'rules', tests])).resolves.toMatchObject({ stderr: '' });
@@ -46,7 +46,7 @@ if (!hasPrometheus) console.warn('NO PROMETHEUS: the alerts are not tested here.
 });
 
 describe('docs/alerts.md', () => {
-  it('has a row and a section for each alert, to which that leads', async () => {
+  it('has a table row and a section for each alert, and the alert links to that section', async () => {
     const rules = (await read('alerts.yml')).split('- alert: ').slice(1);
     const rows = rules.map((rule) => {
       const [name = ''] = rule.split('\n', 1);
@@ -63,7 +63,7 @@ describe('docs/alerts.md', () => {
     expect(rows.filter((row) => !runbook.text.includes(row))).toEqual([]);
   });
 
-  it('explains words that the processes say', async () => {
+  it('explains only log messages that exist in the source code', async () => {
     const words = [...runbook.section('Log messages').matchAll(/^\| `([^`]+)` \|/gm)].map(([, found = '']) => found);
     const sources = ['apps', 'libs']
       .flatMap((group) => readdirSync(join(checkout, group)).map((project) => join(checkout, group, project, 'src')))
@@ -84,7 +84,7 @@ describe('a running store', () => {
 
   const port = (): number => Number(new URL(under.store.url).port);
 
-  it('tells Prometheus every figure that the alerts and the dashboard use', async () => {
+  it('exposes every metric that the alerts and the dashboard use', async () => {
     const addresses = [...movedTo(port(), await read('prometheus.yml')).matchAll(/127\.0\.0\.1:\d+/g)];
     const answers = await Promise.all(
       addresses.map(async ([address]) => (await fetch(`http://${address}/metrics`)).text()),
@@ -97,11 +97,11 @@ describe('a running store', () => {
 
     expect(answers).toHaveLength(5);
     expect(names.length).toBeGreaterThan(10);
-    // What only a log on a server has is announced, and has no value here.
+    // Metrics that apply only to a log server have a TYPE line here, but no sample.
     expect(names.filter((name) => !new RegExp(`^(# TYPE )?${name}[ {]`, 'm').test(told))).toEqual([]);
   });
 
-  it('is looked at and mended with the commands of docs/alerts.md [needs a POSIX shell]', async () => {
+  it('can be inspected and repaired with the commands of docs/alerts.md [needs a POSIX shell]', async () => {
     const store = { port: port(), dataDir: under.dataDir };
     // This store has no log server.
     const commands = new Set(runbook.commands().filter((command) => !command.includes(':2379')));
@@ -110,7 +110,7 @@ describe('a running store', () => {
     const complaints: string[] = [];
     for (const command of commands) {
       const { stderr } = await paste(command, store);
-      // The last command of a pipe succeeds whatever the first one met.
+      // A pipeline's exit code hides a failure of its first command, so check stderr.
       if (/no such|not found|invalid|denied/i.test(stderr)) complaints.push(`${command}: ${stderr}`);
     }
     expect(complaints).toEqual([]);

@@ -1,22 +1,22 @@
-# promtool test rules: when each alert begins and ends, and what raises none. The times are those of an operator.
+# Run with `promtool test rules`. Checks when each alert fires and clears, with the production durations.
 rule_files: [../../../../docs/monitoring/alerts.yml]
 evaluation_interval: 15s
 
 tests:
-  - name: a leader change, restarts and a deployment wake nobody
+  - name: a leader change, restarts and a deployment fire no alert
     interval: 15s
     input_series:
-      # For one measurement a frontend knows no leader; another one was just started.
+      # A frontend briefly fails its readiness checks for the leader and the catalog.
       - series: toystore_readiness_check{job="toystore-frontend", instance="a", check="leader"}
         values: 1x10 0 1x60
       - series: toystore_readiness_check{job="toystore-frontend", instance="a", check="catalog"}
         values: 1x10 0 0 1x60
-      # Three minutes until it answers again.
+      # An order replica is down for three minutes.
       - series: up{job="toystore-frontend", instance="a"}
         values: 1x70
       - series: up{job="toystore-order", instance="b"}
         values: 1x10 0x11 1x50
-      # A single order is refused, in a quiet hour.
+      # A single order fails while there is little traffic.
       - series: toystore_frontend_order_seconds_count{job="toystore-frontend", instance="a", outcome="unavailable"}
         values: 0x20 1x50
       - series: toystore_frontend_order_seconds_count{job="toystore-frontend", instance="a", outcome="placed"}
@@ -24,7 +24,7 @@ tests:
       # Two deployments, one after the other.
       - series: leader_changes_total{job="toystore-order", instance="b", node="order-1", group="orders"}
         values: 1x10 2x3 3x3 4x3 5x3 6x3 7x50
-      # A member that fetches what it missed while it was away.
+      # A member catches up after a restart.
       - series: leader_commit_index{job="toystore-order", instance="b", node="order-1", group="orders"}
         values: 1000+10x70
       - series: leader_applied_index{job="toystore-order", instance="b", node="order-1", group="orders"}
@@ -33,7 +33,7 @@ tests:
         values: 1000x10 1000x10 1200+10x50
     promql_expr_test:
       - { expr: 'count_over_time(ALERTS{alertstate="firing"}[17m])', eval_time: 17m, exp_samples: [] }
-      # The test would see one.
+      # Alerts were pending, which shows that the query above would have found a firing one.
       - {
           expr: 'count(count_over_time(ALERTS{alertstate="pending"}[17m])) > bool 2',
           eval_time: 17m,
@@ -56,7 +56,7 @@ tests:
       - { expr: *firing, eval_time: 2m, exp_samples: [{ labels: '{alertname="ToystoreNoLeader"}', value: 1 }] }
       - { expr: *firing, eval_time: 7m, exp_samples: [] }
 
-  - name: one of two frontends shows toys, then none, because they are gone
+  - name: only one of two frontends serves products, and then both are down
     interval: 15s
     input_series:
       - {
@@ -73,14 +73,14 @@ tests:
       - { expr: *firing, eval_time: 5m, exp_samples: [] }
       - { expr: *firing, eval_time: 6m30s, exp_samples: [{ labels: '{alertname="ToystoreStockNotShown"}', value: 1 }] }
 
-  - name: one order in ten is refused
+  - name: one order in ten fails
     interval: 15s
     input_series:
       - series: toystore_frontend_order_seconds_count{job="toystore-frontend", instance="a", outcome="no_leader"}
         values: 0+1x40 40x40
       - series: toystore_frontend_order_seconds_count{job="toystore-frontend", instance="a", outcome="placed"}
         values: 0+9x80
-      # That is for the shopper to mend.
+      # Insufficient stock is not a failure of the store, so it does not count.
       - series: toystore_frontend_order_seconds_count{job="toystore-frontend", instance="a", outcome="insufficient_stock"}
         values: 0x40 0+9x40
     promql_expr_test:
@@ -88,7 +88,7 @@ tests:
       - { expr: *firing, eval_time: 4m, exp_samples: [{ labels: '{alertname="ToystoreOrdersRefused"}', value: 1 }] }
       - { expr: *firing, eval_time: 15m, exp_samples: [] }
 
-  - name: a member is gone, another one behind
+  - name: one member is down, and another lags behind
     interval: 15s
     input_series:
       - { series: 'up{job="toystore-order", instance="a"}', values: 0x30 1x30 }
@@ -135,7 +135,7 @@ tests:
       - { expr: *firing, eval_time: 4m, exp_samples: [{ labels: '{alertname="ToystoreStorageNearlyFull"}', value: 1 }] }
       - { expr: *firing, eval_time: 12m, exp_samples: [{ labels: '{alertname="ToystoreSlowSyncs"}', value: 1 }] }
 
-  - name: the log's server is away; without a catalog only the order replicas are silent
+  - name: an outage of the log server fires, but a missing catalog does not count as one
     interval: 15s
     input_series:
       - {
@@ -149,7 +149,7 @@ tests:
       - { expr: *firing, eval_time: 11m, exp_samples: [] }
 
   # Service discovery gives each target labels of its own, here `pod` and `zone`.
-  - name: with extra target labels, the trouble of a single pod is not taken for that of the store
+  - name: with extra target labels, the failure of one pod is not reported as a failure of the store
     interval: 1m
     input_series:
       - series: toystore_readiness_check{namespace="shop", job="toystore-frontend", instance="a", pod="a", zone="a", check="leader"}

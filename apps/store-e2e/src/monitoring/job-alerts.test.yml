@@ -1,6 +1,6 @@
 rule_files: [../../../../docs/monitoring/job-alerts.yml]
 tests:
-  - name: a failure fires through a change of leaders, and ends although the old leader is cut off
+  - name: a failure fires through a change of leaders, and ends although the old leader is partitioned
     interval: 1m
     input_series:
       - { series: 'leader_job_failing{job="shop",group="main",node="a",name="nightly"}', values: 0x4 1x30 }
@@ -30,7 +30,7 @@ tests:
           - exp_labels: { name: nightly }
             exp_annotations: { summary: No success of nightly is known from the last 26 hours. }
 
-  - name: a restart is no alert, an application that stays away is
+  - name: a restart fires no alert, but an application that stays down does
     interval: 1m
     input_series:
       - {

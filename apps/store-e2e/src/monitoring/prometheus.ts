@@ -7,12 +7,12 @@ import { fileURLToPath } from 'node:url';
 import { freePort } from '@quorumkit/leader/testing';
 import { until } from '../store-under-test.js';
 
-/** The files that an operator copies. */
+/** The monitoring configuration files that operators copy. */
 export const monitoringFolder = fileURLToPath(new URL('../../../../docs/monitoring/', import.meta.url));
 /** Debian: `apt-get install prometheus`. */
 export const hasPrometheus = spawnSync('prometheus', ['--version']).status === 0;
 
-/** The first port that the files name; a store's other ports follow from it. */
+/** The base port that the files use. A store's other ports are offsets from it. */
 const basePortInFiles = 8080;
 
 export interface Alert {
@@ -23,7 +23,7 @@ export interface Alert {
 
 export interface Series {
   readonly metric: Readonly<Record<string, string>>;
-  /** When, in seconds, and the value. */
+  /** The timestamp in seconds, and the value. */
   readonly value: readonly [number, string];
 }
 
@@ -36,8 +36,8 @@ export class Prometheus {
   ) {}
 
   /**
-   * @param port the store's first port
-   * @param timesFaster all times in the files are divided by it: how often is measured, over how long, for how long
+   * @param port - The store's base port.
+   * @param timesFaster - Divides every duration in the files: scrape intervals, range windows and `for` clauses.
    */
   static async watch({ port, timesFaster }: { port: number; timesFaster: number }): Promise<Prometheus> {
     const folder = await mkdtemp(join(tmpdir(), 'toystore-prometheus-'));
@@ -53,7 +53,8 @@ export class Prometheus {
       `--web.listen-address=${address}`,
       '--log.level=warn',
     ];
-    // The shell ends it when nobody holds the shell's input any more: also when the test is killed.
+    // The wrapper shell kills Prometheus when the shell's input closes, which also happens if the test process is
+    // killed.
     const guard = spawn('sh', ['-c', '"$@" & cat >/dev/null; kill $!; wait $!', 'sh', ...program], {
       stdio: ['pipe', 'ignore', 'inherit'],
     });
@@ -76,7 +77,7 @@ export class Prometheus {
     return (await this.ask<{ alerts: readonly Alert[] }>('alerts')).alerts;
   }
 
-  /** The names of the alerts that somebody would be told of now, each once. */
+  /** Returns the sorted, distinct names of the alerts that are firing. */
   async firing(): Promise<readonly string[]> {
     const firing = (await this.alerts()).filter(({ state }) => state === 'firing');
     return [...new Set(firing.map(({ labels }) => labels['alertname'] ?? ''))].sort();
@@ -92,12 +93,12 @@ export class Prometheus {
   private async ask<T>(path: string): Promise<T> {
     const answer = await fetch(`${this.url}/api/v1/${path}`);
     const { status, data, error } = (await answer.json()) as { status: string; data: T; error?: string };
-    if (status !== 'success') throw new Error(`Prometheus refuses ${path}: ${error}`);
+    if (status !== 'success') throw new Error(`Prometheus rejected ${path}: ${error}`);
     return data;
   }
 }
 
-/** The same text for a store whose ports begin elsewhere. */
+/** Rewrites the ports in the text for a store with a different base port. */
 export function movedTo(port: number, text: string): string {
   return text.replaceAll(/(?<=127\.0\.0\.1:)80\d\d/g, (given) => String(port + Number(given) - basePortInFiles));
 }

@@ -6,20 +6,20 @@ import { until } from '../store-under-test.js';
 import { movedTo } from './prometheus.js';
 
 const checkout = fileURLToPath(new URL('../../../../', import.meta.url));
-/** For a store whose processes systemd runs, or for the other kind of server. */
+/** Matches commands that apply only to a store run by systemd, or to PostgreSQL. */
 const isForOthers = /systemctl|journalctl|\/var\/lib\/toystore|\/etc\/toystore|pg_isready/;
-/** Whose answer somebody reads. */
+/** Matches diagnostic commands, which must print something. */
 const tells = /^(npm run lab -- status|curl|tail|df|du|grep)\b/;
 
-/** The store that somebody was woken for. */
+/** The store that an alert is about. */
 export interface StoreInTrouble {
   readonly port: number;
   readonly dataDir: string;
-  /** The port of the etcd that has its log. */
+  /** The port of the etcd server that stores its log. */
   readonly etcdPort?: number;
 }
 
-/** docs/alerts.md, as whoever is woken reads it: by its headings. */
+/** Reads docs/alerts.md by section, and runs its commands as an on-call operator would. */
 export class Runbook {
   readonly text = readFileSync(`${checkout}docs/alerts.md`, 'utf8');
 
@@ -29,14 +29,14 @@ export class Runbook {
     return found;
   }
 
-  /** What can be pasted where `npm start` runs the store; of the whole page without a section. */
+  /** Returns the commands that apply to a store run by `npm start`, from one section or the whole page. */
   commands(section = this.text): readonly string[] {
     return [...section.matchAll(/```sh\n(.*?)```/gs)]
       .flatMap(([, lines = '']) => lines.trim().split('\n'))
       .filter((command) => !isForOthers.test(command));
   }
 
-  /** Pastes the commands of a section one after the other; only where the store is differs. */
+  /** Runs the commands of a section in order, changing only the store's ports and data directory. */
   async follow(heading: string, store: StoreInTrouble): Promise<void> {
     const commands = this.commands(this.section(heading));
     if (commands.length === 0) throw new Error(`Nothing can be pasted from ${heading}.`);
@@ -44,7 +44,7 @@ export class Runbook {
   }
 }
 
-/** Resolves to what the command prints; rejects when it fails. */
+/** Runs a runbook command against the store. Resolves to its output, and rejects if it fails. */
 export async function paste(
   command: string,
   { port, dataDir, etcdPort }: StoreInTrouble,
@@ -56,7 +56,7 @@ export async function paste(
   return promisify(exec)(there, { cwd: checkout, timeout: 60_000 });
 }
 
-/** Again and again, as people do: a process that was just started does not answer at once. */
+/** Retries the command, because a process that has just started does not respond immediately. */
 async function untilItWorks(command: string, store: StoreInTrouble): Promise<void> {
   let failure: unknown;
   await until(`\`${command}\` works`, async () => {

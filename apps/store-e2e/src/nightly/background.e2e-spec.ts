@@ -4,7 +4,7 @@ import { StoreClient, UndiciTransport } from '@toystore/contracts';
 import type { AcknowledgedOrder } from '@toystore/lab';
 import { startStoreUnderTest, until, type StoreUnderTest } from '../store-under-test.js';
 
-/** Long, so that a machine that stalls for seconds does not end it before it was made use of. */
+/** The lease is long, so that a stall of the test machine does not expire it before the test has used it. */
 const leaseMs = 10_000;
 const renewGuardMs = 250;
 const stock = 1_000;
@@ -31,21 +31,21 @@ describe('while the catalog acknowledges sales in the background', () => {
     await under?.stop();
   }, 60_000);
 
-  /** Buys one at the first frontend; the version that its shopper insists on from now on, and when it was acknowledged. */
+  /** Buys one toy. Returns the minimum version for the buyer's later reads, and the time of the acknowledgement. */
   async function buy(name: string): Promise<{ version: string; acknowledgedAtMs: number }> {
     const key = randomUUID();
     const answer = await under.shop.placeOrder({ name, quantity: 1, key, deadlineMs: 15_000 });
-    if (answer.kind !== 'placed') throw new Error(`The order was answered with ${JSON.stringify(answer)}.`);
-    if (answer.version === undefined) throw new Error('The order was answered without Min-Catalog-Seq.');
+    if (answer.kind !== 'placed') throw new Error(`The order request returned ${JSON.stringify(answer)}.`);
+    if (answer.version === undefined) throw new Error('The order response has no Min-Catalog-Seq header.');
     acknowledged.push({ number: answer.orderNumber, name, quantity: 1, key, source: 'e2e' });
     return { version: answer.version, acknowledgedAtMs: performance.now() };
   }
 
-  /** What a shopper is shown at a frontend; undefined when it has no answer now. */
+  /** Returns the stock that a frontend shows, or undefined if the frontend reports that it is unavailable. */
   async function stockAt(shop: StoreClient, name: string, minVersion?: string): Promise<number | undefined> {
     const answer = await shop.product(name, { minVersion, deadlineMs: 15_000 });
     if (answer.kind === 'unavailable') return undefined;
-    if (answer.kind !== 'product') throw new Error(`The product was answered with ${JSON.stringify(answer)}.`);
+    if (answer.kind !== 'product') throw new Error(`The product request returned ${JSON.stringify(answer)}.`);
     return answer.product.quantity;
   }
 
@@ -62,7 +62,7 @@ describe('while the catalog acknowledges sales in the background', () => {
     return counted && { pid: counted.pid, waits: counted.waits };
   }
 
-  it('a sale waits for no cache; who was told its version is shown nothing older anywhere, everybody else for a lease at most', async () => {
+  it('a sale waits for no cache: reads with its version are never stale, and other reads are stale for at most one lease', async () => {
     const [first, cutOff, undelivered] = shops as [StoreClient, StoreClient, StoreClient];
     await cachedEverywhere('tux');
     const waitsBefore = await waitsCounted();
@@ -76,10 +76,11 @@ describe('while the catalog acknowledges sales in the background', () => {
     expect(waitsBefore).toBeDefined();
     expect(await waitsCounted()).toEqual(waitsBefore);
     expect(shownToOthers).toBe(stock);
-    // One cannot ask the catalog, so it has no answer for the buyer; the other two ask.
+    // The partitioned frontend cannot reach the catalog, so it is unavailable to the buyer. The other two reload the
+    // product.
     expect(shownToBuyer).toEqual([stock - 1, undefined, stock - 1]);
 
-    await until('the frontend that is cut off shows the old stock no more', async () => {
+    await until('the partitioned frontend no longer shows the old stock', async () => {
       const sentAtMs = performance.now();
       const shown = await stockAt(cutOff, 'tux');
       if (shown === stock) expect(sentAtMs - acknowledgedAtMs).toBeLessThanOrEqual(leaseMs + renewGuardMs);
@@ -87,7 +88,7 @@ describe('while the catalog acknowledges sales in the background', () => {
     });
     expect([undefined, stock - 1]).toContain(await stockAt(cutOff, 'tux'));
     await until(
-      'a heartbeat has told the one that no DELETE reaches',
+      'a heartbeat has invalidated the frontend that receives no DELETE',
       async () => (await stockAt(undelivered, 'tux')) === stock - 1,
     );
     expect(await stockAt(first, 'tux')).toBe(stock - 1);
@@ -98,7 +99,7 @@ describe('while the catalog acknowledges sales in the background', () => {
     expect((await under.store.verify({ acknowledged })).violations).toEqual([]);
   }, 240_000);
 
-  it('a buyer is never shown less than the own sales, beside others whose reads fill the caches', async () => {
+  it("buyers always see their own purchases, while other clients' reads keep filling the caches", async () => {
     await cachedEverywhere('lego');
     await under.store.cut('catalog', 'frontend-3', { oneWay: true, refuse: true });
     const others = new AbortController();

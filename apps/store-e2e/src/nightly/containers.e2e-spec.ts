@@ -34,7 +34,7 @@ if (!isPossible)
     await network?.remove();
   }, 300_000);
 
-  it('holds the whole store for a user without a name, and its orders outlive the container', async () => {
+  it('runs the whole store as an arbitrary user id, and its orders outlive the container', async () => {
     const start = (host: string) =>
       engine.podman(
         ...['run', '--detach', '--name', host, '--hostname', host, '--read-only', '--user', '123456:0'],
@@ -69,9 +69,9 @@ if (!isPossible)
     expect(await engine.podman('inspect', '--format', '{{.State.ExitCode}}', 'second')).toBe('0\n');
   }, 900_000);
 
-  it('is a process of the store in each container of compose.yaml, of which any can be killed and made anew', async () => {
+  it('runs one service in each container of compose.yaml, and the containers can be killed and recreated', async () => {
     const names = ['catalog', 'order-1', 'order-2', 'order-3', 'frontend'];
-    const files = [join(checkout, 'compose.yaml'), await engine.onItsNetwork(names)];
+    const files = [join(checkout, 'compose.yaml'), await engine.networkOverride(names)];
     const shop = () => engine.compose(files, 'exec', '-T', 'frontend', ...client, '--json');
 
     await engine.compose(files, 'up', '--detach', '--no-build');
@@ -101,14 +101,14 @@ if (!isPossible)
     await engine.compose(files, 'down', '--volumes');
   }, 900_000);
 
-  it('runs on each of three machines as the manual says', async () => {
+  it('runs with the configuration files of docs/three-machines.md', async () => {
     const manual = new Manual();
     const place = (text: string) => text.replaceAll('/etc/toystore', folder);
-    // One machine of three has no majority: the others are taken out of the lists.
+    // One machine of three has no quorum, so remove the other two from the member lists.
     const alone = (text: string) => text.replace(/,[\w-]+=http:\/\/10\.0\.0\.[23]:\d+;1/g, '');
     for (const name of ['store.env', 'catalog.env', 'machine.env', 'compose.yaml'])
       await writeFile(join(folder, name), place(alone(manual.file(`/etc/toystore/${name}`))));
-    const files = [join(folder, 'compose.yaml'), await engine.onItsNetwork(['order', 'catalog', 'frontend'])];
+    const files = [join(folder, 'compose.yaml'), await engine.networkOverride(['order', 'catalog', 'frontend'])];
     const settings = ['--env-file', join(folder, 'machine.env')];
 
     await engine.compose(files, ...settings, 'up', '--detach', '--no-build');

@@ -8,13 +8,13 @@ import { labCommandsPath, type TourResult } from '@toystore/contracts';
 import { labMain } from '../lab-up.js';
 import { startStoreUnderTest } from '../store-under-test.js';
 
-/** `npm run demo`: the guided tour takes itself, on a store of its own. */
+/** `npm run demo` runs the guided tour automatically, on a temporary store. */
 describe('the demo', () => {
   let folder: string;
   beforeEach(async () => void (folder = await mkdtemp(join(tmpdir(), 'toystore-demo-test-'))));
   afterEach(() => rm(folder, { recursive: true, force: true }));
 
-  /** Ends it with a signal as soon as it has said `interruptAt`. */
+  /** Runs the demo, and sends it SIGINT as soon as it has printed `interruptAt`. */
   const runDemo = async (interruptAt?: string): Promise<{ exitCode: number | null; output: string }> => {
     const demo = spawn(process.execPath, [labMain, 'demo'], {
       stdio: ['ignore', 'pipe', 'inherit'],
@@ -31,7 +31,7 @@ describe('the demo', () => {
     return { exitCode, output };
   };
 
-  it('takes every step of the guided tour, and each one keeps its promise', async () => {
+  it('runs every step of the guided tour, and every guarantee holds', async () => {
     const { exitCode, output } = await runDemo();
 
     expect([...output.matchAll(/^(\d\. .*)\n.*\n {3}(.)/gm)].map(([, title, mark]) => `${mark} ${title}`)).toEqual([
@@ -47,7 +47,7 @@ describe('the demo', () => {
   }, 600_000);
 
   it.each(['Starting a store', '2. Kill the leader'])(
-    'ends at the first Ctrl-C after “%s”, calls no promise broken, and leaves nothing behind',
+    'exits on the first Ctrl-C after “%s”, reports no violation, and leaves no files behind',
     async (said) => {
       const { exitCode, output } = await runDemo(said);
 
@@ -59,7 +59,7 @@ describe('the demo', () => {
 });
 
 describe('the guided tour', () => {
-  it('goes through a shop with other toys, of which the shoppers have bought all', async () => {
+  it('works in a store with a custom toy list that is sold out', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'toystore-tour-test-'));
     const list = join(folder, 'toys.csv');
     await writeFile(list, 'name,quantity,price\nzebra,1,2.5\n');

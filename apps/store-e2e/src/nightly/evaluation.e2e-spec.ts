@@ -11,7 +11,7 @@ import { hasBrowser, launchBrowser } from '../browser.js';
 const program = fileURLToPath(new URL('../../../../tools/simulate/dist/main.js', import.meta.url));
 const toys = ['<b onclick="alert(1)">bear</b>', "=SUM(1,2)&'x'", '"tux"'];
 
-/** As far as it is compared with the page. */
+/** The fields of report.json that are compared with the HTML page. */
 interface Figures {
   readonly ok: boolean;
   readonly verdict: string;
@@ -32,7 +32,7 @@ interface Figures {
   let output = '';
   let browser: Browser;
   let page: Page;
-  /** Whatever a reader would see in the console, and every request that leaves the file. */
+  /** Every console message, and every network request that the page makes. */
   const failures: string[] = [];
 
   beforeAll(async () => {
@@ -66,7 +66,7 @@ interface Figures {
     await rm(folder, { recursive: true, force: true });
   });
 
-  it('says what the figures say', async () => {
+  it('shows the same figures as the JSON report', async () => {
     const text = await page.locator('body').innerText();
     const points = await page.locator('circle title').allTextContents();
 
@@ -90,7 +90,7 @@ interface Figures {
     }
   });
 
-  it('has every kill, the leader’s among them', async () => {
+  it('lists every kill, including that of the leader', async () => {
     const rows = await page.locator('tr', { hasText: /the leader|a follower/ }).allInnerTexts();
 
     const { kills } = figures.disturbed;
@@ -106,7 +106,7 @@ interface Figures {
     expect(await page.locator('b').count()).toBe(0);
   });
 
-  it('needs no network and no script, and fits a telephone', async () => {
+  it('needs no network and no script, and fits a phone screen', async () => {
     expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(360);
     expect(await page.locator('script').count()).toBe(0);
     expect(failures).toEqual([]);

@@ -27,9 +27,9 @@ class Reports {
   }
 }
 
-// Browsers trust the first host, and send `Sec-Fetch-Site` to it alone.
+// Browsers treat only the first host as trustworthy, and send `Sec-Fetch-Site` only to it.
 (hasBrowser ? describe : describe.skip).each(['127.0.0.1', 'shop.test'])(
-  'the page of jobs at %s, behind a proxy that changes path and host',
+  'the jobs page at %s, behind a proxy that changes path and host',
   (host) => {
     let browser: Browser;
     let app: INestApplication;
@@ -122,7 +122,7 @@ class Reports {
       expect(await jobs.list({ name: 'sync' })).toHaveLength(251);
     });
 
-    it('shows a failure by itself, as text that fits a phone', async () => {
+    it('shows a failure without a reload, as plain text that fits a phone screen', async () => {
       await app.get(LeaderJobs).run(oddName);
 
       await shown('<img src=y>');
@@ -130,7 +130,7 @@ class Reports {
       expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(360);
     });
 
-    it('says that it is out of date, and runs once when pressed again after a lost answer', async () => {
+    it('warns that it is out of date, and runs a job once when the button is pressed again after a lost response', async () => {
       losesAnswers = true;
       await button('Run now: report').click();
       await shown('Not confirmed');
@@ -142,7 +142,7 @@ class Reports {
       expect(await app.get(LeaderJobs).history('report')).toHaveLength(1);
     });
 
-    it("lets another site's page press nothing, although the application allows every origin", async () => {
+    it("rejects a cross-site request, although the application's CORS settings allow every origin", async () => {
       await page.goto(`http://other.test:${new URL(url).port}/`);
 
       const status = await page.evaluate(`

@@ -11,9 +11,9 @@ import { SimulatedNode } from '../kubernetes/simulated-node.js';
 import { PatientShop } from '../patient-shop.js';
 import { until } from '../store-under-test.js';
 
-/** What asks the API server alone. Everything else on the page needs nodes, or Docker. */
+/** Matches commands that need only the API server. The other commands on the page need nodes or Docker. */
 const needsNoNode = /^kubectl (create|apply|rollout restart) /;
-/** What is run in a pod. */
+/** Matches commands that run inside a pod. */
 const inPod = /^kubectl exec deployment\/frontend -- (.*)$/;
 
 const isPossible = hasApiServer && hasPostgres;
@@ -22,11 +22,11 @@ if (!isPossible)
     'NO KUBERNETES: the manifests are not tested here. conda-forge: kubernetes-server, kubernetes-client; Debian: postgresql, etcd-server.',
   );
 
-(isPossible ? describe : describe.skip)('a cluster, as the manual says', () => {
+(isPossible ? describe : describe.skip)('a Kubernetes cluster set up as docs/kubernetes.md describes', () => {
   let page: string;
   let commands: readonly string[];
   let server: ApiServer;
-  /** By the command that they were answers to. */
+  /** What each command printed to stderr. */
   const warnings = new Map<string, string>();
 
   beforeAll(async () => {
@@ -40,11 +40,11 @@ if (!isPossible)
   }, 300_000);
   afterAll(() => server?.stop());
 
-  it.each(['store', 'members', 'postgres'])('takes %s.yaml, and warns of nothing', (manifest) => {
+  it.each(['store', 'members', 'postgres'])('accepts %s.yaml without a warning', (manifest) => {
     expect(warnings.get(`kubectl apply -f docs/kubernetes/${manifest}.yaml`)).toBe('');
   });
 
-  it('runs a store that sells at every frontend, and says how it is', async () => {
+  it('runs a store that takes orders at every frontend, and reports its status', async () => {
     const cluster = await LoopbackCluster.start(await objectsOf('store'));
     try {
       const orders: unknown[] = [];
@@ -72,19 +72,19 @@ if (!isPossible)
     ['members', 3],
     ['postgres', 2],
   ])(
-    'runs an application with %s.yaml, whose pods all lead to one of them',
+    'runs an application with %s.yaml, whose pods all forward to one leader',
     async (manifest, size) => {
       const database = manifest === 'postgres' ? await startPostgres() : undefined;
       const cluster = await LoopbackCluster.start(await objectsOf(manifest), {
         args: ['apps/store-e2e/dist/kubernetes/app.js'],
-        // A pod's machine is called like the pod.
+        // In a real cluster, the default node id is the host name, which is the pod's name.
         env: ({ name }) => ({ LEADER_NODE_ID: name, ...(database && { DATABASE_URL: database.url }) }),
       });
       try {
         const urls = cluster.endpointsOf('app');
 
         expect(urls).toHaveLength(size);
-        await until('every pod gives the answer of the one that leads', async () => {
+        await until("every pod returns the leader's response", async () => {
           const answers = await Promise.all(urls.map(async (url) => (await fetch(`${url}/leader`)).text()));
           return new Set(answers).size === 1 && answers[0]?.includes('"leads":true') === true;
         });
@@ -96,7 +96,7 @@ if (!isPossible)
     300_000,
   );
 
-  it.each(['members', 'postgres'])('gives a pod of %s.yaml the time that docs/jobs.md asks for', async (manifest) => {
+  it.each(['members', 'postgres'])('gives a pod of %s.yaml the termination grace period that docs/jobs.md requires', async (manifest) => {
     const jobs = await readFile(join(checkout, 'docs/jobs.md'), 'utf8');
     const [, jobsSeconds, restSeconds] =
       /or for (\d+) s if the job has no.*?wait about (\d+) s longer/.exec(jobs) ?? [];
@@ -192,7 +192,7 @@ if (!isPossible)
     }
   });
 
-  /** As the server has them, with every default that it has filled in. */
+  /** Returns the manifest's objects and all secrets as the API server stores them, with defaults filled in. */
   async function objectsOf(manifest: string): Promise<readonly KubernetesObject[]> {
     const lists = await Promise.all(
       [`-f docs/kubernetes/${manifest}.yaml`, 'secrets'].map((what) =>

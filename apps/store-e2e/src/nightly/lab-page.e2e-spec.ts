@@ -3,7 +3,7 @@ import type { Browser, Page } from 'playwright-core';
 import { hasBrowser, launchBrowser } from '../browser.js';
 import { startStoreUnderTest, type StoreUnderTest, until } from '../store-under-test.js';
 
-/** For a broken store, not for a slow machine. */
+/** The timeout is long enough that only a broken store triggers it, not a slow machine. */
 const patienceMs = 60_000;
 
 (hasBrowser ? describe : describe.skip)('the lab page', () => {
@@ -20,7 +20,7 @@ const patienceMs = 60_000;
       if (message.text().includes('Content Security Policy')) failures.push(message.text());
     });
     await page.goto(`${under.store.url}/lab`);
-    // Typed into a tab where the page is open already, as the page itself tells people to.
+    // Open the URL with the token in a tab that already shows the page, as the page instructs users to.
     await page.goto(under.store.pageUrls[0] as string);
   }, 240_000);
   afterAll(async () => {
@@ -44,16 +44,16 @@ const patienceMs = 60_000;
   };
 
   const slot = (toy: string) => page.getByRole('button', { name: new RegExp(`^${toy}, version`) });
-  /** A machine that stalls may lose the lease for a moment, and what is read then is not kept. */
+  /** Requests the toy until it is cached. Reads are not cached while a machine stall has expired the lease. */
   const hold = (toy: string): Promise<void> =>
-    until(`${toy} is held`, async () => {
+    until(`${toy} is cached`, async () => {
       await fetch(`${under.store.url}/products/${toy}`);
       return (await slot(toy).count()) > 0;
     });
 
-  it('has a leader killed and shows it die, another one being elected, and the dead one come back and catch up', async () => {
+  it('kills the leader, and shows it going down, a new election, and the old leader rejoining after a restart', async () => {
     await page.getByText(/^order-\d leads in term \d+$/).waitFor();
-    // From the card itself: on a busy machine the leader may be another one by the time that a second element is read.
+    // Read the name from the card itself, because on a busy machine the leader may change between reading two elements.
     const card = page.locator('#replicas [data-member]').filter({ has: page.getByText('leader', { exact: true }) });
     const leader = (await card.getAttribute('data-member')) ?? '';
 
@@ -65,7 +65,7 @@ const patienceMs = 60_000;
     await page.locator('#leader').filter({ hasText: another }).waitFor();
     await buy('fox', 1);
 
-    // The button that was pressed is gone; the keyboard is where it was.
+    // The pressed button is gone, and the button that replaces it has the keyboard focus.
     expect(await page.evaluate('document.activeElement.ariaLabel')).toBe(`Start ${leader}`);
     await page.keyboard.press('Enter');
 
@@ -75,11 +75,11 @@ const patienceMs = 60_000;
       .waitFor();
   }, 300_000);
 
-  it('keeps the token out of the address, and takes commands only where it has one', async () => {
+  it('removes the token from the URL, and offers commands only to a page that has the token', async () => {
     expect(page.url()).toBe(`${under.store.url}/lab`);
     await page.reload();
     await page.getByRole('button', { name: 'Pause order-1' }).waitFor();
-    // Pasted, it must not reach the store in the usual folder.
+    // The suggested command must name this data directory, or it would act on the store in the default one.
     await page.getByTitle(`npm run lab -- kill --data-dir ${under.dataDir} leader`).waitFor();
 
     const visitor = await openPage();
@@ -90,7 +90,7 @@ const patienceMs = 60_000;
     await visitor.close();
   }, 120_000);
 
-  it('has a replica paused, which then says nothing, and let run again', async () => {
+  it('pauses a replica, shows it as unresponsive, and resumes it', async () => {
     await page.getByRole('button', { name: 'Pause order-1' }).click();
     await replica('order-1').getByText('no response', { exact: true }).waitFor();
     await happened(/^order-1 does not respond/);
@@ -123,16 +123,17 @@ const patienceMs = 60_000;
     await page.getByText(/98 × whale\./).waitFor();
   }, 300_000);
 
-  it('leaves the focus on a slot while others move past it', async () => {
+  it('keeps the focus on a cache slot while other slots are reordered', async () => {
     let focused: string | undefined;
-    // On a machine that stalls, the cache may lose its lease and with it everything that it held: then once more.
-    await until('tux is asked for again, and moves to the end', async () => {
+    // If the test machine stalls, the cache may lose its lease and all its entries. In that case, try again.
+    await until('tux is requested again and moves to the end', async () => {
       for (const toy of ['lego', 'tux', 'whale', 'dolphin']) await hold(toy);
       try {
         await slot('lego').focus({ timeout: 5_000 });
         await fetch(`${under.store.url}/products/tux`);
         await page.locator('#slots button').last().filter({ hasText: 'tux' }).waitFor({ timeout: 5_000 });
-        // Not waitForFunction: from its second look on, the page's Content Security Policy refuses it.
+        // `waitForFunction` cannot be used, because the page's Content Security Policy blocks every poll after the
+        // first.
         focused = await page.evaluate('String(document.activeElement.ariaLabel)');
         return (await slot('lego').count()) > 0;
       } catch {
@@ -143,7 +144,7 @@ const patienceMs = 60_000;
     expect(focused).toMatch(/^lego, version/);
   }, 300_000);
 
-  it('keeps its buttons and keys from a link with another token', async () => {
+  it('keeps its buttons and shortcuts working after a link with a different token is opened', async () => {
     await page.goto(`${under.store.url}/lab#lab=1,${'a'.repeat(32)}`);
     await page.getByRole('button', { name: 'Pause order-1' }).waitFor();
 
@@ -152,12 +153,12 @@ const patienceMs = 60_000;
     await happened(/^You: Pause the leader: order-\d\.$/);
     await page.keyboard.press('m');
     await happened('You: Repair everything.');
-    await until('everybody runs', () =>
+    await until('all services are running', () =>
       Promise.resolve(under.store.services.every(({ state }) => state === 'running')),
     );
   }, 120_000);
 
-  it('shows that the cache answers nothing without its lease, and says so when the catalog is back', async () => {
+  it('shows that the cache is bypassed without its lease, and reports when the catalog is back', async () => {
     await under.store.kill('catalog');
     await page.locator('#catalog').getByText('down', { exact: true }).waitFor();
     await happened(/^The cache has lost its lease/);
@@ -169,10 +170,10 @@ const patienceMs = 60_000;
     await happened('The cache has a lease again.');
   }, 300_000);
 
-  it('leads through the tour by keyboard alone: the store does what each step says, and the page shows it', async () => {
+  it('runs the tour by keyboard alone: the store performs each step, and the page shows it', async () => {
     const focused = () => page.evaluate('document.activeElement.textContent') as Promise<string>;
     const tourStep = page.locator('#tour-steps > li');
-    /** Takes the step that has the focus; resolves to what it found once it was kept. */
+    /** Runs the focused step, asserts that its guarantee held, and resolves to its result text. */
     const take = async (title: string): Promise<string> => {
       expect(await focused()).toBe(title);
       await page.keyboard.press('Enter');
@@ -195,7 +196,7 @@ const patienceMs = 60_000;
       data: { name: 'tux', quantity: 1 },
     });
 
-    // The mark has the time without an order as soon as it is over.
+    // Once orders resume, the timeline mark also shows how long none was acknowledged.
     const notch = marked('kill', /^order-\d killed( \d+\.\d\d s)?$/);
     const [killed = ''] = /^order-\d/.exec(await take('Kill the leader while shoppers buy')) ?? [];
     await Promise.all([notch, marked('election', /^order-\d leads$/)]);

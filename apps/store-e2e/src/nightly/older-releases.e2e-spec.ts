@@ -12,13 +12,13 @@ const replicas = ['order-1', 'order-2', 'order-3'];
 describe('a store of the first release', () => {
   const processes = ['order-1', 'catalog', 'order-3', 'order-2'] as const;
 
-  it('is refused by a new replica with the way out, sells on, and is upgraded once it is stopped', async () => {
+  it('makes a new replica report how to upgrade instead of joining, keeps selling, and is upgraded once it is stopped', async () => {
     const store = await UpgradedStore.start(1, processes);
     const log = (): Promise<string> => readFile(join(store.under.dataDir, 'order-1', 'service.log'), 'utf8');
 
     await store.replaceAtOnce(['order-1']);
 
-    await until('the new replica says why', async () =>
+    await until('the new replica logs why it cannot join', async () =>
       /order-2 and order-3 is too old.*or are stopped first/.test(await log()),
     );
     await expect(store.under.store.waitUntilReady({ limitMs: 3_000, names: ['order-1'] })).rejects.toThrow('order-1');
@@ -33,20 +33,20 @@ describe('a store of the first release', () => {
     await store.expectEveryOrderOnce();
   }, 360_000);
 
-  it('has the order settled that it left open while its catalog was dead', async () => {
+  it('settles an order after the upgrade that was left pending while its catalog was down', async () => {
     const store = await UpgradedStore.start(1, processes);
-    const { store: lab, hastyShop } = store.under;
+    const { store: lab, rawShop } = store.under;
     const order = { name: 'fox', quantity: 2, key: 'left-open' };
     await store.place({ name: 'tux', quantity: 1, key: 'before' });
     await lab.kill('catalog', 'SIGKILL');
-    expect(await hastyShop.placeOrder({ ...order, deadlineMs: 60_000 })).toMatchObject({ kind: 'outcome_unknown' });
+    expect(await rawShop.placeOrder({ ...order, deadlineMs: 60_000 })).toMatchObject({ kind: 'outcome_unknown' });
 
     await store.replaceAtOnce(['order-1', 'order-2', 'order-3']);
     await store.earlier.upgrade('catalog');
     lab.start('catalog');
     await lab.waitUntilReady({ limitMs: 60_000 });
 
-    await until('it is placed though nobody asks', async () =>
+    await until('the order is placed without a retry by the client', async () =>
       (await lab.status()).services.some(({ orders }) => orders === 2),
     );
     expect(await store.place(order)).toBe(1);
@@ -55,7 +55,7 @@ describe('a store of the first release', () => {
 });
 
 describe('a store of 0bb942a', () => {
-  it('is upgraded process by process, the frontend first, and goes back: no order is lost or doubled', async () => {
+  it('is upgraded process by process, the frontend first, and rolled back: no order is lost or duplicated', async () => {
     const store = await UpgradedStore.start(release0bb942a, allProcesses);
 
     await store.replaceUnderLoad(allProcesses.slice(0, -1));
@@ -79,19 +79,19 @@ describe('a store of 0bb942a', () => {
 });
 
 describe('a store of 5c0d30e', () => {
-  it('takes notes when its replicas and its catalog are upgraded, and an old frontend still finds those orders', async () => {
+  it('accepts order notes once its replicas and its catalog are upgraded, and an old frontend still finds those orders', async () => {
     const store = await UpgradedStore.start(2, ['order-1', 'catalog']);
-    const { hastyShop, shop } = store.under;
+    const { rawShop, shop } = store.under;
     const order = { name: 'tux', quantity: 1, key: 'noted', note: 'for Ada' };
     const isRefusedFor = async (why: RegExp): Promise<boolean> => {
-      const answer = await hastyShop.placeOrder({ ...order, deadlineMs: 30_000 });
+      const answer = await rawShop.placeOrder({ ...order, deadlineMs: 30_000 });
       if (answer.kind === 'placed') throw new Error('The note was taken too early.');
       return why.test(answer.detail);
     };
 
-    await until('the replica is named', () => isRefusedFor(/order-1 is of an earlier release/));
+    await until('the rejection names the old replica', () => isRefusedFor(/order-1 is of an earlier release/));
     await store.replaceUnderLoad(['order-1']);
-    await until('the catalog is named', () => isRefusedFor(/the catalog is of an earlier release/));
+    await until('the rejection names the old catalog', () => isRefusedFor(/the catalog is of an earlier release/));
     await store.replaceUnderLoad(['catalog']);
     expect(await store.logVersion()).toBe(2);
     const number = await store.place(order);
@@ -105,7 +105,7 @@ describe('a store of 5c0d30e', () => {
 });
 
 describe('a store with corrections', () => {
-  it('takes the first one when its last stand-by catalog is upgraded, alongside a frontend of 0bb942a', async () => {
+  it('accepts the first correction once its last standby catalog is upgraded, alongside a frontend of 0bb942a', async () => {
     const store = await UpgradedStore.start(release0bb942a, ['catalog-3', 'frontend'], {}, { catalogs: 3 });
     const { store: lab, shop } = store.under;
     const removal = { key: 'removal', action: 'remove', name: 'tux' } as const;

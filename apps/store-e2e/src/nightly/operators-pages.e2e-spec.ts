@@ -9,7 +9,7 @@ import { hasEtcd, hasPostgres, startEtcd, startPostgres, type TestServer } from 
 import { type RunningLab, startLab } from '../lab-up.js';
 
 const checkout = fileURLToPath(new URL('../../../../', import.meta.url));
-/** The same server with users and certificates: secured-server.e2e-spec.ts. */
+/** Matches commands for an etcd with users and certificates, which secured-server.e2e-spec.ts covers. */
 const isElsewhere = /etcds:|\/etc\/toystore/;
 
 if (!hasPostgres || !hasEtcd)
@@ -33,7 +33,7 @@ if (!hasPostgres || !hasEtcd)
     await rm(folder, { recursive: true, force: true });
   }, 120_000);
 
-  /** What a line of the page means on this machine. */
+  /** Adapts the URLs and paths in a documented command to this test's servers and folders. */
   function here(line: string): string {
     const [postgres = '', etcd = ''] = servers.map(({ url }) => url);
     return line
@@ -46,8 +46,8 @@ if (!hasPostgres || !hasEtcd)
   }
 
   /**
-   * Another `npm start` follows when whoever reads has stopped the store before. Without options it goes on with the same
-   * folder, with some it is about another store.
+   * Runs a documented `npm start` after stopping the previous store, as a reader would. Without options it reuses the
+   * data directory. With options it starts a different store.
    */
   async function start(options: readonly string[]): Promise<void> {
     await store?.end('SIGINT');

@@ -11,7 +11,7 @@ jest.setTimeout(300_000);
 const simulator = fileURLToPath(new URL('../../../../tools/simulate/dist/main.js', import.meta.url));
 
 const markup = '<img src=x>';
-/** As a student's program may write it: nodes, roles and messages that the store does not have. */
+/** A recording that a student's program might write, with nodes, roles and messages that the store does not have. */
 const foreign = writeRecording({
   title: markup,
   world: 'live',
@@ -76,7 +76,7 @@ const foreign = writeRecording({
   it.each([
     [360, 'dark'],
     [1280, 'light'],
-  ] as const)('takes a rule out by keyboard alone, at %d px, %s', async (width, colorScheme) => {
+  ] as const)('removes a rule by keyboard alone, at %d px in %s mode', async (width, colorScheme) => {
     await page.setViewportSize({ width, height: 800 });
     await page.emulateMedia({ colorScheme });
     await page.goto(url);
@@ -139,14 +139,14 @@ const foreign = writeRecording({
     ]);
   });
 
-  it('lists the rules when the address names none of them', async () => {
+  it('lists the rules when the URL names an unknown rule', async () => {
     await page.goto(`${url}#rule=nonsense`);
 
     await page.getByText('There is no rule “nonsense” here.').waitFor();
     expect(await page.locator('.rule-list a:visible').count()).toBeGreaterThanOrEqual(12);
   });
 
-  it("plays a student's recording up to the broken promise and back, and shows its texts as text", async () => {
+  it("plays a student's recording up to the violation and back, and escapes markup in it", async () => {
     const badge = page.locator('[data-member="n1"] .badge');
     await open(foreign);
 
@@ -168,14 +168,14 @@ const foreign = writeRecording({
     ['Line 2 is skipped', foreign.replace('"term":7', '"term":"seven"'), true],
     ['not a recording', 'name,price\ntux,3\n', false],
     ['empty', '', false],
-  ])('says “%s” of a file, and plays what it can', async (problem, text, isPlayed) => {
+  ])('reports “%s” for a damaged file, and plays whatever is readable', async (problem, text, isPlayed) => {
     await open(text);
 
     expect(await page.locator('#notices').textContent()).toContain(problem);
     expect(await page.locator('#player').isVisible()).toBe(isPlayed);
   });
 
-  it("takes a rule out from a running store's lab page, for those who have its token", async () => {
+  it("removes a rule from a running store's lab page, but only for visitors who have its token", async () => {
     const under = await startStoreUnderTest();
     try {
       await page.goto(`${under.store.url}/lab/rules`);

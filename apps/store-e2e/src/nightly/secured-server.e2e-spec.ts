@@ -9,7 +9,7 @@ import { startStoreUnderTest } from '../store-under-test.js';
 
 const password = 'n0t/for:everybody';
 
-/** Everything that the processes of the store have written into their folder. */
+/** Returns the concatenated contents of all files in the folder. */
 function writtenIn(folder: string): string {
   const files = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
   return files.map(({ parentPath, name }) => readFileSync(join(parentPath, name), 'latin1')).join('\n');
@@ -21,7 +21,7 @@ afterEach(async () => {
 });
 
 (hasEtcd ? describe : describe.skip)('a store on an etcd with users and certificates', () => {
-  it('sells there, and shows its password nowhere', async () => {
+  it('takes orders, and reveals its password in no status, command line or file', async () => {
     const server = await startEtcd();
     ending.push(() => server.dispose());
     const administrator = new EtcdAdministrator(server);

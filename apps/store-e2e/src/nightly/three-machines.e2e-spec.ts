@@ -16,16 +16,16 @@ import { canHaveMachines, MachineNetwork } from '../three-machines/network-names
 const checkout = fileURLToPath(new URL('../../../../', import.meta.url));
 const lab = join(checkout, 'tools/lab/dist/main.js');
 const machines = [1, 2, 3];
-/** Takes the place of another one. */
+/** The machine that replaces a failed one. */
 const spare = 4;
 const addressOf = (machine: number): string => `10.0.0.${machine}`;
 const urlOf = (machine: number): string => `http://${addressOf(machine)}:8080`;
-/** Log entries after which it is certain that orders go on. */
+/** Once this many log entries have been committed, orders are certainly being placed. */
 const entriesOfSomeOrders = 30;
 
-/** Toys come back at once: it is machines that are missing here. */
+/** Restock quickly, so that orders can fail only because of lost machines and not for lack of stock. */
 const endlessStock = { RESTOCK_INTERVAL_MS: '200', RESTOCK_LEVEL: '1000000' };
-/** Also when the test is killed. */
+/** Ends each service when the test process ends, even if the test is killed. */
 const endsWithTheTest = {
   NODE_OPTIONS: `--import=${new URL('../../../../tools/lab/preload/orphan-guard.mjs', import.meta.url).href}`,
 };
@@ -34,9 +34,9 @@ const isPossible = await canHaveMachines();
 if (!isPossible)
   console.warn('NO NETWORK NAMESPACES: the store on three machines is not tested here. That takes root and iproute2.');
 
-(isPossible ? describe : describe.skip)('a store on three machines, as the manual says', () => {
+(isPossible ? describe : describe.skip)('a store set up as docs/three-machines.md describes', () => {
   const manual = new Manual();
-  /** By the last number of a machine's address. */
+  /** Keyed by the last octet of the machine's address. */
   const services = new Map<number, readonly ChildProcess[]>();
   let folder: string;
   let network: MachineNetwork;
@@ -60,7 +60,7 @@ if (!isPossible)
     await rm(folder, { recursive: true, force: true });
   }, 60_000);
 
-  /** Starts the three processes of a machine at `place`, the last number of its address. */
+  /** Starts the three processes of a machine. `place` is the last octet of its address. */
   async function start(place: number, { machine = place, by = manual } = {}): Promise<void> {
     const dataDir = join(folder, `machine-${place}`);
     await mkdir(dataDir, { recursive: true });
@@ -80,7 +80,7 @@ if (!isPossible)
     await Promise.all(running.map((service) => (service.kill(signal), once(service, 'exit'))));
   }
 
-  /** Runs a program beside the switch; resolves with what it printed. */
+  /** Runs a Node.js program in the switch's network namespace, and resolves to its output. */
   async function runBeside(...args: readonly string[]): Promise<string> {
     const child = network.spawn(undefined, [process.execPath, ...args], { cwd: checkout });
     let output = '';
@@ -90,7 +90,7 @@ if (!isPossible)
     return output;
   }
 
-  /** What a frontend answers with 200; undefined for any other answer. */
+  /** Returns the parsed body of a successful response from the machine's frontend, and otherwise undefined. */
   async function read(machine: number, path: string): Promise<unknown> {
     const program = `fetch('${urlOf(machine)}${path}', { signal: AbortSignal.timeout(5000) })
       .then(async (answer) => answer.ok && console.log(await answer.text()), () => undefined)`;
@@ -102,7 +102,7 @@ if (!isPossible)
     return ((await read(machine, '/lab/cluster')) as { data: ClusterView } | undefined)?.data;
   }
 
-  it('answers Prometheus at every address of the file for that', async () => {
+  it('serves metrics at every target in the Prometheus configuration', async () => {
     const file = await readFile(join(checkout, 'docs/monitoring/prometheus-three-machines.yml'), 'utf8');
     const addresses = [...file.matchAll(/10\.0\.0\.\d:\d+/g)].map(([address]) => address);
     // The program reads each body, because an unread body keeps the connection and the process alive.
@@ -118,7 +118,7 @@ if (!isPossible)
     expect(output.trim().split('\n')).toEqual(addresses.map(() => '200'));
   });
 
-  it('says who leads, whoever asks', async () => {
+  it('reports its leaders to `lab status` on another machine', async () => {
     const output = await runBeside(lab, 'status', '--env', join(folder, 'store.env'), '--json');
 
     const report = JSON.parse(output) as StatusReport;
@@ -135,12 +135,12 @@ if (!isPossible)
 
   it.each([
     ['its cable is pulled', 'pullCable'],
-    ['its packets vanish without a word', 'swallowPackets'],
+    ['its packets are silently dropped', 'swallowPackets'],
   ] as const)(
-    'sells on when the machine of the leader is lost: %s',
+    "keeps selling when the leader's machine is lost: %s",
     async (what, lose) => {
       let lost = 0;
-      await until('somebody leads', async () => {
+      await until('a replica leads', async () => {
         lost = Number((await clusterSeenFrom(1))?.leader?.id.replace('order-', '') ?? 0);
         return lost > 0;
       });
@@ -161,7 +161,7 @@ if (!isPossible)
           return leader !== undefined && leader !== `order-${lost}`;
         });
         const soFar = committed(await clusterSeenFrom(first));
-        await until('orders go on', async () => committed(await clusterSeenFrom(first)) > soFar + entriesOfSomeOrders);
+        await until('more orders are placed', async () => committed(await clusterSeenFrom(first)) > soFar + entriesOfSomeOrders);
         await network.repair(lost);
         stop.abort();
         const report = await shopping;
@@ -170,7 +170,8 @@ if (!isPossible)
         const longestMs = Math.max(...pauses.map(({ fromMs, toMs }) => toMs - fromMs));
         console.log(`${what}: ${longestMs} ms without orders, ${report.runs[0]?.orders.placed} orders placed`);
         expect(report.runs.flatMap(({ mismatches, wrongAnswers }) => [...mismatches, ...wrongAnswers])).toEqual([]);
-        // Who is sent home in the middle of an order does not learn what became of it; all others were served.
+        // An order that is in flight when the client stops has an unknown outcome. All other orders must have
+        // succeeded.
         expect(report.runs[0]?.orders.failed).toBe(0);
       } finally {
         stop.abort();
@@ -181,7 +182,7 @@ if (!isPossible)
     240_000,
   );
 
-  it('has lost and doubled nothing when everything is plugged in again', async () => {
+  it('has neither lost nor duplicated an order once the network is repaired', async () => {
     const orders = (await readdir(folder, { recursive: true })).filter((file) => /client-\d+\.csv$/.test(file));
     const files = orders.map((file) => join(folder, file));
 
@@ -203,7 +204,7 @@ if (!isPossible)
     expect(report.orders).toBeGreaterThan(0);
   }, 120_000);
 
-  it('takes another machine in the place of one that burned', async () => {
+  it('replaces a destroyed machine with a new one', async () => {
     const changed = manual.afterReplacement();
     await writeFile(join(folder, 'store.env'), changed.file('/etc/toystore/store.env'));
     const status = async (): Promise<StatusReport> =>
@@ -218,16 +219,16 @@ if (!isPossible)
     for (const machine of [1, 2]) {
       await end(machine, 'SIGTERM');
       await start(machine, { by: changed });
-      await until(`machine ${machine} has everything`, async () => hasAll(await status(), 1, 2), 240_000);
+      await until(`machine ${machine} has caught up`, async () => hasAll(await status(), 1, 2), 240_000);
     }
     await start(spare, { machine: 3, by: changed });
-    await until('the new machine has everything', async () => hasAll(await status(), 1, 2, 3), 240_000);
+    await until('the new machine has caught up', async () => hasAll(await status(), 1, 2, 3), 240_000);
 
     const output = await runBeside(lab, 'verify', '--env', join(folder, 'store.env'), '--wait', '60000', '--json');
     expect(JSON.parse(output)).toMatchObject({ ok: true, violations: [] });
   }, 900_000);
 
-  /** Shoppers at the frontends of some machines, who check every order when they are sent home. */
+  /** Runs shoppers against these machines' frontends. When `stop` is aborted, they verify every order and exit. */
   async function shop(at: readonly number[], out: string, stop: AbortSignal): Promise<FleetReport> {
     const client = join(checkout, 'apps/client/dist/main.js');
     const args = [

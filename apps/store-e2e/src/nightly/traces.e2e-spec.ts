@@ -10,7 +10,7 @@ import { monitoringFolder } from '../monitoring/prometheus.js';
 
 type Attributes = readonly { readonly key: string; readonly value: { readonly stringValue?: string } }[];
 
-/** As OTLP writes it in JSON. */
+/** A span in OTLP's JSON encoding. */
 interface Span {
   readonly traceId: string;
   readonly spanId: string;
@@ -86,8 +86,8 @@ function leadsThrough(spanId: string, [name, ...further]: readonly string[]): bo
 const isWhole = (spanId: string): boolean => ways.every((way) => leadsThrough(spanId, way));
 const traceOf = (spanId: string): Span[] => spans.filter(({ traceId }) => traceId.startsWith(spanId));
 
-// Orders go on until one has met the circumstance: streams open when they are first used, and a frontend whose lease has ended
-// during a stall is sent no DELETE.
+// The test repeats orders until one produces the expected trace. Streams open only on first use, and a frontend whose
+// lease expired during a stall receives no DELETE.
 it('an order is one trace through frontend, order, catalog and back, over streams', async () => {
   const orders: string[] = [];
   const streamedIn = (spanId: string): Span[] =>

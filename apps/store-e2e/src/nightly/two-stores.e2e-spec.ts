@@ -3,7 +3,7 @@ import { describe, expect, it } from '@jest/globals';
 import type { StoreClient } from '@toystore/contracts';
 import { startStoreUnderTest } from '../store-under-test.js';
 
-/** As the API says: the same key until there is an answer that stands. */
+/** Places an order as the API documentation recommends: it retries with the same key until the outcome is definite. */
 async function order(shop: StoreClient, name: string, key: string): Promise<number> {
   for (;;) {
     const outcome = await shop.placeOrder({ name, quantity: 1, key, deadlineMs: 15_000 }).catch(() => undefined);
@@ -13,8 +13,8 @@ async function order(shop: StoreClient, name: string, key: string): Promise<numb
   }
 }
 
-describe('toys that are shared among two stores', () => {
-  it('are sold once for each purchase of two, though a leader dies and every purchase is sent again', async () => {
+describe('a purchase that spans two stores', () => {
+  it('is placed once in each store, although a leader is killed and every purchase is sent again', async () => {
     const stores = await Promise.all(['tux', 'fox'].map(async (toy) => ({ toy, ...(await startStoreUnderTest()) })));
     try {
       const purchases = Array.from({ length: 40 }, (_, number) => `purchase-${number}`);
@@ -27,7 +27,7 @@ describe('toys that are shared among two stores', () => {
       const killed = order(stores[1]!.shop, 'fox', 'before').then(() => stores[1]!.store.kill('leader'));
       const bought = await Promise.all(purchases.map(buy));
       await stores[1]!.store.start((await killed).name);
-      // As a shopper's program does that died before it had written down what it bought.
+      // Repeat everything, like a client that crashed before it had recorded its purchases.
       const again = await Promise.all(purchases.map(buy));
 
       expect(again).toEqual(bought);

@@ -61,7 +61,7 @@ const services = ['catalog', 'order-1', 'order-2', 'order-3', 'frontend'];
   });
   afterAll(() => wine?.remove());
 
-  it('starts in a folder whose name has a blank, and takes an order', async () => {
+  it('starts in a folder whose name contains a space, and takes an order', async () => {
     // `npm start` differs only in that it builds first, and Wine cannot run the TypeScript compiler.
     up = wine.type(`npm.cmd run lab -- up --port ${port} ${dataDir}`);
     await untilOpen();
@@ -110,21 +110,21 @@ const services = ['catalog', 'order-1', 'order-2', 'order-3', 'frontend'];
     expect(readFileSync(wine.onDriveC('backup.toystore'), 'utf8')).toContain('"sha256"');
   });
 
-  it('says that a process cannot be paused', async () => {
+  it('reports that a process cannot be paused', async () => {
     const { code, output } = await wine.type(`npm.cmd run lab -- pause leader ${dataDir}`).ended;
 
     expect(output).toContain('cannot be paused or resumed on Windows');
     expect(code).not.toBe(0);
   });
 
-  it('shuts every service down in order after `lab down`', async () => {
+  it('shuts every service down cleanly after `lab down`', async () => {
     await lab('down');
 
     expect(await up.ended).toMatchObject({ code: 0, output: expect.stringContaining('Everything has stopped.') });
     expect(cleanStops()).toEqual([1, 1, 1, 1, 1]);
   });
 
-  it('still has the orders after a restart, and shuts every service down in order after Ctrl-C', async () => {
+  it('still has the orders after a restart, and shuts every service down cleanly after Ctrl-C', async () => {
     up = wine.node('C:\\store\\tools\\lab\\dist\\main.js', 'up', '--port', `${port}`, '--data-dir', `C:\\${folder}`);
     await untilOpen();
     const first: unknown = await (await fetch(`http://127.0.0.1:${port}/orders/0?include=cost`)).json();

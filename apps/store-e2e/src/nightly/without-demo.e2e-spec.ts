@@ -9,8 +9,8 @@ const hooks = moduleOf(`export function load(url, context, next) {
 // With source maps a service runs from its modules, which the hook sees, instead of its bundle.
 const NODE_OPTIONS = `--enable-source-maps --import ${moduleOf(`(await import('node:module')).register('${hooks}');`)}`;
 
-describe('services that cannot load the demonstration', () => {
-  it('sell a toy when they are started without observers', async () => {
+describe('services that cannot load the demo library', () => {
+  it('sell a toy when the lab page and message tracing are off', async () => {
     const under = await startStoreUnderTest({ env: { NODE_OPTIONS, LAB_PAGE: 'off', MESSAGE_TRACE: 'off' } });
     const { store } = under;
     try {

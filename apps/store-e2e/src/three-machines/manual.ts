@@ -5,21 +5,21 @@ import { parseEnv } from 'node:util';
 const checkout = fileURLToPath(new URL('../../../../', import.meta.url));
 const unitPath = '/etc/systemd/system/toystore@.service';
 
-/** A process as its unit would start it. */
+/** The command, environment and working directory with which the systemd unit would start a service. */
 export interface ServiceStart {
   readonly command: readonly string[];
   readonly env: Readonly<Record<string, string>>;
   readonly cwd: string;
 }
 
-/** What `machine.env` says, and where the data is. */
+/** The values of `machine.env`, and the data directory. */
 export interface MachineSettings {
   readonly machine: number;
   readonly address: string;
   readonly dataDir: string;
 }
 
-/** The files that docs/three-machines.md tells its readers to copy, by the path that is named before each. */
+/** The configuration files that docs/three-machines.md shows, keyed by the path that precedes each code block. */
 export class Manual {
   private readonly files: ReadonlyMap<string, string>;
 
@@ -34,7 +34,7 @@ export class Manual {
     return text;
   }
 
-  /** The manual as it is after its own command that gives a machine another address. */
+  /** Returns the manual after applying its own `sed` command, which changes a machine's address. */
   afterReplacement(): Manual {
     const [, from, to] = /sed -i 's#(\S+?)#(\S+?)#g'/.exec(this.page) ?? [];
     if (from === undefined || to === undefined) throw new Error('The page has no command that changes an address.');
@@ -42,8 +42,8 @@ export class Manual {
   }
 
   /**
-   * What systemd would do with the unit: read its environment files in order, and put them and the instance's name into
-   * its command. Only the folders are others here.
+   * Evaluates the unit as systemd would: reads its environment files in order, and substitutes the variables and the
+   * instance name into its command. Only the paths are changed for the test.
    */
   start(service: string, { machine, address, dataDir }: MachineSettings): ServiceStart {
     const unit = this.file(unitPath).replaceAll('%i', service);
@@ -51,7 +51,7 @@ export class Manual {
       optional === '-' && !this.files.has(path) ? '' : this.file(path),
     );
     const read = parseEnv(settings.join('\n')) as Record<string, string>;
-    // The one file that is different on each machine.
+    // These values come from `machine.env`, the only file that differs between machines.
     const env = { ...read, MACHINE: String(machine), ADDRESS: address };
     const [, line = ''] = /^ExecStart=(.+)$/m.exec(unit) ?? [];
     const command = line

@@ -5,7 +5,7 @@ import { promisify } from 'node:util';
 const run = promisify(execFile);
 const ip = ['/usr/sbin/ip', '/sbin/ip', '/usr/bin/ip'].find((path) => existsSync(path));
 
-/** Whether machines can be imitated here: that takes root and `ip`, and a kernel that lets them. */
+/** Whether network namespaces can be created here. That requires root, `ip` and permission from the kernel. */
 export async function canHaveMachines(): Promise<boolean> {
   if (ip === undefined || process.getuid?.() !== 0) return false;
   const name = `toys-try-${process.pid}`;
@@ -14,14 +14,14 @@ export async function canHaveMachines(): Promise<boolean> {
     await run(ip, ['netns', 'delete', name]);
     return true;
   } catch {
-    // A container may have root and still not be allowed to.
+    // Even root may lack this capability in a container.
     return false;
   }
 }
 
 /**
- * Machines on a network of their own: a network namespace for each, and one for the switch between them, in which the
- * shoppers are too. Nothing leads out of it. Gone after `remove`.
+ * Simulated machines on an isolated network. Each machine is a network namespace, and one more namespace contains the
+ * switch and the shoppers. There is no route to the outside. `remove` deletes everything.
  */
 export class MachineNetwork {
   private readonly prefix = `toys${process.pid}-`;
@@ -40,7 +40,7 @@ export class MachineNetwork {
     }
   }
 
-  /** Starts a program on a machine, or without a number beside the switch. */
+  /** Starts a program on a machine, or in the switch's namespace if `machine` is undefined. */
   spawn(
     machine: number | undefined,
     command: readonly string[],
@@ -51,20 +51,20 @@ export class MachineNetwork {
   }
 
   /**
-   * What starts a program on a machine. `nsenter` becomes the program: signals reach it. `ip netns exec` would also hide the
-   * control groups from it.
+   * Returns the command that starts a program on a machine. `nsenter` execs the program, so signals reach it.
+   * `ip netns exec` is not used, because it would hide the control groups from the program.
    */
   commandOn(machine: number | undefined, command: readonly string[]): readonly [string, ...string[]] {
     const place = machine === undefined ? this.switch : this.machine(machine);
     return ['nsenter', `--net=/run/netns/${place}`, ...command];
   }
 
-  /** The machine notices at once that it has no network any more. */
+  /** Takes the link down, which the machine detects immediately. */
   async pullCable(machine: number): Promise<void> {
     await this.inSwitch('link', 'set', port(machine), 'down');
   }
 
-  /** The machine has a network that brings nothing and takes nothing, and no way to notice. */
+  /** Silently drops all of the machine's packets in both directions, while its link stays up. */
   async swallowPackets(machine: number): Promise<void> {
     await this.inSwitch('link', 'set', port(machine), 'nomaster');
   }
@@ -73,7 +73,7 @@ export class MachineNetwork {
     await this.inSwitch('link', 'set', port(machine), 'master', 'bridge', 'up');
   }
 
-  /** With the namespaces go their interfaces. Whoever started programs there ends them first. */
+  /** Deletes the namespaces and their interfaces. The caller must first end the programs that run in them. */
   async remove(): Promise<void> {
     const { stdout } = await run(ip as string, ['netns', 'list']);
     const own = stdout.split('\n').flatMap((line) => (line.startsWith(this.prefix) ? [line.split(' ')[0] ?? ''] : []));
@@ -89,7 +89,7 @@ export class MachineNetwork {
     for (const [index, address] of this.addresses.entries()) {
       const [number, name] = [index + 1, this.machine(index + 1)];
       await run(ip as string, ['netns', 'add', name]);
-      // Both ends begin inside: the interfaces of the host are not touched.
+      // Both ends of the pair are created inside namespaces, so the host's interfaces are not touched.
       await this.inSwitch('link', 'add', port(number), 'type', 'veth', 'peer', 'name', 'eth0', 'netns', name);
       await this.repair(number);
       const inMachine = ['-netns', name];
