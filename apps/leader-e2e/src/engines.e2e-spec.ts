@@ -22,10 +22,10 @@ if (!hasPostgres || !hasEtcd)
   );
 
 /** The timeout is long enough that only an unresponsive server triggers it, not a stall of the test machine. */
-const patient = { callMs: 30_000 };
+const longTimeout = { callMs: 30_000 };
 const kinds: readonly [string, boolean, () => Promise<TestServer>, (url: string) => SharedLogEngine][] = [
-  ['PostgreSQL', hasPostgres, startPostgres, (url) => postgres(url, patient)],
-  ['etcd', hasEtcd, startEtcd, (url) => etcd(url, patient)],
+  ['PostgreSQL', hasPostgres, startPostgres, (url) => postgres(url, longTimeout)],
+  ['etcd', hasEtcd, startEtcd, (url) => etcd(url, longTimeout)],
 ];
 
 for (const [name, isInstalled, start, engineOf] of kinds) {
@@ -82,9 +82,12 @@ for (const [name, isInstalled, start, engineOf] of kinds) {
       const log = (name === 'etcd' ? etcd : postgres)(server.url, { maxSnapshotBytes: 1024 * 1024 }).open('large');
       await log.open();
 
-      const refusal = log.saveSnapshot({ index: 1, term: 1, slot: 1, after: 'genesis' }, Buffer.alloc(1024 * 1024 + 1));
+      const rejection = log.saveSnapshot(
+        { index: 1, term: 1, slot: 1, after: 'genesis' },
+        Buffer.alloc(1024 * 1024 + 1),
+      );
 
-      await expect(refusal).rejects.toThrow('has 1048577 bytes, but a snapshot is limited to 1048576');
+      await expect(rejection).rejects.toThrow('has 1048577 bytes, but a snapshot is limited to 1048576');
       expect(await log.loadSnapshot()).toBeUndefined();
       await log.close();
     });
@@ -150,19 +153,16 @@ for (const [name, isInstalled, start, engineOf] of kinds) {
     ['fsync=off', /fsync is off/],
     ['full_page_writes=off', /full_page_writes is off/],
     ['default_transaction_read_only=on', /standby or read-only/],
-  ])(
-    'that may lose acknowledged writes is rejected, and the error names the setting: %s',
-    async (setting, sentence) => {
-      await server.restart(['-c', setting]);
-      const log = postgres(server.url).open('refused');
+  ])('that may lose acknowledged writes is rejected, and the error names the setting: %s', async (setting, message) => {
+    await server.restart(['-c', setting]);
+    const log = postgres(server.url).open('refused');
 
-      const refusal = log.open();
+    const rejection = log.open();
 
-      await expect(refusal).rejects.toThrow(SharedLogRefusedError);
-      await expect(refusal).rejects.toThrow(sentence);
-      await log.close();
-    },
-  );
+    await expect(rejection).rejects.toThrow(SharedLogRefusedError);
+    await expect(rejection).rejects.toThrow(message);
+    await log.close();
+  });
 });
 
 describe('an address', () => {

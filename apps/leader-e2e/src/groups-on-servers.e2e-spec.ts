@@ -90,8 +90,8 @@ process.env['LEADER_URL'] = 'http://127.0.0.1:1';
 /** Starts an instance with a typical minimal configuration: no member list, no data directory and no name. */
 async function startInstance(engine: SharedLogEngine): Promise<Instance> {
   const logs: string[] = [];
-  const hear = (line: string): void => void (line.includes(engine.server) && logs.push(line));
-  const logger = { log: hear, warn: hear, error: hear };
+  const record = (line: string): void => void (line.includes(engine.server) && logs.push(line));
+  const logger = { log: record, warn: record, error: record };
 
   @Module({
     imports: [LeaderModule.forRoot({ groups: [{ name: 'jobs', engine, auth: 'none' }], metrics: false, logger })],
@@ -110,10 +110,13 @@ async function startInstance(engine: SharedLogEngine): Promise<Instance> {
   };
 }
 
-async function until<Found>(what: string, look: () => Found | undefined | Promise<Found | undefined>): Promise<Found> {
+async function until<Found>(
+  what: string,
+  condition: () => Found | undefined | Promise<Found | undefined>,
+): Promise<Found> {
   const deadline = performance.now() + 45_000;
   while (performance.now() < deadline) {
-    const found = await look();
+    const found = await condition();
     if (found !== undefined && found !== false) return found;
     await sleep(10);
   }
@@ -177,7 +180,10 @@ for (const [name, isInstalled, start, engineOf] of kinds) {
       expect(await add(5, 'first')).toBe(5);
       expect(await add(2, 'second')).toBe(7);
 
-      await until('every instance has applied it', () => instances.every(({ counter }) => counter.total === 7) || undefined);
+      await until(
+        'every instance has applied it',
+        () => instances.every(({ counter }) => counter.total === 7) || undefined,
+      );
       const { log, counter } = await leader();
       expect(await log.read(() => counter.total, { consistency: 'linearizable' })).toBe(7);
     });
@@ -223,12 +229,15 @@ for (const [name, isInstalled, start, engineOf] of kinds) {
       const adding = add(1, 'during-the-crash');
       await server.crash();
       await until('the leader has stopped leading', () => !before.election.isLeader() || undefined);
-      const saysSo = ({ health }: Instance): boolean => {
+      const reportsOutage = ({ health }: Instance): boolean => {
         const [{ ready, obstacle } = { ready: true, obstacle: null }] = health.check();
         const isNamed = obstacle?.why.startsWith(`${engineOf(server.url).server} does not take part (`) === true;
         return !ready && obstacle?.kind === 'logServer' && isNamed;
       };
-      await until('every instance reports that the server is unavailable', () => instances.every(saysSo) || undefined);
+      await until(
+        'every instance reports that the server is unavailable',
+        () => instances.every(reportsOutage) || undefined,
+      );
       await server.restart();
 
       expect(await adding).toBe(11);

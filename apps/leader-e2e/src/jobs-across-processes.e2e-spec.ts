@@ -25,10 +25,10 @@ afterEach(() => fleet.dispose());
 const calls = (job: string) => fleet.events.filter((event) => event.startsWith(`${job} #`));
 const without = (all: readonly JobProcess[], one: JobProcess) => all.filter((each) => each !== one);
 
-async function outcome(asked: JobProcess, job: string, key: string): Promise<string> {
+async function outcome(target: JobProcess, job: string, key: string): Promise<string> {
   let row: JobRow | undefined;
   await fleet.until(`${job} has an outcome for ${key}`, async () => {
-    row = (await asked.call<JobRow[]>('jobs', 'history', job)).find((each) => each.key === key);
+    row = (await target.call<JobRow[]>('jobs', 'history', job)).find((each) => each.key === key);
     return row !== undefined && row.outcome !== 'running' && row.outcome !== 'waiting';
   });
   return `${row?.outcome} #${row?.attempt} on ${row?.instance}`;

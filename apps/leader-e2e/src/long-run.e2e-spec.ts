@@ -14,7 +14,7 @@ import {
 
 /** How long faults are injected on each engine. For a long campaign, run `ENGINES_SECONDS=3600 npx nx e2e leader-e2e`. */
 const seconds = Number(process.env['ENGINES_SECONDS'] ?? 20);
-const patienceMs = 120_000;
+const waitMs = 120_000;
 
 /** Three processes on one server, with clients that propose commands continuously. */
 class Fleet {
@@ -35,7 +35,9 @@ class Fleet {
       ['ada', 'ben', 'cem', 'dan'].map((name) => new FleetClient(name, members)),
     );
     await fleet.progress();
-    await fleet.until('all processes respond', async () => (await fleet.states()).every((state) => state !== undefined));
+    await fleet.until('all processes respond', async () =>
+      (await fleet.states()).every((state) => state !== undefined),
+    );
     return fleet;
   }
 
@@ -53,9 +55,9 @@ class Fleet {
     return Promise.all(this.members.map((member) => member.state()));
   }
 
-  async until(what: string, look: () => boolean | Promise<boolean>): Promise<void> {
-    const deadline = performance.now() + patienceMs;
-    while (!(await look())) {
+  async until(what: string, condition: () => boolean | Promise<boolean>): Promise<void> {
+    const deadline = performance.now() + waitMs;
+    while (!(await condition())) {
       const failures = this.members.flatMap(({ failure }) => failure ?? []);
       if (failures.length > 0 || performance.now() > deadline)
         throw new Error([`Timed out waiting until ${what}.`, ...failures].join('\n'));
@@ -169,7 +171,7 @@ for (const [name, isInstalled, start] of kinds) {
           `${name}: ${acknowledged} steps. From the end of a leader to the next acknowledgement: median ${gapsMs[Math.floor(gapsMs.length / 2)]} ms of ${gapsMs.join(', ')}.`,
         );
       },
-      seconds * 1000 + 5 * patienceMs,
+      seconds * 1000 + 5 * waitMs,
     );
 
     it('fail over immediately when the leader is killed, however long its lease is', async () => {
@@ -178,7 +180,10 @@ for (const [name, isInstalled, start] of kinds) {
 
       // A follower that has had no response from the leader yet cannot distinguish a crash from a wrong address, and
       // waits for the lease.
-      await group.until('both followers have had a response from the leader', async () => (await group.leading.by.followers()) >= 2);
+      await group.until(
+        'both followers have had a response from the leader',
+        async () => (await group.leading.by.followers()) >= 2,
+      );
 
       await group.killLeader();
 

@@ -12,7 +12,7 @@ import { freePort } from '@quorumkit/leader/testing';
 
 const here = (file: string): string => fileURLToPath(new URL(file, import.meta.url));
 /** Compiling in child processes can be slow on a busy machine. The tests never wait for a fixed time. */
-const patienceMs = 120_000;
+const waitMs = 120_000;
 
 let folder: string;
 let program: ChildProcess | undefined;
@@ -32,7 +32,10 @@ afterEach(async () => {
 });
 
 /** Starts a cluster of three workers. Resolves to their URL and a function that returns their output. */
-async function startCluster(log: string, settings: NodeJS.ProcessEnv = {}): Promise<{ url: string; printed(): string }> {
+async function startCluster(
+  log: string,
+  settings: NodeJS.ProcessEnv = {},
+): Promise<{ url: string; printed(): string }> {
   const port = String(await freePort());
   const url = `http://127.0.0.1:${port}`;
   const { NODE_OPTIONS: _, ...env } = process.env;
@@ -59,7 +62,7 @@ async function startCluster(log: string, settings: NodeJS.ProcessEnv = {}): Prom
 }
 
 /** Sends each request over a new connection, so that another worker receives it. */
-async function ask(url: string): Promise<string> {
+async function send(url: string): Promise<string> {
   try {
     const { statusCode, body } = await request(`${url}/work`, { method: 'POST', reset: true });
     return `${statusCode} ${await body.text()}`;
@@ -69,7 +72,7 @@ async function ask(url: string): Promise<string> {
 }
 
 async function until(isTrue: () => boolean | Promise<boolean>): Promise<boolean> {
-  const deadline = performance.now() + patienceMs * 0.8;
+  const deadline = performance.now() + waitMs * 0.8;
   while (performance.now() < deadline) {
     if (await isTrue()) return true;
     await sleep(50);
@@ -82,18 +85,18 @@ async function until(isTrue: () => boolean | Promise<boolean>): Promise<boolean>
   async () => {
     server = await startEtcd();
     const { url } = await startCluster(server.url);
-    let answers: string[] = [];
+    let responses: string[] = [];
 
     await until(async () => {
-      answers = [];
-      for (let count = 0; count < 9; count++) answers.push(await ask(url));
-      return answers.every((answer) => /^201/.test(answer) && answer === answers[0]);
+      responses = [];
+      for (let count = 0; count < 9; count++) responses.push(await send(url));
+      return responses.every((response) => /^201/.test(response) && response === responses[0]);
     });
 
-    expect(answers).toEqual(answers.map(() => expect.stringMatching(/^201 \d+$/)));
-    expect(new Set(answers).size).toBe(1);
+    expect(responses).toEqual(responses.map(() => expect.stringMatching(/^201 \d+$/)));
+    expect(new Set(responses).size).toBe(1);
   },
-  patienceMs,
+  waitMs,
 );
 
 it(
@@ -107,5 +110,5 @@ it(
       /only one worker of a cluster .* can be a member, and another worker already is\. Run each member as/,
     );
   },
-  patienceMs,
+  waitMs,
 );

@@ -56,9 +56,9 @@ function add(url: string, amount: number): Promise<Response> {
 export async function untilTrue(isTrue: () => Promise<boolean>): Promise<void> {
   const deadline = performance.now() + 60_000;
   for (;;) {
-    const answer = await isTrue().catch((error: unknown) => error);
-    if (answer === true) return;
-    if (performance.now() > deadline) throw new Error('It did not become true within 60 s.', { cause: answer });
+    const result = await isTrue().catch((error: unknown) => error);
+    if (result === true) return;
+    if (performance.now() > deadline) throw new Error('It did not become true within 60 s.', { cause: result });
     await sleep(50);
   }
 }

@@ -26,10 +26,10 @@ export async function expectJobsToOutliveAKill(application: string): Promise<voi
   const historyOf = async (name: string): Promise<Row[]> =>
     (await fetch(`${members[0]?.url}/jobs/history?name=${name}`)).json() as Promise<Row[]>;
   try {
-    const asking = { method: 'POST', headers: { traceparent: `00-${traceId}-${'56'.repeat(8)}-01` } };
+    const request = { method: 'POST', headers: { traceparent: `00-${traceId}-${'56'.repeat(8)}-01` } };
     for (const name of ['flaky', 'long'])
       for (const { url } of members)
-        await untilTrue(async () => (await fetch(`${url}/jobs/run?name=${name}&key=once`, asking)).ok);
+        await untilTrue(async () => (await fetch(`${url}/jobs/run?name=${name}&key=once`, request)).ok);
     await untilTrue(async () => (await historyOf('long')).some(({ attempt }) => attempt > 0));
     const [begun] = await historyOf('long');
     const programs = members.map(({ program }) => program);

@@ -35,7 +35,7 @@ export class Balancer {
       isUp: false,
       failuresInARow: 0,
     }));
-    this.server = createServer((incoming, answer) => this.deliver(incoming, answer));
+    this.server = createServer((incoming, clientResponse) => this.deliver(incoming, clientResponse));
     // Never close an idle client connection, because a request could already be in flight on it.
     this.server.keepAliveTimeout = 0;
     this.polling = Promise.all(this.backends.map((backend) => this.poll(backend)));
@@ -67,9 +67,9 @@ export class Balancer {
   private async poll(backend: Backend): Promise<void> {
     while (this.isOpen) {
       const isHealthy = await fetch(`${backend.url}/health/ready`, { headers: { connection: 'close' } }).then(
-        async (answer) => {
-          await answer.arrayBuffer();
-          return answer.ok;
+        async (clientResponse) => {
+          await clientResponse.arrayBuffer();
+          return clientResponse.ok;
         },
         () => false,
       );
@@ -80,15 +80,15 @@ export class Balancer {
     }
   }
 
-  private deliver(incoming: IncomingMessage, answer: ServerResponse): void {
+  private deliver(incoming: IncomingMessage, clientResponse: ServerResponse): void {
     const up = this.backends.filter(({ isUp }) => isUp);
     const backend = up[this.turn++ % up.length];
     if (backend === undefined) {
-      answer.writeHead(502).end('no frontend is up');
+      clientResponse.writeHead(502).end('no frontend is up');
       return;
     }
     if (!incoming.url?.startsWith(`${this.path}/`)) {
-      answer.writeHead(404).end('not the shop');
+      clientResponse.writeHead(404).end('not the shop');
       return;
     }
     const { connection: _, ...headers } = incoming.headers;
@@ -97,14 +97,14 @@ export class Balancer {
       { agent: backend.connections, method: incoming.method, headers },
       (response) => {
         const { connection: _own, 'keep-alive': _time, ...passed } = response.headers;
-        answer.writeHead(response.statusCode ?? 502, passed);
-        response.pipe(answer);
-        response.on('error', () => answer.destroy());
+        clientResponse.writeHead(response.statusCode ?? 502, passed);
+        response.pipe(clientResponse);
+        response.on('error', () => clientResponse.destroy());
       },
     );
     outgoing.on('error', (error) => {
-      if (answer.headersSent) answer.destroy();
-      else answer.writeHead(502).end(`${backend.url}: ${error.message}`);
+      if (clientResponse.headersSent) clientResponse.destroy();
+      else clientResponse.writeHead(502).end(`${backend.url}: ${error.message}`);
     });
     incoming.pipe(outgoing);
   }

@@ -13,7 +13,7 @@ export class CatalogGate {
   ) {}
 
   static async open(catalogPort: number, heldPath: string): Promise<CatalogGate> {
-    const server = createServer((incoming, answer) => {
+    const server = createServer((incoming, response) => {
       const outgoing = request(
         {
           host: '127.0.0.1',
@@ -24,8 +24,8 @@ export class CatalogGate {
         },
         (reply: IncomingMessage) => {
           const passOn = (): void => {
-            answer.writeHead(reply.statusCode ?? 502, reply.headers);
-            reply.pipe(answer);
+            response.writeHead(reply.statusCode ?? 502, reply.headers);
+            reply.pipe(response);
           };
           if (gate.held !== undefined && incoming.url === heldPath && incoming.method === 'GET') {
             gate.held.push(passOn);
@@ -33,7 +33,7 @@ export class CatalogGate {
           } else passOn();
         },
       );
-      outgoing.on('error', () => answer.destroy());
+      outgoing.on('error', () => response.destroy());
       incoming.pipe(outgoing);
     });
     server.listen(0, '127.0.0.1');

@@ -9,35 +9,35 @@ import { CatalogGate } from './catalog-gate.js';
 import { startStoreUnderTest, until, type StoreUnderTest } from './store-under-test.js';
 
 describe('the stock that shoppers see', () => {
-  let under: StoreUnderTest | undefined;
+  let sut: StoreUnderTest | undefined;
   let gate: CatalogGate | undefined;
   afterEach(async () => {
-    await under?.stop();
+    await sut?.stop();
     await gate?.close();
-    under = undefined;
+    sut = undefined;
     gate = undefined;
   }, 60_000);
 
   async function stockOf(name: string): Promise<number> {
-    const answer = await (under as StoreUnderTest).shop.product(name, { deadlineMs: 15_000 });
-    if (answer.kind !== 'product') throw new Error(`The product request returned ${JSON.stringify(answer)}.`);
-    return answer.product.quantity;
+    const result = await (sut as StoreUnderTest).shop.product(name, { deadlineMs: 15_000 });
+    if (result.kind !== 'product') throw new Error(`The product request returned ${JSON.stringify(result)}.`);
+    return result.product.quantity;
   }
 
   async function buy(name: string, quantity: number): Promise<void> {
-    const answer = await (under as StoreUnderTest).shop.placeOrder({
+    const result = await (sut as StoreUnderTest).shop.placeOrder({
       name,
       quantity,
       key: randomUUID(),
       deadlineMs: 15_000,
     });
-    if (answer.kind !== 'placed') throw new Error(`The order request returned ${JSON.stringify(answer)}.`);
+    if (result.kind !== 'placed') throw new Error(`The order request returned ${JSON.stringify(result)}.`);
   }
 
   it('is never served from a cache fill that a sale invalidated while it was loading', async () => {
     const port = await findFreeBasePort();
     gate = await CatalogGate.open(portBlock(port).catalog, '/products/tux');
-    under = await startStoreUnderTest({ port, stock: 100, env: { CATALOG_URL: gate.url } });
+    sut = await startStoreUnderTest({ port, stock: 100, env: { CATALOG_URL: gate.url } });
     gate.hold();
     const overtaken = stockOf('tux');
     await gate.responseHeld();
@@ -51,7 +51,7 @@ describe('the stock that shoppers see', () => {
   }, 240_000);
 
   it('is restocked to 100 after it has sold out', async () => {
-    under = await startStoreUnderTest({ stock: 100, env: { RESTOCK_INTERVAL_MS: '1500' } });
+    sut = await startStoreUnderTest({ stock: 100, env: { RESTOCK_INTERVAL_MS: '1500' } });
     expect(await stockOf('fox')).toBe(100);
 
     await buy('fox', 100);
@@ -59,7 +59,7 @@ describe('the stock that shoppers see', () => {
     const shown = await stockOf('fox');
     expect([0, 100]).toContain(shown);
     await until('fox is in stock again', async () => (await stockOf('fox')) === 100);
-    expect((await under.store.verify()).violations).toEqual([]);
+    expect((await sut.store.verify()).violations).toEqual([]);
   }, 240_000);
 
   it('is never older than an acknowledged sale at any of three frontends, while they and the catalog are killed, paused and partitioned', async () => {
@@ -92,19 +92,19 @@ describe('the stock that shoppers see', () => {
   }, 600_000);
 
   it('is current immediately after the frontend or the catalog is killed and restarted', async () => {
-    under = await startStoreUnderTest({ stock: 1000 });
+    sut = await startStoreUnderTest({ stock: 1000 });
     expect(await stockOf('lego')).toBe(1000);
     await buy('lego', 1);
-    await under.store.kill('catalog');
-    under.store.start('catalog');
-    await under.store.waitUntilReady({ limitMs: 60_000 });
+    await sut.store.kill('catalog');
+    sut.store.start('catalog');
+    await sut.store.waitUntilReady({ limitMs: 60_000 });
 
     await buy('lego', 2);
 
     expect(await stockOf('lego')).toBe(997);
-    await under.store.kill('frontend');
-    under.store.start('frontend');
-    await under.store.waitUntilReady({ limitMs: 60_000 });
+    await sut.store.kill('frontend');
+    sut.store.start('frontend');
+    await sut.store.waitUntilReady({ limitMs: 60_000 });
     expect(await stockOf('lego')).toBe(997);
   }, 240_000);
 });

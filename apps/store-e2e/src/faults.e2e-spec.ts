@@ -11,23 +11,23 @@ const replicas = ['order-1', 'order-2', 'order-3'];
 
 /** The tests share one store under load. Each checks that its fault occurred and that nothing was lost. */
 describe('with faults injected into the processes', () => {
-  let under: StoreUnderTest;
+  let sut: StoreUnderTest;
   const acknowledged: AcknowledgedOrder[] = [];
 
   beforeAll(async () => {
-    under = await startStoreUnderTest({ stock: 1_000_000, faults: true });
+    sut = await startStoreUnderTest({ stock: 1_000_000, faults: true });
   }, 180_000);
-  afterAll(() => under?.stop(), 60_000);
+  afterAll(() => sut?.stop(), 60_000);
 
   /**
    * Runs six shoppers during the fault and until the store serves them again. Afterwards, every replica must have every
    * order acknowledged so far, and the new orders must read back as they were acknowledged.
    */
-  async function shopping(strike: (shoppers: Shoppers) => Promise<void>): Promise<void> {
-    const shoppers = new Shoppers(under.store.url, toys, 6);
+  async function shopping(injectFault: (shoppers: Shoppers) => Promise<void>): Promise<void> {
+    const shoppers = new Shoppers(sut.store.url, toys, 6);
     try {
       await served(shoppers);
-      await strike(shoppers);
+      await injectFault(shoppers);
       await startTheDead();
       await served(shoppers);
     } catch (error) {
@@ -36,11 +36,11 @@ describe('with faults injected into the processes', () => {
     } finally {
       acknowledged.push(...(await shoppers.stop()));
     }
-    const report = await under.store.verify({ acknowledged });
+    const report = await sut.store.verify({ acknowledged });
     expect(report.violations).toEqual([]);
     expect(report.replicas).toHaveLength(3);
     expect(report.orders).toBe(acknowledged.length);
-    await readBack(under.shop, shoppers.acknowledged);
+    await readBack(sut.shop, shoppers.acknowledged);
   }
 
   async function served(shoppers: Shoppers): Promise<void> {
@@ -49,21 +49,21 @@ describe('with faults injected into the processes', () => {
   }
 
   async function startTheDead(): Promise<void> {
-    for (const { name, state } of under.store.services) if (state === 'dead') under.store.start(name);
-    await under.store.waitUntilReady({ limitMs: 60_000 });
+    for (const { name, state } of sut.store.services) if (state === 'dead') sut.store.start(name);
+    await sut.store.waitUntilReady({ limitMs: 60_000 });
   }
 
   /** Repairs the store after a failed test, so that the following tests do not fail as well. */
   async function recover(): Promise<void> {
-    for (const { name, state } of under.store.services) if (state === 'paused') under.store.resume(name);
+    for (const { name, state } of sut.store.services) if (state === 'paused') sut.store.resume(name);
     await startTheDead();
-    for (const name of [...replicas, 'catalog']) await under.store.fault(name, { kind: 'clear' });
+    for (const name of [...replicas, 'catalog']) await sut.store.fault(name, { kind: 'clear' });
   }
 
   async function leaderOtherThan(previous: string): Promise<string> {
     let leader: string | null = null;
     await until(`another replica than ${previous} leads`, async () => {
-      ({ leader } = await under.store.status());
+      ({ leader } = await sut.store.status());
       return leader !== null && leader !== previous;
     });
     return leader ?? '';
@@ -77,7 +77,7 @@ describe('with faults injected into the processes', () => {
   async function termOfSuccessor(previous: string): Promise<number> {
     let term = 0;
     await until(`another replica than ${previous} leads`, async () => {
-      const { leader, services } = await under.store.status();
+      const { leader, services } = await sut.store.status();
       if (leader === null || leader === previous) return false;
       term = services.find(({ name }) => name === leader)?.term ?? 0;
       return term > 0;
@@ -88,13 +88,13 @@ describe('with faults injected into the processes', () => {
   /** Waits until the former leader is a follower in its successor's term, or has reached a later term. */
   async function deposed(name: string, successorTerm: number): Promise<void> {
     await until(`${name} is deposed in term ${successorTerm}`, async () => {
-      const { services } = await under.store.status();
+      const { services } = await sut.store.status();
       const { role, term } = services.find((row) => row.name === name) ?? {};
       return (term ?? 0) > successorTerm || (role === 'follower' && term === successorTerm);
     });
   }
 
-  const exitOf = ({ pid }: { pid: number | null }) => under.exits.find((exit) => exit.pid === pid);
+  const exitOf = ({ pid }: { pid: number | null }) => sut.exits.find((exit) => exit.pid === pid);
 
   async function exited(process: FaultedProcess) {
     await until(`${process.name} has ended`, () => Promise.resolve(exitOf(process) !== undefined));
@@ -104,7 +104,7 @@ describe('with faults injected into the processes', () => {
   /** Returns the state of the faults injected into the process, or undefined while it does not respond. */
   async function faultsOf(name: string) {
     try {
-      return (await under.store.fault(name, { kind: 'show' })).faults;
+      return (await sut.store.fault(name, { kind: 'show' })).faults;
     } catch (error) {
       if (error instanceof LabError && error.code === 'no-answer') return undefined;
       throw error;
@@ -113,26 +113,26 @@ describe('with faults injected into the processes', () => {
 
   /** Returns a function that reads what the process has logged since this call. */
   async function faultLines(name: string): Promise<() => Promise<string>> {
-    const path = join(under.dataDir, name, 'service.log');
+    const path = join(sut.dataDir, name, 'service.log');
     const before = (await readFile(path)).length;
     return async () => (await readFile(path)).subarray(before).toString('utf8');
   }
 
   /** Injects the fault into the leader and waits until it occurs. If the leader changes first, the fault moves too. */
-  async function leaderSuffers(
-    wish: FaultWish | readonly FaultWish[],
-    hasStruck: (armed: FaultedProcess) => Promise<boolean>,
+  async function faultLeader(
+    fault: FaultWish | readonly FaultWish[],
+    hasOccurred: (armed: FaultedProcess) => Promise<boolean>,
   ): Promise<FaultedProcess> {
     let armed: FaultedProcess | undefined;
-    await until(`the fault ${JSON.stringify(wish)} has occurred on the leader`, async () => {
-      if (armed !== undefined && (await hasStruck(armed))) return true;
-      const { leader } = await under.store.status();
+    await until(`the fault ${JSON.stringify(fault)} has occurred on the leader`, async () => {
+      if (armed !== undefined && (await hasOccurred(armed))) return true;
+      const { leader } = await sut.store.status();
       if (leader === null || leader === armed?.name) return false;
       if (armed !== undefined) {
-        if (await hasStruck(armed)) return true;
-        await under.store.fault(armed.name, { kind: 'clear' });
+        if (await hasOccurred(armed)) return true;
+        await sut.store.fault(armed.name, { kind: 'clear' });
       }
-      for (const each of [wish].flat()) armed = await under.store.fault(leader, each);
+      for (const each of [fault].flat()) armed = await sut.store.fault(leader, each);
       return false;
     });
     return armed as FaultedProcess;
@@ -153,10 +153,10 @@ describe('with faults injected into the processes', () => {
       'the leader dies %s: %s',
       async (at, _situation) => {
         await shopping(async (shoppers) => {
-          const died = await leaderSuffers({ kind: 'kill', at, hit: 3 }, hasExited);
+          const died = await faultLeader({ kind: 'kill', at, hit: 3 }, hasExited);
 
           expect(exitOf(died)).toMatchObject({ signal: 'SIGKILL', asked: false });
-          expect(await readFile(join(under.dataDir, died.name, 'service.log'), 'utf8')).toContain(
+          expect(await readFile(join(sut.dataDir, died.name, 'service.log'), 'utf8')).toContain(
             `FAULT killed at ${at}`,
           );
           await served(shoppers);
@@ -171,15 +171,15 @@ describe('with faults injected into the processes', () => {
       'paused for %i ms',
       async (ms) => {
         await shopping(async (shoppers) => {
-          const { name, pid } = await under.store.pause('leader');
+          const { name, pid } = await sut.store.pause('leader');
 
-          expect(under.store.services.find((service) => service.name === name)).toMatchObject({ state: 'paused', pid });
+          expect(sut.store.services.find((service) => service.name === name)).toMatchObject({ state: 'paused', pid });
           const resumeAt = performance.now() + ms;
           // A shorter pause does not necessarily cause an election.
           const successorTerm = ms > 2_000 ? await termOfSuccessor(name) : undefined;
           if (successorTerm !== undefined) await served(shoppers);
           await sleep(Math.max(0, resumeAt - performance.now()));
-          under.store.resume(name);
+          sut.store.resume(name);
           if (successorTerm !== undefined) await deposed(name, successorTerm);
         });
       },
@@ -188,7 +188,7 @@ describe('with faults injected into the processes', () => {
 
     it('its event loop blocked for 5 s', async () => {
       await shopping(async (shoppers) => {
-        const blocked = await under.store.fault('leader', { kind: 'block', ms: 5_000 });
+        const blocked = await sut.store.fault('leader', { kind: 'block', ms: 5_000 });
 
         await leaderOtherThan(blocked.name);
         await served(shoppers);
@@ -205,8 +205,8 @@ describe('with faults injected into the processes', () => {
   describe('no acknowledged order is lost when a crash discards the unsynced writes of', () => {
     it('all order replicas at once, just after a shopper was answered, each with a write that its disk never had', async () => {
       await shopping(async (shoppers) => {
-        const before = await Promise.all(replicas.map((name) => under.store.fault(name, { kind: 'lose-unsynced' })));
-        await Promise.all(replicas.map((name) => under.store.fault(name, { kind: 'slow-sync', ms: 1_000 })));
+        const before = await Promise.all(replicas.map((name) => sut.store.fault(name, { kind: 'lose-unsynced' })));
+        await Promise.all(replicas.map((name) => sut.store.fault(name, { kind: 'slow-sync', ms: 1_000 })));
         const delayed = async (): Promise<boolean> =>
           (await Promise.all(replicas.map(faultsOf))).every(
             (faults, offset) => (faults?.delayedSyncs ?? 0) >= (before[offset]?.faults.delayedSyncs ?? 0) + 2,
@@ -217,11 +217,11 @@ describe('with faults injected into the processes', () => {
 
         // If an order had been acknowledged before it was durable, this kill would lose it.
         await until('an order is acknowledged while every replica has unsynced data', async () => {
-          const answered = shoppers.acknowledged.length;
-          await until('an order is acknowledged', () => Promise.resolve(shoppers.acknowledged.length > answered));
+          const countBefore = shoppers.acknowledged.length;
+          await until('an order is acknowledged', () => Promise.resolve(shoppers.acknowledged.length > countBefore));
           return unsynced();
         });
-        const killed = await Promise.all(replicas.map((name) => under.store.kill(name, 'SIGKILL')));
+        const killed = await Promise.all(replicas.map((name) => sut.store.kill(name, 'SIGKILL')));
 
         expect(killed.map(({ pid }) => pid)).toEqual(before.map(({ pid }) => pid));
       });
@@ -232,7 +232,7 @@ describe('with faults injected into the processes', () => {
         const written = new Map<string, () => Promise<string>>();
         for (const name of replicas) written.set(name, await faultLines(name));
 
-        const { name } = await leaderSuffers(
+        const { name } = await faultLeader(
           [{ kind: 'lose-unsynced' }, { kind: 'kill', at: 'before-sync', hit: 3 }],
           hasExited,
         );
@@ -245,9 +245,9 @@ describe('with faults injected into the processes', () => {
     it('the catalog, with sales that never reached its disk', async () => {
       await shopping(async () => {
         const written = await faultLines('catalog');
-        await under.store.fault('catalog', { kind: 'lose-unsynced' });
+        await sut.store.fault('catalog', { kind: 'lose-unsynced' });
 
-        await exited(await under.store.fault('catalog', { kind: 'kill', at: 'before-sync', hit: 3 }));
+        await exited(await sut.store.fault('catalog', { kind: 'kill', at: 'before-sync', hit: 3 }));
 
         expect(await written()).toMatch(/FAULT killed at before-sync: [1-9]\d* bytes of \S+\.wal are lost/);
       });
@@ -257,19 +257,22 @@ describe('with faults injected into the processes', () => {
   describe('the disk', () => {
     it('of a follower is full: the others keep serving, and it catches up when there is space again', async () => {
       await shopping(async (shoppers) => {
-        const full = await under.store.fault(await follower(), { kind: 'disk-full', bytes: 2_000 });
+        const full = await sut.store.fault(await follower(), { kind: 'disk-full', bytes: 2_000 });
 
-        await until('a write has failed for lack of space', async () => ((await faultsOf(full.name))?.refusedWrites ?? 0) > 0);
+        await until(
+          'a write has failed for lack of space',
+          async () => ((await faultsOf(full.name))?.refusedWrites ?? 0) > 0,
+        );
         await served(shoppers);
 
         expect(exitOf(full)).toBeUndefined();
-        await under.store.fault(full.name, { kind: 'clear' });
+        await sut.store.fault(full.name, { kind: 'clear' });
       });
     }, 120_000);
 
     it('of the leader is full: another one leads, and it serves again when there is space', async () => {
       await shopping(async (shoppers) => {
-        const full = await leaderSuffers(
+        const full = await faultLeader(
           { kind: 'disk-full', bytes: 2_000 },
           async ({ name }) => ((await faultsOf(name))?.refusedWrites ?? 0) > 0,
         );
@@ -278,13 +281,13 @@ describe('with faults injected into the processes', () => {
         await served(shoppers);
 
         expect(exitOf(full)).toBeUndefined();
-        await under.store.fault(full.name, { kind: 'clear' });
+        await sut.store.fault(full.name, { kind: 'clear' });
       });
     }, 120_000);
 
     it('of the leader refuses a sync: the process ends, the others go on, and it comes back', async () => {
       await shopping(async (shoppers) => {
-        const failed = await leaderSuffers({ kind: 'sync-error' }, hasExited);
+        const failed = await faultLeader({ kind: 'sync-error' }, hasExited);
 
         expect(exitOf(failed)).toMatchObject({ code: 1, signal: null, asked: false });
         await served(shoppers);
@@ -293,7 +296,7 @@ describe('with faults injected into the processes', () => {
 
     it('of the leader is slow: it hands over to a replica whose disk is quick', async () => {
       await shopping(async (shoppers) => {
-        const slow = await leaderSuffers(
+        const slow = await faultLeader(
           { kind: 'slow-sync', ms: 700 },
           async ({ name }) => ((await faultsOf(name))?.delayedSyncs ?? 0) > 3,
         );
@@ -302,7 +305,7 @@ describe('with faults injected into the processes', () => {
         await served(shoppers);
 
         expect(exitOf(slow)).toBeUndefined();
-        await under.store.fault(slow.name, { kind: 'clear' });
+        await sut.store.fault(slow.name, { kind: 'clear' });
       });
     }, 120_000);
   });

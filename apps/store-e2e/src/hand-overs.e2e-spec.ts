@@ -14,22 +14,22 @@ const shutdownDelayMs = 2_000;
 
 /** The tests share one store behind a load balancer, under steady load. No shopper's request may fail. */
 describe('while processes are stopped and restarted under load', () => {
-  let under: StoreUnderTest;
+  let sut: StoreUnderTest;
   let balancer: Balancer;
   const acknowledged: AcknowledgedOrder[] = [];
 
   beforeAll(async () => {
-    under = await startStoreUnderTest({
+    sut = await startStoreUnderTest({
       stock: 1_000_000,
       env: { TAKEOVER_STABLE_MS: String(takeoverStableMs), SHUTDOWN_DELAY_MS: String(shutdownDelayMs) },
       frontends: frontends.length,
     });
-    balancer = await Balancer.start(under.store.urls);
+    balancer = await Balancer.start(sut.store.urls);
     await allFrontendsAreUp();
   }, 180_000);
   afterAll(async () => {
     await balancer?.stop();
-    await under?.stop();
+    await sut?.stop();
   }, 60_000);
 
   function allFrontendsAreUp(): Promise<void> {
@@ -49,11 +49,11 @@ describe('while processes are stopped and restarted under load', () => {
       acknowledged.push(...(await shoppers.stop()));
     }
     expect(shoppers.failed).toEqual([]);
-    const report = await under.store.verify({ acknowledged });
+    const report = await sut.store.verify({ acknowledged });
     expect(report.violations).toEqual([]);
     expect(report.replicas).toHaveLength(replicas.length);
     expect(report.orders).toBe(acknowledged.length);
-    await readBack(under.shop, acknowledged);
+    await readBack(sut.shop, acknowledged);
   }
 
   async function served(shoppers: Shoppers): Promise<void> {
@@ -64,7 +64,7 @@ describe('while processes are stopped and restarted under load', () => {
   async function leads(name: string): Promise<ServiceStatus> {
     let found: ServiceStatus | undefined;
     await until(`${name} leads`, async () => {
-      const { leader, services } = await under.store.status();
+      const { leader, services } = await sut.store.status();
       found = services.find((service) => service.name === name);
       return leader === name;
     });
@@ -75,11 +75,11 @@ describe('while processes are stopped and restarted under load', () => {
     await leads(highestPriority);
 
     await shopping(async (shoppers) => {
-      await under.store.kill(highestPriority, 'SIGKILL');
+      await sut.store.kill(highestPriority, 'SIGKILL');
       await served(shoppers);
-      const { leader: successor, services } = await under.store.status();
+      const { leader: successor, services } = await sut.store.status();
       const termBetween = Math.max(...services.map(({ kind, term }) => (kind === 'order' ? (term ?? 0) : 0)));
-      const { pid } = under.store.start(highestPriority);
+      const { pid } = sut.store.start(highestPriority);
       const startedAtMs = performance.now();
       const again = await leads(highestPriority);
 
@@ -87,12 +87,12 @@ describe('while processes are stopped and restarted under load', () => {
       expect(successor).not.toBe(highestPriority);
       expect(performance.now() - startedAtMs).toBeGreaterThan(takeoverStableMs);
       expect(again.term ?? 0).toBeGreaterThan(termBetween);
-      expect(under.store.services).toEqual(
+      expect(sut.store.services).toEqual(
         expect.arrayContaining([expect.objectContaining({ name: highestPriority, pid, state: 'running' })]),
       );
     });
 
-    expect(under.exits).toEqual([]);
+    expect(sut.exits).toEqual([]);
   }, 240_000);
 
   it.each([
@@ -102,20 +102,20 @@ describe('while processes are stopped and restarted under load', () => {
     'processes are restarted one after the other by SIGTERM: %s',
     async (_, order) => {
       await leads(highestPriority);
-      const before = under.store.services.map(({ pid }) => pid);
+      const before = sut.store.services.map(({ pid }) => pid);
 
       await shopping(async (shoppers) => {
         for (const name of order) {
-          await under.store.kill(name, 'SIGTERM');
-          under.store.start(name);
-          await under.store.waitUntilReady({ limitMs: 60_000, names: [name] });
+          await sut.store.kill(name, 'SIGTERM');
+          sut.store.start(name);
+          await sut.store.waitUntilReady({ limitMs: 60_000, names: [name] });
           await allFrontendsAreUp();
           await served(shoppers);
         }
         await leads(highestPriority);
       });
 
-      const renewed = under.store.services.filter(({ pid }) => !before.includes(pid)).map(({ name }) => name);
+      const renewed = sut.store.services.filter(({ pid }) => !before.includes(pid)).map(({ name }) => name);
       expect(renewed.sort()).toEqual([...order].sort());
     },
     360_000,

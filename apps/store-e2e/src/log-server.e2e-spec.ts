@@ -27,7 +27,9 @@ interface Ready {
       const isNamed = (text: string | null): boolean => text?.startsWith('PostgreSQL at 127.0.0.1') === true;
 
       await server.crash();
-      await until('every member reports that PostgreSQL is unavailable', async () => (await readiness()).every(isNamed));
+      await until('every member reports that PostgreSQL is unavailable', async () =>
+        (await readiness()).every(isNamed),
+      );
       const { services } = await store.status();
       expect(services.filter(({ obstacle }) => isNamed(obstacle)).map(({ name }) => name)).toEqual(
         members.map(({ name }) => name),

@@ -62,42 +62,42 @@ describe('operating the store', () => {
 });
 
 describe('a running store', () => {
-  let under: StoreUnderTest;
+  let sut: StoreUnderTest;
   beforeAll(async () => {
-    under = await startStoreUnderTest();
+    sut = await startStoreUnderTest();
   }, 180_000);
-  afterAll(() => under?.stop(), 60_000);
+  afterAll(() => sut?.stop(), 60_000);
 
   it('rejects a second store on the same data folder, and names the folder', async () => {
     const port = await findFreeBasePort();
 
-    const { code, stderr, stdout } = await run([labMain, 'up', '--data-dir', under.dataDir, '--port', String(port)]);
+    const { code, stderr, stdout } = await run([labMain, 'up', '--data-dir', sut.dataDir, '--port', String(port)]);
 
     expect(code).not.toBe(0);
-    expect(`${stdout}${stderr}`).toContain(under.dataDir);
+    expect(`${stdout}${stderr}`).toContain(sut.dataDir);
   }, 180_000);
 
   it('refuses a second service on the same data folder and says who holds it', async () => {
-    const order = under.store.services.find(({ name }) => name === 'order-1');
+    const order = sut.store.services.find(({ name }) => name === 'order-1');
     const port = await findFreeBasePort();
 
     const env: Record<string, string> = { ...order?.spec.env, PORT: String(port) };
-    const asked = await run([order?.spec.entry ?? ''], env);
+    const same = await run([order?.spec.entry ?? ''], env);
     // With its own address in the member list, the process gets as far as the lock on the folder.
     const members = (env['MEMBERS'] ?? '').replace(order?.spec.env['PORT'] ?? '', String(port));
     const moved = await run([order?.spec.entry ?? ''], { ...env, MEMBERS: members });
 
-    expect([asked.code, moved.code]).toEqual([1, 1]);
-    expect(`${asked.stdout}${asked.stderr}`).toContain('Member order-1 of group orders is already running');
+    expect([same.code, moved.code]).toEqual([1, 1]);
+    expect(`${same.stdout}${same.stderr}`).toContain('Member order-1 of group orders is already running');
     expect(`${moved.stdout}${moved.stderr}`).toContain(String(order?.pid));
   }, 180_000);
 
-  const command = (...args: string[]): Promise<Ended> => run([labMain, ...args, '--data-dir', under.dataDir, '--json']);
+  const command = (...args: string[]): Promise<Ended> => run([labMain, ...args, '--data-dir', sut.dataDir, '--json']);
 
   it('pauses and resumes a process from the lab command line [needs POSIX signals]', async () => {
     expect(JSON.parse((await command('pause', 'catalog')).stdout)).toMatchObject({ name: 'catalog' });
     expect(JSON.parse((await command('resume', 'catalog')).stdout)).toMatchObject({ name: 'catalog' });
-    await under.store.waitUntilReady({ limitMs: 60_000 });
+    await sut.store.waitUntilReady({ limitMs: 60_000 });
   }, 240_000);
 
   it('prints one JSON document for each lab command with --json', async () => {
@@ -117,7 +117,7 @@ describe('a running store', () => {
     expect(killed.name).toMatch(/^order-/);
     expect(killed.pid).toBe(status.services.find(({ name }) => name === killed.name)?.pid);
     expect(JSON.parse((await command('start', killed.name)).stdout)).toMatchObject({ name: killed.name });
-    await under.store.waitUntilReady({ limitMs: 60_000 });
+    await sut.store.waitUntilReady({ limitMs: 60_000 });
     const verify = await command('verify');
     expect([verify.code, JSON.parse(verify.stdout)]).toEqual([
       0,
@@ -128,35 +128,35 @@ describe('a running store', () => {
 
   it('takes orders as soon as it is ready, although its leader had marked the catalog as unavailable', async () => {
     const order = { name: 'unicorn', quantity: 1, deadlineMs: 60_000 };
-    await under.store.kill('catalog');
-    await under.rawShop.placeOrder({ ...order, key: 'without-the-catalog' });
+    await sut.store.kill('catalog');
+    await sut.rawShop.placeOrder({ ...order, key: 'without-the-catalog' });
 
-    under.store.start('catalog');
-    await under.store.waitUntilReady({ limitMs: 60_000 });
+    sut.store.start('catalog');
+    await sut.store.waitUntilReady({ limitMs: 60_000 });
 
-    expect(await under.shop.placeOrder({ ...order, key: 'with-it' })).toMatchObject({ kind: 'unknown_product' });
+    expect(await sut.shop.placeOrder({ ...order, key: 'with-it' })).toMatchObject({ kind: 'unknown_product' });
   }, 240_000);
 
   it('serves no cached toy or suggestion from before a correction', async () => {
-    const toys = (...args: string[]): Promise<Ended> => run([labMain, 'toys', ...args, '--data-dir', under.dataDir]);
-    const read = async (name: string): Promise<string> => JSON.stringify(await under.shop.product(name));
+    const toys = (...args: string[]): Promise<Ended> => run([labMain, 'toys', ...args, '--data-dir', sut.dataDir]);
+    const read = async (name: string): Promise<string> => JSON.stringify(await sut.shop.product(name));
     expect(await read('Fox')).toContain('did you mean');
     await read('fox');
 
     expect(await toys('set', 'fox', '--quantity', '4321', '--price', '1.25')).toMatchObject({ code: 0 });
-    expect(await under.shop.product('fox')).toMatchObject({ product: { quantity: 4321, price: 1.25 } });
+    expect(await sut.shop.product('fox')).toMatchObject({ product: { quantity: 4321, price: 1.25 } });
     expect(await toys('remove', 'fox')).toMatchObject({ code: 0 });
 
-    expect(await under.shop.product('fox')).toMatchObject({ kind: 'absent' });
+    expect(await sut.shop.product('fox')).toMatchObject({ kind: 'absent' });
     expect(await read('Fox')).not.toContain('did you mean');
   }, 240_000);
 
   it('resumes from a backup under another path, with every order and the next order number', async () => {
     const order = { name: 'tux', quantity: 2, deadlineMs: 60_000 };
-    expect(await under.shop.placeOrder({ ...order, key: 'before-the-backup' })).toMatchObject({ kind: 'placed' });
-    await under.store.stop();
+    expect(await sut.shop.placeOrder({ ...order, key: 'before-the-backup' })).toMatchObject({ kind: 'placed' });
+    await sut.store.stop();
     const restored = join(await mkdtemp(join(tmpdir(), 'toystore-restored-')), 'restored');
-    await cp(under.dataDir, restored, { recursive: true });
+    await cp(sut.dataDir, restored, { recursive: true });
 
     const up = await startLab(restored);
     try {

@@ -6,17 +6,17 @@ import { parseOrderRecords } from '@toystore/lab';
 import { startStoreUnderTest, until, type StoreUnderTest } from './store-under-test.js';
 
 describe('the cost of an order', () => {
-  let under: StoreUnderTest;
+  let sut: StoreUnderTest;
   beforeAll(async () => {
-    under = await startStoreUnderTest({ stock: 1_000 });
+    sut = await startStoreUnderTest({ stock: 1_000 });
   }, 180_000);
-  afterAll(() => under?.stop(), 60_000);
+  afterAll(() => sut?.stop(), 60_000);
 
   const place = (key: string): Promise<OrderOutcome> =>
-    under.shop.placeOrder({ name: 'tux', quantity: 3, key, include: 'cost', deadlineMs: 30_000 });
-  const get = async (path: string): Promise<string> => (await fetch(`${under.store.url}${path}`)).text();
+    sut.shop.placeOrder({ name: 'tux', quantity: 3, key, include: 'cost', deadlineMs: 30_000 });
+  const get = async (path: string): Promise<string> => (await fetch(`${sut.store.url}${path}`)).text();
   const post = (path: string, key: string): Promise<Response> =>
-    fetch(`${under.store.url}${path}`, {
+    fetch(`${sut.store.url}${path}`, {
       method: 'POST',
       headers: { 'content-type': 'application/json', 'idempotency-key': key },
       body: '{"name":"tux","quantity":3}',
@@ -34,11 +34,11 @@ describe('the cost of an order', () => {
   it('is the only thing that can be included, and a request for anything else places nothing', async () => {
     const responses = [
       await post('/orders?include=price', 'x'),
-      await fetch(`${under.store.url}/orders/0?include=price`),
+      await fetch(`${sut.store.url}/orders/0?include=price`),
     ];
 
     expect(responses.map(({ status }) => status)).toEqual([400, 400]);
-    expect(await under.shop.order(1)).toMatchObject({ kind: 'absent' });
+    expect(await sut.shop.order(1)).toMatchObject({ kind: 'absent' });
   });
 
   it('is described in the OpenAPI document', async () => {
@@ -58,24 +58,24 @@ describe('the cost of an order', () => {
   });
 
   it('is the same on a replay after a price change and the death of the leader', async () => {
-    await under.store.importToys({ list: Buffer.from('name,quantity,price\ntux,0,0.10\n'), apply: true });
+    await sut.store.importToys({ list: Buffer.from('name,quantity,price\ntux,0,0.10\n'), apply: true });
     expect(await place('second')).toMatchObject({ orderNumber: 1, cost: 0.3 });
 
-    const { name } = await under.store.kill('leader');
+    const { name } = await sut.store.kill('leader');
 
     expect(await place('first')).toMatchObject({ orderNumber: 0, replayed: true, cost: 29.97 });
     expect(await place('second')).toMatchObject({ orderNumber: 1, replayed: true, cost: 0.3 });
-    under.store.start(name);
-    await under.store.waitUntilReady({ limitMs: 60_000 });
+    sut.store.start(name);
+    await sut.store.waitUntilReady({ limitMs: 60_000 });
   }, 180_000);
 
   it('is in orders.csv, against which the store verifies', async () => {
     const csv = '\ufeffnumber,name,quantity,note,cost\n0,tux,3,,29.97\n1,tux,3,,0.30\n';
-    const path = join(under.dataDir, 'order-1', 'orders.csv');
+    const path = join(sut.dataDir, 'order-1', 'orders.csv');
     await until('the file has both orders', async () => (await readFile(path, 'utf8')) === csv);
 
-    const sound = await under.store.verify({ acknowledged: parseOrderRecords(csv, path) });
-    const altered = await under.store.verify({ acknowledged: parseOrderRecords(csv.replace('0.30', '0.31'), path) });
+    const sound = await sut.store.verify({ acknowledged: parseOrderRecords(csv, path) });
+    const altered = await sut.store.verify({ acknowledged: parseOrderRecords(csv.replace('0.30', '0.31'), path) });
 
     expect([sound.violations.length, altered.violations.length]).toEqual([0, 3]);
   }, 180_000);

@@ -6,23 +6,23 @@ import { metStall } from './stalls.js';
 import { startStoreUnderTest, type StoreUnderTest, until } from './store-under-test.js';
 
 /** The timeout is long enough that only a broken store triggers it, not a slow machine. */
-const patienceMs = 60_000;
+const timeoutMs = 60_000;
 
 (hasBrowser ? describe : describe.skip)('the pages', () => {
-  let under: StoreUnderTest;
+  let sut: StoreUnderTest;
   let browser: Browser;
   beforeAll(async () => {
-    under = await startStoreUnderTest({ faults: true, env: { CURRENCY: 'EUR' } });
+    sut = await startStoreUnderTest({ faults: true, env: { CURRENCY: 'EUR' } });
     browser = await launchBrowser();
   }, 240_000);
   afterAll(async () => {
     await browser?.close();
-    await under?.stop();
+    await sut?.stop();
   }, 60_000);
 
   const openPage = async (): Promise<Page> => {
     const page = await browser.newPage();
-    page.setDefaultTimeout(patienceMs);
+    page.setDefaultTimeout(timeoutMs);
     return page;
   };
 
@@ -30,7 +30,7 @@ const patienceMs = 60_000;
     const page = await openPage();
     const failures: string[] = [];
     page.on('pageerror', (error) => failures.push(error.message));
-    await page.goto(under.store.url);
+    await page.goto(sut.store.url);
     const toy = page.getByRole('listitem').filter({ hasText: 'tux' });
     await toy.getByText('100').first().waitFor();
 
@@ -70,7 +70,7 @@ const patienceMs = 60_000;
     // Unlike `textContent`, `innerText` has only the line breaks that are rendered.
     for (const shown of [toy.getByRole('status'), page.locator('#orders'), page.locator('#lookup-answer')])
       expect(await shown.innerText()).toContain('“<b>for Ada</b>\nBo”');
-    expect(await (await fetch(`${under.store.url}/orders/0`)).text()).toBe(
+    expect(await (await fetch(`${sut.store.url}/orders/0`)).text()).toBe(
       '{"data":{"number":0,"name":"tux","quantity":2,"note":"<b>for Ada</b>\\nBo"}}',
     );
     expect(failures).toEqual([]);
@@ -83,7 +83,7 @@ const patienceMs = 60_000;
       route.fulfill({ json: { data: [{ name: 'iRobot', price: 5, quantity: 9 }] } }),
     );
 
-    await page.goto(under.store.url);
+    await page.goto(sut.store.url);
 
     expect(await page.locator('.block-letter').textContent()).toBe('i');
     expect(await page.locator('.toy-name').innerText()).toBe('iRobot');
@@ -96,7 +96,7 @@ const patienceMs = 60_000;
   it('the lab page opens its tour until the visitor closes it, and starts no step', async () => {
     const page = await openPage();
     const firstStep = page.getByRole('button', { name: 'Buy a toy' });
-    await page.goto(under.store.pageUrls[0] as string);
+    await page.goto(sut.store.pageUrls[0] as string);
     await firstStep.waitFor();
     await page.keyboard.press('Enter');
     expect(await page.locator('#tour-steps [data-step]:not([data-step="next"])').count()).toBe(0);
@@ -119,7 +119,7 @@ const patienceMs = 60_000;
       `Object.defineProperty(window, 'localStorage', { get() { throw new Error('blocked'); } })`,
     );
 
-    await page.goto(under.store.pageUrls[0] as string);
+    await page.goto(sut.store.pageUrls[0] as string);
 
     await page.getByRole('button', { name: 'Buy a toy' }).waitFor();
     for (const label of ['Log length', 'Last entries'])
@@ -137,7 +137,7 @@ const patienceMs = 60_000;
   }, 120_000);
 
   it('all work under a path behind a proxy', async () => {
-    const proxy = await Balancer.start([under.store.url], { path: '/toys' });
+    const proxy = await Balancer.start([sut.store.url], { path: '/toys' });
     const page = await openPage();
     const elsewhere: string[] = [];
     page.on('request', (request) => {
@@ -172,7 +172,7 @@ const patienceMs = 60_000;
       }));
       await route.fulfill({ json: { data }, headers: number < 3 ? { link: '</products?page=2>; rel="next"' } : {} });
     });
-    await page.goto(under.store.url);
+    await page.goto(sut.store.url);
     for (let shown = 1_000; shown < 3_000; shown += 1_000) {
       await page.locator('#toy-count', { hasText: `the first ${shown} toys` }).waitFor();
       await page.locator('#more-toys').click();
@@ -190,7 +190,7 @@ const patienceMs = 60_000;
     const page = await openPage();
     await page.route('**/products?page=*', (route) => route.fulfill({ json: { data: [] } }));
 
-    await page.goto(under.store.url);
+    await page.goto(sut.store.url);
 
     await page.locator('#toy-count', { hasText: /^0 toys$/ }).waitFor();
     expect(await page.locator('.ghost').count()).toBe(0);
@@ -211,7 +211,7 @@ const patienceMs = 60_000;
       ['/lab', '.log-written'],
     ] as const) {
       await page.emulateMedia({ reducedMotion: 'no-preference' });
-      await page.goto(`${under.store.url}${path}`);
+      await page.goto(`${sut.store.url}${path}`);
       await page.locator(something).first().waitFor({ state: 'attached' });
       expect(await page.evaluate(moving)).toBeGreaterThan(0);
 

@@ -13,7 +13,7 @@ const takeoverStableMs = 1000;
 const highestPriority = 'order-3';
 
 describe('during a network partition', () => {
-  let under: StoreUnderTest;
+  let sut: StoreUnderTest;
   let acknowledged: AcknowledgedOrder[];
   let started: StoreUnderTest | undefined;
   afterEach(async () => {
@@ -24,25 +24,25 @@ describe('during a network partition', () => {
   async function startCuttable(stock: number): Promise<void> {
     acknowledged = [];
     started = await startStoreUnderTest({ stock, faults: true });
-    under = started;
+    sut = started;
   }
 
   /** Retries with the same key until the order is acknowledged. Returns the number of attempts. */
   async function buy(name: string, quantity: number): Promise<number> {
     const key = randomUUID();
-    let asked = 0;
+    let attempts = 0;
     await until(`the order of ${quantity} ${name} is acknowledged`, async () => {
-      asked += 1;
-      const answer = await under.rawShop.placeOrder({ name, quantity, key, deadlineMs: 15_000 });
-      if (answer.kind !== 'placed') return false;
-      acknowledged.push({ number: answer.orderNumber, name, quantity, key, source: 'e2e' });
+      attempts += 1;
+      const response = await sut.rawShop.placeOrder({ name, quantity, key, deadlineMs: 15_000 });
+      if (response.kind !== 'placed') return false;
+      acknowledged.push({ number: response.orderNumber, name, quantity, key, source: 'e2e' });
       return true;
     });
-    return asked;
+    return attempts;
   }
 
   async function statusOf(name: string): Promise<ServiceStatus> {
-    const { services } = await under.store.status();
+    const { services } = await sut.store.status();
     const found = services.find((service) => service.name === name);
     if (found === undefined) throw new Error(`There is no ${name}.`);
     return found;
@@ -51,20 +51,20 @@ describe('during a network partition', () => {
   async function leaderOtherThan(previous: string | undefined): Promise<string> {
     let leader: string | null = null;
     await until('a replica leads', async () => {
-      ({ leader } = await under.store.status());
+      ({ leader } = await sut.store.status());
       return leader !== null && leader !== previous;
     });
     return leader ?? '';
   }
 
   /** Returns the product's quantity and whether it was a cache hit, or undefined if the store responds with 503. */
-  async function look(name: string): Promise<{ quantity: number; hit: boolean } | undefined> {
-    const answer = await fetch(`${under.store.url}/products/${name}`, { signal: AbortSignal.timeout(15_000) });
-    const body = (await answer.json()) as { data?: { quantity: number } };
-    if (answer.status === 503) return undefined;
+  async function readStock(name: string): Promise<{ quantity: number; hit: boolean } | undefined> {
+    const response = await fetch(`${sut.store.url}/products/${name}`, { signal: AbortSignal.timeout(15_000) });
+    const body = (await response.json()) as { data?: { quantity: number } };
+    if (response.status === 503) return undefined;
     if (body.data === undefined)
-      throw new Error(`The product request returned ${answer.status} ${JSON.stringify(body)}.`);
-    return { quantity: body.data.quantity, hit: (answer.headers.get('cache-status') ?? '').includes('; hit') };
+      throw new Error(`The product request returned ${response.status} ${JSON.stringify(body)}.`);
+    return { quantity: body.data.quantity, hit: (response.headers.get('cache-status') ?? '').includes('; hit') };
   }
 
   /** Ways to partition the leader from each follower, and whether the deposed leader still receives later orders. */
@@ -73,19 +73,27 @@ describe('during a network partition', () => {
     cut: (leader: string, follower: string) => Promise<unknown>,
     hears: boolean,
   ])[] = [
-    ['is partitioned from every follower in both directions', (leader, follower) => under.store.cut(leader, follower), false],
-    ['cannot send to any follower', (leader, follower) => under.store.cut(leader, follower, { oneWay: true }), true],
-    ['cannot receive from any follower', (leader, follower) => under.store.cut(follower, leader, { oneWay: true }), false],
+    [
+      'is partitioned from every follower in both directions',
+      (leader, follower) => sut.store.cut(leader, follower),
+      false,
+    ],
+    ['cannot send to any follower', (leader, follower) => sut.store.cut(leader, follower, { oneWay: true }), true],
+    [
+      'cannot receive from any follower',
+      (leader, follower) => sut.store.cut(follower, leader, { oneWay: true }),
+      false,
+    ],
     [
       'is refused by every follower and refuses them',
-      (leader, follower) => under.store.cut(leader, follower, { refuse: true }),
+      (leader, follower) => sut.store.cut(leader, follower, { refuse: true }),
       false,
     ],
   ];
 
   it.each(isolations)(
     'orders go on without a leader that %s, which acknowledges nothing and catches up afterwards',
-    async (_, cut, hears) => {
+    async (_, cut, receives) => {
       await startCuttable(1000);
       await buy('tux', 1);
       const deposed = await leaderOtherThan(undefined);
@@ -98,11 +106,11 @@ describe('during a network partition', () => {
       await buy('whale', 3);
 
       expect((await statusOf(successor)).orders).toBe(5);
-      if (!hears) expect((await statusOf(deposed)).orders).toBe(ordersBefore);
-      expect(await under.store.heal()).toEqual({ cut: [] });
+      if (!receives) expect((await statusOf(deposed)).orders).toBe(ordersBefore);
+      expect(await sut.store.heal()).toEqual({ cut: [] });
       await until('the replica has caught up', async () => (await statusOf(deposed)).orders === 5);
       await buy('frisbee', 1);
-      const report = await under.store.verify({ acknowledged });
+      const report = await sut.store.verify({ acknowledged });
       expect(report.violations).toEqual([]);
       expect(report.orders).toBe(6);
     },
@@ -116,17 +124,17 @@ describe('during a network partition', () => {
     'orders continue under another leader when the leader %s the catalog, and it leads again after the repair',
     async (_, how) => {
       acknowledged = [];
-      under = started = await startStoreUnderTest({
+      sut = started = await startStoreUnderTest({
         stock: 1000,
         faults: true,
         env: { TAKEOVER_STABLE_MS: String(takeoverStableMs) },
       });
       await buy('tux', 1);
       await until('the replica of the highest priority leads', async () => {
-        return (await under.store.status()).leader === highestPriority;
+        return (await sut.store.status()).leader === highestPriority;
       });
 
-      await under.store.cut(highestPriority, 'catalog', how);
+      await sut.store.cut(highestPriority, 'catalog', how);
       await Promise.all(['tux', 'fox', 'lego'].map((name) => buy(name, 2)));
       await leaderOtherThan(highestPriority);
       // Several times the period that a higher-priority replica waits before it takes over.
@@ -134,12 +142,12 @@ describe('during a network partition', () => {
       while (performance.now() < end) await buy('whale', 1);
       await leaderOtherThan(highestPriority);
 
-      await under.store.heal();
+      await sut.store.heal();
       await until('the replica of the highest priority leads again', async () => {
         await buy('frisbee', 1);
-        return (await under.store.status()).leader === highestPriority;
+        return (await sut.store.status()).leader === highestPriority;
       });
-      const report = await under.store.verify({ acknowledged });
+      const report = await sut.store.verify({ acknowledged });
       expect(report.violations).toEqual([]);
     },
     240_000,
@@ -147,7 +155,7 @@ describe('during a network partition', () => {
 
   it('an order that failed at a frontend whose connections the leader refuses is placed once through another frontend', async () => {
     acknowledged = [];
-    under = started = await startStoreUnderTest({
+    sut = started = await startStoreUnderTest({
       stock: 1000,
       faults: true,
       frontends: 2,
@@ -156,24 +164,24 @@ describe('during a network partition', () => {
     const leader = await leaderOtherThan(undefined);
     const key = randomUUID();
     const order = { name: 'tux', quantity: 3, key, deadlineMs: 15_000 };
-    const [, other] = under.store.urls;
+    const [, other] = sut.store.urls;
     if (other === undefined) throw new Error('There is one frontend only.');
     const transport = new UndiciTransport({ baseUrl: other, receiver: 'store', connections: 1 });
     const otherShop = new PatientShop(transport, { sessionId: 'e2e-2' });
     try {
-      await under.store.cut('frontend', leader, { refuse: true });
-      const refused = await under.rawShop.placeOrder(order);
+      await sut.store.cut('frontend', leader, { refuse: true });
+      const failed = await sut.rawShop.placeOrder(order);
       const placed = await otherShop.placeOrder(order);
-      await under.store.heal();
+      await sut.store.heal();
 
-      expect(['no_leader', 'outcome_unknown', 'unavailable']).toContain(refused.kind);
+      expect(['no_leader', 'outcome_unknown', 'unavailable']).toContain(failed.kind);
       if (placed.kind !== 'placed') throw new Error(`The order request returned ${JSON.stringify(placed)}.`);
       acknowledged.push({ number: placed.orderNumber, name: 'tux', quantity: 3, key, source: 'e2e' });
       await until('the first frontend has found the leader again', async () => {
-        const again = await under.rawShop.placeOrder(order);
+        const again = await sut.rawShop.placeOrder(order);
         return again.kind === 'placed' && again.orderNumber === placed.orderNumber;
       });
-      const report = await under.store.verify({ acknowledged });
+      const report = await sut.store.verify({ acknowledged });
       expect(report.violations).toEqual([]);
       expect(report.orders).toBe(1);
     } finally {
@@ -184,7 +192,7 @@ describe('during a network partition', () => {
   async function cacheWaits(): Promise<CacheWaits> {
     let found: CacheWaits | undefined;
     await until('the catalog reports how long sales waited for caches', async () => {
-      found = await under.store.cacheWaits();
+      found = await sut.store.cacheWaits();
       return found !== undefined;
     });
     return found as CacheWaits;
@@ -214,13 +222,13 @@ describe('during a network partition', () => {
     'a sale waits at most one lease for a frontend that the catalog %s; that frontend shows no stale stock, and the next sale does not wait',
     async (_, how) => {
       await startCuttable(100);
-      await until('the cache is in use', async () => (await look('tux'))?.hit === true);
-      await until('the other cached product is in use', async () => (await look('fox'))?.hit === true);
+      await until('the cache is in use', async () => (await readStock('tux'))?.hit === true);
+      await until('the other cached product is in use', async () => (await readStock('fox'))?.hit === true);
 
-      await under.store.cut('catalog', 'frontend', how);
+      await sut.store.cut('catalog', 'frontend', how);
       const first = await buyAndMeasure('tux');
-      const [atFrontend] = (await under.store.explain('tux')).frontends;
-      const [shown, again] = await Promise.all([look('tux'), look('tux')]);
+      const [atFrontend] = (await sut.store.explain('tux')).frontends;
+      const [shown, again] = await Promise.all([readStock('tux'), readStock('tux')]);
       const second = await buyAndMeasure('tux');
       const ofAnother = await buyAndMeasure('fox');
 
@@ -232,12 +240,12 @@ describe('during a network partition', () => {
       expect([undefined, 99]).toContain(again?.quantity);
       expect(second).toBeLessThanOrEqual(timerAllowanceMs);
       expect(ofAnother).toBeLessThanOrEqual(timerAllowanceMs);
-      expect([undefined, 98]).toContain((await look('tux'))?.quantity);
-      expect((await under.store.status()).cut).toMatchObject([{ a: 'catalog', b: 'frontend', ...how }]);
-      await under.store.heal({ a: 'frontend', b: 'catalog' });
-      await until('the cache is in use again', async () => (await look('tux'))?.hit === true);
-      expect(await look('tux')).toMatchObject({ quantity: 98, hit: true });
-      expect((await under.store.verify({ acknowledged })).violations).toEqual([]);
+      expect([undefined, 98]).toContain((await readStock('tux'))?.quantity);
+      expect((await sut.store.status()).cut).toMatchObject([{ a: 'catalog', b: 'frontend', ...how }]);
+      await sut.store.heal({ a: 'frontend', b: 'catalog' });
+      await until('the cache is in use again', async () => (await readStock('tux'))?.hit === true);
+      expect(await readStock('tux')).toMatchObject({ quantity: 98, hit: true });
+      expect((await sut.store.verify({ acknowledged })).violations).toEqual([]);
     },
     240_000,
   );

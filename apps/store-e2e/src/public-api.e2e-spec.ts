@@ -11,21 +11,21 @@ interface Problem {
 }
 
 describe('the public API', () => {
-  let under: StoreUnderTest;
+  let sut: StoreUnderTest;
   let url: string;
   beforeAll(async () => {
-    under = await startStoreUnderTest();
-    url = under.store.url;
+    sut = await startStoreUnderTest();
+    url = sut.store.url;
   }, 180_000);
-  afterAll(() => under?.stop(), 60_000);
+  afterAll(() => sut?.stop(), 60_000);
 
   const order = (body: string, headers: Record<string, string> = {}): Promise<Response> =>
     fetch(`${url}/orders`, { method: 'POST', headers: { 'content-type': 'application/json', ...headers }, body });
 
-  async function expectProblem(answer: Response, status: number): Promise<Problem> {
-    const text = await answer.text();
-    expect([answer.status, text]).toEqual([status, text]);
-    expect(answer.headers.get('content-type')).toContain('application/problem+json');
+  async function expectProblem(response: Response, status: number): Promise<Problem> {
+    const text = await response.text();
+    expect([response.status, text]).toEqual([status, text]);
+    expect(response.headers.get('content-type')).toContain('application/problem+json');
     const problem = JSON.parse(text) as Problem;
     expect(problem).toMatchObject({ status, error: { code: status, message: problem.detail } });
     expect(problem.detail.length).toBeGreaterThan(10);
@@ -33,9 +33,9 @@ describe('the public API', () => {
   }
 
   it('lists products in catalog order, with prices as decimals', async () => {
-    const answer = await fetch(`${url}/products`);
+    const response = await fetch(`${url}/products`);
 
-    const { data } = (await answer.json()) as { data: { name: string; price: number; quantity: number }[] };
+    const { data } = (await response.json()) as { data: { name: string; price: number; quantity: number }[] };
     expect(data.length).toBeGreaterThanOrEqual(10);
     expect(data.find(({ name }) => name === 'tux')).toEqual({ name: 'tux', price: 25.99, quantity: 100 });
   });
@@ -60,9 +60,9 @@ describe('the public API', () => {
     expect(placed.status).toBe(200);
     const { data } = (await placed.json()) as { data: { order_number: number } };
 
-    const answer = await fetch(`${url}/orders/${data.order_number}`);
+    const response = await fetch(`${url}/orders/${data.order_number}`);
 
-    expect(await answer.json()).toEqual({ data: { number: data.order_number, name: 'tux', quantity: 3 } });
+    expect(await response.json()).toEqual({ data: { number: data.order_number, name: 'tux', quantity: 3 } });
     const shown = (await (await fetch(`${url}/products/tux`)).json()) as { data: { quantity: number } };
     expect(shown.data.quantity).toBe(97);
   }, 30_000);
@@ -157,14 +157,14 @@ describe('the public API', () => {
   });
 
   it('responds with 503 in bounded time while the catalog is down, and recovers by itself', async () => {
-    await under.store.kill('catalog');
+    await sut.store.kill('catalog');
     const startMs = performance.now();
     await expectProblem(await fetch(`${url}/products/elephant`), 503);
     // Even the first order, through which the leader discovers the outage, gets 503: it was certainly not placed.
     await expectProblem(await order('{"name":"elephant","quantity":1}'), 503);
     expect(performance.now() - startMs).toBeLessThan(20_000);
 
-    under.store.start('catalog');
+    sut.store.start('catalog');
 
     await until('the product is shown again', async () => (await fetch(`${url}/products/elephant`)).status === 200);
     await until('orders are taken again', async () => (await order('{"name":"elephant","quantity":1}')).status === 200);
@@ -172,13 +172,13 @@ describe('the public API', () => {
 
   it('answers 503 with Retry-After while no leader can be had, and recovers by itself', async () => {
     const replicas = ['order-1', 'order-2', 'order-3'];
-    await Promise.all(replicas.slice(0, 2).map((name) => under.store.kill(name)));
+    await Promise.all(replicas.slice(0, 2).map((name) => sut.store.kill(name)));
 
-    const refused = await order('{"name":"elephant","quantity":1}');
+    const rejected = await order('{"name":"elephant","quantity":1}');
 
-    await expectProblem(refused.clone() as Response, refused.status === 504 ? 504 : 503);
-    for (const name of replicas.slice(0, 2)) under.store.start(name);
+    await expectProblem(rejected.clone() as Response, rejected.status === 504 ? 504 : 503);
+    for (const name of replicas.slice(0, 2)) sut.store.start(name);
     await until('orders are taken again', async () => (await order('{"name":"elephant","quantity":1}')).status === 200);
-    expect((await under.store.verify()).violations).toEqual([]);
+    expect((await sut.store.verify()).violations).toEqual([]);
   }, 240_000);
 });

@@ -11,8 +11,8 @@ export async function readBack(shop: StoreClient, orders: readonly AcknowledgedO
   const read = async (): Promise<void> => {
     for (let order = left.pop(); order !== undefined; order = left.pop()) {
       const { number, cost } = order;
-      const answer = await shop.order(number, { deadlineMs: 15_000, include: 'cost' });
-      expect(answer).toMatchObject({
+      const result = await shop.order(number, { deadlineMs: 15_000, include: 'cost' });
+      expect(result).toMatchObject({
         kind: 'order',
         order: { number, ...contentOf(order), ...(cost !== undefined && { cost }) },
       });

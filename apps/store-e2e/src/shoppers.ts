@@ -7,7 +7,7 @@ import { metStall } from './stalls.js';
 
 const retryAfterMs = 50;
 /** Longer than a frontend ever takes to respond. */
-const patienceMs = 12_000;
+const timeoutMs = 12_000;
 /** The pause between two orders, which leaves CPU time for processes that are restarting. */
 const thinkMs = 20;
 
@@ -58,36 +58,35 @@ export class Shoppers {
     for (let turn = offset; this.open; turn++) {
       const name = this.toys[turn % this.toys.length] as string;
       const number = await this.order({ name, quantity: 1 + (turn % 3), key: randomUUID() });
-      if (this.habits.look) await this.look(name, number);
+      if (this.habits.look) await this.readBack(name, number);
       await sleep(thinkMs);
     }
   }
 
-  private async order(wish: OrderRequest): Promise<number> {
+  private async order(request: OrderRequest): Promise<number> {
     for (;;) {
       const sentAtMs = performance.now();
-      const answer = await this.ask(wish);
-      if (answer.kind === 'placed') {
-        this.acknowledged.push({ ...wish, number: answer.orderNumber, cost: answer.cost, source: 'shopper' });
-        return answer.orderNumber;
+      const result = await this.send(request);
+      if (result.kind === 'placed') {
+        this.acknowledged.push({ ...request, number: result.orderNumber, cost: result.cost, source: 'shopper' });
+        return result.orderNumber;
       }
-      this.fail(sentAtMs, `POST of order ${wish.key}: ${JSON.stringify(answer)}`);
-      if (!passing.has(answer.kind))
-        throw new Error(`The order ${wish.key} returned ${JSON.stringify(answer)}.`);
+      this.fail(sentAtMs, `POST of order ${request.key}: ${JSON.stringify(result)}`);
+      if (!passing.has(result.kind)) throw new Error(`The order ${request.key} returned ${JSON.stringify(result)}.`);
       await sleep(retryAfterMs);
     }
   }
 
-  private async look(name: string, number: number): Promise<void> {
-    await this.note(`GET of ${name}`, 'product', () => this.store.product(name, { deadlineMs: patienceMs }));
-    await this.note(`GET of order ${number}`, 'order', () => this.store.order(number, { deadlineMs: patienceMs }));
+  private async readBack(name: string, number: number): Promise<void> {
+    await this.note(`GET of ${name}`, 'product', () => this.store.product(name, { deadlineMs: timeoutMs }));
+    await this.note(`GET of order ${number}`, 'order', () => this.store.order(number, { deadlineMs: timeoutMs }));
   }
 
   private async note(what: string, wanted: string, read: () => Promise<{ readonly kind: string }>): Promise<void> {
     const sentAtMs = performance.now();
     try {
-      const answer = await read();
-      if (answer.kind !== wanted) this.fail(sentAtMs, `${what}: ${JSON.stringify(answer)}`);
+      const result = await read();
+      if (result.kind !== wanted) this.fail(sentAtMs, `${what}: ${JSON.stringify(result)}`);
     } catch (error) {
       this.fail(sentAtMs, `${what}: ${String(error)}`);
     }
@@ -97,10 +96,10 @@ export class Shoppers {
     if (!metStall(sentAtMs)) this.failed.push(how);
   }
 
-  private async ask(wish: OrderRequest): Promise<{ kind: string; orderNumber: number; cost?: number | undefined }> {
+  private async send(request: OrderRequest): Promise<{ kind: string; orderNumber: number; cost?: number | undefined }> {
     try {
-      const answer = await this.store.placeOrder({ ...wish, include: 'cost', deadlineMs: patienceMs });
-      return answer.kind === 'placed' ? answer : { ...answer, orderNumber: -1 };
+      const result = await this.store.placeOrder({ ...request, include: 'cost', deadlineMs: timeoutMs });
+      return result.kind === 'placed' ? result : { ...result, orderNumber: -1 };
     } catch (error) {
       // A timeout or a lost connection leaves the outcome unknown, so the order is retried.
       return { kind: 'outcome_unknown', orderNumber: -1, ...(error instanceof Error && { message: error.message }) };

@@ -1,14 +1,14 @@
 import { afterAll } from '@jest/globals';
 
-const lookEveryMs = 100;
+const checkEveryMs = 100;
 /** A timer gap longer than this counts as a stall. It is half of a frontend's timeout for the catalog. */
 const longMs = 1_000;
 /** How long the processes need after a stall to re-establish contact with each other. */
 const settleMs = 2_000;
 
-let lookedAtMs = performance.now();
+let checkedAtMs = performance.now();
 let endedAtMs = -Infinity;
-const timer = setInterval(look, lookEveryMs);
+const timer = setInterval(check, checkEveryMs);
 afterAll(() => clearInterval(timer));
 
 /**
@@ -16,12 +16,12 @@ afterAll(() => clearInterval(timer));
  * machine. Shared machines have such stalls, during which timers fire late and pending calls time out.
  */
 export function metStall(sentAtMs: number): boolean {
-  look();
+  check();
   return endedAtMs > sentAtMs - settleMs;
 }
 
-function look(): void {
+function check(): void {
   const nowMs = performance.now();
-  if (nowMs - lookedAtMs > longMs) endedAtMs = nowMs;
-  lookedAtMs = nowMs;
+  if (nowMs - checkedAtMs > longMs) endedAtMs = nowMs;
+  checkedAtMs = nowMs;
 }

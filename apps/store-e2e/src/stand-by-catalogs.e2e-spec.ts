@@ -9,15 +9,15 @@ import { Shoppers } from './shoppers.js';
 import { startStoreUnderTest, type StoreUnderTest, toys, until } from './store-under-test.js';
 
 describe('a store of three catalogs', () => {
-  let under: StoreUnderTest | undefined;
+  let sut: StoreUnderTest | undefined;
   afterEach(async () => {
-    await under?.stop();
-    under = undefined;
+    await sut?.stop();
+    sut = undefined;
   }, 60_000);
 
   it('keeps selling while the catalog leader is down, and the catalogs agree after it restarts', async () => {
-    under = await startStoreUnderTest({ stock: 100_000, catalogs: 3 });
-    const { store } = under;
+    sut = await startStoreUnderTest({ stock: 100_000, catalogs: 3 });
+    const { store } = sut;
     const shoppers = new Shoppers(store.url, toys, 4, { look: true });
     const sold = (): number => shoppers.acknowledged.length;
     await until('the shop is busy', async () => sold() > 50);

@@ -57,12 +57,12 @@ const callMs = 60_000;
   });
 
   it('serve in place of a member that has lost its quorum', async () => {
-    const [cutOff, other] = (await startEtcdCluster(2)) as [TestServer, TestServer];
+    const [partitioned, other] = (await startEtcdCluster(2)) as [TestServer, TestServer];
     // This healthy server plays the majority that the partitioned member cannot reach.
     const server = await startEtcd();
-    disposals.push(() => Promise.all([cutOff, other, server].map((member) => member.dispose())));
+    disposals.push(() => Promise.all([partitioned, other, server].map((member) => member.dispose())));
     await other.crash();
-    const log = logOn([cutOff.url, server.url]);
+    const log = logOn([partitioned.url, server.url]);
 
     await log.open();
 

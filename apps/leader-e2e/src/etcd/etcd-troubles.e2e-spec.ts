@@ -20,7 +20,7 @@ const callMs = 30_000;
  * Returns the error message of `open`. The error must not be a permanent rejection, because a starting instance should
  * wait for the administrator to fix the problem.
  */
-async function troubleOf(url: string, options: EtcdOptions = {}): Promise<string> {
+async function openErrorOf(url: string, options: EtcdOptions = {}): Promise<string> {
   const log = etcd(url, { callMs, ...options }).open('jobs');
   try {
     await log.open();
@@ -44,7 +44,7 @@ async function troubleOf(url: string, options: EtcdOptions = {}): Promise<string
     await server.restart(['--enable-grpc-gateway=false']);
 
     // Members with the same error share one sentence.
-    expect(await troubleOf(`${server.url},${server.url.replace('127.0.0.1', 'localhost')}`)).toMatch(
+    expect(await openErrorOf(`${server.url},${server.url.replace('127.0.0.1', 'localhost')}`)).toMatch(
       /^etcd at 127\.0\.0\.1:\d+, localhost:\d+ responded with 404.*without --enable-grpc-gateway=false/,
     );
   });
@@ -53,16 +53,16 @@ async function troubleOf(url: string, options: EtcdOptions = {}): Promise<string
     await server.restart();
     const proxy = await EtcdProxy.before(server, '/etcd');
 
-    expect(await troubleOf(proxy.url)).toBe('none');
-    expect(await troubleOf(proxy.url.replace('/etcd', ''))).toMatch(/404.*all paths under \/v3\//);
+    expect(await openErrorOf(proxy.url)).toBe('none');
+    expect(await openErrorOf(proxy.url.replace('/etcd', ''))).toMatch(/404.*all paths under \/v3\//);
     proxy.responses.set('', { status: 200, body: '<html>Please log in' });
-    expect(await troubleOf(proxy.url)).toMatch(/not an etcd response \(<html>Please log in\): is another service/);
+    expect(await openErrorOf(proxy.url)).toMatch(/not an etcd response \(<html>Please log in\): is another service/);
 
     await proxy.dispose();
   });
 
   it('is named in the error if nothing listens at its address', async () => {
-    expect(await troubleOf('etcd://127.0.0.1:1')).toMatch(/127\.0\.0\.1:1 does not respond: connect ECONNREFUSED/);
+    expect(await openErrorOf('etcd://127.0.0.1:1')).toMatch(/127\.0\.0\.1:1 does not respond: connect ECONNREFUSED/);
   });
 
   describe('with TLS', () => {
@@ -78,16 +78,16 @@ async function troubleOf(url: string, options: EtcdOptions = {}): Promise<string
     });
 
     it('produces advice to use TLS if the address has the scheme http', async () => {
-      expect(await troubleOf(server.url)).toMatch(/requires TLS: if so, use etcds:\/\//);
+      expect(await openErrorOf(server.url)).toMatch(/requires TLS: if so, use etcds:\/\//);
     });
 
     it('needs a trusted certificate authority', async () => {
       const { caFile } = authority;
 
-      expect(await troubleOf(secure)).toMatch(/authority that this process does not trust.*tls\.caFile/);
-      expect(await troubleOf(secure, { tls: { caFile: stranger.caFile } })).toMatch(/does not trust/);
-      expect(await troubleOf(secure, { tls: { caFile } })).toBe('none');
-      expect(await troubleOf(secure.replace('127.0.0.1', 'localhost'), { tls: { caFile } })).toMatch(
+      expect(await openErrorOf(secure)).toMatch(/authority that this process does not trust.*tls\.caFile/);
+      expect(await openErrorOf(secure, { tls: { caFile: stranger.caFile } })).toMatch(/does not trust/);
+      expect(await openErrorOf(secure, { tls: { caFile } })).toBe('none');
+      expect(await openErrorOf(secure.replace('127.0.0.1', 'localhost'), { tls: { caFile } })).toMatch(
         /certificate is for another host name/,
       );
     });
@@ -96,9 +96,9 @@ async function troubleOf(url: string, options: EtcdOptions = {}): Promise<string
       const { caFile } = authority;
       await new EtcdAdministrator(server).secure(authority, { wantsCertificates: true });
 
-      expect(await troubleOf(secure, { tls: { caFile } })).toMatch(/client certificate: set tls\.certFile/);
+      expect(await openErrorOf(secure, { tls: { caFile } })).toMatch(/client certificate: set tls\.certFile/);
       const strange = stranger.sign('app');
-      expect(await troubleOf(secure, { tls: { caFile, ...strange } })).toMatch(/rejects the certificate/);
+      expect(await openErrorOf(secure, { tls: { caFile, ...strange } })).toMatch(/rejects the certificate/);
       const log = etcd(secure, { callMs, tls: { caFile, ...strange } }).open('jobs');
       renameSync(own.certFile, strange.certFile);
       renameSync(own.keyFile, strange.keyFile);
@@ -120,23 +120,23 @@ async function troubleOf(url: string, options: EtcdOptions = {}): Promise<string
         ),
         createTlsServer({ cert, key, ALPNProtocols: ['h2'] }),
       ];
-      const troubles: string[] = [];
+      const messages: string[] = [];
       for (const [index, grpc] of servers.entries()) {
         await new Promise<void>((resolve) => grpc.listen(0, '127.0.0.1', resolve));
         const host = `127.0.0.1:${(grpc.address() as AddressInfo).port}`;
-        troubles.push(
-          await troubleOf(`${index === 0 ? 'etcd' : 'etcds'}://${host}`, { tls: { caFile: authority.caFile } }),
+        messages.push(
+          await openErrorOf(`${index === 0 ? 'etcd' : 'etcds'}://${host}`, { tls: { caFile: authority.caFile } }),
         );
         await new Promise((resolve) => grpc.close(resolve));
       }
 
-      expect(troubles).toEqual(servers.map(() => expect.stringContaining('--listen-client-http-urls')));
+      expect(messages).toEqual(servers.map(() => expect.stringContaining('--listen-client-http-urls')));
     });
 
     it('is not mistaken for an unresponsive server if it has TLS disabled', async () => {
       await server.restart();
 
-      expect(await troubleOf(secure)).toMatch(/the TLS handshake failed.*use etcd:\/\//);
+      expect(await openErrorOf(secure)).toMatch(/the TLS handshake failed.*use etcd:\/\//);
     });
 
     it.each(['end', 'resetAndDestroy'] as const)(
@@ -145,10 +145,10 @@ async function troubleOf(url: string, options: EtcdOptions = {}): Promise<string
         const plain = createServer((socket) => socket.on('error', () => undefined).once('data', () => socket[close]()));
         await new Promise<void>((resolve) => plain.listen(0, '127.0.0.1', resolve));
 
-        const trouble = await troubleOf(`etcds://127.0.0.1:${(plain.address() as AddressInfo).port}`);
+        const message = await openErrorOf(`etcds://127.0.0.1:${(plain.address() as AddressInfo).port}`);
         await new Promise((resolve) => plain.close(resolve));
 
-        expect(trouble).toMatch(/the TLS handshake failed/);
+        expect(message).toMatch(/the TLS handshake failed/);
       },
     );
 
@@ -172,12 +172,12 @@ async function troubleOf(url: string, options: EtcdOptions = {}): Promise<string
     await new EtcdAdministrator(server).enable();
     const credentials = { username: 'app', password: 's3cret' };
 
-    expect(await troubleOf(server.url)).toMatch(/requires authentication: set credentials/);
-    const wrong = await troubleOf(server.url, { credentials });
+    expect(await openErrorOf(server.url)).toMatch(/requires authentication: set credentials/);
+    const wrong = await openErrorOf(server.url, { credentials });
     expect(wrong).toMatch(/no user app with this password/);
     expect(wrong).not.toContain('s3cret');
     const app = { username: 'app', password: 'app' };
-    expect(await troubleOf(server.url, { credentials: app, prefix: 'shop/' })).toMatch(
+    expect(await openErrorOf(server.url, { credentials: app, prefix: 'shop/' })).toMatch(
       /User app needs a role.*readwrite shop\/jobs\//,
     );
   });

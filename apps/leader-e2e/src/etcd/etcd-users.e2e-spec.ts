@@ -224,8 +224,8 @@ class Nothing {
       providers: [Nothing],
     })
     class AppModule {}
-    const told: string[] = [];
-    const logger = { log: () => undefined, error: () => undefined, warn: (line: string) => told.push(line) };
+    const warnings: string[] = [];
+    const logger = { log: () => undefined, error: () => undefined, warn: (line: string) => warnings.push(line) };
     const app = await NestFactory.createApplicationContext(AppModule, { logger });
     disposals.push(() => app.close());
     const election = app.get<Election>(electionToken('jobs'));
@@ -235,7 +235,7 @@ class Nothing {
     await app.get<ReplicatedLog>(replicatedLogToken('jobs')).propose('after that');
 
     expect(election.state().serving).toBe(true);
-    expect(told.filter((line) => /etcd/.test(line))).toEqual([expect.stringContaining('upgrade to 3.5.23')]);
+    expect(warnings.filter((line) => /etcd/.test(line))).toEqual([expect.stringContaining('upgrade to 3.5.23')]);
   });
 
   it('rejects a server with full storage even if it may not read the alarms', async () => {

@@ -130,7 +130,7 @@ async function promote(standby: TestServer): Promise<void> {
   it('is rejected while it follows a primary, and retried if it may be about to take over', async () => {
     const { primary, standby } = await startPostgresPair();
     const log = postgres(standby.url).open('early');
-    const answer = (): Promise<unknown> =>
+    const tryOpen = (): Promise<unknown> =>
       log.open().then(
         () => 'opened',
         (error: unknown) => error,
@@ -138,8 +138,8 @@ async function promote(standby: TestServer): Promise<void> {
     // The primary has just been restarted, so the standby is not following it for a moment.
     expect(
       await repeated(async () => {
-        const refusal = await answer();
-        return refusal instanceof SharedLogRefusedError ? refusal.message : Promise.reject(refusal);
+        const rejection = await tryOpen();
+        return rejection instanceof SharedLogRefusedError ? rejection.message : Promise.reject(rejection);
       }),
     ).toMatch(/it is a standby or read-only: use the address of the primary/);
 
@@ -147,7 +147,7 @@ async function promote(standby: TestServer): Promise<void> {
 
     expect(
       await repeated(async () => {
-        const failure = await answer();
+        const failure = await tryOpen();
         return failure instanceof SharedLogRefusedError ? Promise.reject(failure) : (failure as Error).message;
       }),
     ).toMatch(/it is a standby/);

@@ -25,7 +25,7 @@ export interface ProcessSetup {
 type Message = { readonly event: string } | { readonly id: number; readonly result?: unknown; readonly error?: string };
 
 const program = new URL('../../dist/programs/job-process.js', import.meta.url);
-const patienceMs = 60_000;
+const waitMs = 60_000;
 
 /** A child process that runs `job-process.ts`. */
 export class JobProcess {
@@ -113,7 +113,7 @@ export class JobFleet {
   }
 
   async until(what: string, holds: () => boolean | Promise<boolean>): Promise<void> {
-    for (const deadline = performance.now() + patienceMs; !(await holds()); await sleep(25))
+    for (const deadline = performance.now() + waitMs; !(await holds()); await sleep(25))
       if (performance.now() > deadline)
         throw new Error(`Timed out waiting until ${what}:\n${[...new Set(this.events)].join('\n')}`);
   }

@@ -26,7 +26,7 @@ const {
   isWorker,
   startsSlowly,
 } = JSON.parse(process.argv[2] ?? '') as ProcessSetup;
-const tell = (event: string): unknown => process.send?.({ event });
+const report = (event: string): unknown => process.send?.({ event });
 const gate = new EventTarget();
 const onRequest = { disabled: true, retries: 3, retryDelayMs: 0 };
 
@@ -34,37 +34,37 @@ class Work {
   /** Runs until the test opens the gate, or its signal is aborted. */
   @LeaderCron('0 0 1 1 *', { name: 'long', ...onRequest, graceMs: 120_000 })
   async long(_: Fence, signal: AbortSignal, { attempt }: JobRun): Promise<void> {
-    tell(`long #${attempt}`);
+    report(`long #${attempt}`);
     await once(gate, 'open', { signal });
   }
 
   @LeaderCron('0 0 1 1 *', { name: 'heavy', ...onRequest })
   heavy(_: Fence, __: AbortSignal, { attempt }: JobRun): void {
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2500);
-    tell(`heavy #${attempt}`);
+    report(`heavy #${attempt}`);
   }
 
   @LeaderJob('digest')
   digest(_: Fence, __: AbortSignal, { id, data }: JobRun<string>): void {
-    tell(`digest ${id} ${data}`);
+    report(`digest ${id} ${data}`);
   }
 }
 
 class Polling {
   @LeaderInterval(200)
   poll(): void {
-    tell('poll');
+    report('poll');
   }
 }
 
 class WarmUp {
   async onApplicationBootstrap(): Promise<void> {
-    tell('starting');
+    report('starting');
     if (startsSlowly === true) await once(gate, 'open');
   }
 }
 
-const logger = { log: () => undefined, warn: tell, error: tell };
+const logger = { log: () => undefined, warn: report, error: report };
 const times = leaseMs === undefined ? {} : { leaseMs };
 const group = { lead, ...(members && { members }), ...(server !== undefined && { engine: engineAt(server, times) }) };
 
@@ -96,4 +96,4 @@ methods = {
 };
 app.enableShutdownHooks();
 await http?.listen(process.env['PORT'] ?? '', '127.0.0.1');
-tell('ready');
+report('ready');

@@ -29,9 +29,9 @@ export class FleetMember {
     const program = fileURLToPath(new URL('../../dist/programs/member-process.js', import.meta.url));
     const { NODE_OPTIONS: _, ...env } = process.env;
     const child = spawn(process.execPath, [program, ...this.args], { stdio: ['ignore', 'pipe', 'pipe'], env });
-    const heard = (chunk: Buffer): void => void (this.output = (this.output + chunk.toString()).slice(-4000));
-    child.stdout.on('data', heard);
-    child.stderr.on('data', heard);
+    const onOutput = (chunk: Buffer): void => void (this.output = (this.output + chunk.toString()).slice(-4000));
+    child.stdout.on('data', onOutput);
+    child.stderr.on('data', onOutput);
     this.child = child;
   }
 
@@ -62,24 +62,24 @@ export class FleetMember {
 
   /** Returns the member's state, or undefined if it does not respond. */
   async state(): Promise<LedgerState | undefined> {
-    const answer = await this.ask({ method: 'GET' }, 2000);
-    return answer?.status === 200 ? (answer.json as LedgerState) : undefined;
+    const response = await this.send({ method: 'GET' }, 2000);
+    return response?.status === 200 ? (response.json as LedgerState) : undefined;
   }
 
   /** Returns the number of members that have received a status response from this process since it started. */
   async followers(): Promise<number> {
-    const answer = await this.ask({ method: 'GET' }, 2000, '/ledger/followers');
-    return answer?.status === 200 ? (answer.json as number) : 0;
+    const response = await this.send({ method: 'GET' }, 2000, '/ledger/followers');
+    return response?.status === 200 ? (response.json as number) : 0;
   }
 
   /** Proposes a step, and returns the term in which it was committed. Returns undefined if it was not acknowledged. */
   async take(step: Step): Promise<number | undefined> {
     const headers = { 'content-type': 'application/json' };
-    const answer = await this.ask({ method: 'POST', headers, body: JSON.stringify(step) }, 1000);
-    return answer?.status === 201 ? (answer.json as { readonly term: number }).term : undefined;
+    const response = await this.send({ method: 'POST', headers, body: JSON.stringify(step) }, 1000);
+    return response?.status === 201 ? (response.json as { readonly term: number }).term : undefined;
   }
 
-  private async ask(
+  private async send(
     options: Pick<Dispatcher.RequestOptions, 'method' | 'headers' | 'body'>,
     timeoutMs: number,
     path = '/ledger',

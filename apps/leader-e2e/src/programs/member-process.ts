@@ -58,7 +58,7 @@ class Ledger {
 }
 
 /** The number of status requests that this process has received on each connection. */
-const questions = new Map<Socket, number>();
+const statusRequests = new Map<Socket, number>();
 
 @Controller('ledger')
 class LedgerController {
@@ -78,7 +78,7 @@ class LedgerController {
    */
   @Get('followers')
   followers(): number {
-    return [...questions.values()].filter((count) => count > 1).length;
+    return [...statusRequests.values()].filter((count) => count > 1).length;
   }
 
   @Post()
@@ -116,7 +116,7 @@ async function main([server = '', port = '', leaseMs = '']: readonly string[]): 
 
   const app = await NestFactory.create(MemberModule, { logger: ['fatal', 'error'] });
   (app.getHttpServer() as Server).on('request', ({ url, socket }: IncomingMessage) => {
-    if (url?.startsWith('/leader/status')) questions.set(socket, (questions.get(socket) ?? 0) + 1);
+    if (url?.startsWith('/leader/status')) statusRequests.set(socket, (statusRequests.get(socket) ?? 0) + 1);
   });
   await app.listen(Number(port), '127.0.0.1');
 }

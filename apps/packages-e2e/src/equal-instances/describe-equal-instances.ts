@@ -78,9 +78,9 @@ export function describeEqualInstances(orms: () => string): void {
         const before = await shop.prices();
         price += 1;
 
-        const answer = await shop.change({ client, manner, price, reader: shop.urls[1] });
+        const response = await shop.change({ client, manner, price, reader: shop.urls[1] });
 
-        expect(answer.status).toBe(status);
+        expect(response.status).toBe(status);
         expect(await shop.prices()).toEqual(shown === 'new' ? [price] : before);
       });
     });
@@ -103,9 +103,9 @@ export function describeEqualInstances(orms: () => string): void {
       await untilTrue(async () => (await fetch(`${internal}/explain/toys/tux`)).ok);
       await shop.query('update toys set price = 12');
 
-      const answer = await fetch(`${internal}/toys/tux`, { method: 'DELETE' });
+      const response = await fetch(`${internal}/toys/tux`, { method: 'DELETE' });
 
-      expect(answer.status).toBe(204);
+      expect(response.status).toBe(204);
       expect(await shop.prices()).toEqual([12]);
     });
 

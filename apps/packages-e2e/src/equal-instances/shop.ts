@@ -89,7 +89,7 @@ export class Shop {
 }
 
 async function read(url: string): Promise<{ readonly price: number; readonly isHit: boolean }> {
-  const answer = await fetch(`${url}/toys/tux`);
-  const { price } = (await answer.json()) as { price: number };
-  return { price, isHit: String(answer.headers.get('cache-status')).includes('; hit') };
+  const response = await fetch(`${url}/toys/tux`);
+  const { price } = (await response.json()) as { price: number };
+  return { price, isHit: String(response.headers.get('cache-status')).includes('; hit') };
 }

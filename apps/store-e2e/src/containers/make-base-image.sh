@@ -17,7 +17,7 @@ for name in sh node env cp mkdir chmod rm find cat flock; do
   cp "$program" "$root/usr/bin/$name"
   for library in $(ldd "$program" | grep -o '/[^ ]*'); do cp -L --parents "$library" "$root"; done
 done
-# The bundler links to this part of glibc, which every Debian image has, but none of the programs above does.
+# The bundler needs this part of glibc. Every Debian image has it, but none of the programs above links to it.
 cp -L --parents "$(dirname "$(ldd /bin/sh | grep -o '/[^ ]*/libc\.so[^ ]*')")/librt.so.1" "$root"
 mkdir "$root/usr/lib/node_modules"
 cp -a "$(npm root --global)/npm" "$root/usr/lib/node_modules"

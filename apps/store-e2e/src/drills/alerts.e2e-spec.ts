@@ -13,7 +13,7 @@ const run = promisify(execFile);
 const runbook = new Runbook();
 
 /** Speeds Prometheus up: it scrapes every 0.5 s, and an alert that normally waits a minute fires after 2 s. */
-const hasty = 30;
+const fast = 30;
 /** A speed-up factor that makes the alerts stricter: a disruption of one second counts as five. */
 const strict = 5;
 /** Longer than a failover after the leader is paused, and shorter than a shopper's timeout. */
@@ -24,32 +24,32 @@ const isRoot = process.getuid?.() === 0;
 if (!hasPrometheus) console.warn('NO PROMETHEUS: the alerts are not tested here. Debian: apt-get install prometheus.');
 
 (hasPrometheus ? describe : describe.skip)('alerts on a store', () => {
-  let under: StoreUnderTest;
+  let sut: StoreUnderTest;
   let prometheus: Prometheus;
   let shoppers: Shoppers;
   let place: StoreInTrouble;
 
   beforeAll(async () => {
-    under = await startStoreUnderTest({ stock: 1_000_000, faults: true, env: orderDeadline });
-    place = placeOf(under);
-    prometheus = await Prometheus.watch({ port: place.port, timesFaster: hasty });
-    shoppers = new Shoppers(under.store.url, toys, 4, { look: true });
+    sut = await startStoreUnderTest({ stock: 1_000_000, faults: true, env: orderDeadline });
+    place = placeOf(sut);
+    prometheus = await Prometheus.watch({ port: place.port, timesFaster: fast });
+    shoppers = new Shoppers(sut.store.url, toys, 4, { look: true });
   }, 180_000);
 
   afterAll(async () => {
     await shoppers?.stop();
     await prometheus?.stop();
-    await under?.stop();
+    await sut?.stop();
   }, 60_000);
 
   it('do not fire during a rolling restart of all processes', async () => {
     const watching = await Prometheus.watch({ port: place.port, timesFaster: strict });
     try {
       await until('Prometheus scrapes all five processes', async () => (await watching.query('up == 1')).length === 5);
-      for (const { name } of under.store.services) {
-        await under.store.kill(name, 'SIGTERM');
-        under.store.start(name);
-        await under.store.waitUntilReady({ limitMs: 60_000 });
+      for (const { name } of sut.store.services) {
+        await sut.store.kill(name, 'SIGTERM');
+        sut.store.start(name);
+        await sut.store.waitUntilReady({ limitMs: 60_000 });
       }
       await until('no alert is pending or firing', async () => (await watching.alerts()).length === 0, 120_000);
 
@@ -74,46 +74,46 @@ if (!hasPrometheus) console.warn('NO PROMETHEUS: the alerts are not tested here.
       alert: 'ToystoreNoLeader',
       when: 'two of three order replicas are dead',
       also: ['ToystoreOrdersRefused', 'ToystoreTooFewMembers'],
-      inject: () => Promise.all(replicas.slice(1).map((name) => under.store.kill(name))),
+      inject: () => Promise.all(replicas.slice(1).map((name) => sut.store.kill(name))),
       repair: noRepair,
     },
     {
       alert: 'ToystoreStockNotShown',
       when: 'the catalog is dead',
       also: ['ToystoreOrdersRefused', 'ToystoreTooFewMembers'],
-      inject: () => under.store.kill('catalog'),
+      inject: () => sut.store.kill('catalog'),
       repair: noRepair,
     },
     {
       alert: 'ToystoreOrdersRefused',
       when: 'no order replica reaches the catalog',
-      inject: () => Promise.all(replicas.map((name) => under.store.cut('catalog', name))),
-      repair: () => under.store.heal(),
+      inject: () => Promise.all(replicas.map((name) => sut.store.cut('catalog', name))),
+      repair: () => sut.store.heal(),
     },
     {
       alert: 'ToystoreTooFewMembers',
       when: 'an order replica is dead',
-      inject: () => under.store.kill('order-1'),
+      inject: () => sut.store.kill('order-1'),
       repair: noRepair,
     },
     {
       alert: 'ToystoreMemberFarBehind',
       when: 'an order replica is partitioned from the others',
-      inject: () => under.store.cut('order-1', 'replicas'),
-      repair: () => under.store.heal(),
+      inject: () => sut.store.cut('order-1', 'replicas'),
+      repair: () => sut.store.heal(),
     },
     {
       alert: 'ToystoreSlowSyncs',
       when: 'the disk of an order replica is slow',
-      inject: () => under.store.fault('order-1', { kind: 'slow-sync', ms: 700 }),
-      repair: () => under.store.fault('order-1', { kind: 'clear' }),
+      inject: () => sut.store.fault('order-1', { kind: 'slow-sync', ms: 700 }),
+      repair: () => sut.store.fault('order-1', { kind: 'clear' }),
     },
     {
       alert: 'ToystoreStorageNearlyFull',
       when: 'an order replica has no space to write',
       also: ['ToystoreMemberFarBehind'],
-      inject: () => under.store.fault('order-1', { kind: 'disk-full', bytes: 0 }),
-      repair: () => under.store.fault('order-1', { kind: 'clear' }),
+      inject: () => sut.store.fault('order-1', { kind: 'disk-full', bytes: 0 }),
+      repair: () => sut.store.fault('order-1', { kind: 'clear' }),
     },
   ];
 
@@ -138,9 +138,9 @@ if (!hasPrometheus) console.warn('NO PROMETHEUS: the alerts are not tested here.
 
     for (let fired = false; !fired; fired = (await prometheus.firing()).includes('ToystoreManyLeaderChanges')) {
       expect(performance.now()).toBeLessThan(deadlineMs);
-      const { name } = await under.store.pause('leader');
-      await until('another replica leads', async () => ![null, name].includes((await under.store.status()).leader));
-      under.store.resume(name);
+      const { name } = await sut.store.pause('leader');
+      await until('another replica leads', async () => ![null, name].includes((await sut.store.status()).leader));
+      sut.store.resume(name);
     }
     await runbook.follow('ToystoreManyLeaderChanges', place);
 
@@ -150,15 +150,15 @@ if (!hasPrometheus) console.warn('NO PROMETHEUS: the alerts are not tested here.
   (isRoot ? it : it.skip)(
     'ToystoreStorageNearlyFull fires before a disk is full',
     async () => {
-      const folder = join(under.dataDir, 'order-1');
-      await under.store.kill('order-1');
+      const folder = join(sut.dataDir, 'order-1');
+      await sut.store.kill('order-1');
       await rename(folder, `${folder}-before`);
       await mkdir(folder);
       await run('mount', ['-t', 'tmpfs', '-o', 'size=4g', 'toystore', folder]);
       try {
         await cp(`${folder}-before`, folder, { recursive: true, preserveTimestamps: true });
-        under.store.start('order-1');
-        await under.store.waitUntilReady({ limitMs: 60_000 });
+        sut.store.start('order-1');
+        await sut.store.waitUntilReady({ limitMs: 60_000 });
         await until('no alert is pending or firing', async () => (await prometheus.alerts()).length === 0);
 
         await run('mount', ['-o', 'remount,size=900m', folder]);
@@ -167,7 +167,7 @@ if (!hasPrometheus) console.warn('NO PROMETHEUS: the alerts are not tested here.
 
         await untilFiring(prometheus, []);
       } finally {
-        await under.store.kill('order-1');
+        await sut.store.kill('order-1');
         await run('umount', [folder]);
         await rm(folder, { recursive: true });
         await rename(`${folder}-before`, folder);
@@ -194,21 +194,24 @@ if (!hasPrometheus) console.warn('NO PROMETHEUS: the alerts are not tested here.
 (hasPrometheus && hasEtcd ? describe : describe.skip)('alerts on a store whose log is on etcd', () => {
   it("ToystoreLogServerAway fires when etcd is down, and the runbook's commands work", async () => {
     const etcd = await startEtcd();
-    const under = await startStoreUnderTest({ env: { ENGINE: etcd.url, ...orderDeadline } });
-    const place = { ...placeOf(under), etcdPort: Number(new URL(etcd.url).port) };
-    const prometheus = await Prometheus.watch({ port: place.port, timesFaster: hasty });
-    const shoppers = new Shoppers(under.store.url, toys, 2);
+    const sut = await startStoreUnderTest({ env: { ENGINE: etcd.url, ...orderDeadline } });
+    const place = { ...placeOf(sut), etcdPort: Number(new URL(etcd.url).port) };
+    const prometheus = await Prometheus.watch({ port: place.port, timesFaster: fast });
+    const shoppers = new Shoppers(sut.store.url, toys, 2);
     try {
-      await until('Prometheus scrapes all five processes', async () => (await prometheus.query('up == 1')).length === 5);
+      await until(
+        'Prometheus scrapes all five processes',
+        async () => (await prometheus.query('up == 1')).length === 5,
+      );
 
       // Order replicas that have only lost the catalog must not report an outage of the log server.
-      await under.store.kill('catalog');
+      await sut.store.kill('catalog');
       await until('the order replicas are silent', async () => {
         const silent = await prometheus.query('min(leader_log_server_silent_seconds{group="orders"}) > 12');
         return silent.length > 0;
       });
       expect(await prometheus.firing()).not.toContain('ToystoreLogServerAway');
-      under.store.startDead();
+      sut.store.startDead();
       await untilFiring(prometheus, []);
 
       await etcd.crash();
@@ -224,7 +227,7 @@ if (!hasPrometheus) console.warn('NO PROMETHEUS: the alerts are not tested here.
     } finally {
       await shoppers.stop();
       await prometheus.stop();
-      await under.stop();
+      await sut.stop();
       await etcd.dispose();
     }
   }, 400_000);

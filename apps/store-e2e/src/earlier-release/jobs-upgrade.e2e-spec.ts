@@ -21,7 +21,7 @@ const engines: readonly [string, boolean, (() => Promise<TestServer>) | undefine
   ['etcd', hasEtcd, startEtcd],
 ];
 
-interface Answer {
+interface Reply {
   readonly status: number;
   readonly text: string;
 }
@@ -60,12 +60,12 @@ async function replace(member: Member, step: 'upgrade' | 'goBack'): Promise<void
 function listens(member: Member): Promise<void> {
   return until(`${member.name} listens`, async () => {
     expect(member.failure).toBeUndefined();
-    return (await ask(member, '/status')).status > 0;
+    return (await post(member, '/status')).status > 0;
   });
 }
 
 /** Sends a POST request to the member. The status is 0 if there is no response. */
-function ask({ transport }: Member, path: string): Promise<Answer> {
+function post({ transport }: Member, path: string): Promise<Reply> {
   return transport.request({ method: 'POST', path, deadlineMs: 10_000 }).then(
     ({ status, body }) => ({ status, text: body.toString() }),
     () => ({ status: 0, text: '' }),
@@ -73,25 +73,25 @@ function ask({ transport }: Member, path: string): Promise<Answer> {
 }
 
 /** Sends the request to `target` until the response matches `wanted`, first making `leader` lead if necessary. */
-async function under(leader: Member, asked: Member, path: string, wanted: RegExp = /^201/): Promise<string> {
+async function sendUnder(leader: Member, target: Member, path: string, wanted: RegExp = /^201/): Promise<string> {
   let text = '';
-  await until(`${asked.name} responds to ${path} with ${wanted} while ${leader.name} leads`, async () => {
+  await until(`${target.name} responds to ${path} with ${wanted} while ${leader.name} leads`, async () => {
     expect(members.flatMap(({ failure }) => failure ?? [])).toEqual([]);
-    const own = await ask(leader, '/status');
+    const own = await post(leader, '/status');
     if (own.text.includes('"serves":false'))
-      for (const member of members) if (member !== leader) await ask(member, `/hand-over/${leader.name}`);
+      for (const member of members) if (member !== leader) await post(member, `/hand-over/${leader.name}`);
     if (!own.text.includes('"serves":true')) return false;
-    const answer = await ask(asked, path);
-    text = answer.text;
-    return wanted.test(`${answer.status} ${text}`);
+    const reply = await post(target, path);
+    text = reply.text;
+    return wanted.test(`${reply.status} ${text}`);
   });
   return text;
 }
 
 async function runsTheJob(member: Member): Promise<void> {
   await listens(member);
-  const { ticks } = JSON.parse(await under(member, member, '/status')) as { ticks: number };
-  await under(member, member, '/status', new RegExp(`"ticks":(?!${ticks}\\b)`));
+  const { ticks } = JSON.parse(await sendUnder(member, member, '/status')) as { ticks: number };
+  await sendUnder(member, member, '/status', new RegExp(`"ticks":(?!${ticks}\\b)`));
 }
 
 /** Asserts that the history has exactly one row for every second. */
@@ -103,7 +103,7 @@ function expectNoGaps(history: string): void {
 
 /** The ids of the schedules, as `leader` lists them while it leads. */
 async function schedulesUnder(leader: Member): Promise<readonly string[]> {
-  const jobs = JSON.parse(await under(leader, leader, '/jobs/all/list')) as JobStatus[];
+  const jobs = JSON.parse(await sendUnder(leader, leader, '/jobs/all/list')) as JobStatus[];
   return jobs.flatMap(({ id }) => id ?? []);
 }
 
@@ -126,47 +126,52 @@ for (const [place, isInstalled, startServer] of engines) {
       server = await startServer?.();
       const [first, second, old] = await startGroup(previousRelease, names);
       await runsTheJob(old);
-      await under(old, old, '/jobs/idle/pause');
-      await under(old, old, '/schedule/before-upgrade');
+      await sendUnder(old, old, '/jobs/idle/pause');
+      await sendUnder(old, old, '/schedule/before-upgrade');
 
       await replace(first, 'upgrade');
       await replace(second, 'upgrade');
-      await under(old, first, '/schedule/to-old-leader');
-      await under(old, first, '/unschedule/before-upgrade');
+      await sendUnder(old, first, '/schedule/to-old-leader');
+      await sendUnder(old, first, '/unschedule/before-upgrade');
       expect(await schedulesUnder(old)).toEqual(['to-old-leader']);
 
       await runsTheJob(first);
-      await under(first, old, '/jobs/idle/run', /^409 .*is paused/);
-      await under(first, first, '/schedule/user-7');
-      await under(first, first, '/jobs/digest/history', /"outcome":"done"/);
-      await under(first, old, '/schedule/to-new-leader');
+      await sendUnder(first, old, '/jobs/idle/run', /^409 .*is paused/);
+      await sendUnder(first, first, '/schedule/user-7');
+      await sendUnder(first, first, '/jobs/digest/history', /"outcome":"done"/);
+      await sendUnder(first, old, '/schedule/to-new-leader');
       // On a server, this request stays in the request log, and the one that undoes it is not there.
-      await under(first, second, '/schedule/withdrawn');
+      await sendUnder(first, second, '/schedule/withdrawn');
       expect(await schedulesUnder(first)).toContain('withdrawn');
-      await under(first, old, '/unschedule/withdrawn');
+      await sendUnder(first, old, '/unschedule/withdrawn');
       const kept = ['to-new-leader', 'to-old-leader', 'user-7'];
       expect(await schedulesUnder(first)).toEqual(kept);
       await runsTheJob(old);
       expect(await schedulesUnder(old)).toEqual(kept);
 
       await second.end('SIGTERM');
-      await under(first, old, '/jobs/report/run');
-      await under(first, old, '/jobs/report/history', /"outcome":"(running|done)"/);
+      await sendUnder(first, old, '/jobs/report/run');
+      await sendUnder(first, old, '/jobs/report/history', /"outcome":"(running|done)"/);
       await first.end('SIGKILL');
       // Only the previous release is running, so the other members will start from its snapshot.
       if (server !== undefined) await nextSnapshot(server);
       await replace(first, 'goBack');
-      const reports = await under(old, old, '/jobs/report/history', /"outcome":"done"/);
+      const reports = await sendUnder(old, old, '/jobs/report/history', /"outcome":"done"/);
       await runsTheJob(first);
       second.start(program);
       await runsTheJob(second);
-      const digests = await under(second, second, '/jobs/digest/history', new RegExp(`"instance":"${second.name}"`));
+      const digests = await sendUnder(
+        second,
+        second,
+        '/jobs/digest/history',
+        new RegExp(`"instance":"${second.name}"`),
+      );
 
       expect(JSON.parse(reports)).toMatchObject([{ key: 'ticket-4711' }]);
       expect(await schedulesUnder(second)).toEqual(kept);
-      expect(await under(second, second, '/jobs/all/list')).toContain('"id":"user-7","data":{"userId":7}');
+      expect(await sendUnder(second, second, '/jobs/all/list')).toContain('"id":"user-7","data":{"userId":7}');
       expectNoGaps(digests);
-      expectNoGaps(await under(second, second, '/jobs/tick/history'));
+      expectNoGaps(await sendUnder(second, second, '/jobs/tick/history'));
     }, 400_000);
   });
 }
@@ -174,11 +179,11 @@ for (const [place, isInstalled, startServer] of engines) {
 describe('a leader of 0bb942a', () => {
   it('accepts no new schedule, and keeps the existing ones', async () => {
     const [tested, , old] = await startGroup(release0bb942a, names.slice(1));
-    await under(tested, tested, '/schedule/user-7');
+    await sendUnder(tested, tested, '/schedule/user-7');
 
     await runsTheJob(old);
-    await under(old, old, '/jobs/all/list', /^201 .*"tick"/);
-    await under(old, tested, '/schedule/too-early', /^409 .*after the upgrade/);
+    await sendUnder(old, old, '/jobs/all/list', /^201 .*"tick"/);
+    await sendUnder(old, tested, '/schedule/too-early', /^409 .*after the upgrade/);
 
     expect(await schedulesUnder(tested)).toEqual(['user-7']);
   }, 400_000);

@@ -35,9 +35,9 @@ export class Member {
   start(program = ledgerProgram): void {
     const env = { ...process.env, ...this.env, NODE_ID: this.name, DATA_DIR: this.dataDir, LEADER_URL: this.url };
     const child = spawn(process.execPath, [program], { stdio: ['ignore', 'pipe', 'pipe'], env });
-    const heard = (chunk: Buffer): void => void (this.output = (this.output + chunk.toString()).slice(-8000));
-    child.stdout.on('data', heard);
-    child.stderr.on('data', heard);
+    const onOutput = (chunk: Buffer): void => void (this.output = (this.output + chunk.toString()).slice(-8000));
+    child.stdout.on('data', onOutput);
+    child.stderr.on('data', onOutput);
     this.child = child;
   }
 
@@ -56,17 +56,19 @@ export class Member {
 
   /** Returns the member's state, or undefined if it does not respond. */
   async ledger(): Promise<Ledger | undefined> {
-    const answer = await this.ask({ method: 'GET' });
-    return answer?.status === 200 ? (JSON.parse(answer.body.toString()) as Ledger) : undefined;
+    const response = await this.send({ method: 'GET' });
+    return response?.status === 200 ? (JSON.parse(response.body.toString()) as Ledger) : undefined;
   }
 
   /** Proposes a step, and returns whether it was acknowledged. */
   async take(step: Step): Promise<boolean> {
     const headers = { 'content-type': 'application/json' };
-    return (await this.ask({ method: 'POST', headers, body: JSON.stringify(step) }))?.status === 201;
+    return (await this.send({ method: 'POST', headers, body: JSON.stringify(step) }))?.status === 201;
   }
 
-  private async ask(request: Pick<TransportCall, 'method' | 'headers' | 'body'>): Promise<TransportAnswer | undefined> {
+  private async send(
+    request: Pick<TransportCall, 'method' | 'headers' | 'body'>,
+  ): Promise<TransportAnswer | undefined> {
     try {
       return await this.transport.request({ ...request, path: '/steps', deadlineMs: 5_000 });
     } catch {
@@ -155,11 +157,11 @@ export class UpgradedGroup {
     );
   }
 
-  private async until(what: string, look: () => Promise<boolean>): Promise<void> {
+  private async until(what: string, condition: () => Promise<boolean>): Promise<void> {
     await until(what, async () => {
       const failures = this.members.flatMap(({ failure }) => failure ?? []);
       if (failures.length > 0) throw new Error(failures.join('\n'));
-      return look();
+      return condition();
     });
   }
 

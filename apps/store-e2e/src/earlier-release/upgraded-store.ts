@@ -103,9 +103,9 @@ export class UpgradedStore {
 
   /** Places or replays an order without recording it. */
   async send(order: OrderRequest): Promise<OrderPlaced> {
-    const answer = await this.under.shop.placeOrder({ ...order, include: 'cost', deadlineMs: 30_000 });
-    if (answer.kind !== 'placed') throw new Error(answer.detail);
-    return answer;
+    const result = await this.under.shop.placeOrder({ ...order, include: 'cost', deadlineMs: 30_000 });
+    if (result.kind !== 'placed') throw new Error(result.detail);
+    return result;
   }
 
   async setPrices(names: readonly string[], price: string): Promise<void> {

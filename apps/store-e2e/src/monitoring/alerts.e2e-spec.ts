@@ -64,7 +64,7 @@ describe('docs/alerts.md', () => {
   });
 
   it('explains only log messages that exist in the source code', async () => {
-    const words = [...runbook.section('Log messages').matchAll(/^\| `([^`]+)` \|/gm)].map(([, found = '']) => found);
+    const messages = [...runbook.section('Log messages').matchAll(/^\| `([^`]+)` \|/gm)].map(([, found = '']) => found);
     const sources = ['apps', 'libs']
       .flatMap((group) => readdirSync(join(checkout, group)).map((project) => join(checkout, group, project, 'src')))
       .filter((folder) => existsSync(folder))
@@ -72,37 +72,37 @@ describe('docs/alerts.md', () => {
       .filter((file) => file.endsWith('.ts') && !file.endsWith('.spec.ts'))
       .map((file) => readFileSync(file, 'utf8'));
 
-    expect(words.length).toBeGreaterThan(10);
-    expect(words.filter((text) => !sources.some((source) => source.includes(text)))).toEqual([]);
+    expect(messages.length).toBeGreaterThan(10);
+    expect(messages.filter((text) => !sources.some((source) => source.includes(text)))).toEqual([]);
   });
 });
 
 describe('a running store', () => {
-  let under: StoreUnderTest;
-  beforeAll(async () => void (under = await startStoreUnderTest()), 180_000);
-  afterAll(() => under?.stop(), 60_000);
+  let sut: StoreUnderTest;
+  beforeAll(async () => void (sut = await startStoreUnderTest()), 180_000);
+  afterAll(() => sut?.stop(), 60_000);
 
-  const port = (): number => Number(new URL(under.store.url).port);
+  const port = (): number => Number(new URL(sut.store.url).port);
 
   it('exposes every metric that the alerts and the dashboard use', async () => {
     const addresses = [...movedTo(port(), await read('prometheus.yml')).matchAll(/127\.0\.0\.1:\d+/g)];
-    const answers = await Promise.all(
+    const responses = await Promise.all(
       addresses.map(async ([address]) => (await fetch(`http://${address}/metrics`)).text()),
     );
-    const told = answers.join('\n');
+    const metrics = responses.join('\n');
     const used = `${await read('alerts.yml')} ${await read('dashboard.json')}`.matchAll(
       /\b(?:toystore|leader|cache|process|nodejs)_\w+/g,
     );
     const names = [...new Set([...used].map(([name]) => name))];
 
-    expect(answers).toHaveLength(5);
+    expect(responses).toHaveLength(5);
     expect(names.length).toBeGreaterThan(10);
     // Metrics that apply only to a log server have a TYPE line here, but no sample.
-    expect(names.filter((name) => !new RegExp(`^(# TYPE )?${name}[ {]`, 'm').test(told))).toEqual([]);
+    expect(names.filter((name) => !new RegExp(`^(# TYPE )?${name}[ {]`, 'm').test(metrics))).toEqual([]);
   });
 
   it('can be inspected and repaired with the commands of docs/alerts.md [needs a POSIX shell]', async () => {
-    const store = { port: port(), dataDir: under.dataDir };
+    const store = { port: port(), dataDir: sut.dataDir };
     // This store has no log server.
     const commands = new Set(runbook.commands().filter((command) => !command.includes(':2379')));
     expect(commands.size).toBeGreaterThan(10);

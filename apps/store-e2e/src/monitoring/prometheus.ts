@@ -43,7 +43,7 @@ export class Prometheus {
     const folder = await mkdtemp(join(tmpdir(), 'toystore-prometheus-'));
     for (const file of ['prometheus.yml', 'alerts.yml']) {
       const text = await readFile(join(monitoringFolder, file), 'utf8');
-      await writeFile(join(folder, file), hastened(movedTo(port, text), timesFaster));
+      await writeFile(join(folder, file), spedUp(movedTo(port, text), timesFaster));
     }
     const address = `127.0.0.1:${await freePort()}`;
     const program = [
@@ -69,12 +69,14 @@ export class Prometheus {
   }
 
   async query(expression: string): Promise<readonly Series[]> {
-    const { result } = await this.ask<{ result: readonly Series[] }>(`query?query=${encodeURIComponent(expression)}`);
+    const { result } = await this.callApi<{ result: readonly Series[] }>(
+      `query?query=${encodeURIComponent(expression)}`,
+    );
     return result;
   }
 
   async alerts(): Promise<readonly Alert[]> {
-    return (await this.ask<{ alerts: readonly Alert[] }>('alerts')).alerts;
+    return (await this.callApi<{ alerts: readonly Alert[] }>('alerts')).alerts;
   }
 
   /** Returns the sorted, distinct names of the alerts that are firing. */
@@ -90,9 +92,9 @@ export class Prometheus {
     await rm(this.folder, { recursive: true, force: true });
   }
 
-  private async ask<T>(path: string): Promise<T> {
-    const answer = await fetch(`${this.url}/api/v1/${path}`);
-    const { status, data, error } = (await answer.json()) as { status: string; data: T; error?: string };
+  private async callApi<T>(path: string): Promise<T> {
+    const response = await fetch(`${this.url}/api/v1/${path}`);
+    const { status, data, error } = (await response.json()) as { status: string; data: T; error?: string };
     if (status !== 'success') throw new Error(`Prometheus rejected ${path}: ${error}`);
     return data;
   }
@@ -103,7 +105,7 @@ export function movedTo(port: number, text: string): string {
   return text.replaceAll(/(?<=127\.0\.0\.1:)80\d\d/g, (given) => String(port + Number(given) - basePortInFiles));
 }
 
-function hastened(text: string, times: number): string {
+function spedUp(text: string, times: number): string {
   const unitsMs: Readonly<Record<string, number>> = { s: 1_000, m: 60_000 };
   return text.replaceAll(
     /\b(\d+)([sm])\b/g,

@@ -9,7 +9,7 @@ const checkout = fileURLToPath(new URL('../../../../', import.meta.url));
 /** Matches commands that apply only to a store run by systemd, or to PostgreSQL. */
 const isForOthers = /systemctl|journalctl|\/var\/lib\/toystore|\/etc\/toystore|pg_isready/;
 /** Matches diagnostic commands, which must print something. */
-const tells = /^(npm run lab -- status|curl|tail|df|du|grep)\b/;
+const diagnostic = /^(npm run lab -- status|curl|tail|df|du|grep)\b/;
 
 /** The store that an alert is about. */
 export interface StoreInTrouble {
@@ -62,7 +62,7 @@ async function untilItWorks(command: string, store: StoreInTrouble): Promise<voi
   await until(`\`${command}\` works`, async () => {
     try {
       const { stdout } = await paste(command, store);
-      if (!tells.test(command) || stdout.trim() !== '') return true;
+      if (!diagnostic.test(command) || stdout.trim() !== '') return true;
       failure = 'it printed nothing';
     } catch (error) {
       failure = error;

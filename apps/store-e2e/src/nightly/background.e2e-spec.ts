@@ -10,67 +10,67 @@ const renewGuardMs = 250;
 const stock = 1_000;
 
 describe('while the catalog acknowledges sales in the background', () => {
-  let under: StoreUnderTest;
+  let sut: StoreUnderTest;
   let transports: UndiciTransport[] = [];
   let shops: StoreClient[] = [];
   const acknowledged: AcknowledgedOrder[] = [];
 
   beforeAll(async () => {
-    under = await startStoreUnderTest({
+    sut = await startStoreUnderTest({
       stock,
       faults: true,
       frontends: 3,
       env: { INVALIDATION_MODE: 'background', LEASE_MS: String(leaseMs), DEBIT_TIMEOUT_MS: '25000' },
     });
-    transports = under.store.urls.map((baseUrl) => new UndiciTransport({ baseUrl, receiver: 'store', connections: 2 }));
+    transports = sut.store.urls.map((baseUrl) => new UndiciTransport({ baseUrl, receiver: 'store', connections: 2 }));
     shops = transports.map((transport) => new StoreClient(transport, { sessionId: 'e2e-background' }));
   }, 180_000);
-  afterEach(() => under?.store.heal().then(() => undefined));
+  afterEach(() => sut?.store.heal().then(() => undefined));
   afterAll(async () => {
     for (const transport of transports) await transport.close();
-    await under?.stop();
+    await sut?.stop();
   }, 60_000);
 
   /** Buys one toy. Returns the minimum version for the buyer's later reads, and the time of the acknowledgement. */
   async function buy(name: string): Promise<{ version: string; acknowledgedAtMs: number }> {
     const key = randomUUID();
-    const answer = await under.shop.placeOrder({ name, quantity: 1, key, deadlineMs: 15_000 });
-    if (answer.kind !== 'placed') throw new Error(`The order request returned ${JSON.stringify(answer)}.`);
-    if (answer.version === undefined) throw new Error('The order response has no Min-Catalog-Seq header.');
-    acknowledged.push({ number: answer.orderNumber, name, quantity: 1, key, source: 'e2e' });
-    return { version: answer.version, acknowledgedAtMs: performance.now() };
+    const result = await sut.shop.placeOrder({ name, quantity: 1, key, deadlineMs: 15_000 });
+    if (result.kind !== 'placed') throw new Error(`The order request returned ${JSON.stringify(result)}.`);
+    if (result.version === undefined) throw new Error('The order response has no Min-Catalog-Seq header.');
+    acknowledged.push({ number: result.orderNumber, name, quantity: 1, key, source: 'e2e' });
+    return { version: result.version, acknowledgedAtMs: performance.now() };
   }
 
   /** Returns the stock that a frontend shows, or undefined if the frontend reports that it is unavailable. */
   async function stockAt(shop: StoreClient, name: string, minVersion?: string): Promise<number | undefined> {
-    const answer = await shop.product(name, { minVersion, deadlineMs: 15_000 });
-    if (answer.kind === 'unavailable') return undefined;
-    if (answer.kind !== 'product') throw new Error(`The product request returned ${JSON.stringify(answer)}.`);
-    return answer.product.quantity;
+    const result = await shop.product(name, { minVersion, deadlineMs: 15_000 });
+    if (result.kind === 'unavailable') return undefined;
+    if (result.kind !== 'product') throw new Error(`The product request returned ${JSON.stringify(result)}.`);
+    return result.product.quantity;
   }
 
   async function cachedEverywhere(name: string): Promise<void> {
     await until(`${name} is in every cache`, async () => {
       for (const shop of shops) await stockAt(shop, name);
-      const { frontends } = await under.store.explain(name);
+      const { frontends } = await sut.store.explain(name);
       return frontends.every((frontend) => frontend.kind === 'explained' && frontend.wouldServe === 'hit');
     });
   }
 
   async function waitsCounted(): Promise<{ pid: number; waits: number } | undefined> {
-    const counted = await under.store.cacheWaits();
+    const counted = await sut.store.cacheWaits();
     return counted && { pid: counted.pid, waits: counted.waits };
   }
 
   it('a sale waits for no cache: reads with its version are never stale, and other reads are stale for at most one lease', async () => {
-    const [first, cutOff, undelivered] = shops as [StoreClient, StoreClient, StoreClient];
+    const [first, partitioned, undelivered] = shops as [StoreClient, StoreClient, StoreClient];
     await cachedEverywhere('tux');
     const waitsBefore = await waitsCounted();
-    await under.store.cut('catalog', 'frontend-2');
-    await under.store.cut('catalog', 'frontend-3', { oneWay: true, refuse: true });
+    await sut.store.cut('catalog', 'frontend-2');
+    await sut.store.cut('catalog', 'frontend-3', { oneWay: true, refuse: true });
 
     const { version, acknowledgedAtMs } = await buy('tux');
-    const shownToOthers = await stockAt(cutOff, 'tux');
+    const shownToOthers = await stockAt(partitioned, 'tux');
     const shownToBuyer = await Promise.all(shops.map((shop) => stockAt(shop, 'tux', version)));
 
     expect(waitsBefore).toBeDefined();
@@ -82,26 +82,26 @@ describe('while the catalog acknowledges sales in the background', () => {
 
     await until('the partitioned frontend no longer shows the old stock', async () => {
       const sentAtMs = performance.now();
-      const shown = await stockAt(cutOff, 'tux');
+      const shown = await stockAt(partitioned, 'tux');
       if (shown === stock) expect(sentAtMs - acknowledgedAtMs).toBeLessThanOrEqual(leaseMs + renewGuardMs);
       return shown !== stock;
     });
-    expect([undefined, stock - 1]).toContain(await stockAt(cutOff, 'tux'));
+    expect([undefined, stock - 1]).toContain(await stockAt(partitioned, 'tux'));
     await until(
       'a heartbeat has invalidated the frontend that receives no DELETE',
       async () => (await stockAt(undelivered, 'tux')) === stock - 1,
     );
     expect(await stockAt(first, 'tux')).toBe(stock - 1);
 
-    await under.store.heal();
+    await sut.store.heal();
     await cachedEverywhere('tux');
     expect(await Promise.all(shops.map((shop) => stockAt(shop, 'tux')))).toEqual(shops.map(() => stock - 1));
-    expect((await under.store.verify({ acknowledged })).violations).toEqual([]);
+    expect((await sut.store.verify({ acknowledged })).violations).toEqual([]);
   }, 240_000);
 
   it("buyers always see their own purchases, while other clients' reads keep filling the caches", async () => {
     await cachedEverywhere('lego');
-    await under.store.cut('catalog', 'frontend-3', { oneWay: true, refuse: true });
+    await sut.store.cut('catalog', 'frontend-3', { oneWay: true, refuse: true });
     const others = new AbortController();
     const filling = shops.map(async (shop) => {
       while (!others.signal.aborted) await stockAt(shop, 'lego');
@@ -118,7 +118,7 @@ describe('while the catalog acknowledges sales in the background', () => {
       others.abort();
       await Promise.all(filling);
     }
-    await under.store.heal();
-    expect((await under.store.verify({ acknowledged })).violations).toEqual([]);
+    await sut.store.heal();
+    expect((await sut.store.verify({ acknowledged })).violations).toEqual([]);
   }, 240_000);
 });

@@ -8,11 +8,11 @@ import { startStoreUnderTest, type StoreUnderTest } from '../store-under-test.js
 const client = fileURLToPath(new URL('../../../client/dist/main.js', import.meta.url));
 
 describe('the client sweep (5 clients × 20 requests, p from 0 to 1)', () => {
-  let under: StoreUnderTest;
+  let sut: StoreUnderTest;
   beforeAll(async () => {
-    under = await startStoreUnderTest();
+    sut = await startStoreUnderTest();
   }, 180_000);
-  afterAll(() => under?.stop(), 60_000);
+  afterAll(() => sut?.stop(), 60_000);
 
   async function sweep(
     seed: number,
@@ -26,12 +26,12 @@ describe('the client sweep (5 clients × 20 requests, p from 0 to 1)', () => {
       '--prob',
       '0..1:0.2',
       '--url',
-      under.store.url,
+      sut.store.url,
       '--seed',
       String(seed),
       '--json',
     ];
-    const child = spawn(process.execPath, [client, ...args, '--out', `${under.dataDir}/client-${seed}`], {
+    const child = spawn(process.execPath, [client, ...args, '--out', `${sut.dataDir}/client-${seed}`], {
       stdio: ['ignore', 'pipe', 'pipe'],
     });
     let output = '';
@@ -47,19 +47,19 @@ describe('the client sweep (5 clients × 20 requests, p from 0 to 1)', () => {
     const { code, output } = await sweep(1);
 
     expect([code, output]).toEqual([0, output]);
-    expect((await under.store.verify()).violations).toEqual([]);
+    expect((await sut.store.verify()).violations).toEqual([]);
   }, 240_000);
 
   it('verifies every order and exits 0 when the leader is killed in the middle', async () => {
     const { code, output } = await sweep(2, async () => {
       await sleep(300);
-      const { name } = await under.store.kill('leader');
+      const { name } = await sut.store.kill('leader');
       await sleep(1000);
-      under.store.start(name);
+      sut.store.start(name);
     });
 
     expect([code, output]).toEqual([0, output]);
-    await under.store.waitUntilReady({ limitMs: 60_000 });
-    expect((await under.store.verify()).violations).toEqual([]);
+    await sut.store.waitUntilReady({ limitMs: 60_000 });
+    expect((await sut.store.verify()).violations).toEqual([]);
   }, 240_000);
 });

@@ -23,9 +23,9 @@ describe('the demo', () => {
     const exited = once(demo, 'exit') as Promise<[number | null]>;
     let output = '';
     demo.stdout.on('data', (chunk: Buffer) => {
-      const isSaid = interruptAt !== undefined && output.includes(interruptAt);
+      const wasPrinted = interruptAt !== undefined && output.includes(interruptAt);
       output += chunk.toString();
-      if (interruptAt !== undefined && !isSaid && output.includes(interruptAt)) demo.kill('SIGINT');
+      if (interruptAt !== undefined && !wasPrinted && output.includes(interruptAt)) demo.kill('SIGINT');
     });
     const [exitCode] = await exited;
     return { exitCode, output };
@@ -48,8 +48,8 @@ describe('the demo', () => {
 
   it.each(['Starting a store', '2. Kill the leader'])(
     'exits on the first Ctrl-C after “%s”, reports no violation, and leaves no files behind',
-    async (said) => {
-      const { exitCode, output } = await runDemo(said);
+    async (text) => {
+      const { exitCode, output } = await runDemo(text);
 
       expect(output).not.toMatch(/✗|broken|violated/);
       expect([exitCode, await readdir(folder)]).toEqual([130, []]);
@@ -63,24 +63,24 @@ describe('the guided tour', () => {
     const folder = await mkdtemp(join(tmpdir(), 'toystore-tour-test-'));
     const list = join(folder, 'toys.csv');
     await writeFile(list, 'name,quantity,price\nzebra,1,2.5\n');
-    const under = await startStoreUnderTest({ env: { TOYS_CSV: list } });
-    const [, port, token] = /#lab=(\d+),(.+)$/.exec(under.store.pageUrls[0] ?? '') ?? [];
+    const sut = await startStoreUnderTest({ env: { TOYS_CSV: list } });
+    const [, port, token] = /#lab=(\d+),(.+)$/.exec(sut.store.pageUrls[0] ?? '') ?? [];
     const take = async (step: string): Promise<TourResult> => {
-      const answer = await fetch(`http://127.0.0.1:${port}${labCommandsPath}`, {
+      const response = await fetch(`http://127.0.0.1:${port}${labCommandsPath}`, {
         method: 'POST',
         headers: { authorization: `Bearer ${token}`, 'content-type': 'application/json' },
         body: JSON.stringify({ kind: 'tour', step }),
       });
-      return (await answer.json()) as TourResult;
+      return (await response.json()) as TourResult;
     };
     try {
       const bought = { name: 'zebra', quantity: 1, key: 'the-last-one', deadlineMs: 60_000 };
-      expect(await under.shop.placeOrder(bought)).toMatchObject({ kind: 'placed' });
+      expect(await sut.shop.placeOrder(bought)).toMatchObject({ kind: 'placed' });
 
       expect(await take('buy')).toEqual({ ok: true, found: 'You placed order 1: one zebra.' });
       expect(await take('cache')).toMatchObject({ ok: true, found: expect.stringMatching(/^zebra was a hit\./) });
     } finally {
-      await under.stop();
+      await sut.stop();
       await rm(folder, { recursive: true, force: true });
     }
   }, 300_000);

@@ -36,7 +36,7 @@ class Reports {
     let proxy: Server;
     let page: Page;
     let url: string;
-    let losesAnswers: boolean;
+    let dropsResponses: boolean;
 
     const button = (name: string) => page.getByRole('button', { name });
     const shown = (text: string): Promise<void> => page.getByText(text).first().waitFor();
@@ -55,14 +55,14 @@ class Reports {
       app.enableCors({ origin: true, credentials: true });
       await app.listen(0, '127.0.0.1');
       const target = new URL(await app.getUrl());
-      losesAnswers = false;
+      dropsResponses = false;
       proxy = createServer(({ method, url: path = '', headers }, response) => {
         if (!path.startsWith('/ops/')) return void response.setHeader('content-type', 'text/html').end('Another site');
         request(
           target,
           { method, path: path.slice('/ops'.length), headers: { ...headers, host: target.host } },
-          (answer) =>
-            answer.pipe(response.writeHead(losesAnswers ? 502 : (answer.statusCode as number), answer.headers)),
+          (upstream) =>
+            upstream.pipe(response.writeHead(dropsResponses ? 502 : (upstream.statusCode as number), upstream.headers)),
         )
           .on('error', () => response.destroy())
           .end();
@@ -131,11 +131,11 @@ class Reports {
     });
 
     it('warns that it is out of date, and runs a job once when the button is pressed again after a lost response', async () => {
-      losesAnswers = true;
+      dropsResponses = true;
       await button('Run now: report').click();
       await shown('Not confirmed');
       await shown('This page was last updated at');
-      losesAnswers = false;
+      dropsResponses = false;
       await button('Run now: report').click();
 
       await shown('recorded a run');

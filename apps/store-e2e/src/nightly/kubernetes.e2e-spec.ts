@@ -32,8 +32,8 @@ if (!isPossible)
   beforeAll(async () => {
     page = await readFile(join(checkout, 'docs/kubernetes.md'), 'utf8');
     const blocks = [...page.matchAll(/```sh\n(.*?)```/gs)].flatMap(([, block = '']) => block.trim().split('\n'));
-    const inSentences = [...page.matchAll(/`(kubectl [^`]+)`/g)].map(([, command = '']) => command);
-    commands = [...blocks, ...inSentences];
+    const inline = [...page.matchAll(/`(kubectl [^`]+)`/g)].map(([, command = '']) => command);
+    commands = [...blocks, ...inline];
     server = await ApiServer.start();
     for (const command of new Set(commands.filter((line) => needsNoNode.test(line))))
       warnings.set(command, (await server.run(command, checkout)).stderr);
@@ -54,12 +54,12 @@ if (!isPossible)
         orders.push(await shop.placeOrder({ name: 'tux', quantity: 1, key: baseUrl, deadlineMs: 20_000 }));
         await transport.close();
       }
-      const asked = commands.flatMap((command) => inPod.exec(command)?.[1] ?? []);
-      const answers: string[] = [];
-      for (const command of asked) answers.push(await cluster.exec('frontend-0', command));
+      const podCommands = commands.flatMap((command) => inPod.exec(command)?.[1] ?? []);
+      const outputs: string[] = [];
+      for (const command of podCommands) outputs.push(await cluster.exec('frontend-0', command));
 
       expect(orders).toMatchObject([{ orderNumber: 0 }, { orderNumber: 1 }]);
-      expect(answers).toEqual([
+      expect(outputs).toEqual([
         expect.stringMatching(/catalog-0[^]*catalog-1[^]*catalog-2[^]*order-0[^]*order-1[^]*order-2/),
         expect.stringContaining('Every invariant holds: 2 orders on 3 replicas'),
       ]);
@@ -85,8 +85,8 @@ if (!isPossible)
 
         expect(urls).toHaveLength(size);
         await until("every pod returns the leader's response", async () => {
-          const answers = await Promise.all(urls.map(async (url) => (await fetch(`${url}/leader`)).text()));
-          return new Set(answers).size === 1 && answers[0]?.includes('"leads":true') === true;
+          const outputs = await Promise.all(urls.map(async (url) => (await fetch(`${url}/leader`)).text()));
+          return new Set(outputs).size === 1 && outputs[0]?.includes('"leads":true') === true;
         });
       } finally {
         await cluster.stop();
@@ -96,17 +96,20 @@ if (!isPossible)
     300_000,
   );
 
-  it.each(['members', 'postgres'])('gives a pod of %s.yaml the termination grace period that docs/jobs.md requires', async (manifest) => {
-    const jobs = await readFile(join(checkout, 'docs/jobs.md'), 'utf8');
-    const [, jobsSeconds, restSeconds] =
-      /or for (\d+) s if the job has no.*?wait about (\d+) s longer/.exec(jobs) ?? [];
-    const workload = (await objectsOf(manifest)).find(({ kind }) => kind === 'StatefulSet' || kind === 'Deployment');
-    const { containers, terminationGracePeriodSeconds } = (workload as Workload).spec.template.spec;
+  it.each(['members', 'postgres'])(
+    'gives a pod of %s.yaml the termination grace period that docs/jobs.md requires',
+    async (manifest) => {
+      const jobs = await readFile(join(checkout, 'docs/jobs.md'), 'utf8');
+      const [, jobsSeconds, restSeconds] =
+        /or for (\d+) s if the job has no.*?wait about (\d+) s longer/.exec(jobs) ?? [];
+      const workload = (await objectsOf(manifest)).find(({ kind }) => kind === 'StatefulSet' || kind === 'Deployment');
+      const { containers, terminationGracePeriodSeconds } = (workload as Workload).spec.template.spec;
 
-    const afterSigtermSeconds = terminationGracePeriodSeconds - (containers[0].lifecycle?.preStop.sleep.seconds ?? 0);
+      const afterSigtermSeconds = terminationGracePeriodSeconds - (containers[0].lifecycle?.preStop.sleep.seconds ?? 0);
 
-    expect(afterSigtermSeconds).toBeGreaterThanOrEqual(Number(jobsSeconds) + Number(restSeconds));
-  });
+      expect(afterSigtermSeconds).toBeGreaterThanOrEqual(Number(jobsSeconds) + Number(restSeconds));
+    },
+  );
 
   describe('with the controller manager', () => {
     /** The TTL of the records of CoreDNS, as clusters configure it. */

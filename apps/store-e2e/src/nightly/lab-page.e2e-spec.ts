@@ -4,33 +4,33 @@ import { hasBrowser, launchBrowser } from '../browser.js';
 import { startStoreUnderTest, type StoreUnderTest, until } from '../store-under-test.js';
 
 /** The timeout is long enough that only a broken store triggers it, not a slow machine. */
-const patienceMs = 60_000;
+const timeoutMs = 60_000;
 
 (hasBrowser ? describe : describe.skip)('the lab page', () => {
-  let under: StoreUnderTest;
+  let sut: StoreUnderTest;
   let browser: Browser;
   let page: Page;
   const failures: string[] = [];
   beforeAll(async () => {
-    under = await startStoreUnderTest({ faults: true });
+    sut = await startStoreUnderTest({ faults: true });
     browser = await launchBrowser();
     page = await openPage();
     page.on('pageerror', (error) => failures.push(error.message));
     page.on('console', (message) => {
       if (message.text().includes('Content Security Policy')) failures.push(message.text());
     });
-    await page.goto(`${under.store.url}/lab`);
+    await page.goto(`${sut.store.url}/lab`);
     // Open the URL with the token in a tab that already shows the page, as the page instructs users to.
-    await page.goto(under.store.pageUrls[0] as string);
+    await page.goto(sut.store.pageUrls[0] as string);
   }, 240_000);
   afterAll(async () => {
     await browser?.close();
-    await under?.stop();
+    await sut?.stop();
   }, 60_000);
 
   const openPage = async (): Promise<Page> => {
     const page = await browser.newPage();
-    page.setDefaultTimeout(patienceMs);
+    page.setDefaultTimeout(timeoutMs);
     return page;
   };
   const replica = (id: string) => page.locator(`#replicas [data-member="${id}"]`);
@@ -38,7 +38,7 @@ const patienceMs = 60_000;
 
   const buy = async (name: string, quantity: number): Promise<void> => {
     const key = `lab-page-${name}`;
-    expect(await under.shop.placeOrder({ name, quantity, key, deadlineMs: patienceMs })).toMatchObject({
+    expect(await sut.shop.placeOrder({ name, quantity, key, deadlineMs: timeoutMs })).toMatchObject({
       kind: 'placed',
     });
   };
@@ -47,7 +47,7 @@ const patienceMs = 60_000;
   /** Requests the toy until it is cached. Reads are not cached while a machine stall has expired the lease. */
   const hold = (toy: string): Promise<void> =>
     until(`${toy} is cached`, async () => {
-      await fetch(`${under.store.url}/products/${toy}`);
+      await fetch(`${sut.store.url}/products/${toy}`);
       return (await slot(toy).count()) > 0;
     });
 
@@ -76,14 +76,14 @@ const patienceMs = 60_000;
   }, 300_000);
 
   it('removes the token from the URL, and offers commands only to a page that has the token', async () => {
-    expect(page.url()).toBe(`${under.store.url}/lab`);
+    expect(page.url()).toBe(`${sut.store.url}/lab`);
     await page.reload();
     await page.getByRole('button', { name: 'Pause order-1' }).waitFor();
     // The suggested command must name this data directory, or it would act on the store in the default one.
-    await page.getByTitle(`npm run lab -- kill --data-dir ${under.dataDir} leader`).waitFor();
+    await page.getByTitle(`npm run lab -- kill --data-dir ${sut.dataDir} leader`).waitFor();
 
     const visitor = await openPage();
-    await visitor.goto(`${under.store.url}/lab`);
+    await visitor.goto(`${sut.store.url}/lab`);
     await visitor.locator('#replicas [data-member="order-1"]').waitFor();
 
     expect(await visitor.getByRole('button', { name: /(Kill|Pause|Start|Resume)/ }).count()).toBe(0);
@@ -130,7 +130,7 @@ const patienceMs = 60_000;
       for (const toy of ['lego', 'tux', 'whale', 'dolphin']) await hold(toy);
       try {
         await slot('lego').focus({ timeout: 5_000 });
-        await fetch(`${under.store.url}/products/tux`);
+        await fetch(`${sut.store.url}/products/tux`);
         await page.locator('#slots button').last().filter({ hasText: 'tux' }).waitFor({ timeout: 5_000 });
         // `waitForFunction` cannot be used, because the page's Content Security Policy blocks every poll after the
         // first.
@@ -145,7 +145,7 @@ const patienceMs = 60_000;
   }, 300_000);
 
   it('keeps its buttons and shortcuts working after a link with a different token is opened', async () => {
-    await page.goto(`${under.store.url}/lab#lab=1,${'a'.repeat(32)}`);
+    await page.goto(`${sut.store.url}/lab#lab=1,${'a'.repeat(32)}`);
     await page.getByRole('button', { name: 'Pause order-1' }).waitFor();
 
     await page.getByRole('button', { name: 'Pause the leader' }).waitFor();
@@ -154,17 +154,17 @@ const patienceMs = 60_000;
     await page.keyboard.press('m');
     await happened('You: Repair everything.');
     await until('all services are running', () =>
-      Promise.resolve(under.store.services.every(({ state }) => state === 'running')),
+      Promise.resolve(sut.store.services.every(({ state }) => state === 'running')),
     );
   }, 120_000);
 
   it('shows that the cache is bypassed without its lease, and reports when the catalog is back', async () => {
-    await under.store.kill('catalog');
+    await sut.store.kill('catalog');
     await page.locator('#catalog').getByText('down', { exact: true }).waitFor();
     await happened(/^The cache has lost its lease/);
     await page.getByText('No lease: every request goes to the catalog').waitFor();
 
-    await under.store.start('catalog');
+    await sut.store.start('catalog');
 
     await happened(/^The catalog restarted or failed over \(epoch \d+\)/);
     await happened('The cache has a lease again.');
@@ -192,7 +192,7 @@ const patienceMs = 60_000;
     await page.keyboard.press('t');
 
     const [, number] = /^You placed order (\d+): one tux\.$/.exec(await take('Buy a toy')) ?? [];
-    expect(await (await fetch(`${under.store.url}/orders/${number}`)).json()).toMatchObject({
+    expect(await (await fetch(`${sut.store.url}/orders/${number}`)).json()).toMatchObject({
       data: { name: 'tux', quantity: 1 },
     });
 
@@ -216,15 +216,15 @@ const patienceMs = 60_000;
       /^order-\d was partitioned\. No order was acknowledged for \d+\.\d\d s/,
     );
     await gap;
-    expect(under.store.cuts).toEqual([]);
+    expect(sut.store.cuts).toEqual([]);
 
     expect(await take('Cause a cache miss')).toMatch(/^tux was a hit\. Order \d+ sold one/);
-    const { headers } = await fetch(`${under.store.url}/products/tux`);
+    const { headers } = await fetch(`${sut.store.url}/products/tux`);
     expect(headers.get('cache-status')).toContain('fwd=');
 
     expect(await take('Verify everything')).toMatch(/ orders are the same on 3 replicas, and the stock is right\./);
     await page.getByText(/^0 lost, 0 duplicated, checked [\d,]+, on every running replica$/).waitFor();
-    const { totals, check } = under.store.traffic.view();
+    const { totals, check } = sut.store.traffic.view();
     expect(check).toMatchObject({ ok: true, checked: totals.orders });
     expect(totals.orders).toBeGreaterThan(0);
     expect(failures).toEqual([]);

@@ -83,15 +83,15 @@ describe('a store of 5c0d30e', () => {
     const store = await UpgradedStore.start(2, ['order-1', 'catalog']);
     const { rawShop, shop } = store.under;
     const order = { name: 'tux', quantity: 1, key: 'noted', note: 'for Ada' };
-    const isRefusedFor = async (why: RegExp): Promise<boolean> => {
-      const answer = await rawShop.placeOrder({ ...order, deadlineMs: 30_000 });
-      if (answer.kind === 'placed') throw new Error('The note was taken too early.');
-      return why.test(answer.detail);
+    const isRejectedFor = async (why: RegExp): Promise<boolean> => {
+      const result = await rawShop.placeOrder({ ...order, deadlineMs: 30_000 });
+      if (result.kind === 'placed') throw new Error('The note was taken too early.');
+      return why.test(result.detail);
     };
 
-    await until('the rejection names the old replica', () => isRefusedFor(/order-1 is of an earlier release/));
+    await until('the rejection names the old replica', () => isRejectedFor(/order-1 is of an earlier release/));
     await store.replaceUnderLoad(['order-1']);
-    await until('the rejection names the old catalog', () => isRefusedFor(/the catalog is of an earlier release/));
+    await until('the rejection names the old catalog', () => isRejectedFor(/the catalog is of an earlier release/));
     await store.replaceUnderLoad(['catalog']);
     expect(await store.logVersion()).toBe(2);
     const number = await store.place(order);

@@ -96,13 +96,13 @@ if (!hasPostgres || !hasEtcd)
     '%s: has commands that work when they are pasted one after the other',
     async (page, linesMin) => {
       const lines = await linesOf(page);
-      const said = new Map<string, string>();
+      const outputs = new Map<string, string>();
 
       await start([]);
-      for (const line of lines) said.set(line, await paste(here(line)));
+      for (const line of lines) outputs.set(line, await paste(here(line)));
 
       expect(lines.length).toBeGreaterThanOrEqual(linesMin);
-      expect([...said.values()].join('\n')).toMatch(/"status":"ready"|Every invariant holds/);
+      expect([...outputs.values()].join('\n')).toMatch(/"status":"ready"|Every invariant holds/);
       expect(await paste('npm run lab -- verify')).toContain('Every invariant holds');
     },
     900_000,

@@ -36,11 +36,11 @@ const foreign = writeRecording({
     server = spawn(process.execPath, [simulator, 'rules', '--watch'], { stdio: ['ignore', 'ignore', 'pipe'] });
     ended = once(server, 'exit');
     url = await new Promise((resolve, reject) => {
-      let said = '';
-      void ended.then(() => reject(new Error(said)));
+      let output = '';
+      void ended.then(() => reject(new Error(output)));
       server.stderr?.on('data', (chunk) => {
-        said += String(chunk);
-        const address = /http:\S+(?=\s)/.exec(said);
+        output += String(chunk);
+        const address = /http:\S+(?=\s)/.exec(output);
         if (address) resolve(address[0]);
       });
     });
@@ -176,19 +176,19 @@ const foreign = writeRecording({
   });
 
   it("removes a rule from a running store's lab page, but only for visitors who have its token", async () => {
-    const under = await startStoreUnderTest();
+    const sut = await startStoreUnderTest();
     try {
-      await page.goto(`${under.store.url}/lab/rules`);
+      await page.goto(`${sut.store.url}/lab/rules`);
       await page.getByText('needs the lab to remove a rule, but cannot reach it').waitFor();
 
-      await page.goto(under.store.pageUrls[0] as string);
+      await page.goto(sut.store.pageUrls[0] as string);
       await page.locator('[data-commands="here"]').waitFor();
       await page.getByRole('link', { name: 'Rules' }).click();
       await page.locator('.rule-list a').first().click();
 
       await page.getByText(/^Broken at /).waitFor();
     } finally {
-      await under.stop();
+      await sut.stop();
     }
   });
 });

@@ -81,7 +81,7 @@ if (!isPossible)
   }
 
   /** Runs a Node.js program in the switch's network namespace, and resolves to its output. */
-  async function runBeside(...args: readonly string[]): Promise<string> {
+  async function runAtSwitch(...args: readonly string[]): Promise<string> {
     const child = network.spawn(undefined, [process.execPath, ...args], { cwd: checkout });
     let output = '';
     child.stdout?.on('data', (text) => (output += String(text)));
@@ -94,7 +94,7 @@ if (!isPossible)
   async function read(machine: number, path: string): Promise<unknown> {
     const program = `fetch('${urlOf(machine)}${path}', { signal: AbortSignal.timeout(5000) })
       .then(async (answer) => answer.ok && console.log(await answer.text()), () => undefined)`;
-    const text = await runBeside('--eval', program);
+    const text = await runAtSwitch('--eval', program);
     return text === '' ? undefined : JSON.parse(text);
   }
 
@@ -112,14 +112,14 @@ if (!isPossible)
       console.log(String(response.status));
     }`;
 
-    const output = await runBeside('--input-type=module', '--eval', program);
+    const output = await runAtSwitch('--input-type=module', '--eval', program);
 
     expect(addresses).toHaveLength(9);
     expect(output.trim().split('\n')).toEqual(addresses.map(() => '200'));
   });
 
   it('reports its leaders to `lab status` on another machine', async () => {
-    const output = await runBeside(lab, 'status', '--env', join(folder, 'store.env'), '--json');
+    const output = await runAtSwitch(lab, 'status', '--env', join(folder, 'store.env'), '--json');
 
     const report = JSON.parse(output) as StatusReport;
     expect(report).toMatchObject({
@@ -161,7 +161,10 @@ if (!isPossible)
           return leader !== undefined && leader !== `order-${lost}`;
         });
         const soFar = committed(await clusterSeenFrom(first));
-        await until('more orders are placed', async () => committed(await clusterSeenFrom(first)) > soFar + entriesOfSomeOrders);
+        await until(
+          'more orders are placed',
+          async () => committed(await clusterSeenFrom(first)) > soFar + entriesOfSomeOrders,
+        );
         await network.repair(lost);
         stop.abort();
         const report = await shopping;
@@ -186,7 +189,7 @@ if (!isPossible)
     const orders = (await readdir(folder, { recursive: true })).filter((file) => /client-\d+\.csv$/.test(file));
     const files = orders.map((file) => join(folder, file));
 
-    const output = await runBeside(
+    const output = await runAtSwitch(
       lab,
       'verify',
       '--env',
@@ -208,7 +211,7 @@ if (!isPossible)
     const changed = manual.afterReplacement();
     await writeFile(join(folder, 'store.env'), changed.file('/etc/toystore/store.env'));
     const status = async (): Promise<StatusReport> =>
-      JSON.parse(await runBeside(lab, 'status', '--env', join(folder, 'store.env'), '--json')) as StatusReport;
+      JSON.parse(await runAtSwitch(lab, 'status', '--env', join(folder, 'store.env'), '--json')) as StatusReport;
     const hasAll = (report: StatusReport, ...numbers: readonly number[]): boolean =>
       numbers
         .flatMap((number) => [`order-${number}`, `catalog-${number}`])
@@ -224,7 +227,7 @@ if (!isPossible)
     await start(spare, { machine: 3, by: changed });
     await until('the new machine has caught up', async () => hasAll(await status(), 1, 2, 3), 240_000);
 
-    const output = await runBeside(lab, 'verify', '--env', join(folder, 'store.env'), '--wait', '60000', '--json');
+    const output = await runAtSwitch(lab, 'verify', '--env', join(folder, 'store.env'), '--wait', '60000', '--json');
     expect(JSON.parse(output)).toMatchObject({ ok: true, violations: [] });
   }, 900_000);
 

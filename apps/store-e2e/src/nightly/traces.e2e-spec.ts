@@ -43,7 +43,7 @@ const collector = createServer((request, response) => {
 
 const toLeader = ['frontend POST /orders', 'frontend POST /orders', 'order POST /orders'];
 const toCatalog = [...toLeader, 'order sell', 'order POST /sales', 'catalog POST /sales'];
-const ways = [
+const spanPaths = [
   [...toCatalog, 'catalog propose catalog'],
   [...toCatalog, 'catalog DELETE /cache/:collection/:key', 'frontend DELETE /cache/:collection/:key'],
   [...toLeader, 'order record', 'order propose orders'],
@@ -83,7 +83,7 @@ function leadsThrough(spanId: string, [name, ...further]: readonly string[]): bo
   );
 }
 
-const isWhole = (spanId: string): boolean => ways.every((way) => leadsThrough(spanId, way));
+const isWhole = (spanId: string): boolean => spanPaths.every((path) => leadsThrough(spanId, path));
 const traceOf = (spanId: string): Span[] => spans.filter(({ traceId }) => traceId.startsWith(spanId));
 
 // The test repeats orders until one produces the expected trace. Streams open only on first use, and a frontend whose

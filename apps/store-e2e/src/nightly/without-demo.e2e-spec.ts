@@ -11,16 +11,16 @@ const NODE_OPTIONS = `--enable-source-maps --import ${moduleOf(`(await import('n
 
 describe('services that cannot load the demo library', () => {
   it('sell a toy when the lab page and message tracing are off', async () => {
-    const under = await startStoreUnderTest({ env: { NODE_OPTIONS, LAB_PAGE: 'off', MESSAGE_TRACE: 'off' } });
-    const { store } = under;
+    const sut = await startStoreUnderTest({ env: { NODE_OPTIONS, LAB_PAGE: 'off', MESSAGE_TRACE: 'off' } });
+    const { store } = sut;
     try {
-      await under.shop.placeOrder({ name: 'tux', quantity: 1, key: 'without-the-demonstration', deadlineMs: 30_000 });
+      await sut.shop.placeOrder({ name: 'tux', quantity: 1, key: 'without-the-demonstration', deadlineMs: 30_000 });
 
       expect(await store.verify()).toMatchObject({ ok: true, orders: 1 });
       expect((await fetch(`${store.url}/lab`)).status).toBe(404);
       expect(await store.messageTraces(0)).toEqual([]);
     } finally {
-      await under.stop();
+      await sut.stop();
     }
   }, 300_000);
 });
