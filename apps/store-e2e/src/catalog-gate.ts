@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer, request, type IncomingMessage, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
-/** A proxy before the catalog that can hold back its answers about one product, as a slow network would. */
+/** A proxy in front of the catalog that can delay its responses for one product, as a slow network would. */
 export class CatalogGate {
   private held: (() => void)[] | undefined;
   private readonly waiting: (() => void)[] = [];
@@ -13,7 +13,7 @@ export class CatalogGate {
   ) {}
 
   static async open(catalogPort: number, heldPath: string): Promise<CatalogGate> {
-    const server = createServer((incoming, answer) => {
+    const server = createServer((incoming, response) => {
       const outgoing = request(
         {
           host: '127.0.0.1',
@@ -24,8 +24,8 @@ export class CatalogGate {
         },
         (reply: IncomingMessage) => {
           const passOn = (): void => {
-            answer.writeHead(reply.statusCode ?? 502, reply.headers);
-            reply.pipe(answer);
+            response.writeHead(reply.statusCode ?? 502, reply.headers);
+            reply.pipe(response);
           };
           if (gate.held !== undefined && incoming.url === heldPath && incoming.method === 'GET') {
             gate.held.push(passOn);
@@ -33,7 +33,7 @@ export class CatalogGate {
           } else passOn();
         },
       );
-      outgoing.on('error', () => answer.destroy());
+      outgoing.on('error', () => response.destroy());
       incoming.pipe(outgoing);
     });
     server.listen(0, '127.0.0.1');
@@ -42,13 +42,13 @@ export class CatalogGate {
     return gate;
   }
 
-  /** From now on answers about the product are held back. */
+  /** Holds back responses for the product until `release` is called. */
   hold(): void {
     this.held = [];
   }
 
-  /** Resolves when the catalog has answered a question about the product and that answer is being held. */
-  async answerHeld(): Promise<void> {
+  /** Resolves when the catalog has responded to a request for the product and the proxy is holding that response. */
+  async responseHeld(): Promise<void> {
     while ((this.held?.length ?? 0) === 0) await new Promise<void>((resolve) => this.waiting.push(resolve));
   }
 

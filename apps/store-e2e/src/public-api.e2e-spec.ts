@@ -11,21 +11,21 @@ interface Problem {
 }
 
 describe('the public API', () => {
-  let under: StoreUnderTest;
+  let sut: StoreUnderTest;
   let url: string;
   beforeAll(async () => {
-    under = await startStoreUnderTest();
-    url = under.store.url;
+    sut = await startStoreUnderTest();
+    url = sut.store.url;
   }, 180_000);
-  afterAll(() => under?.stop(), 60_000);
+  afterAll(() => sut?.stop(), 60_000);
 
   const order = (body: string, headers: Record<string, string> = {}): Promise<Response> =>
     fetch(`${url}/orders`, { method: 'POST', headers: { 'content-type': 'application/json', ...headers }, body });
 
-  async function expectProblem(answer: Response, status: number): Promise<Problem> {
-    const text = await answer.text();
-    expect([answer.status, text]).toEqual([status, text]);
-    expect(answer.headers.get('content-type')).toContain('application/problem+json');
+  async function expectProblem(response: Response, status: number): Promise<Problem> {
+    const text = await response.text();
+    expect([response.status, text]).toEqual([status, text]);
+    expect(response.headers.get('content-type')).toContain('application/problem+json');
     const problem = JSON.parse(text) as Problem;
     expect(problem).toMatchObject({ status, error: { code: status, message: problem.detail } });
     expect(problem.detail.length).toBeGreaterThan(10);
@@ -33,14 +33,14 @@ describe('the public API', () => {
   }
 
   it('lists products in catalog order, with prices as decimals', async () => {
-    const answer = await fetch(`${url}/products`);
+    const response = await fetch(`${url}/products`);
 
-    const { data } = (await answer.json()) as { data: { name: string; price: number; quantity: number }[] };
+    const { data } = (await response.json()) as { data: { name: string; price: number; quantity: number }[] };
     expect(data.length).toBeGreaterThanOrEqual(10);
     expect(data.find(({ name }) => name === 'tux')).toEqual({ name: 'tux', price: 25.99, quantity: 100 });
   });
 
-  it('answers a product with the headers of a coherent cache, and 304 to its ETag', async () => {
+  it('serves a cached product with cache headers, and responds with 304 to its ETag', async () => {
     await fetch(`${url}/products/whale`);
     const hit = await fetch(`${url}/products/whale`);
     const etag = hit.headers.get('etag') ?? '';
@@ -55,19 +55,19 @@ describe('the public API', () => {
     expect([unchanged.status, await unchanged.text()]).toEqual([304, '']);
   });
 
-  it('places an order and answers it back', async () => {
+  it('places an order and returns it by number', async () => {
     const placed = await order('{"name":"tux","quantity":3}');
     expect(placed.status).toBe(200);
     const { data } = (await placed.json()) as { data: { order_number: number } };
 
-    const answer = await fetch(`${url}/orders/${data.order_number}`);
+    const response = await fetch(`${url}/orders/${data.order_number}`);
 
-    expect(await answer.json()).toEqual({ data: { number: data.order_number, name: 'tux', quantity: 3 } });
+    expect(await response.json()).toEqual({ data: { number: data.order_number, name: 'tux', quantity: 3 } });
     const shown = (await (await fetch(`${url}/products/tux`)).json()) as { data: { quantity: number } };
     expect(shown.data.quantity).toBe(97);
   }, 30_000);
 
-  it('takes an order as curl sends it, at an address with a slash at its end', async () => {
+  it("accepts an order with curl's default content type and a trailing slash in the URL", async () => {
     const placed = await fetch(`${url}/orders/`, {
       method: 'POST',
       headers: { 'content-type': 'application/x-www-form-urlencoded' },
@@ -78,22 +78,22 @@ describe('the public API', () => {
   }, 30_000);
 
   const badBodies: [string, string, number][] = [
-    ['no JSON', '{"name":', 400],
+    ['malformed JSON', '{"name":', 400],
     ['an unknown property', '{"name":"fox","quantity":1,"price":0}', 400],
     ['a duplicate property', '{"name":"fox","quantity":1,"quantity":2}', 400],
     ['__proto__', '{"name":"fox","quantity":1,"__proto__":{"x":1}}', 400],
     ['quantity 0', '{"name":"fox","quantity":0}', 400],
     ['a negative quantity', '{"name":"fox","quantity":-5}', 400],
-    ['half a toy', '{"name":"fox","quantity":1.5}', 400],
-    ['a quantity in words', '{"name":"fox","quantity":"1"}', 400],
+    ['a fractional quantity', '{"name":"fox","quantity":1.5}', 400],
+    ['a quantity that is a string', '{"name":"fox","quantity":"1"}', 400],
     ['no quantity', '{"name":"fox"}', 400],
     ['an illegal name', '{"name":" tux","quantity":1}', 400],
     ['an array', '[]', 400],
     ['a body over 16 KiB', JSON.stringify({ name: 'fox', quantity: 1, note: 'x'.repeat(20_000) }), 413],
-    ['a product nobody sells', '{"name":"unicorn","quantity":1}', 404],
-    ['more than there is', '{"name":"fox","quantity":101}', 400],
+    ['an unknown product', '{"name":"unicorn","quantity":1}', 404],
+    ['a quantity above the stock', '{"name":"fox","quantity":101}', 400],
   ];
-  it.each(badBodies)('refuses %s and changes nothing', async (_what, body, status) => {
+  it.each(badBodies)('rejects %s and changes nothing', async (_what, body, status) => {
     await expectProblem(await order(body), status);
 
     const shown = (await (await fetch(`${url}/products/fox`)).json()) as { data: { quantity: number } };
@@ -112,11 +112,11 @@ describe('the public API', () => {
     ['DELETE', '/cache/products/tux', 404],
     ['GET', '/leader/status', 404],
     ['PUT', '/orders', 405],
-  ])('%s %s is answered with %i', async (method, path, status) => {
+  ])('%s %s responds with %i', async (method, path, status) => {
     await expectProblem(await fetch(`${url}${path}`, { method }), status);
   });
 
-  it('tells not enough stock from a bad body by the type of the problem', async () => {
+  it('distinguishes insufficient stock from an invalid body by the problem type', async () => {
     const short = await expectProblem(await order('{"name":"fox","quantity":101}'), 400);
     const bad = await expectProblem(await order('{"name":"fox","quantity":0}'), 400);
 
@@ -124,7 +124,7 @@ describe('the public API', () => {
     expect(bad.type).not.toBe(short.type);
   });
 
-  it('replays the answer to a repeated key in either spelling, and refuses the key with another body', async () => {
+  it('replays the response to a repeated key, quoted or not, and rejects the key with a different body', async () => {
     const key = randomUUID();
     const headers = { 'idempotency-key': key };
     const first = (await (await order('{"name":"lego","quantity":1}', headers)).json()) as {
@@ -140,7 +140,7 @@ describe('the public API', () => {
     await expectProblem(other, 422);
     await expectProblem(await order('{"name":"lego","quantity":1}', { 'idempotency-key': 'ä'.repeat(3) }), 400).catch(
       (error: unknown) => {
-        // fetch itself refuses header values outside latin1; then there was no request to answer.
+        // fetch itself rejects header values outside Latin-1, in which case no request was sent.
         if (!(error instanceof TypeError)) throw error;
       },
     );
@@ -156,15 +156,15 @@ describe('the public API', () => {
     expect(await statusOf('/')).toBe(200);
   });
 
-  it('answers 503 in bounded time while the catalog is dead, and recovers by itself', async () => {
-    await under.store.kill('catalog');
+  it('responds with 503 in bounded time while the catalog is down, and recovers by itself', async () => {
+    await sut.store.kill('catalog');
     const startMs = performance.now();
     await expectProblem(await fetch(`${url}/products/elephant`), 503);
-    // The first one too, by which the leader learns it: it was certainly not sold.
+    // Even the first order, through which the leader discovers the outage, gets 503: it was certainly not placed.
     await expectProblem(await order('{"name":"elephant","quantity":1}'), 503);
     expect(performance.now() - startMs).toBeLessThan(20_000);
 
-    under.store.start('catalog');
+    sut.store.start('catalog');
 
     await until('the product is shown again', async () => (await fetch(`${url}/products/elephant`)).status === 200);
     await until('orders are taken again', async () => (await order('{"name":"elephant","quantity":1}')).status === 200);
@@ -172,13 +172,13 @@ describe('the public API', () => {
 
   it('answers 503 with Retry-After while no leader can be had, and recovers by itself', async () => {
     const replicas = ['order-1', 'order-2', 'order-3'];
-    await Promise.all(replicas.slice(0, 2).map((name) => under.store.kill(name)));
+    await Promise.all(replicas.slice(0, 2).map((name) => sut.store.kill(name)));
 
-    const refused = await order('{"name":"elephant","quantity":1}');
+    const rejected = await order('{"name":"elephant","quantity":1}');
 
-    await expectProblem(refused.clone() as Response, refused.status === 504 ? 504 : 503);
-    for (const name of replicas.slice(0, 2)) under.store.start(name);
+    await expectProblem(rejected.clone() as Response, rejected.status === 504 ? 504 : 503);
+    for (const name of replicas.slice(0, 2)) sut.store.start(name);
     await until('orders are taken again', async () => (await order('{"name":"elephant","quantity":1}')).status === 200);
-    expect((await under.store.verify()).violations).toEqual([]);
+    expect((await sut.store.verify()).violations).toEqual([]);
   }, 240_000);
 });

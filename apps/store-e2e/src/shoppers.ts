@@ -6,20 +6,20 @@ import { passing } from './patient-shop.js';
 import { metStall } from './stalls.js';
 
 const retryAfterMs = 50;
-/** Longer than a frontend takes to answer, whatever happens. */
-const patienceMs = 12_000;
-/** Between two orders, so that processes that start again get their share of the processor. */
+/** Longer than a frontend ever takes to respond. */
+const timeoutMs = 12_000;
+/** The pause between two orders, which leaves CPU time for processes that are restarting. */
 const thinkMs = 20;
 
 /**
- * Shoppers who order one thing after the other, each until it is acknowledged, for as long as they are not told to go
- * home. They ask again with the same key, whatever happens to the store meanwhile.
+ * Clients that place one order after another until they are stopped. Each order is retried with the same idempotency
+ * key until it is acknowledged.
  */
 export class Shoppers {
   readonly acknowledged: AcknowledgedOrder[] = [];
   /**
-   * Every request that was not answered as it would have been had nothing been the matter, in words; but for those that met
-   * a stall of the machine, which no store can answer in time.
+   * A description of every request that failed. Requests that overlapped a stall of the test machine are excluded,
+   * because no store could serve them in time.
    */
   readonly failed: string[] = [];
   private readonly transport: UndiciTransport;
@@ -32,19 +32,19 @@ export class Shoppers {
     private readonly toys: readonly string[],
     count: number,
     private readonly habits: {
-      /** After each order they look at its toy, and at the order. */
+      /** Whether a shopper reads the product and the order after placing each order. */
       readonly look: boolean;
     } = { look: false },
   ) {
     this.transport = new UndiciTransport({ baseUrl: url, receiver: 'store', connections: count });
     this.store = new StoreClient(this.transport, { sessionId: 'e2e-shoppers' });
     this.shopping = Promise.all(Array.from({ length: count }, (_, offset) => this.shop(offset)));
-    // It is awaited when they go home; until then nobody is there to hear of a failure.
+    // The promise is awaited only when the shoppers are stopped. This prevents an unhandled rejection until then.
     this.shopping.catch(() => undefined);
   }
 
-  /** Every order that was begun is acknowledged when this resolves. Rejects when one was refused. */
-  async goHome(): Promise<readonly AcknowledgedOrder[]> {
+  /** Stops the shoppers once their pending orders are acknowledged. Rejects if an order failed permanently. */
+  async stop(): Promise<readonly AcknowledgedOrder[]> {
     this.open = false;
     try {
       await this.shopping;
@@ -58,36 +58,35 @@ export class Shoppers {
     for (let turn = offset; this.open; turn++) {
       const name = this.toys[turn % this.toys.length] as string;
       const number = await this.order({ name, quantity: 1 + (turn % 3), key: randomUUID() });
-      if (this.habits.look) await this.look(name, number);
+      if (this.habits.look) await this.readBack(name, number);
       await sleep(thinkMs);
     }
   }
 
-  private async order(wish: OrderRequest): Promise<number> {
+  private async order(request: OrderRequest): Promise<number> {
     for (;;) {
       const sentAtMs = performance.now();
-      const answer = await this.ask(wish);
-      if (answer.kind === 'placed') {
-        this.acknowledged.push({ ...wish, number: answer.orderNumber, cost: answer.cost, source: 'shopper' });
-        return answer.orderNumber;
+      const result = await this.send(request);
+      if (result.kind === 'placed') {
+        this.acknowledged.push({ ...request, number: result.orderNumber, cost: result.cost, source: 'shopper' });
+        return result.orderNumber;
       }
-      this.fail(sentAtMs, `POST of order ${wish.key}: ${JSON.stringify(answer)}`);
-      if (!passing.has(answer.kind))
-        throw new Error(`The order ${wish.key} was answered with ${JSON.stringify(answer)}.`);
+      this.fail(sentAtMs, `POST of order ${request.key}: ${JSON.stringify(result)}`);
+      if (!passing.has(result.kind)) throw new Error(`The order ${request.key} returned ${JSON.stringify(result)}.`);
       await sleep(retryAfterMs);
     }
   }
 
-  private async look(name: string, number: number): Promise<void> {
-    await this.note(`GET of ${name}`, 'product', () => this.store.product(name, { deadlineMs: patienceMs }));
-    await this.note(`GET of order ${number}`, 'order', () => this.store.order(number, { deadlineMs: patienceMs }));
+  private async readBack(name: string, number: number): Promise<void> {
+    await this.note(`GET of ${name}`, 'product', () => this.store.product(name, { deadlineMs: timeoutMs }));
+    await this.note(`GET of order ${number}`, 'order', () => this.store.order(number, { deadlineMs: timeoutMs }));
   }
 
   private async note(what: string, wanted: string, read: () => Promise<{ readonly kind: string }>): Promise<void> {
     const sentAtMs = performance.now();
     try {
-      const answer = await read();
-      if (answer.kind !== wanted) this.fail(sentAtMs, `${what}: ${JSON.stringify(answer)}`);
+      const result = await read();
+      if (result.kind !== wanted) this.fail(sentAtMs, `${what}: ${JSON.stringify(result)}`);
     } catch (error) {
       this.fail(sentAtMs, `${what}: ${String(error)}`);
     }
@@ -97,12 +96,12 @@ export class Shoppers {
     if (!metStall(sentAtMs)) this.failed.push(how);
   }
 
-  private async ask(wish: OrderRequest): Promise<{ kind: string; orderNumber: number; cost?: number | undefined }> {
+  private async send(request: OrderRequest): Promise<{ kind: string; orderNumber: number; cost?: number | undefined }> {
     try {
-      const answer = await this.store.placeOrder({ ...wish, include: 'cost', deadlineMs: patienceMs });
-      return answer.kind === 'placed' ? answer : { ...answer, orderNumber: -1 };
+      const result = await this.store.placeOrder({ ...request, include: 'cost', deadlineMs: timeoutMs });
+      return result.kind === 'placed' ? result : { ...result, orderNumber: -1 };
     } catch (error) {
-      // The frontend is never a victim here, but an answer may take longer than a shopper waits.
+      // A timeout or a lost connection leaves the outcome unknown, so the order is retried.
       return { kind: 'outcome_unknown', orderNumber: -1, ...(error instanceof Error && { message: error.message }) };
     }
   }

@@ -8,13 +8,13 @@ import { labCommandsPath, type TourResult } from '@toystore/contracts';
 import { labMain } from '../lab-up.js';
 import { startStoreUnderTest } from '../store-under-test.js';
 
-/** `npm run demo`: the guided tour takes itself, on a store of its own. */
+/** `npm run demo` runs the guided tour automatically, on a temporary store. */
 describe('the demo', () => {
   let folder: string;
   beforeEach(async () => void (folder = await mkdtemp(join(tmpdir(), 'toystore-demo-test-'))));
   afterEach(() => rm(folder, { recursive: true, force: true }));
 
-  /** Ends it with a signal as soon as it has said `interruptAt`. */
+  /** Runs the demo, and sends it SIGINT as soon as it has printed `interruptAt`. */
   const runDemo = async (interruptAt?: string): Promise<{ exitCode: number | null; output: string }> => {
     const demo = spawn(process.execPath, [labMain, 'demo'], {
       stdio: ['ignore', 'pipe', 'inherit'],
@@ -23,15 +23,15 @@ describe('the demo', () => {
     const exited = once(demo, 'exit') as Promise<[number | null]>;
     let output = '';
     demo.stdout.on('data', (chunk: Buffer) => {
-      const isSaid = interruptAt !== undefined && output.includes(interruptAt);
+      const wasPrinted = interruptAt !== undefined && output.includes(interruptAt);
       output += chunk.toString();
-      if (interruptAt !== undefined && !isSaid && output.includes(interruptAt)) demo.kill('SIGINT');
+      if (interruptAt !== undefined && !wasPrinted && output.includes(interruptAt)) demo.kill('SIGINT');
     });
     const [exitCode] = await exited;
     return { exitCode, output };
   };
 
-  it('takes every step of the guided tour, and each one keeps its promise', async () => {
+  it('runs every step of the guided tour, and every guarantee holds', async () => {
     const { exitCode, output } = await runDemo();
 
     expect([...output.matchAll(/^(\d\. .*)\n.*\n {3}(.)/gm)].map(([, title, mark]) => `${mark} ${title}`)).toEqual([
@@ -47,9 +47,9 @@ describe('the demo', () => {
   }, 600_000);
 
   it.each(['Starting a store', '2. Kill the leader'])(
-    'ends at the first Ctrl-C after “%s”, calls no promise broken, and leaves nothing behind',
-    async (said) => {
-      const { exitCode, output } = await runDemo(said);
+    'exits on the first Ctrl-C after “%s”, reports no violation, and leaves no files behind',
+    async (text) => {
+      const { exitCode, output } = await runDemo(text);
 
       expect(output).not.toMatch(/✗|broken|violated/);
       expect([exitCode, await readdir(folder)]).toEqual([130, []]);
@@ -59,28 +59,28 @@ describe('the demo', () => {
 });
 
 describe('the guided tour', () => {
-  it('goes through a shop with other toys, of which the shoppers have bought all', async () => {
+  it('works in a store with a custom toy list that is sold out', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'toystore-tour-test-'));
     const list = join(folder, 'toys.csv');
     await writeFile(list, 'name,quantity,price\nzebra,1,2.5\n');
-    const under = await startStoreUnderTest({ env: { TOYS_CSV: list } });
-    const [, port, token] = /#lab=(\d+),(.+)$/.exec(under.store.pageUrls[0] ?? '') ?? [];
+    const sut = await startStoreUnderTest({ env: { TOYS_CSV: list } });
+    const [, port, token] = /#lab=(\d+),(.+)$/.exec(sut.store.pageUrls[0] ?? '') ?? [];
     const take = async (step: string): Promise<TourResult> => {
-      const answer = await fetch(`http://127.0.0.1:${port}${labCommandsPath}`, {
+      const response = await fetch(`http://127.0.0.1:${port}${labCommandsPath}`, {
         method: 'POST',
         headers: { authorization: `Bearer ${token}`, 'content-type': 'application/json' },
         body: JSON.stringify({ kind: 'tour', step }),
       });
-      return (await answer.json()) as TourResult;
+      return (await response.json()) as TourResult;
     };
     try {
       const bought = { name: 'zebra', quantity: 1, key: 'the-last-one', deadlineMs: 60_000 };
-      expect(await under.shop.placeOrder(bought)).toMatchObject({ kind: 'placed' });
+      expect(await sut.shop.placeOrder(bought)).toMatchObject({ kind: 'placed' });
 
       expect(await take('buy')).toEqual({ ok: true, found: 'You placed order 1: one zebra.' });
       expect(await take('cache')).toMatchObject({ ok: true, found: expect.stringMatching(/^zebra was a hit\./) });
     } finally {
-      await under.stop();
+      await sut.stop();
       await rm(folder, { recursive: true, force: true });
     }
   }, 300_000);

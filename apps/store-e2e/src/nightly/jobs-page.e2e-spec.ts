@@ -27,16 +27,16 @@ class Reports {
   }
 }
 
-// Browsers trust the first host, and send `Sec-Fetch-Site` to it alone.
+// Browsers treat only the first host as trustworthy, and send `Sec-Fetch-Site` only to it.
 (hasBrowser ? describe : describe.skip).each(['127.0.0.1', 'shop.test'])(
-  'the page of jobs at %s, behind a proxy that changes path and host',
+  'the jobs page at %s, behind a proxy that changes path and host',
   (host) => {
     let browser: Browser;
     let app: INestApplication;
     let proxy: Server;
     let page: Page;
     let url: string;
-    let losesAnswers: boolean;
+    let dropsResponses: boolean;
 
     const button = (name: string) => page.getByRole('button', { name });
     const shown = (text: string): Promise<void> => page.getByText(text).first().waitFor();
@@ -55,14 +55,14 @@ class Reports {
       app.enableCors({ origin: true, credentials: true });
       await app.listen(0, '127.0.0.1');
       const target = new URL(await app.getUrl());
-      losesAnswers = false;
+      dropsResponses = false;
       proxy = createServer(({ method, url: path = '', headers }, response) => {
         if (!path.startsWith('/ops/')) return void response.setHeader('content-type', 'text/html').end('Another site');
         request(
           target,
           { method, path: path.slice('/ops'.length), headers: { ...headers, host: target.host } },
-          (answer) =>
-            answer.pipe(response.writeHead(losesAnswers ? 502 : (answer.statusCode as number), answer.headers)),
+          (upstream) =>
+            upstream.pipe(response.writeHead(dropsResponses ? 502 : (upstream.statusCode as number), upstream.headers)),
         )
           .on('error', () => response.destroy())
           .end();
@@ -122,7 +122,7 @@ class Reports {
       expect(await jobs.list({ name: 'sync' })).toHaveLength(251);
     });
 
-    it('shows a failure by itself, as text that fits a phone', async () => {
+    it('shows a failure without a reload, as plain text that fits a phone screen', async () => {
       await app.get(LeaderJobs).run(oddName);
 
       await shown('<img src=y>');
@@ -130,19 +130,19 @@ class Reports {
       expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(360);
     });
 
-    it('says that it is out of date, and runs once when pressed again after a lost answer', async () => {
-      losesAnswers = true;
+    it('warns that it is out of date, and runs a job once when the button is pressed again after a lost response', async () => {
+      dropsResponses = true;
       await button('Run now: report').click();
       await shown('Not confirmed');
       await shown('This page was last updated at');
-      losesAnswers = false;
+      dropsResponses = false;
       await button('Run now: report').click();
 
       await shown('recorded a run');
       expect(await app.get(LeaderJobs).history('report')).toHaveLength(1);
     });
 
-    it("lets another site's page press nothing, although the application allows every origin", async () => {
+    it("rejects a cross-site request, although the application's CORS settings allow every origin", async () => {
       await page.goto(`http://other.test:${new URL(url).port}/`);
 
       const status = await page.evaluate(`

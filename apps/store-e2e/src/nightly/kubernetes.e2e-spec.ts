@@ -11,9 +11,9 @@ import { SimulatedNode } from '../kubernetes/simulated-node.js';
 import { PatientShop } from '../patient-shop.js';
 import { until } from '../store-under-test.js';
 
-/** What asks the API server alone. Everything else on the page needs nodes, or Docker. */
+/** Matches commands that need only the API server. The other commands on the page need nodes or Docker. */
 const needsNoNode = /^kubectl (create|apply|rollout restart) /;
-/** What is run in a pod. */
+/** Matches commands that run inside a pod. */
 const inPod = /^kubectl exec deployment\/frontend -- (.*)$/;
 
 const isPossible = hasApiServer && hasPostgres;
@@ -22,29 +22,29 @@ if (!isPossible)
     'NO KUBERNETES: the manifests are not tested here. conda-forge: kubernetes-server, kubernetes-client; Debian: postgresql, etcd-server.',
   );
 
-(isPossible ? describe : describe.skip)('a cluster, as the manual says', () => {
+(isPossible ? describe : describe.skip)('a Kubernetes cluster set up as docs/kubernetes.md describes', () => {
   let page: string;
   let commands: readonly string[];
   let server: ApiServer;
-  /** By the command that they were answers to. */
+  /** What each command printed to stderr. */
   const warnings = new Map<string, string>();
 
   beforeAll(async () => {
     page = await readFile(join(checkout, 'docs/kubernetes.md'), 'utf8');
     const blocks = [...page.matchAll(/```sh\n(.*?)```/gs)].flatMap(([, block = '']) => block.trim().split('\n'));
-    const inSentences = [...page.matchAll(/`(kubectl [^`]+)`/g)].map(([, command = '']) => command);
-    commands = [...blocks, ...inSentences];
+    const inline = [...page.matchAll(/`(kubectl [^`]+)`/g)].map(([, command = '']) => command);
+    commands = [...blocks, ...inline];
     server = await ApiServer.start();
     for (const command of new Set(commands.filter((line) => needsNoNode.test(line))))
       warnings.set(command, (await server.run(command, checkout)).stderr);
   }, 300_000);
   afterAll(() => server?.stop());
 
-  it.each(['store', 'members', 'postgres'])('takes %s.yaml, and warns of nothing', (manifest) => {
+  it.each(['store', 'members', 'postgres'])('accepts %s.yaml without a warning', (manifest) => {
     expect(warnings.get(`kubectl apply -f docs/kubernetes/${manifest}.yaml`)).toBe('');
   });
 
-  it('runs a store that sells at every frontend, and says how it is', async () => {
+  it('runs a store that takes orders at every frontend, and reports its status', async () => {
     const cluster = await LoopbackCluster.start(await objectsOf('store'));
     try {
       const orders: unknown[] = [];
@@ -54,12 +54,12 @@ if (!isPossible)
         orders.push(await shop.placeOrder({ name: 'tux', quantity: 1, key: baseUrl, deadlineMs: 20_000 }));
         await transport.close();
       }
-      const asked = commands.flatMap((command) => inPod.exec(command)?.[1] ?? []);
-      const answers: string[] = [];
-      for (const command of asked) answers.push(await cluster.exec('frontend-0', command));
+      const podCommands = commands.flatMap((command) => inPod.exec(command)?.[1] ?? []);
+      const outputs: string[] = [];
+      for (const command of podCommands) outputs.push(await cluster.exec('frontend-0', command));
 
       expect(orders).toMatchObject([{ orderNumber: 0 }, { orderNumber: 1 }]);
-      expect(answers).toEqual([
+      expect(outputs).toEqual([
         expect.stringMatching(/catalog-0[^]*catalog-1[^]*catalog-2[^]*order-0[^]*order-1[^]*order-2/),
         expect.stringContaining('Every invariant holds: 2 orders on 3 replicas'),
       ]);
@@ -72,21 +72,21 @@ if (!isPossible)
     ['members', 3],
     ['postgres', 2],
   ])(
-    'runs an application with %s.yaml, whose pods all lead to one of them',
+    'runs an application with %s.yaml, whose pods all forward to one leader',
     async (manifest, size) => {
       const database = manifest === 'postgres' ? await startPostgres() : undefined;
       const cluster = await LoopbackCluster.start(await objectsOf(manifest), {
         args: ['apps/store-e2e/dist/kubernetes/app.js'],
-        // A pod's machine is called like the pod.
+        // In a real cluster, the default node id is the host name, which is the pod's name.
         env: ({ name }) => ({ LEADER_NODE_ID: name, ...(database && { DATABASE_URL: database.url }) }),
       });
       try {
         const urls = cluster.endpointsOf('app');
 
         expect(urls).toHaveLength(size);
-        await until('every pod gives the answer of the one that leads', async () => {
-          const answers = await Promise.all(urls.map(async (url) => (await fetch(`${url}/leader`)).text()));
-          return new Set(answers).size === 1 && answers[0]?.includes('"leads":true') === true;
+        await until("every pod returns the leader's response", async () => {
+          const outputs = await Promise.all(urls.map(async (url) => (await fetch(`${url}/leader`)).text()));
+          return new Set(outputs).size === 1 && outputs[0]?.includes('"leads":true') === true;
         });
       } finally {
         await cluster.stop();
@@ -96,17 +96,20 @@ if (!isPossible)
     300_000,
   );
 
-  it.each(['members', 'postgres'])('gives a pod of %s.yaml the time that docs/jobs.md asks for', async (manifest) => {
-    const jobs = await readFile(join(checkout, 'docs/jobs.md'), 'utf8');
-    const [, jobsSeconds, restSeconds] =
-      /or for (\d+) s if the job has no.*?wait about (\d+) s longer/.exec(jobs) ?? [];
-    const workload = (await objectsOf(manifest)).find(({ kind }) => kind === 'StatefulSet' || kind === 'Deployment');
-    const { containers, terminationGracePeriodSeconds } = (workload as Workload).spec.template.spec;
+  it.each(['members', 'postgres'])(
+    'gives a pod of %s.yaml the termination grace period that docs/jobs.md requires',
+    async (manifest) => {
+      const jobs = await readFile(join(checkout, 'docs/jobs.md'), 'utf8');
+      const [, jobsSeconds, restSeconds] =
+        /or for (\d+) s if the job has no.*?wait about (\d+) s longer/.exec(jobs) ?? [];
+      const workload = (await objectsOf(manifest)).find(({ kind }) => kind === 'StatefulSet' || kind === 'Deployment');
+      const { containers, terminationGracePeriodSeconds } = (workload as Workload).spec.template.spec;
 
-    const afterSigtermSeconds = terminationGracePeriodSeconds - (containers[0].lifecycle?.preStop.sleep.seconds ?? 0);
+      const afterSigtermSeconds = terminationGracePeriodSeconds - (containers[0].lifecycle?.preStop.sleep.seconds ?? 0);
 
-    expect(afterSigtermSeconds).toBeGreaterThanOrEqual(Number(jobsSeconds) + Number(restSeconds));
-  });
+      expect(afterSigtermSeconds).toBeGreaterThanOrEqual(Number(jobsSeconds) + Number(restSeconds));
+    },
+  );
 
   describe('with the controller manager', () => {
     /** The TTL of the records of CoreDNS, as clusters configure it. */
@@ -192,7 +195,7 @@ if (!isPossible)
     }
   });
 
-  /** As the server has them, with every default that it has filled in. */
+  /** Returns the manifest's objects and all secrets as the API server stores them, with defaults filled in. */
   async function objectsOf(manifest: string): Promise<readonly KubernetesObject[]> {
     const lists = await Promise.all(
       [`-f docs/kubernetes/${manifest}.yaml`, 'secrets'].map((what) =>

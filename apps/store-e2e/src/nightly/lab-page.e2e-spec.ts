@@ -3,34 +3,34 @@ import type { Browser, Page } from 'playwright-core';
 import { hasBrowser, launchBrowser } from '../browser.js';
 import { startStoreUnderTest, type StoreUnderTest, until } from '../store-under-test.js';
 
-/** For a broken store, not for a slow machine. */
-const patienceMs = 60_000;
+/** The timeout is long enough that only a broken store triggers it, not a slow machine. */
+const timeoutMs = 60_000;
 
 (hasBrowser ? describe : describe.skip)('the lab page', () => {
-  let under: StoreUnderTest;
+  let sut: StoreUnderTest;
   let browser: Browser;
   let page: Page;
   const failures: string[] = [];
   beforeAll(async () => {
-    under = await startStoreUnderTest({ faults: true });
+    sut = await startStoreUnderTest({ faults: true });
     browser = await launchBrowser();
     page = await openPage();
     page.on('pageerror', (error) => failures.push(error.message));
     page.on('console', (message) => {
       if (message.text().includes('Content Security Policy')) failures.push(message.text());
     });
-    await page.goto(`${under.store.url}/lab`);
-    // Typed into a tab where the page is open already, as the page itself tells people to.
-    await page.goto(under.store.pageUrls[0] as string);
+    await page.goto(`${sut.store.url}/lab`);
+    // Open the URL with the token in a tab that already shows the page, as the page instructs users to.
+    await page.goto(sut.store.pageUrls[0] as string);
   }, 240_000);
   afterAll(async () => {
     await browser?.close();
-    await under?.stop();
+    await sut?.stop();
   }, 60_000);
 
   const openPage = async (): Promise<Page> => {
     const page = await browser.newPage();
-    page.setDefaultTimeout(patienceMs);
+    page.setDefaultTimeout(timeoutMs);
     return page;
   };
   const replica = (id: string) => page.locator(`#replicas [data-member="${id}"]`);
@@ -38,22 +38,22 @@ const patienceMs = 60_000;
 
   const buy = async (name: string, quantity: number): Promise<void> => {
     const key = `lab-page-${name}`;
-    expect(await under.shop.placeOrder({ name, quantity, key, deadlineMs: patienceMs })).toMatchObject({
+    expect(await sut.shop.placeOrder({ name, quantity, key, deadlineMs: timeoutMs })).toMatchObject({
       kind: 'placed',
     });
   };
 
   const slot = (toy: string) => page.getByRole('button', { name: new RegExp(`^${toy}, version`) });
-  /** A machine that stalls may lose the lease for a moment, and what is read then is not kept. */
+  /** Requests the toy until it is cached. Reads are not cached while a machine stall has expired the lease. */
   const hold = (toy: string): Promise<void> =>
-    until(`${toy} is held`, async () => {
-      await fetch(`${under.store.url}/products/${toy}`);
+    until(`${toy} is cached`, async () => {
+      await fetch(`${sut.store.url}/products/${toy}`);
       return (await slot(toy).count()) > 0;
     });
 
-  it('has a leader killed and shows it die, another one being elected, and the dead one come back and catch up', async () => {
+  it('kills the leader, and shows it going down, a new election, and the old leader rejoining after a restart', async () => {
     await page.getByText(/^order-\d leads in term \d+$/).waitFor();
-    // From the card itself: on a busy machine the leader may be another one by the time that a second element is read.
+    // Read the name from the card itself, because on a busy machine the leader may change between reading two elements.
     const card = page.locator('#replicas [data-member]').filter({ has: page.getByText('leader', { exact: true }) });
     const leader = (await card.getAttribute('data-member')) ?? '';
 
@@ -65,7 +65,7 @@ const patienceMs = 60_000;
     await page.locator('#leader').filter({ hasText: another }).waitFor();
     await buy('fox', 1);
 
-    // The button that was pressed is gone; the keyboard is where it was.
+    // The pressed button is gone, and the button that replaces it has the keyboard focus.
     expect(await page.evaluate('document.activeElement.ariaLabel')).toBe(`Start ${leader}`);
     await page.keyboard.press('Enter');
 
@@ -75,22 +75,22 @@ const patienceMs = 60_000;
       .waitFor();
   }, 300_000);
 
-  it('keeps the token out of the address, and takes commands only where it has one', async () => {
-    expect(page.url()).toBe(`${under.store.url}/lab`);
+  it('removes the token from the URL, and offers commands only to a page that has the token', async () => {
+    expect(page.url()).toBe(`${sut.store.url}/lab`);
     await page.reload();
     await page.getByRole('button', { name: 'Pause order-1' }).waitFor();
-    // Pasted, it must not reach the store in the usual folder.
-    await page.getByTitle(`npm run lab -- kill --data-dir ${under.dataDir} leader`).waitFor();
+    // The suggested command must name this data directory, or it would act on the store in the default one.
+    await page.getByTitle(`npm run lab -- kill --data-dir ${sut.dataDir} leader`).waitFor();
 
     const visitor = await openPage();
-    await visitor.goto(`${under.store.url}/lab`);
+    await visitor.goto(`${sut.store.url}/lab`);
     await visitor.locator('#replicas [data-member="order-1"]').waitFor();
 
     expect(await visitor.getByRole('button', { name: /(Kill|Pause|Start|Resume)/ }).count()).toBe(0);
     await visitor.close();
   }, 120_000);
 
-  it('has a replica paused, which then says nothing, and let run again', async () => {
+  it('pauses a replica, shows it as unresponsive, and resumes it', async () => {
     await page.getByRole('button', { name: 'Pause order-1' }).click();
     await replica('order-1').getByText('no response', { exact: true }).waitFor();
     await happened(/^order-1 does not respond/);
@@ -123,16 +123,17 @@ const patienceMs = 60_000;
     await page.getByText(/98 × whale\./).waitFor();
   }, 300_000);
 
-  it('leaves the focus on a slot while others move past it', async () => {
+  it('keeps the focus on a cache slot while other slots are reordered', async () => {
     let focused: string | undefined;
-    // On a machine that stalls, the cache may lose its lease and with it everything that it held: then once more.
-    await until('tux is asked for again, and moves to the end', async () => {
+    // If the test machine stalls, the cache may lose its lease and all its entries. In that case, try again.
+    await until('tux is requested again and moves to the end', async () => {
       for (const toy of ['lego', 'tux', 'whale', 'dolphin']) await hold(toy);
       try {
         await slot('lego').focus({ timeout: 5_000 });
-        await fetch(`${under.store.url}/products/tux`);
+        await fetch(`${sut.store.url}/products/tux`);
         await page.locator('#slots button').last().filter({ hasText: 'tux' }).waitFor({ timeout: 5_000 });
-        // Not waitForFunction: from its second look on, the page's Content Security Policy refuses it.
+        // `waitForFunction` cannot be used, because the page's Content Security Policy blocks every poll after the
+        // first.
         focused = await page.evaluate('String(document.activeElement.ariaLabel)');
         return (await slot('lego').count()) > 0;
       } catch {
@@ -143,8 +144,8 @@ const patienceMs = 60_000;
     expect(focused).toMatch(/^lego, version/);
   }, 300_000);
 
-  it('keeps its buttons and keys from a link with another token', async () => {
-    await page.goto(`${under.store.url}/lab#lab=1,${'a'.repeat(32)}`);
+  it('keeps its buttons and shortcuts working after a link with a different token is opened', async () => {
+    await page.goto(`${sut.store.url}/lab#lab=1,${'a'.repeat(32)}`);
     await page.getByRole('button', { name: 'Pause order-1' }).waitFor();
 
     await page.getByRole('button', { name: 'Pause the leader' }).waitFor();
@@ -152,27 +153,27 @@ const patienceMs = 60_000;
     await happened(/^You: Pause the leader: order-\d\.$/);
     await page.keyboard.press('m');
     await happened('You: Repair everything.');
-    await until('everybody runs', () =>
-      Promise.resolve(under.store.services.every(({ state }) => state === 'running')),
+    await until('all services are running', () =>
+      Promise.resolve(sut.store.services.every(({ state }) => state === 'running')),
     );
   }, 120_000);
 
-  it('shows that the cache answers nothing without its lease, and says so when the catalog is back', async () => {
-    await under.store.kill('catalog');
+  it('shows that the cache is bypassed without its lease, and reports when the catalog is back', async () => {
+    await sut.store.kill('catalog');
     await page.locator('#catalog').getByText('down', { exact: true }).waitFor();
     await happened(/^The cache has lost its lease/);
     await page.getByText('No lease: every request goes to the catalog').waitFor();
 
-    await under.store.start('catalog');
+    await sut.store.start('catalog');
 
     await happened(/^The catalog restarted or failed over \(epoch \d+\)/);
     await happened('The cache has a lease again.');
   }, 300_000);
 
-  it('leads through the tour by keyboard alone: the store does what each step says, and the page shows it', async () => {
+  it('runs the tour by keyboard alone: the store performs each step, and the page shows it', async () => {
     const focused = () => page.evaluate('document.activeElement.textContent') as Promise<string>;
     const tourStep = page.locator('#tour-steps > li');
-    /** Takes the step that has the focus; resolves to what it found once it was kept. */
+    /** Runs the focused step, asserts that its guarantee held, and resolves to its result text. */
     const take = async (title: string): Promise<string> => {
       expect(await focused()).toBe(title);
       await page.keyboard.press('Enter');
@@ -191,11 +192,11 @@ const patienceMs = 60_000;
     await page.keyboard.press('t');
 
     const [, number] = /^You placed order (\d+): one tux\.$/.exec(await take('Buy a toy')) ?? [];
-    expect(await (await fetch(`${under.store.url}/orders/${number}`)).json()).toMatchObject({
+    expect(await (await fetch(`${sut.store.url}/orders/${number}`)).json()).toMatchObject({
       data: { name: 'tux', quantity: 1 },
     });
 
-    // The mark has the time without an order as soon as it is over.
+    // Once orders resume, the timeline mark also shows how long none was acknowledged.
     const notch = marked('kill', /^order-\d killed( \d+\.\d\d s)?$/);
     const [killed = ''] = /^order-\d/.exec(await take('Kill the leader while shoppers buy')) ?? [];
     await Promise.all([notch, marked('election', /^order-\d leads$/)]);
@@ -215,15 +216,15 @@ const patienceMs = 60_000;
       /^order-\d was partitioned\. No order was acknowledged for \d+\.\d\d s/,
     );
     await gap;
-    expect(under.store.cuts).toEqual([]);
+    expect(sut.store.cuts).toEqual([]);
 
     expect(await take('Cause a cache miss')).toMatch(/^tux was a hit\. Order \d+ sold one/);
-    const { headers } = await fetch(`${under.store.url}/products/tux`);
+    const { headers } = await fetch(`${sut.store.url}/products/tux`);
     expect(headers.get('cache-status')).toContain('fwd=');
 
     expect(await take('Verify everything')).toMatch(/ orders are the same on 3 replicas, and the stock is right\./);
     await page.getByText(/^0 lost, 0 duplicated, checked [\d,]+, on every running replica$/).waitFor();
-    const { totals, check } = under.store.traffic.view();
+    const { totals, check } = sut.store.traffic.view();
     expect(check).toMatchObject({ ok: true, checked: totals.orders });
     expect(totals.orders).toBeGreaterThan(0);
     expect(failures).toEqual([]);
