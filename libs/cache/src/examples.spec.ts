@@ -20,7 +20,7 @@ describe('the examples in the cache manual', () => {
 
   /** Runs an example program unmodified. */
   async function run(program: string): Promise<void> {
-    await import(`./trials/examples/${program}.js`);
+    await import(`../test/examples/${program}.js`);
   }
 
   beforeAll(async () => {
@@ -47,7 +47,7 @@ describe('the examples in the cache manual', () => {
   };
 
   it('match the tested code exactly, and include every tested example', async () => {
-    const folder = new URL('./trials/examples/', import.meta.url);
+    const folder = new URL('../test/examples/', import.meta.url);
     const programs = (await readdir(folder)).map((name) => new URL(name, folder));
     const specs = [new URL('readme.spec.ts', import.meta.url), ...programs];
     const run = (await Promise.all(specs.map((file) => examplesIn(file, inCode)))).flat();

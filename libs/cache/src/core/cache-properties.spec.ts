@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 
-import { CacheTrial, keys, type Step } from '../trials/cache-model/cache-trial.js';
+import { CacheTrial, keys, type Step } from '../../test/cache-model/cache-model-check.js';
 import { coherenceRules, coherenceRulesOver, storeRule, type CoherenceRules } from './coherence-rules.js';
 import { floorOf } from './floors.js';
 import { compareVersions } from './version.js';

@@ -20,7 +20,7 @@ import { FastifyAdapter } from '@nestjs/platform-fastify';
 
 import { CacheInterceptor } from '../interceptor/cache.interceptor.js';
 import { Cached, type CachedRequest } from '../interceptor/cached.decorator.js';
-import { perUserOrVisitor } from '../trials/examples/optional-login.js';
+import { perUserOrVisitor } from '../../test/examples/optional-login.js';
 import { CoherentCacheModule } from './coherent-cache.module.js';
 
 @Controller()

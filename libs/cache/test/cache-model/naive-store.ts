@@ -1,5 +1,5 @@
-import type { CacheKey } from '../../core/cache-key.js';
-import type { Version } from '../../core/version.js';
+import type { CacheKey } from '../../src/core/cache-key.js';
+import type { Version } from '../../src/core/version.js';
 
 /**
  * The owner's state of one key. `change` is the number of the write that produced it, counted across all runs of the

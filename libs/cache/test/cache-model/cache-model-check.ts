@@ -1,7 +1,7 @@
-import { cacheGroup, type CacheKey } from '../../core/cache-key.js';
-import { beginSession, takeGrant, takeLeaseAnswer } from '../../core/cache-session.js';
-import { createCache, heldUnder, type CoherentCacheState, type Entry } from '../../core/cache-state.js';
-import type { CoherenceRules } from '../../core/coherence-rules.js';
+import { cacheGroup, type CacheKey } from '../../src/core/cache-key.js';
+import { beginSession, takeGrant, takeLeaseAnswer } from '../../src/core/cache-session.js';
+import { createCache, heldUnder, type CoherentCacheState, type Entry } from '../../src/core/cache-state.js';
+import type { CoherenceRules } from '../../src/core/coherence-rules.js';
 import {
   failFill,
   fill,
@@ -14,9 +14,9 @@ import {
   type FillDecision,
   type KeepTerms,
   type LoadResult,
-} from '../../core/coherent-cache.js';
-import type { FillTicket } from '../../core/fill-ticket.js';
-import type { Version } from '../../core/version.js';
+} from '../../src/core/coherent-cache.js';
+import type { FillTicket } from '../../src/core/fill-ticket.js';
+import type { Version } from '../../src/core/version.js';
 import { asAtFirst, NaiveStore, type Change, type Said } from './naive-store.js';
 
 export const keys: readonly CacheKey[] = Array.from({ length: 5 }, (_, index): CacheKey => `products/${index}`);

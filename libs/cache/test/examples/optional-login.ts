@@ -1,4 +1,4 @@
-import type { CachedOptions } from '../../interceptor/cached.decorator.js';
+import type { CachedOptions } from '../../src/interceptor/cached.decorator.js';
 
 // example: optional-login
 const perUserOrVisitor: CachedOptions = {
