@@ -14,6 +14,8 @@ interface Link {
   failure?: Error | undefined;
   alter?: (answer: Answer) => Promise<Answer>;
   readonly calls: string[];
+  /** Collects the calls and their responses. */
+  readonly sent?: object[];
 }
 
 const started: InstanceInMemory[] = [];
@@ -29,6 +31,7 @@ async function twoInstances(options: InstanceOptions = {}, link: Link = { calls:
       link.calls.push(call.kind);
       if (link.failure) return Promise.reject(link.failure);
       const answer = leader.instance.answer(term, call);
+      if (link.sent) void answer.then((received) => link.sent?.push(call, received));
       return link.alter ? answer.then(link.alter) : answer;
     },
     hangUp: () => undefined,
@@ -153,25 +156,30 @@ describe('a write', () => {
 
     await expect(writer.mutate(key, () => 12)).rejects.toThrow(advice);
   });
+
+  it('uses messages with the fields that an instance of release 0.2.0 requires', async () => {
+    const sent: object[] = [];
+    const link: Link = { calls: [], sent };
+    const { leader } = await twoInstances({}, link);
+
+    await leader.cache.mutate('toys/tux', () => 12);
+
+    expect(sent).toContainEqual(expect.objectContaining({ kind: 'register', keepsHoldOffs: true }));
+    expect(sent).toContainEqual(expect.objectContaining({ kind: 'known', isComplete: true }));
+  });
 });
 
 describe('an entry whose load reads another entry', () => {
   const others = (count: number, collection: string) => Array.from({ length: count }, (_, at) => `${collection}/${at}`);
-  const asItIs = (answer: Answer): Answer => answer;
-  const asPreviousRelease = (answer: Answer): Answer =>
-    answer.kind === 'known'
-      ? { kind: 'known', leaseMs: answer.leaseMs, invalidations: answer.invalidations.slice(0, 256) }
-      : answer;
 
   it.each([
-    ['one write of 300 keys', [], 298, asItIs, 7],
-    ['a write of two keys behind 255 others', [1, 255], 0, asItIs, 7],
-    ['a write that a leader of the previous release splits', [], 298, asPreviousRelease, undefined],
-  ])('is not rebuilt from a stale part after %s', async (_, earlierWrites, between, alter, unrelated) => {
+    ['one write of 300 keys', [], 298],
+    ['a write of two keys behind 255 others', [1, 255], 0],
+  ])('is not rebuilt from a stale part after %s', async (_, earlierWrites, between) => {
     let price = 10;
     let offer = async (): Promise<number> => price;
     // A request arrives before each response of the leader.
-    const link: Link = { calls: [], alter: (answer) => offer().then(() => alter(answer)) };
+    const link: Link = { calls: [], alter: (answer) => offer().then(() => answer) };
     const { leader, follower } = await twoInstances({}, link);
     offer = () => follower.cache.wrap('offers/today', () => follower.cache.wrap('prices/tux', () => price));
     await Promise.all([offer(), follower.cache.wrap('names/tux', () => 7)]);
@@ -181,7 +189,7 @@ describe('an entry whose load reads another entry', () => {
       leader.cache.mutate(['offers/today', ...others(between, 'prices'), 'prices/tux'], () => (price = 12)),
     ]);
 
-    expect([await offer(), follower.cache.get('names/tux')]).toEqual([12, unrelated]);
+    expect([await offer(), follower.cache.get('names/tux')]).toEqual([12, 7]);
   });
 });
 
@@ -300,14 +308,6 @@ describe('a write in a collection whose writes have taken 2 ms', () => {
       expect([reader.get('toys/tux'), reader.get('toys/owl')]).toEqual([held, held]);
     },
   );
-
-  it('is protected by a leader that rejects instances without support for hold-offs', async () => {
-    const { leader } = await afterOneChange();
-
-    const answer = await leader.instance.answer(1, { kind: 'register', session: `${'a'.repeat(32)}.1` });
-
-    expect(answer).toEqual({ kind: 'void' });
-  });
 });
 
 describe('CACHE_MANAGER across instances', () => {

@@ -96,10 +96,7 @@ export class LeaseAuthority {
     }
   }
 
-  private register({ session: name, keepsHoldOffs, url = '' }: CallOf<'register'>): Answer {
-    // Reject an instance that does not support hold-offs. It would treat a hold-off as a plain invalidation, and cache
-    // a value that it loads before the commit.
-    if (keepsHoldOffs !== true) return { kind: 'void' };
+  private register({ session: name, url = '' }: CallOf<'register'>): Answer {
     const facts = { id: name, session: parseSession(name) as Session, callbackUrl: url, capability: undefined };
     const decision = subscribe(this.ledger, facts, this.scheduler.now());
     this.settle();

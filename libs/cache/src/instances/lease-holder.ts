@@ -8,15 +8,11 @@ import {
 import { formatSession } from '../core/session.js';
 import type { CacheRuntime } from '../serving/cache-runtime.js';
 import { sourceOf } from '../serving/invalidation-tally.js';
-import { everything } from '../serving/other-instances.js';
 import { ownVersion } from '../serving/own-data.js';
 import { dropKey } from './drop-key.js';
 import type { HoldOffs } from './hold-offs.js';
 import { retryPauseMs, type LeaderCalls, type Outcome } from './leader-calls.js';
 import { heartbeatMs, leaseMs, type ChangeNews, type HoldOff, type PeerCall, type Registration } from './messages.js';
-
-/** A leader on version 0.1.2 sends at most this many keys in one response, even if that splits a write. */
-const keysPerPieceMax = 256;
 
 /**
  * The reader role of an instance. It holds a lease from the leader, and removes the keys that the leader invalidates.
@@ -95,16 +91,10 @@ export class LeaseHolder {
 
   private async poll(holder: Registration): Promise<void> {
     let acknowledged: readonly PendingInvalidation[] = [];
-    let wasCut = false;
     while (this.registration === holder) {
       const outcome = await this.leader.ask({ kind: 'poll', session: holder.session, acknowledged });
       if (outcome.kind === 'known') {
         acknowledged = outcome.invalidations;
-        const isCut = outcome.isComplete !== true && acknowledged.length >= keysPerPieceMax;
-        // If an older leader has split the keys across responses, empty the cache. Between two responses, an entry may
-        // have been rebuilt from a cached part that only the later response invalidates.
-        if (isCut || wasCut) dropKey(this.runtime, everything, sourceOf(everything));
-        wasCut = isCut;
         for (const { key } of acknowledged) dropKey(this.runtime, key, sourceOf(key));
         this.holdOff(outcome.holdOffs);
       } else if (outcome.kind === 'void') this.lose(holder);

@@ -83,6 +83,7 @@ export type Call =
   | {
       readonly kind: 'register';
       readonly session: string;
+      /** A leader of release 0.2.0 rejects a registration without this field. */
       readonly keepsHoldOffs?: true;
       readonly url?: string | undefined;
     }
@@ -106,10 +107,7 @@ export type Answer =
       readonly kind: 'known';
       readonly leaseMs: number;
       readonly invalidations: readonly PendingInvalidation[];
-      /**
-       * Set in the response to a poll, to show that it contains all pending keys. A leader on version 0.1.2 does not
-       * set it.
-       */
+      /** Set in the response to a poll. Without it, release 0.2.0 empties its cache when it receives 256 keys or more. */
       readonly isComplete?: true;
       readonly holdOffs?: readonly HoldOff[];
       readonly peers?: readonly Peer[];

@@ -74,23 +74,17 @@ export class LeaderConnection {
     const caller = this.callerOf(lane);
     const outcome = await caller.call(body).catch((cause: Error) => ({ kind: 'failed', cause }) as const);
     if (outcome.kind === 'absent') throw this.noteAbsence();
-    if (outcome.kind === 'failed') return this.recover(stream, caller, body, outcome.cause);
+    if (outcome.kind === 'failed') return this.recover(stream, body, outcome.cause);
     if (outcome.head !== 'ok') throw this.failure(outcome.body.toString());
     return outcome.body;
   }
 
-  /**
-   * Handles a failed POST request. A leader on version 0.1.2 has no POST route, so the outcome depends on whether its
-   * stream opens.
-   */
-  private async recover(stream: OutgoingStream, caller: PostCaller, body: Uint8Array, cause: Error): Promise<Buffer> {
+  /** Repeats a failed POST request over the stream, if the stream opens. */
+  private async recover(stream: OutgoingStream, body: Uint8Array, cause: Error): Promise<Buffer> {
     const refusal = await stream.opened;
     if (stream.isReady) return callOver(stream, body);
     if (refusal === undefined && !this.isClosed) this.options.onBroken();
-    const { status, why = 'the stream has ended' } = refusal ?? {};
-    if (status !== undefined && status < 500 && (await caller.isAbsentInPreviousRelease(status)))
-      throw this.noteAbsence();
-    throw this.failure(`${cause.message}, and no stream is open (${why})`);
+    throw this.failure(`${cause.message}, and no stream is open (${refusal?.why ?? 'the stream has ended'})`);
   }
 
   private callerOf(lane: Lane): PostCaller {
