@@ -265,7 +265,7 @@ describe('the examples in the cache manual', () => {
   it('lease-record: a run with a shorter lease waits for the longer leases of earlier runs', async () => {
     const log = new Log();
     const nobody = () => {
-      throw new Error('nobody has subscribed');
+      throw new Error('there are no subscribers');
     };
     const ports = { scheduler, callerOf: nobody };
     await open(createPublisherInMemory({ leaseMs: 10_000 }, ports).publisher, log);

@@ -26,10 +26,10 @@ describe('an encoded configuration', () => {
 
   it.each([
     ['nothing', ''],
-    ['no JSON', '{"members":['],
+    ['invalid JSON', '{"members":['],
     ['another value', '[]'],
     ['a member without a store id', '{"members":[{"id":"a","kind":"voter","priority":1,"context":""}]}'],
-    ['a kind that is none', '{"members":[{"id":"a","kind":"witness","priority":1,"storeId":0,"context":""}]}'],
+    ['an invalid kind', '{"members":[{"id":"a","kind":"witness","priority":1,"storeId":0,"context":""}]}'],
   ])('%s is rejected', (_name, text) => {
     const bytes = Uint8Array.from(text, (character) => character.charCodeAt(0));
 

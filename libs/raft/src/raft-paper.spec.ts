@@ -99,7 +99,7 @@ describe('Raft §5.1, terms', () => {
 });
 
 describe('Raft §5.2, leader election', () => {
-  it('a replica starts as follower, whatever it was before', () => {
+  it('a replica starts as a follower, regardless of its role before the restart', () => {
     const a = new DrivenReplica({ term: 4, votedFor: 'a', log: [1, 4] });
 
     expect(a.status).toMatchObject({ role: 'follower', term: 4, votedFor: 'a', leader: undefined, commitIndex: 0 });
@@ -217,11 +217,11 @@ describe('Raft §5.2, leader election', () => {
   });
 
   it.each([
-    ['nobody yet', undefined, true],
-    ['the same candidate (its request came twice)', 'b', true],
+    ['none', undefined, true],
+    ['the same candidate, whose request was duplicated', 'b', true],
     ['another candidate', 'c', false],
     ['itself', 'a', false],
-  ])('one vote per term, first come first served: having voted for %s', (_whom, votedFor, granted) => {
+  ])('a replica grants one vote per term, to the first candidate (earlier vote: %s)', (_whom, votedFor, granted) => {
     const a = new DrivenReplica({ term: 3, ...(votedFor === undefined ? {} : { votedFor }) });
 
     expect(a.vote('b', { term: 3, last: [0, 0] })).toBe(granted);
@@ -415,11 +415,11 @@ describe('Raft §5.3, log replication', () => {
   });
 
   it.each([
-    ['appends behind the end', [3, 3], [4], [1, 2, 3, 4]],
-    ['cuts a conflicting suffix', [1, 1], [4], [1, 4]],
-    ['cuts from the first conflict on', [1, 1], [2, 4], [1, 2, 4]],
-    ['keeps what it already has when the request brings nothing new', [0, 0], [1], [1, 2, 3]],
-    ['keeps entries behind an overtaken request', [1, 1], [2], [1, 2, 3]],
+    ['appends after the end', [3, 3], [4], [1, 2, 3, 4]],
+    ['truncates a conflicting suffix', [1, 1], [4], [1, 4]],
+    ['truncates from the first conflict on', [1, 1], [2, 4], [1, 2, 4]],
+    ['keeps its entries when the request has no new ones', [0, 0], [1], [1, 2, 3]],
+    ['keeps later entries when an older request arrives late', [1, 1], [2], [1, 2, 3]],
     ['replaces everything', [0, 0], [4, 4], [4, 4]],
   ] as const)('a follower with terms 1 2 3 %s', (_name, prev, entries, expected) => {
     const a = new DrivenReplica({ log: [1, 2, 3] });
@@ -674,7 +674,7 @@ describe('Raft §8, client interaction', () => {
     expect(a.latest('appendRequest', 'b').entries).toMatchObject([{ index: 2, term: 2, kind: 'noop' }]);
   });
 
-  it('a read waits for that entry, then for a quorum that confirms the leadership', () => {
+  it('a read waits for the no-op entry of the term, and then for a quorum that confirms leadership', () => {
     const a = new DrivenReplica({ log: [1] });
     a.becomeLeader();
     a.give({ kind: 'readIndex', id: 70 });

@@ -55,7 +55,7 @@ describe(`the pure cache compared with a naive model, seed ${seed}`, () => {
       change: { mayStore: () => 'stored', mayAnswer: () => true } satisfies Partial<CoherenceRules>,
     },
     {
-      rule: 'who may join',
+      rule: 'which requests may join a load',
       change: { invalidationEndsFlight: () => false, mayAnswer: () => true } satisfies Partial<CoherenceRules>,
     },
     {
@@ -63,32 +63,32 @@ describe(`the pure cache compared with a naive model, seed ${seed}`, () => {
       change: { floorOf: (floors, key) => floorOf(floors, key) } satisfies Partial<CoherenceRules>,
     },
     {
-      rule: 'who may join after the invalidation of a group',
+      rule: 'which requests may join a load after a group is invalidated',
       change: { groupEndsFlights: () => false, mayAnswer: () => true } satisfies Partial<CoherenceRules>,
     },
     {
-      rule: 'that what was invalidated is gone',
+      rule: 'that invalidated entries are removed',
       change: { invalidatedMayLinger: () => true } satisfies Partial<CoherenceRules>,
     },
     {
-      rule: 'what is new enough for who has seen a change',
+      rule: 'which entries satisfy a minimum version',
       change: { meetsMinimum: () => true } satisfies Partial<CoherenceRules>,
     },
     {
-      rule: 'which load is new enough for who has seen a change',
+      rule: 'which loads satisfy a minimum version',
       change: { joinedMeetsMinimum: () => true } satisfies Partial<CoherenceRules>,
     },
     {
-      rule: 'what the first lease brings',
+      rule: 'that the first lease raises the floor',
       change: { firstLeaseRaisesFloor: () => false } satisfies Partial<CoherenceRules>,
     },
-    { rule: 'that epochs rise', change: coherenceRulesOver((a, b) => a.sequence - b.sequence) },
+    { rule: 'that versions are compared by epoch', change: coherenceRulesOver((a, b) => a.sequence - b.sequence) },
     {
-      rule: 'that the newest is kept',
+      rule: 'that an older value does not replace a newer one',
       change: { mayStore: storeRule(compareVersions, ['older-than-held']) } satisfies Partial<CoherenceRules>,
     },
     {
-      rule: 'that late invalidations end nothing newer',
+      rule: 'that a late invalidation does not remove a newer value',
       change: { outlives: () => false } satisfies Partial<CoherenceRules>,
     },
   ])(

@@ -36,7 +36,7 @@ describe('nothing is cached under a key', () => {
     { because: 'uri-miss', circumstance: 'only the key itself is', cache: cacheOf([tux, entry()]), key: german },
     {
       because: 'uri-miss',
-      circumstance: 'only what others have privately is',
+      circumstance: 'only private variants of other users are',
       cache: cacheOf([english, entry('private')]),
       key: german,
     },

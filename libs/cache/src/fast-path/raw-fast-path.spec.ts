@@ -64,11 +64,11 @@ describe('the fast path in front of the framework', () => {
 
   it.each([
     { what: 'a product that is not cached', path: '/products/fox', init: {} },
-    { what: 'a remembered absence', path: '/products/owl', init: {} },
+    { what: 'a cached absence', path: '/products/owl', init: {} },
     { what: 'a name that has no key', path: '/products/!', init: {} },
     { what: 'no name', path: '/products/', init: {} },
     { what: 'more than one segment', path: '/products/tux%20%C3%A9/x', init: {} },
-    { what: 'a broken escape', path: '/products/%E9', init: {} },
+    { what: 'an invalid percent-encoding', path: '/products/%E9', init: {} },
     { what: 'another path', path: '/orders/1', init: {} },
     { what: 'another method', path: '/products/tux%20%C3%A9', init: { method: 'DELETE' } },
     { what: 'credentials', path: '/products/tux%20%C3%A9', init: { headers: { authorization: 'Bearer x' } } },

@@ -196,7 +196,7 @@ describe('a route with its own TTL and stale windows', () => {
       status: 502,
     },
     {
-      circumstance: 'no lease is in force any more',
+      circumstance: 'the lease has expired',
       prepare: () => {
         owner.fails = new HttpException('away', 502);
         cache.runtime.state.lease = { kind: 'none' };
@@ -438,7 +438,7 @@ describe('RFC 9110, 9111 and 9211', () => {
     { field: '"", "3.1-KcADKEWtkoLn"', status: 304, why: 'the empty tag is a tag' },
     { field: ' * ', status: 304, why: '* is whatever exists' },
     { field: '"*"', status: 200, why: 'a quoted star is a tag' },
-    { field: '"3.1-KcADKEWtkoLn', status: 200, why: 'an open quote is no tag' },
+    { field: '"3.1-KcADKEWtkoLn', status: 200, why: 'an unclosed quote is not a valid entity tag' },
     { field: '"3.1-KcADKEWtkoLn "', status: 200, why: 'tags hold no spaces' },
     { field: 'w/"3.2"', status: 200, why: 'another tag' },
   ])('responds to If-None-Match $field with $status, for both GET and HEAD: $why', async ({ field, status }) => {

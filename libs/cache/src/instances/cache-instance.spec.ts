@@ -205,8 +205,8 @@ describe('a write in a collection whose writes have taken 2 ms', () => {
   }
 
   it.each([
-    ['is as quick', 2, ['toys/tux'], {}, ['hold-off']],
-    ['leaves no room for unequal clocks', 3.9, ['toys/tux'], {}, ['hold-off', 'tell']],
+    ['is equally fast', 2, ['toys/tux'], {}, ['hold-off']],
+    ['leaves no margin for clock drift', 3.9, ['toys/tux'], {}, ['hold-off', 'tell']],
     ['also names a group', 2, ['toys/tux', 'groups/birds'], {}, ['note', 'tell']],
     ['also names another collection', 2, ['toys/tux', 'shelves/1'], {}, ['note', 'tell']],
     ['may not overlap', 2, ['toys/tux'], { overlap: false }, ['note', 'tell']],
@@ -290,10 +290,10 @@ describe('a write in a collection whose writes have taken 2 ms', () => {
   });
 
   it.each([
-    ['goes on', 0, false, false, 12],
+    ['keeps running', 0, false, false, 12],
     ['shuts down', 0, true, true, 12],
     ['dies', 0, false, true, undefined],
-    ['dies a minute later', 61_000, false, true, 12],
+    ['crashes a minute later', 61_000, false, true, 12],
   ])(
     'empties the collection on other instances only if its instance crashes soon afterwards (it %s)',
     async (_, ms, leaves, ends, held) => {

@@ -19,7 +19,7 @@ export type RouteQuery = Readonly<Record<string, unknown>>;
  */
 export interface CachedRequest extends IncomingRequest {
   /** The user that the application's guard or authentication strategy has set. */
-  // eslint-disable-next-line @typescript-eslint/no-explicit-any -- nobody but the application knows its type
+  // eslint-disable-next-line @typescript-eslint/no-explicit-any -- only the application knows its type
   readonly user?: any;
 }
 

@@ -142,14 +142,14 @@ describe("the owner's DELETE in front of the framework", () => {
     it.each<{ what: string; sent: Sent; status: number }>([
       { what: 'a call without a ticket', sent: { ...good, headers: {} }, status: 401 },
       {
-        what: 'a capability that is not that of this cache',
+        what: 'the capability of another cache',
         sent: { ...good, headers: { ...good.headers, 'cache-capability': 'x'.repeat(64) } },
         status: 401,
       },
-      { what: 'a broken version', sent: { ...good, path: '/cache/products/tux?epoch=01&sequence=4' }, status: 400 },
+      { what: 'a malformed version', sent: { ...good, path: '/cache/products/tux?epoch=01&sequence=4' }, status: 400 },
       { what: 'half a version', sent: { ...good, path: '/cache/products/tux?epoch=1' }, status: 400 },
       {
-        what: 'a version beyond what numbers hold',
+        what: 'a version above the largest safe integer',
         sent: { ...good, path: '/cache/products/tux?epoch=1&sequence=9007199254740993' },
         status: 400,
       },
@@ -183,7 +183,7 @@ describe("the owner's DELETE in front of the framework", () => {
       { what: 'a collection that has to be decoded', path: '/cache/%70roducts/tux?epoch=1&sequence=4' },
       { what: 'a whole collection', path: '/cache/products?epoch=1&sequence=4' },
       { what: 'no version', path: '/cache/products/tux' },
-      { what: 'more in the query', path: '/cache/products/tux?epoch=1&sequence=4&x=1' },
+      { what: 'additional query parameters', path: '/cache/products/tux?epoch=1&sequence=4&x=1' },
     ])('leaves $what to the framework, which applies it', async ({ path: other }) => {
       const [ordinary, early] = await both({ ...good, path: other });
 

@@ -35,7 +35,7 @@ describe('the options for following PostgreSQL', () => {
     expect({ ...ssl }).toEqual({ key: 'secret' });
   });
 
-  it('give slow handlers a minute', () => {
+  it('allow slow handlers one minute by default', () => {
     expect(parseCacheOptions({ database: followPostgres(url, { tables: 'all' }) }).fillTimeoutMs).toBe(60_000);
   });
 });

@@ -32,7 +32,7 @@ describe('the hit rate of a route', () => {
     ['a test suite that writes before each of 150 reads', 150, { everyMs: 1000 }],
     ['a burst of writes that lasts 4 s', 4000, { everyMs: 1 }],
     ['two hits for every three lost loads', 50_000, { hits: 2 / 3 }],
-  ])('does not pause it for %s', (_, loads, traffic) => {
+  ])('does not pause caching for %s', (_, loads, traffic) => {
     const { state, run } = route();
 
     run(loads, traffic);
@@ -40,7 +40,7 @@ describe('the hit rate of a route', () => {
     expect(state.losses).toEqual([]);
   });
 
-  it('names the table whose writes cost the loads', () => {
+  it('names the table whose writes invalidated the loaded entries', () => {
     const { state, run } = route();
 
     run(1000, { hits: 1 / 4, table: 'public.likes' });
@@ -60,7 +60,7 @@ describe('the hit rate of a route', () => {
     expect(state.losses).toMatchObject([{ header: expected, table: undefined }]);
   });
 
-  it('pauses a route that starts to lose after a long time of hits', () => {
+  it('pauses a route whose hit rate drops after a long period of hits', () => {
     const { state, hitRate, run } = route();
     run(1);
     for (let hit = 0; hit < 1e6; hit++) hitRate.hit();
@@ -70,7 +70,7 @@ describe('the hit rate of a route', () => {
     expect(state.losses).toHaveLength(1);
   });
 
-  it('doubles the pause up to five minutes, and starts again from 10 s once the route has paid off', () => {
+  it('doubles the pause up to five minutes, and resets it to 10 s once the hit rate has recovered', () => {
     const { run, waitOutPause } = route();
     const lose = () => (run(2000), waitOutPause() / 1000);
 

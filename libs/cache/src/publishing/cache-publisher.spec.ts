@@ -22,7 +22,7 @@ describe('cache publisher', () => {
   let opens: number;
 
   const nobody = (): HttpCaller => {
-    throw new Error('nobody has subscribed');
+    throw new Error('there are no subscribers');
   };
   const createPublisher = (options: Partial<CachePublisherOptions> = {}, connect: () => HttpCaller = nobody) => {
     const config = parsePublisherOptions({ auth: 'none', metrics: false, ...options });

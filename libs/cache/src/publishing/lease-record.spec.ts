@@ -56,7 +56,7 @@ describe('the lease plan of a new run', () => {
 
 describe('an owner with a lease record', () => {
   const nobody = () => {
-    throw new Error('nobody has subscribed');
+    throw new Error('there are no subscribers');
   };
 
   /** Starts one run of the owner. */

@@ -29,7 +29,7 @@ describe('the variants of a key', () => {
   });
 
   it.each([
-    ['pushed out', () => undefined, ['toys/8', 'toys/9']],
+    ['evicted', () => undefined, ['toys/8', 'toys/9']],
     ['invalidated', (cache: CoherentCache) => cache.invalidate('toys/8'), ['toys/9']],
     ['invalidated with their collection', (cache: CoherentCache) => cache.invalidate('toys/'), []],
     ['cleared', (cache: CoherentCache) => cache.clear(), []],

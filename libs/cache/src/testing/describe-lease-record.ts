@@ -50,13 +50,13 @@ export function describeLeaseRecord(
   { describe, it }: RecordSuiteRunner,
 ): void {
   describe(`${name} as a lease record`, () => {
-    it('knows nothing before the first write', async () => {
+    it('returns undefined before the first write', async () => {
       const { record } = await start();
 
       equal(await record.read(), undefined);
     });
 
-    it('gives back what was written last, longer or shorter, to the next life too', async () => {
+    it('returns the last duration that was written, even if it is shorter, and also after a restart', async () => {
       const { record, restart } = await start();
       await record.write(2_000);
       await record.write(10_000);

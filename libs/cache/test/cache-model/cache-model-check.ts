@@ -171,7 +171,7 @@ export class CacheTrial {
 
   private show(key: CacheKey, entry: Entry<number>, { owed }: Reader): void {
     const change = this.shows.get(entry) ?? -1;
-    must(change >= owed, `${key} was shown from the cache with change ${change} to somebody who is owed ${owed}`);
+    must(change >= owed, `${key} was shown from the cache with change ${change} to a client that requires ${owed}`);
     if (entry.kind === 'value') this.use(key);
   }
 
@@ -246,7 +246,7 @@ export class CacheTrial {
     for (const reader of load.waiting) {
       if (reader.joined && !joinSuffices(this.cache, decision.entry.version, reader.minimum))
         this.ask(key, { ...reader, joined: false });
-      else must(change >= reader.owed, `a load of ${key} gave change ${change} to somebody who is owed ${reader.owed}`);
+      else must(change >= reader.owed, `a load of ${key} gave change ${change} to a client that requires ${reader.owed}`);
     }
   }
 

@@ -35,7 +35,7 @@ function storm(seed: number, conditions: NetworkConditions): Storm {
 describe('four of five equal replicas that split their votes', () => {
   it.each([
     // The second election succeeds, and is delayed only by the retry delays of 30 ms.
-    { network: 'a calm network', conditions: calmNetwork, withinMs: 100, termsMax: 2, electionsMax: 8 },
+    { network: 'a reliable network', conditions: calmNetwork, withinMs: 100, termsMax: 2, electionsMax: 8 },
     // Responses take up to 250 ms, so later elections can be split as well.
     {
       network: 'a network of 75 ± 50 ms',

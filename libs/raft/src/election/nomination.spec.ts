@@ -79,7 +79,7 @@ describe('nominate', () => {
     expect(a.messages('preVoteRequest')).toHaveLength(2);
   });
 
-  it('is refused while the leader is heard', () => {
+  it('is rejected while the replica is in contact with the leader', () => {
     const a = follower();
 
     a.give({ kind: 'nominate', observedTerm: toTerm(3) });

@@ -57,7 +57,7 @@ describe('replicas with priorityWaitMs', () => {
     expect(cluster.runUntil(() => cluster.leader?.id === 'r2', { withinMs: waitMs })).toBeLessThan(1500);
   });
 
-  it.each(seeds.slice(0, 10))('let a highest priority that lacks entries take over soon (seed %i)', (seed) => {
+  it.each(seeds.slice(0, 10))('soon transfer leadership to a highest-priority replica that started without some entries (seed %i)', (seed) => {
     const cluster = clusterOf(seed);
     cluster.elect();
     settleAndKill(cluster, 'r1');

@@ -135,8 +135,8 @@ describe('CheckQuorum', () => {
   });
 
   it.each([
-    ['it can be heard but hears nobody', 'in'],
-    ['it hears everybody but cannot be heard', 'out'],
+    ['it can send but not receive', 'in'],
+    ['it can receive but not send', 'out'],
   ])('a leader whose links work one way only (%s) is replaced', (_name, direction) => {
     const cluster = new SimulatedCluster({ seed: 33, raft: { priorityTakeoverStableMs: 0 } });
     const old = cluster.elect();

@@ -44,7 +44,7 @@ describe('leadership transfer', () => {
 
   it.each([
     ['itself', 'a', 'this replica is already the leader'],
-    ['a stranger', 'z', 'it is not a voter of this group'],
+    ['a non-member', 'z', 'it is not a voter of this group'],
   ])('to %s is rejected', (_name, target, why) => {
     const a = leader();
 

@@ -27,7 +27,7 @@ describe('LogView', () => {
   it.each([
     ['a gap', logOf([1], 3)],
     ['an overlap', logOf([1], 2)],
-    ['a falling term', logOf([0], 3)],
+    ['a decreasing term', logOf([0], 3)],
   ])('rejects %s', (_name, entries) => {
     const log = new LogView(undefined, logOf([1, 1]));
 

@@ -105,11 +105,11 @@ describe('a membership change', () => {
   });
 
   it.each([
-    ['promotes a stranger', change('promote', 'x'), 'x is not a member of this group'],
+    ['promotes a non-member', change('promote', 'x'), 'x is not a member of this group'],
     ['promotes a voter', change('promote', 'b'), 'b is already a voter'],
     ['adds a member again', addLearner('b'), 'b is already a member'],
-    ['removes a stranger', change('remove', 'x'), 'x is not a member of this group'],
-    ['adds a priority that is none', addLearner('x', 1001), 'a priority must be an integer from 0 to 1000, got 1001'],
+    ['removes a non-member', change('remove', 'x'), 'x is not a member of this group'],
+    ['adds an invalid priority', addLearner('x', 1001), 'a priority must be an integer from 0 to 1000, got 1001'],
   ])('that %s is rejected with the reason', (_name, wanted, why) => {
     const a = leader();
 

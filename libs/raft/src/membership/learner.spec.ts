@@ -82,7 +82,7 @@ describe('a learner', () => {
   });
 
   it.each([
-    ['waits long', (): void => undefined],
+    ['times out', (): void => undefined],
     [
       'is nominated',
       (cluster: SimulatedCluster) => {
@@ -90,13 +90,13 @@ describe('a learner', () => {
       },
     ],
     [
-      'is told that the leader is gone',
+      'receives a peerGone hint for the leader',
       (cluster: SimulatedCluster) => {
         cluster.give('r4', { kind: 'peerGone', peer: toReplicaId('r1') });
       },
     ],
     [
-      'is told to take over',
+      'receives TimeoutNow',
       (cluster: SimulatedCluster) => {
         const message = { kind: 'timeoutNowRequest', requestId: 1, term: toTerm(1) } as const;
         cluster.give('r4', { kind: 'message', from: toReplicaId('r1'), message });

@@ -214,8 +214,8 @@ describe('the pipeline to a follower', () => {
   });
 
   it.each([
-    ['it still has what it had confirmed: nothing more is asked', undefined],
-    ['its disk was rolled back: that is noticed although nothing is written, and it is sent everything again', 1],
+    ['no further request is sent if it still has the entries that it acknowledged', undefined],
+    ['the leader detects a rolled-back disk even without new writes, and resends the log', 1],
   ])('when the follower reconnects, %s', (_name, conflictIndex) => {
     const a = leader();
     a.give({ kind: 'peerGone', peer: toReplicaId('b') });
@@ -239,10 +239,10 @@ describe('the conflict hint', () => {
   const leaderLog = [1, 1, 1, 4, 4, 5, 5, 6, 6, 6];
 
   it.each([
-    ['a log that is too short: its end', { index: 5 }, 5],
-    ['a term that the leader has too: behind the last entry of it', { index: 4, term: 4 }, 6],
-    ['a term that the leader has not, older than its own there: the first entry of it', { index: 4, term: 2 }, 4],
-    ['a term that the leader has not, newer than its own there: the first entry of it', { index: 8, term: 7 }, 8],
+    ['points to the end of a log that is too short', { index: 5 }, 5],
+    ['skips to the end of a term that the leader also has', { index: 4, term: 4 }, 6],
+    ['points to the first entry of an older term that the leader lacks', { index: 4, term: 2 }, 4],
+    ['points to the first entry of a newer term that the leader lacks', { index: 8, term: 7 }, 8],
   ])('%s', (_name, conflict, nextIndex) => {
     const a = new DrivenReplica({ term: 7, log: leaderLog });
     a.becomeLeader();

@@ -291,11 +291,11 @@ describe('the examples in the manual', () => {
     return lines;
   }
 
-  it('are two', () => {
+  it('include exactly two programs', () => {
     expect(blocks).toHaveLength(2);
   });
 
-  it('run unchanged: the correct state machine', () => {
+  it('run unchanged for the correct state machine', () => {
     expect(run(1)).toEqual([expect.stringMatching(/^\d+ operations, \d+ elections, \d+ faults: all sold once$/)]);
   });
 

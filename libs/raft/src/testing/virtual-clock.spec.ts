@@ -21,7 +21,7 @@ describe('VirtualClock', () => {
     );
   });
 
-  it('events may schedule others, never in the past', () => {
+  it('lets an event schedule other events, but never in the past', () => {
     const clock = new VirtualClock();
     const times: number[] = [];
     clock.schedule(10, () => clock.schedule(5, () => times.push(clock.now)));

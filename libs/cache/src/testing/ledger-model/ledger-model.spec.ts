@@ -31,7 +31,7 @@ describe('the ledger with modelled caches', () => {
     { rule: 'the grace period', change: { graceHolds: () => false } },
     { rule: 'what an acknowledgement covers', change: { covers: () => true } },
     { rule: 'ending a session that missed an invalidation', change: { forgetsWhoMissed: () => false } },
-    { rule: 'the guard of renewals', change: { mayRenew: () => true } },
+    { rule: 'renewGuardMs', change: { mayRenew: () => true } },
   ])('detects a violation without the rule for $rule', ({ change }) => {
     const seeds = Array.from({ length: 400 }, (_, index) => index + 1);
 

@@ -29,12 +29,12 @@ export function describeSlots(name: string, policy: EvictionPolicy, { describe, 
   };
 
   describe(`${name} as slots`, () => {
-    it('gives back what was stored, and nothing for other keys', () => {
+    it('returns stored values, and undefined for other keys', () => {
       const slots = filled(3, 3);
       deepEqual([slots.touch('k0'), slots.peek('k2'), slots.touch('x'), slots.peek('x')], [0, 2, undefined, undefined]);
     });
 
-    it('never holds more than its capacity, and names each entry that had to leave once', () => {
+    it('never exceeds its capacity, and reports each evicted entry once', () => {
       const slots = policy<string, number>(4);
       const left: string[] = [];
       for (let index = 0; index < 50; index += 1) {
@@ -48,7 +48,7 @@ export function describeSlots(name: string, policy: EvictionPolicy, { describe, 
       deepEqual([...left, ...held].sort(), Array.from({ length: 50 }, (_, index) => `k${index}`).sort());
     });
 
-    it('replaces a value without letting anything go', () => {
+    it('replaces a value without evicting an entry', () => {
       const slots = filled(3, 3);
       equal(slots.set('k1', 9), undefined);
       deepEqual([slots.size, slots.peek('k1')], [3, 9]);
@@ -61,7 +61,7 @@ export function describeSlots(name: string, policy: EvictionPolicy, { describe, 
       deepEqual([slots.size, slots.peek('k1')], [3, undefined]);
     });
 
-    it('is empty after clear, and works on', () => {
+    it('is empty after clear, and can be filled again', () => {
       const slots = filled(3, 3);
       slots.clear();
       deepEqual([slots.size, slots.peek('k0'), [...slots.entries()]], [0, undefined, []]);
@@ -69,18 +69,18 @@ export function describeSlots(name: string, policy: EvictionPolicy, { describe, 
       equal(slots.size, 3);
     });
 
-    it('looks at an entry without changing who leaves next', () => {
+    it('does not change the eviction order on peek', () => {
       const looked = filled(3, 3);
       const untouched = filled(3, 3);
       looked.peek('k0');
       deepEqual(looked.set('x', 1), untouched.set('x', 1));
     });
 
-    it('keeps nothing with a capacity of 0', () => {
+    it('stores nothing with a capacity of 0', () => {
       equal(filled(0, 3).size, 0);
     });
 
-    it('lets an entry that is used all the time stay while others pass by', () => {
+    it('does not evict an entry that is used between all insertions', () => {
       const slots = filled(3, 3);
       for (let index = 0; index < 30; index += 1) {
         slots.touch('k1');

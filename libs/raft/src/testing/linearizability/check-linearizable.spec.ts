@@ -35,8 +35,8 @@ describe('checkLinearizable', () => {
   it.each([
     ['nothing happened', []],
     ['a read sees the write before it', [op({ write: 1 }, 1, 2), op('read', 3, 4, 1)]],
-    ['a read beside a write sees the old value', [op({ write: 1 }, 1, 4), op('read', 2, 3, 0)]],
-    ['a read beside a write sees the new value', [op({ write: 1 }, 1, 4), op('read', 2, 3, 1)]],
+    ['a read concurrent with a write sees the old value', [op({ write: 1 }, 1, 4), op('read', 2, 3, 0)]],
+    ['a read concurrent with a write sees the new value', [op({ write: 1 }, 1, 4), op('read', 2, 3, 1)]],
     ['a write of unknown outcome took effect late', [op({ write: 1 }, 1), op('read', 2, 3, 0), op('read', 4, 5, 1)]],
     ['a write of unknown outcome never took effect', [op({ write: 1 }, 1), op('read', 2, 3, 0)]],
     ['two keys do not affect each other', [op({ write: 1 }, 1, 2, undefined, 'a'), op('read', 3, 4, 0, 'b')]],
@@ -46,8 +46,8 @@ describe('checkLinearizable', () => {
 
   it.each([
     ['a read misses the write before it', [op({ write: 1 }, 1, 2), op('read', 3, 4, 0)]],
-    ['a later read goes back', [op({ write: 1 }, 1, 6), op('read', 2, 3, 1), op('read', 4, 5, 0)]],
-    ['a value that nobody wrote', [op({ write: 1 }, 1, 2), op('read', 1, 4, 2)]],
+    ['a later read returns an older value', [op({ write: 1 }, 1, 6), op('read', 2, 3, 1), op('read', 4, 5, 0)]],
+    ['a value that was never written', [op({ write: 1 }, 1, 2), op('read', 1, 4, 2)]],
     ['an unknown write before it was invoked', [op('read', 1, 2, 1), op({ write: 1 }, 3)]],
   ] as const)('rejects: %s', (_title, history: readonly Operation<RegisterInput, number>[]) => {
     expect(checkLinearizable(register, history).kind).toBe('violation');

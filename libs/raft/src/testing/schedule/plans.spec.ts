@@ -58,7 +58,7 @@ describe('shrinking', () => {
     };
   }
 
-  it('leaves the faults that matter', () => {
+  it('keeps only the faults that cause the failure', () => {
     const plan = drawPlan(21);
     const culprits = [plan.faults[4], plan.faults[9]].filter((fault) => fault !== undefined);
     expect(culprits).toHaveLength(2);
