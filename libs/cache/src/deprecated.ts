@@ -120,7 +120,7 @@ export {
 } from './serving/loaded.js';
 export type {
   /** @deprecated Internal, and not part of the supported API. */
-  HttpAnswer,
+  HttpResponse as HttpAnswer,
   /** @deprecated Internal, and not part of the supported API. */
   HttpCall,
   /** @deprecated Internal, and not part of the supported API. */

@@ -38,12 +38,12 @@ describe('the examples in the cache manual', () => {
     for (const app of apps.reverse()) await app.close();
   });
 
-  const ask = async (port: string, method = 'GET', body?: object) => {
+  const request = async (port: string, method = 'GET', body?: object) => {
     const json = { 'content-type': 'application/json' };
     const init = body === undefined ? { method } : { method, headers: json, body: JSON.stringify(body) };
-    const answer = await fetch(`http://127.0.0.1:${port}/toys/tux`, init);
-    const text = await answer.text();
-    return { how: String(answer.headers.get('cache-status')), price: text && JSON.parse(text).price };
+    const response = await fetch(`http://127.0.0.1:${port}/toys/tux`, init);
+    const text = await response.text();
+    return { how: String(response.headers.get('cache-status')), price: text && JSON.parse(text).price };
   };
 
   it('match the tested code exactly, and include every tested example', async () => {
@@ -65,10 +65,10 @@ describe('the examples in the cache manual', () => {
     await run('own-data');
     const { PORT } = ports;
 
-    expect(await ask(PORT)).toEqual({ how: 'cache; fwd=uri-miss; stored', price: 10 });
-    expect((await ask(PORT)).how).toMatch(/^cache; hit; ttl=\d+$/);
-    await ask(PORT, 'PUT', { price: 11 });
-    expect(await ask(PORT)).toEqual({ how: 'cache; fwd=uri-miss; stored', price: 11 });
+    expect(await request(PORT)).toEqual({ how: 'cache; fwd=uri-miss; stored', price: 10 });
+    expect((await request(PORT)).how).toMatch(/^cache; hit; ttl=\d+$/);
+    await request(PORT, 'PUT', { price: 11 });
+    expect(await request(PORT)).toEqual({ how: 'cache; fwd=uri-miss; stored', price: 11 });
     await apps.pop()?.close();
   });
 
@@ -77,11 +77,11 @@ describe('the examples in the cache manual', () => {
     const PORT = (process.env['PORT'] = String(await freePort()));
     await run('owner');
     await run('reader');
-    while (!(await ask(PORT)).how.includes('; hit;')) await new Promise((resolve) => setTimeout(resolve, 20));
+    while (!(await request(PORT)).how.includes('; hit;')) await new Promise((resolve) => setTimeout(resolve, 20));
 
-    await ask(OWNER_PORT, 'PUT', { price: 11 });
+    await request(OWNER_PORT, 'PUT', { price: 11 });
 
-    expect((await ask(PORT)).price).toBe(11);
-    expect((await ask(PORT)).how).toContain('; hit;');
+    expect((await request(PORT)).price).toBe(11);
+    expect((await request(PORT)).how).toContain('; hit;');
   });
 });

@@ -31,7 +31,7 @@ import {
 } from './index.js';
 import { createPublisherInMemory } from './testing/callers-in-memory.js';
 import { CoherentCacheTestingModule } from './testing/coherent-cache-testing.module.js';
-import { hunt, mutantTable } from './testing/simulation/mutant-table.js';
+import { testMutant, mutantTable } from './testing/simulation/mutant-table.js';
 import { mutants } from './testing/simulation/mutants.js';
 import { describeSlots } from './testing/slots/describe-slots.js';
 import { ManualScheduler, settled } from './testing/manual-scheduler.js';
@@ -195,11 +195,11 @@ describe('the examples in the cache manual', () => {
   afterEach(() => app.close());
 
   const get = async (url: string, headers: Record<string, string> = {}) => {
-    const answer = await app.inject({ url, headers });
+    const response = await app.inject({ url, headers });
     return {
-      body: answer.json<{ data: { price: number } }>(),
-      status: String(answer.headers['cache-status']),
-      headers: answer.headers,
+      body: response.json<{ data: { price: number } }>(),
+      status: String(response.headers['cache-status']),
+      headers: response.headers,
     };
   };
 
@@ -249,13 +249,13 @@ describe('the examples in the cache manual', () => {
   });
 
   it('private: each user and language has an entry, and the key invalidates all of them', async () => {
-    const ask = (user: string, language: string) =>
+    const send = (user: string, language: string) =>
       get('/recommendations/tux', { 'x-user': user, 'accept-language': language });
-    const first = await ask('ann', 'de');
+    const first = await send('ann', 'de');
     expect(first.headers).toMatchObject({ 'cache-control': 'private, no-cache', vary: 'accept-language' });
-    expect((await ask('bob', 'de')).body).toMatchObject({ for: 'bob' });
-    expect((await ask('ann', 'en')).status).toContain('fwd=uri-miss');
-    expect((await ask('ann', 'de')).status).toContain('; hit;');
+    expect((await send('bob', 'de')).body).toMatchObject({ for: 'bob' });
+    expect((await send('ann', 'en')).status).toContain('fwd=uri-miss');
+    expect((await send('ann', 'de')).status).toContain('; hit;');
 
     cache.invalidate('recommendations/tux', { epoch: 1, sequence: 2 });
 
@@ -264,10 +264,10 @@ describe('the examples in the cache manual', () => {
 
   it('lease-record: a run with a shorter lease waits for the longer leases of earlier runs', async () => {
     const log = new Log();
-    const nobody = () => {
+    const noSubscribers = () => {
       throw new Error('there are no subscribers');
     };
-    const ports = { scheduler, callerOf: nobody };
+    const ports = { scheduler, callerOf: noSubscribers };
     await open(createPublisherInMemory({ leaseMs: 10_000 }, ports).publisher, log);
     log.epoch = 2;
     const { publisher } = createPublisherInMemory({ leaseMs: 2_000 }, ports);
@@ -303,10 +303,10 @@ describe('the examples in the cache manual', () => {
     for (let count = 0; count < 3; count += 1) await get('/products/tux');
     await scheduler.advance(3);
 
-    const { leaseRemainingMs: _, ...said } = cache.explain('products/tux');
+    const { leaseRemainingMs: _, ...explanation } = cache.explain('products/tux');
 
     expect(JSON.parse((await outputIn('cache-debugging.md', 'explain')) ?? '')).toEqual(
-      JSON.parse(JSON.stringify(said)),
+      JSON.parse(JSON.stringify(explanation)),
     );
   });
 
@@ -319,7 +319,7 @@ describe('the examples in the cache manual', () => {
       'takes the answer of another process for the end of a session',
     ];
 
-    const table = mutantTable(mutants.filter(({ name }) => shown.includes(name)).map((mutant) => hunt(mutant, 20)));
+    const table = mutantTable(mutants.filter(({ name }) => shown.includes(name)).map((mutant) => testMutant(mutant, 20)));
 
     expect(await outputIn('cache-internals.md', 'mutants')).toBe(`${table}\n`);
   });

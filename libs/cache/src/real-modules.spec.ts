@@ -195,12 +195,12 @@ async function startFrontend(owner: Owner, id: string): Promise<Frontend> {
     lease: app.get(LeaseRenewer),
     internalUrl,
     async get(name, headers = {}) {
-      const answer = await fetch(`${url}/products/${name}`, { headers });
-      const body = (await answer.json()) as { data?: { quantity: number } };
+      const response = await fetch(`${url}/products/${name}`, { headers });
+      const body = (await response.json()) as { data?: { quantity: number } };
       return {
-        status: answer.status,
+        status: response.status,
         quantity: body.data?.quantity,
-        cacheStatus: answer.headers.get('cache-status') ?? '',
+        cacheStatus: response.headers.get('cache-status') ?? '',
       };
     },
     goDeaf: () => internal.close(),
@@ -295,12 +295,12 @@ describe('owner and frontends over HTTP', () => {
     await withLease(frontend);
     const gate = createGate();
     owner.stock.holdNextRead = gate;
-    const answers = Array.from({ length: 100 }, () => frontend.get('fox'));
+    const responses = Array.from({ length: 100 }, () => frontend.get('fox'));
     await until(() => frontend.cache.stats().collapsed === 99, '99 have joined');
 
     gate.open();
 
-    expect((await Promise.all(answers)).every(({ status, quantity }) => status === 200 && quantity === 10)).toBe(true);
+    expect((await Promise.all(responses)).every(({ status, quantity }) => status === 200 && quantity === 10)).toBe(true);
     expect(owner.stock.reads).toBe(1);
   });
 
@@ -393,8 +393,8 @@ describe('owner and frontends over HTTP', () => {
       path: string,
       headers = sign({ method: 'GET', path, receiver: 'frontend-1', body: new Uint8Array(0) }),
     ) => {
-      const answer = await fetch(frontend.internalUrl + path, { headers });
-      return { status: answer.status, body: (await answer.json()) as Record<string, unknown> };
+      const response = await fetch(frontend.internalUrl + path, { headers });
+      return { status: response.status, body: (await response.json()) as Record<string, unknown> };
     };
 
     expect(await explain('/cache/explain/products/tux')).toMatchObject({
@@ -505,8 +505,8 @@ describe('an owner that cannot reach a frontend', () => {
       const body = JSON.stringify(message);
       const mac = authenticator('catalog').sign({ method, path, receiver: 'catalog', body: Buffer.from(body) });
       const headers = { ...mac, 'content-type': 'application/json' };
-      const answer = await fetch(owner.url + path, { method, headers, body });
-      return { status: answer.status, body: (await answer.json()) as Record<string, unknown> };
+      const response = await fetch(owner.url + path, { method, headers, body });
+      return { status: response.status, body: (await response.json()) as Record<string, unknown> };
     };
     const registered = await send('POST', '/subscribers', {
       id: 'frontend-9',

@@ -19,7 +19,7 @@ export type {
 export type {
   /** @deprecated Internal, and not part of the supported API. */
   HandOver,
-} from './leadership/making-way.js';
+} from './leadership/transfer-policy.js';
 export {
   /** @deprecated Internal, and not part of the supported API. */
   TakeoverPatience,

@@ -62,7 +62,7 @@ export type Input =
    */
   | { readonly kind: 'readIndex'; readonly id: number }
   /**
-   * Asks the leader to change one member of the group (dissertation §4). As for a proposal, the result is returned in
+   * Requests a change of one member of the group (dissertation §4). As for a proposal, the result is returned in
    * `accepted` or `rejected`. An accepted change takes effect immediately, and is final when the entry at the returned
    * index is committed. The `id` must not collide with the ids of proposals.
    */

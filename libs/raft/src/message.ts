@@ -23,7 +23,7 @@ interface Addressed {
   readonly term: Term;
 }
 
-interface Answer extends Addressed {
+interface ResponseFields extends Addressed {
   /**
    * The id of the responder's store (`StoredState.storeId`). An absent id means 0. A vote or acknowledgement is only as
    * durable as the store that recorded it, so the receiver counts a response only if its configuration lists that
@@ -42,7 +42,7 @@ export interface PreVoteRequest extends Addressed {
   readonly lastLogTerm: Term;
 }
 
-export interface PreVoteResponse extends Answer {
+export interface PreVoteResponse extends ResponseFields {
   readonly kind: 'preVoteResponse';
   readonly granted: boolean;
 }
@@ -59,7 +59,7 @@ export interface VoteRequest extends Addressed {
   readonly leadershipTransfer: boolean;
 }
 
-export interface VoteResponse extends Answer {
+export interface VoteResponse extends ResponseFields {
   readonly kind: 'voteResponse';
   readonly granted: boolean;
 }
@@ -73,7 +73,7 @@ export interface AppendRequest extends Addressed {
   readonly commitIndex: LogIndex;
 }
 
-export interface AppendResponse extends Answer {
+export interface AppendResponse extends ResponseFields {
   readonly kind: 'appendResponse';
   /**
    * Set if the consistency check passed. The follower's log is durable and matches the leader's log up to this index.
@@ -99,7 +99,7 @@ export interface HeartbeatRequest extends Addressed {
   readonly storeId?: number | undefined;
 }
 
-export interface HeartbeatResponse extends Answer {
+export interface HeartbeatResponse extends ResponseFields {
   readonly kind: 'heartbeatResponse';
 }
 
@@ -120,7 +120,7 @@ export interface SnapshotRequest extends Addressed {
   readonly configuration?: Configuration | undefined;
 }
 
-export interface SnapshotResponse extends Answer {
+export interface SnapshotResponse extends ResponseFields {
   readonly kind: 'snapshotResponse';
   /**
    * The offset of the first byte that the follower still needs. It equals `totalBytes` when the snapshot is installed
@@ -134,7 +134,7 @@ export interface TimeoutNowRequest extends Addressed {
   readonly kind: 'timeoutNowRequest';
 }
 
-export interface TimeoutNowResponse extends Answer {
+export interface TimeoutNowResponse extends ResponseFields {
   readonly kind: 'timeoutNowResponse';
 }
 

@@ -62,9 +62,9 @@ export class Outbox {
     this.rejected.push(proposal);
   }
 
-  answerRead(answer: ReadAnswer): void {
+  resolveRead(response: ReadAnswer): void {
     if (this.reads === none) this.reads = [];
-    this.reads.push(answer);
+    this.reads.push(response);
   }
 
   trace(event: TraceEvent): void {

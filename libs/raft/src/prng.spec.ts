@@ -1,11 +1,11 @@
 import { describe, expect, it } from '@jest/globals';
 import { Prng } from './prng.js';
 
-const draw = (prng: Prng, count: number) => Array.from({ length: count }, () => prng.next());
+const generate = (prng: Prng, count: number) => Array.from({ length: count }, () => prng.next());
 
 describe('Prng', () => {
   it('gives the same sequence for the same seed', () => {
-    expect(draw(new Prng(7), 20)).toEqual(draw(new Prng(7), 20));
+    expect(generate(new Prng(7), 20)).toEqual(generate(new Prng(7), 20));
   });
 
   it.each([
@@ -13,12 +13,12 @@ describe('Prng', () => {
     [1, 1 + 2 ** 32],
     [0, -1],
   ])('gives different sequences for the seeds %i and %i', (left, right) => {
-    expect(draw(new Prng(left), 5)).not.toEqual(draw(new Prng(right), 5));
+    expect(generate(new Prng(left), 5)).not.toEqual(generate(new Prng(right), 5));
   });
 
   it('spreads its numbers evenly over [0, 1)', () => {
     const buckets = new Array<number>(10).fill(0);
-    for (const value of draw(new Prng(3), 100_000))
+    for (const value of generate(new Prng(3), 100_000))
       buckets[Math.floor(value * 10)] = (buckets[Math.floor(value * 10)] ?? 0) + 1;
 
     expect(Math.min(...buckets)).toBeGreaterThan(9500);
@@ -35,6 +35,6 @@ describe('Prng', () => {
     const prng = new Prng(5);
     const fork = prng.fork();
 
-    expect(draw(fork, 5)).not.toEqual(draw(prng, 5));
+    expect(generate(fork, 5)).not.toEqual(generate(prng, 5));
   });
 });

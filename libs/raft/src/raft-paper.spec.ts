@@ -164,13 +164,13 @@ describe('Raft §5.2, leader election', () => {
     [5, [true, false], 'candidate'],
     [5, [true, true], 'leader'],
     [5, [false, false, true, true], 'leader'],
-  ] as const)('with %i voters, the responses %j make the candidate a %s', (size, answers, role) => {
+  ] as const)('with %i voters, the responses %j make the candidate a %s', (size, responses, role) => {
     const names = ['a', 'b', 'c', 'd', 'e'].slice(0, size);
     const a = new DrivenReplica({ voters: names });
     a.tick();
     for (const peer of a.peers) if (a.status.role === 'preCandidate') a.answer(peer, 'preVote', true);
 
-    answers.forEach((granted, offset) => a.answer(names[offset + 1] ?? '', 'vote', granted));
+    responses.forEach((granted, offset) => a.answer(names[offset + 1] ?? '', 'vote', granted));
 
     expect(a.status.role).toBe(role);
   });
@@ -230,9 +230,9 @@ describe('Raft §5.2, leader election', () => {
   it('a vote is durable before it is given', () => {
     const a = new DrivenReplica({ instantDisk: false });
 
-    const answered = a.vote('b', { term: 1, last: [0, 0] });
+    const isGranted = a.vote('b', { term: 1, last: [0, 0] });
 
-    expect(answered).toBeUndefined();
+    expect(isGranted).toBeUndefined();
     expect(a.last?.persist?.hardState).toEqual({ term: 1, votedFor: 'b' });
 
     a.persistAll();
@@ -276,12 +276,12 @@ describe('Raft §5.2, leader election', () => {
     a.tick();
     a.answer('b', 'preVote', true);
     a.answer('b', 'vote', false);
-    const refusedAt = a.now;
+    const rejectedAt = a.now;
 
     while (a.status.role === 'candidate') a.tick();
 
     expect(a.status).toMatchObject({ role: 'preCandidate', term: 1 });
-    expect(a.now - refusedAt).toBeLessThan(500);
+    expect(a.now - rejectedAt).toBeLessThan(500);
   });
 
   it('election timeouts are randomized', () => {
@@ -620,16 +620,16 @@ describe('Raft §5.5, lost and duplicated messages', () => {
     const lost = a.latest('appendRequest', 'b');
 
     while (a.latest('appendRequest', 'b') === lost && a.now < 10_000) a.tick();
-    const question = a.latest('appendRequest', 'b');
+    const probe = a.latest('appendRequest', 'b');
     a.receive('b', {
       kind: 'appendResponse',
-      requestId: question.requestId,
-      term: question.term,
+      requestId: probe.requestId,
+      term: probe.term,
       matchIndex: undefined,
       conflict: { index: toLogIndex(1), term: undefined },
     });
 
-    expect(question).toMatchObject({ prevLogIndex: 1, entries: [] });
+    expect(probe).toMatchObject({ prevLogIndex: 1, entries: [] });
     expect(a.latest('appendRequest', 'b')).toMatchObject({ prevLogIndex: 0, entries: [{ index: 1, kind: 'noop' }] });
   });
 

@@ -6,7 +6,7 @@ import type { LogIndex, ReplicaId, Term } from './ids.js';
 import type { Input } from './input.js';
 import { unreachable } from './invariant.js';
 import { noteOwnWrite } from './leadership/disk-speed.js';
-import { decideHandOver, type HandOver } from './leadership/making-way.js';
+import { decideHandOver, type HandOver } from './leadership/transfer-policy.js';
 import { postponeTakeover } from './leadership/priority-takeover.js';
 import { propose } from './leadership/propose.js';
 import { readIndex } from './leadership/read-index.js';
@@ -157,12 +157,12 @@ export function entryTerm(raft: Raft, index: LogIndex): Term | undefined {
  */
 export function progressOf(raft: Raft): readonly PeerProgress[] {
   const followers = stateOf(raft).leadership?.followers ?? [];
-  return followers.map(({ peer, matchIndex, nextIndex, state, lastContactAt, answeredOnce, lastWriteTookMs }) => ({
+  return followers.map(({ peer, matchIndex, nextIndex, state, lastContactAt, hasResponded, lastWriteTookMs }) => ({
     peer,
     matchIndex,
     nextIndex,
     state,
-    lastContactAt: answeredOnce ? lastContactAt : undefined,
+    lastContactAt: hasResponded ? lastContactAt : undefined,
     lastWriteTookMs,
   }));
 }

@@ -1,19 +1,19 @@
 import { receivePreVote, receiveVote } from './election/campaign.js';
-import { answerTimeoutNow } from './election/timeout-now.js';
-import { answerPreVote, answerVote } from './election/votes.js';
+import { handleTimeoutNow } from './election/timeout-now.js';
+import { handlePreVote, handleVote } from './election/votes.js';
 import type { ReplicaId } from './ids.js';
 import { unreachable } from './invariant.js';
 import { receiveTimeoutNow } from './leadership/transfer.js';
 import type { Message } from './message.js';
-import { answerAppend } from './replication/append-request.js';
+import { handleAppend } from './replication/append-request.js';
 import { receiveAppend } from './replication/append-response.js';
-import { answerHeartbeat, receiveHeartbeat } from './replication/heartbeat.js';
-import { receiveSnapshotAnswer } from './replication/send-snapshot.js';
-import { answerSnapshot } from './snapshot/install-snapshot.js';
+import { handleHeartbeat, receiveHeartbeat } from './replication/heartbeat.js';
+import { receiveSnapshotResponse } from './replication/send-snapshot.js';
+import { handleSnapshot } from './snapshot/install-snapshot.js';
 import type { RaftState } from './state.js';
 
 /**
- * Dispatches a message to its handler. The `answer…` functions handle requests, and either send exactly one response or
+ * Dispatches a message to its handler. The `handle…` functions take requests, and either send exactly one response or
  * trace why they did not. The `receive…` functions handle responses.
  */
 export function receiveMessage(raft: RaftState, from: ReplicaId, message: Message): void {
@@ -26,17 +26,17 @@ export function receiveMessage(raft: RaftState, from: ReplicaId, message: Messag
   }
   switch (message.kind) {
     case 'preVoteRequest':
-      return answerPreVote(raft, from, message);
+      return handlePreVote(raft, from, message);
     case 'voteRequest':
-      return answerVote(raft, from, message);
+      return handleVote(raft, from, message);
     case 'appendRequest':
-      return answerAppend(raft, from, message);
+      return handleAppend(raft, from, message);
     case 'heartbeatRequest':
-      return answerHeartbeat(raft, from, message);
+      return handleHeartbeat(raft, from, message);
     case 'snapshotRequest':
-      return answerSnapshot(raft, from, message);
+      return handleSnapshot(raft, from, message);
     case 'timeoutNowRequest':
-      return answerTimeoutNow(raft, from, message);
+      return handleTimeoutNow(raft, from, message);
     case 'preVoteResponse':
       return receivePreVote(raft, from, message);
     case 'voteResponse':
@@ -46,7 +46,7 @@ export function receiveMessage(raft: RaftState, from: ReplicaId, message: Messag
     case 'heartbeatResponse':
       return receiveHeartbeat(raft, from, message);
     case 'snapshotResponse':
-      return receiveSnapshotAnswer(raft, from, message);
+      return receiveSnapshotResponse(raft, from, message);
     case 'timeoutNowResponse':
       return receiveTimeoutNow(raft, from, message);
     default:

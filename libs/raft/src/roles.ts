@@ -28,7 +28,7 @@ function abandonLeadership(raft: RaftState, why: string): void {
   const { leadership } = raft;
   if (leadership === undefined) return;
   raft.leadership = undefined;
-  for (const id of leadership.reads.takeAll()) raft.out.answerRead({ id, index: undefined, term: raft.term });
+  for (const id of leadership.reads.takeAll()) raft.out.resolveRead({ id, index: undefined, term: raft.term });
   if (leadership.transfer !== undefined) {
     raft.trace({ kind: 'transferAborted', term: raft.term, target: leadership.transfer.target, why });
   }
@@ -50,5 +50,5 @@ export function followLeader(raft: RaftState, leader: ReplicaId, term: Term): vo
   if (raft.role !== raft.passiveRole || raft.leader !== leader || term > raft.term) {
     becomeFollower(raft, { term, leader, why: 'a message arrived from a leader' });
   }
-  election.heardLeader(raft.now, leader);
+  election.recordLeaderContact(raft.now, leader);
 }

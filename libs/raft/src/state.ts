@@ -136,9 +136,9 @@ export class RaftState {
    * Returns whether the response comes from a voter, and from the store that the current configuration lists for that
    * voter.
    */
-  speaksForVoter(from: ReplicaId, answer: ResponseMessage): boolean {
+  speaksForVoter(from: ReplicaId, response: ResponseMessage): boolean {
     const member = memberOf(this.configuration, from);
-    return member?.kind === 'voter' && member.storeId === (answer.storeId ?? 0);
+    return member?.kind === 'voter' && member.storeId === (response.storeId ?? 0);
   }
 
   beginStep(now: number): void {
@@ -264,7 +264,7 @@ export class RaftState {
    * 3. C, the old leader of term 6, can now get B's confirmation and votes. However, every majority shares a member
    *    with the majority in step 1, and that member rejects term 6.
    */
-  sendAtOnce(to: ReplicaId, message: Message): void {
+  sendImmediately(to: ReplicaId, message: Message): void {
     this.out.send({ from: this.id, to, message: this.signed(message) });
   }
 

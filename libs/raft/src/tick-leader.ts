@@ -1,4 +1,4 @@
-import { considerMakingWay } from './leadership/making-way.js';
+import { considerLeadershipTransfer } from './leadership/transfer-policy.js';
 import { advanceReads } from './leadership/read-index.js';
 import { isInContact } from './leadership/successors.js';
 import { advanceTransfer } from './leadership/transfer.js';
@@ -24,7 +24,7 @@ export function tickLeader(raft: RaftState, leadership: Leadership): void {
   if (raft.now >= leadership.heartbeatAt) {
     broadcastHeartbeats(raft, leadership);
     for (const follower of leadership.followers) if (!isInContact(raft, follower)) follower.lostContact();
-    considerMakingWay(raft, leadership);
+    considerLeadershipTransfer(raft, leadership);
   }
   retransmitLost(raft, leadership);
 }

@@ -4,7 +4,7 @@ import { UnusableCacheKeyError } from '../protocol/unusable-key-error.js';
 import { UnversionedValueError } from '../serving/cache-errors.js';
 import type { CoherentCache } from '../serving/coherent-cache.service.js';
 import { currentLoad, currentWrite } from '../serving/call-context.js';
-import { UncopyableError } from '../serving/kept/copy.js';
+import { UncopyableError } from '../serving/response/copy.js';
 import { toResult } from '../serving/load-result.js';
 import { loadedFrom } from '../serving/loaded.js';
 import { OwnDataLoads } from './own-data-loads.js';

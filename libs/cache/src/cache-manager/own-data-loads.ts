@@ -84,7 +84,7 @@ export class OwnDataLoads {
 
     // A `set` after a miss is a load, which does not affect the other instances. Any other `set` invalidates their
     // entries.
-    const verdict = isSecond ? 'late' : sets.judge(key, groups, own?.read);
+    const verdict = isSecond ? 'late' : sets.evaluate(key, groups, own?.read);
     if (verdict === 'fresh') return store();
     if (verdict === 'overtaken') return false;
     cache.invalidate(key);

@@ -4,7 +4,7 @@ import type { CacheKey } from '../core/cache-key.js';
 import type { AwaitedSets, Read } from '../serving/awaited-sets.js';
 
 /** An async context remembers at least this many of its latest reads, and at most twice as many. */
-const readsKept = 10_000;
+const readsMax = 10_000;
 
 export interface ReadInContext {
   /** Identifies the cache. */
@@ -38,7 +38,7 @@ const context = new AsyncLocalStorage<Link>();
 /** Adds the read to the current async context, which makes it visible to all code that continues from there. */
 export function rememberRead(read: Omit<ReadInContext, 'state'>): void {
   const latest = context.getStore();
-  const earlier = latest?.depth === 2 * readsKept ? shortened(latest) : latest;
+  const earlier = latest?.depth === 2 * readsMax ? shortened(latest) : latest;
   context.enterWith(linked(earlier, { ...read, state: 'open' }));
 }
 
@@ -54,8 +54,8 @@ function linked(earlier: Link | undefined, entry: ReadInContext): Link {
 }
 
 function shortened(latest: Link): Link | undefined {
-  const kept: ReadInContext[] = [];
-  for (let link: Link | undefined = latest; link !== undefined && kept.length < readsKept; link = link.earlier)
-    kept.push(link.entry);
-  return kept.reduceRight<Link | undefined>(linked, undefined);
+  const retained: ReadInContext[] = [];
+  for (let link: Link | undefined = latest; link !== undefined && retained.length < readsMax; link = link.earlier)
+    retained.push(link.entry);
+  return retained.reduceRight<Link | undefined>(linked, undefined);
 }

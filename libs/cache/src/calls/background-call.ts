@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 
-import type { HttpAnswer, HttpCall, HttpCaller } from './http-caller.js';
+import type { HttpResponse, HttpCall, HttpCaller } from './http-caller.js';
 
 // This file does not import the OpenTelemetry API. All copies of that API in a process share a registry under one
 // global symbol, which is read directly here.
@@ -27,7 +27,7 @@ const setter = { set: (headers: Headers, name: string, value: string): void => v
  * Makes a call that belongs to no trace. Instrumentation in this process is suppressed. The headers name a parent that is
  * not sampled, so the receiver's default sampler drops its span too.
  */
-export function callInBackground(callee: HttpCaller, call: HttpCall): Promise<HttpAnswer> {
+export function callInBackground(callee: HttpCaller, call: HttpCall): Promise<HttpResponse> {
   const { context, propagation } = registered();
   if (context === undefined) return callee.call(call);
   const traceId = randomUUID().replaceAll('-', '');

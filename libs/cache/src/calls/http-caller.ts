@@ -8,7 +8,7 @@ export interface HttpCall {
   readonly timeoutMs: number;
 }
 
-export interface HttpAnswer {
+export interface HttpResponse {
   readonly status: number;
   readonly headers: Readonly<Record<string, string | string[] | undefined>>;
   readonly body: Buffer;
@@ -19,7 +19,7 @@ export interface HttpAnswer {
  * in-memory implementation. `call` rejects if no response arrives in time.
  */
 export interface HttpCaller {
-  call(call: HttpCall): Promise<HttpAnswer>;
+  call(call: HttpCall): Promise<HttpResponse>;
   close(): Promise<void>;
 }
 

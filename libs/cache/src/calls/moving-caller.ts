@@ -1,4 +1,4 @@
-import type { HttpAnswer, HttpCall, HttpCaller } from './http-caller.js';
+import type { HttpResponse, HttpCall, HttpCaller } from './http-caller.js';
 
 /** The address of a service: its base URL, and the name that signed calls use as their receiver. */
 export interface ServiceAddress {
@@ -16,7 +16,7 @@ export class MovingCaller implements HttpCaller {
     private readonly open: (address: ServiceAddress) => HttpCaller,
   ) {}
 
-  call(call: HttpCall): Promise<HttpAnswer> {
+  call(call: HttpCall): Promise<HttpResponse> {
     const { url, receiver } = this.address();
     if (this.present?.url !== url || this.present.receiver !== receiver) {
       this.leave();

@@ -21,19 +21,19 @@ describe('PoolCaller', () => {
   let server: Server;
   let arrived: Arrived[];
   let signed: OutgoingCall[];
-  let answer: (response: ServerResponse, number: number) => void;
+  let respond: (response: ServerResponse, number: number) => void;
   let caller: PoolCaller;
 
   beforeEach(async () => {
     arrived = [];
     signed = [];
-    answer = (response) => void response.writeHead(204).end();
+    respond = (response) => void response.writeHead(204).end();
     server = createServer((request, response) => {
       let body = '';
       request.on('data', (chunk: Buffer) => (body += chunk.toString()));
       request.on('end', () => {
         const { method, url, headers } = request;
-        answer(response, arrived.push({ method, url, headers, body }));
+        respond(response, arrived.push({ method, url, headers, body }));
       });
     });
     server.listen(0, '127.0.0.1');
@@ -61,7 +61,7 @@ describe('PoolCaller', () => {
     caller.call({ method: 'DELETE', path: `/cache/products/${name}`, headers: { 'x-own': 'yes' }, timeoutMs });
 
   it('sends exactly what it signed, and returns the status, headers and body', async () => {
-    answer = (response) => {
+    respond = (response) => {
       response.writeHead(201, { 'x-more': 'm' });
       response.write('{"a"');
       response.end(':1}');
@@ -92,7 +92,7 @@ describe('PoolCaller', () => {
   });
 
   it('signs a call again after a 401 response, and retries it once', async () => {
-    answer = (response, number) =>
+    respond = (response, number) =>
       void response.writeHead(number === 1 ? 401 : 204, { 'www-authenticate': 'Test' }).end(number === 1 ? 'no' : '');
 
     const got = await remove('tux');
@@ -115,7 +115,7 @@ describe('PoolCaller', () => {
     { what: 'nothing', reply: () => undefined },
     { what: 'half a response', reply: (response: ServerResponse) => void response.writeHead(200).write('{') },
   ])('times out a call that receives $what before its deadline', async ({ reply }) => {
-    answer = reply;
+    respond = reply;
 
     await expect(remove('tux', 20)).rejects.toThrow(CallTimeoutError);
     await expect(remove('tux', 20)).rejects.toThrow(
@@ -126,7 +126,7 @@ describe('PoolCaller', () => {
   it('does not send a call that timed out while it waited for a connection', async () => {
     let free: () => void = () => undefined;
     const isBusy = new Promise<void>((resolve) => {
-      answer = (response, number) => {
+      respond = (response, number) => {
         if (number > 1) return void response.writeHead(204).end();
         free = () => void response.writeHead(204).end();
         resolve();
@@ -144,7 +144,7 @@ describe('PoolCaller', () => {
   });
 
   it('stops reading a response that is larger than 1 MiB', async () => {
-    answer = (response) => void response.writeHead(200).write('x'.repeat(1024 * 1024 + 1));
+    respond = (response) => void response.writeHead(200).write('x'.repeat(1024 * 1024 + 1));
 
     await expect(remove('tux')).rejects.toThrow(AnswerTooLargeError);
   });
@@ -156,13 +156,13 @@ describe('PoolCaller', () => {
   });
 
   it('rejects calls in flight and later calls once it is closed', async () => {
-    const isUnderWay = new Promise<void>((resolve) => (answer = () => resolve()));
-    const underWay = expect(remove('tux')).rejects.toThrow('destroyed');
-    await isUnderWay;
+    const isInFlight = new Promise<void>((resolve) => (respond = () => resolve()));
+    const inFlight = expect(remove('tux')).rejects.toThrow('destroyed');
+    await isInFlight;
 
     await caller.close();
 
-    await underWay;
+    await inFlight;
     await expect(remove('tux')).rejects.toThrow('destroyed');
   });
 

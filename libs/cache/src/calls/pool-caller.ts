@@ -4,12 +4,12 @@ import type { CallAuthentication } from './call-authenticator.js';
 import {
   AnswerTooLargeError,
   CallTimeoutError,
-  type HttpAnswer,
+  type HttpResponse,
   type HttpCall,
   type HttpCaller,
 } from './http-caller.js';
 
-const answerBytesMax = 1024 * 1024;
+const responseBytesMax = 1024 * 1024;
 const noBytes = Buffer.alloc(0);
 
 export interface PoolCallerOptions {
@@ -43,7 +43,7 @@ export class PoolCaller implements HttpCaller {
     });
   }
 
-  call(call: HttpCall): Promise<HttpAnswer> {
+  call(call: HttpCall): Promise<HttpResponse> {
     return new Promise((resolve, reject) => {
       const path = this.basePath + call.path;
       const body = call.body === undefined ? noBytes : Buffer.from(JSON.stringify(call.body));
@@ -57,9 +57,9 @@ export class PoolCaller implements HttpCaller {
           exchange,
         );
       };
-      const exchange = new Exchange(call, resolve, reject, (refusal) => {
+      const exchange = new Exchange(call, resolve, reject, (rejection) => {
         if (auth === 'none') return false;
-        const refusedWith = [refusal['www-authenticate'] ?? ''].flat().join(', ');
+        const refusedWith = [rejection['www-authenticate'] ?? ''].flat().join(', ');
         const signature = auth.sign({ ...toSign, refusedWith });
         if (Object.keys(signature).length === 0) return false;
         send(signature);
@@ -80,17 +80,17 @@ class Exchange implements Dispatcher.DispatchHandler {
   private readonly chunks: Buffer[] = [];
   private controller: Dispatcher.DispatchController | undefined;
   private status = 0;
-  private headers: HttpAnswer['headers'] = {};
+  private headers: HttpResponse['headers'] = {};
   private bytes = 0;
   private isSettled = false;
   private isRepeated = false;
 
   constructor(
     call: HttpCall,
-    private readonly resolve: (answer: HttpAnswer) => void,
+    private readonly resolve: (response: HttpResponse) => void,
     private readonly reject: (error: Error) => void,
     /** Signs the call again according to the 401 response, and resends it. Returns false if a retry would not help. */
-    private readonly sendAnew: (refusal: HttpAnswer['headers']) => boolean,
+    private readonly resend: (rejection: HttpResponse['headers']) => boolean,
   ) {
     this.timer = setTimeout(() => this.giveUp(new CallTimeoutError(call)), call.timeoutMs);
   }
@@ -101,24 +101,24 @@ class Exchange implements Dispatcher.DispatchHandler {
     if (this.isSettled) controller.abort(new Error('the request was aborted before it was sent'));
   }
 
-  onResponseStart(_controller: Dispatcher.DispatchController, status: number, headers: HttpAnswer['headers']): void {
+  onResponseStart(_controller: Dispatcher.DispatchController, status: number, headers: HttpResponse['headers']): void {
     this.status = status;
     this.headers = headers;
   }
 
   onResponseData(_controller: Dispatcher.DispatchController, chunk: Buffer): void {
     this.bytes += chunk.length;
-    if (this.bytes <= answerBytesMax) this.chunks.push(chunk);
+    if (this.bytes <= responseBytesMax) this.chunks.push(chunk);
     else
       this.giveUp(
-        new AnswerTooLargeError(`The response is larger than ${answerBytesMax} bytes; the rest was not read.`),
+        new AnswerTooLargeError(`The response is larger than ${responseBytesMax} bytes; the rest was not read.`),
       );
   }
 
   onResponseEnd(): void {
     if (this.status === 401 && !this.isSettled && !this.isRepeated) {
       this.isRepeated = true;
-      if (this.sendAnew(this.headers)) {
+      if (this.resend(this.headers)) {
         this.chunks.length = 0;
         this.bytes = 0;
         return;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 
-import { CacheTrial, keys, type Step } from '../../test/cache-model/cache-model-check.js';
+import { CacheModelCheck, keys, type Step } from '../../test/cache-model/cache-model-check.js';
 import { coherenceRules, coherenceRulesOver, storeRule, type CoherenceRules } from './coherence-rules.js';
 import { floorOf } from './floors.js';
 import { compareVersions } from './version.js';
@@ -28,12 +28,12 @@ const stepOf = (): fc.Arbitrary<Step> => {
 
 const seed = Number(process.env['CACHE_PROPERTY_SEED'] ?? Date.now() % 2_147_483_647);
 
-function keepsItsPromises(rules: CoherenceRules) {
+function satisfiesGuarantees(rules: CoherenceRules) {
   return fc.property(fc.array(stepOf(), { minLength: 1, maxLength: 120, size: 'max' }), (steps) => {
-    const trial = new CacheTrial(rules);
+    const check = new CacheModelCheck(rules);
     for (const step of steps) {
-      trial.take(step);
-      trial.check();
+      check.take(step);
+      check.check();
     }
   });
 }
@@ -41,7 +41,7 @@ function keepsItsPromises(rules: CoherenceRules) {
 describe(`the pure cache compared with a naive model, seed ${seed}`, () => {
   it('never serves a version older than was acknowledged before the read, keeps LRU order, and stays bounded', () => {
     try {
-      fc.assert(keepsItsPromises(coherenceRules), { numRuns: 400, seed });
+      fc.assert(satisfiesGuarantees(coherenceRules), { numRuns: 400, seed });
     } catch (error) {
       throw new Error(`Replay: CACHE_PROPERTY_SEED=${seed} npx nx test cache -- cache-properties\n${String(error)}`, {
         cause: error,
@@ -94,7 +94,7 @@ describe(`the pure cache compared with a naive model, seed ${seed}`, () => {
   ])(
     'the model detects the removal of the rule $rule',
     ({ change }) => {
-      const outcome = fc.check(keepsItsPromises({ ...coherenceRules, ...change }), {
+      const outcome = fc.check(satisfiesGuarantees({ ...coherenceRules, ...change }), {
         numRuns: 2_000,
         seed: 1,
         endOnFailure: true,

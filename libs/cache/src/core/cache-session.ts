@@ -54,7 +54,7 @@ export function takeGrant<V>(cache: CoherentCacheState<V>, session: string, gran
 }
 
 /** The owner's response to a heartbeat. */
-export interface LeaseAnswer {
+export interface LeaseResponse {
   readonly session: string;
   readonly epoch: number;
   /** The highest sequence that the owner had announced. */
@@ -75,7 +75,7 @@ export interface LeaseAnswer {
  * - `obsolete`: the response belongs to a session that has ended, and nothing was changed.
  * - `other-epoch`: the owner has restarted, and the caller must begin a new session.
  */
-export type LeaseAnswerOutcome =
+export type LeaseResponseOutcome =
   | {
       readonly kind: 'applied';
       readonly acknowledge: readonly PendingInvalidation[];
@@ -86,38 +86,38 @@ export type LeaseAnswerOutcome =
   | { readonly kind: 'obsolete' }
   | { readonly kind: 'other-epoch' };
 
-export function takeLeaseAnswer<V>(cache: CoherentCacheState<V>, answer: LeaseAnswer): LeaseAnswerOutcome {
+export function applyLeaseResponse<V>(cache: CoherentCacheState<V>, response: LeaseResponse): LeaseResponseOutcome {
   const lease = cache.lease;
   if (lease.kind === 'none' || lease.grant === undefined) return { kind: 'obsolete' };
-  if (!cache.rules.isOfThisSession(lease.session, answer.session)) return { kind: 'obsolete' };
-  if (!cache.rules.isOfThisEpoch(lease.grant.epoch, answer.epoch)) return { kind: 'other-epoch' };
+  if (!cache.rules.isOfThisSession(lease.session, response.session)) return { kind: 'obsolete' };
+  if (!cache.rules.isOfThisEpoch(lease.grant.epoch, response.epoch)) return { kind: 'other-epoch' };
 
   // The invalidations are applied first, so that no request is served under the extended lease without them.
   const applied: InvalidateOutcome['applied'][] = [];
-  for (const { key, sequence } of cache.rules.appliesAnswers() ? answer.invalidations : []) {
-    applied.push(invalidate(cache, key, { epoch: answer.epoch, sequence }).applied);
+  for (const { key, sequence } of cache.rules.appliesAnswers() ? response.invalidations : []) {
+    applied.push(invalidate(cache, key, { epoch: response.epoch, sequence }).applied);
   }
-  if (answer.leaseMs > 0) cache.lease = extended(cache, lease, lease.grant, answer);
-  const news = applied.some((outcome) => outcome !== 'unchanged');
-  return { kind: 'applied', acknowledge: answer.invalidations, news, applied };
+  if (response.leaseMs > 0) cache.lease = extended(cache, lease, lease.grant, response);
+  const hasChanges = applied.some((outcome) => outcome !== 'unchanged');
+  return { kind: 'applied', acknowledge: response.invalidations, news: hasChanges, applied };
 }
 
 function extended<V>(
   cache: CoherentCacheState<V>,
   lease: Exclude<Lease, { readonly kind: 'none' }>,
   grant: Grant,
-  answer: LeaseAnswer,
+  response: LeaseResponse,
 ): Lease {
-  const from = cache.rules.leaseCountsFrom(answer.sentAt, answer.receivedAt);
+  const from = cache.rules.leaseCountsFrom(response.sentAt, response.receivedAt);
   const end = leaseEnd({
     from,
-    leaseMs: answer.leaseMs,
+    leaseMs: response.leaseMs,
     marginMs: cache.rules.leaseMargin(cache.limits.leaseMarginMs),
   });
   if (lease.kind === 'held') return { ...lease, until: Math.max(end, lease.until) };
   // This is the session's first lease. The session was not notified of earlier writes, and responses from a previous
   // run of the owner may still be in flight.
-  const { epoch, sequence } = answer;
+  const { epoch, sequence } = response;
   noteChangeOfEverything(cache.changes);
   if (cache.rules.firstLeaseRaisesFloor()) raiseGlobalFloor(cache.floors, { epoch, sequence });
   return { kind: 'held', session: lease.session, grant, epoch, until: end };

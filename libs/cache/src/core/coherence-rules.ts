@@ -20,9 +20,9 @@ export interface FillFacts {
 }
 
 /** Either `stored`, or the reason why a loaded value was not stored. */
-export type StoreVerdict = 'stored' | StoreRefusal | 'no-room';
+export type StoreVerdict = 'stored' | StoreRejection | 'no-room';
 
-export type StoreRefusal = 'private' | 'void' | 'session' | 'epoch' | 'floor' | 'older-than-held';
+export type StoreRejection = 'private' | 'void' | 'session' | 'epoch' | 'floor' | 'older-than-held';
 
 /**
  * The rules that prevent the cache from serving stale values, as one function per rule. The model checks remove them
@@ -75,10 +75,10 @@ export interface CoherenceRules {
    * before that lease.
    */
   firstLeaseRaisesFloor(): boolean;
-  /** Whether the response to a request that was sent in the session `asked` applies to the session `own`. */
-  isOfThisSession(own: string, asked: string): boolean;
-  /** Whether a response with the epoch `answered` comes from the run of the owner that the session registered with. */
-  isOfThisEpoch(registered: number, answered: number): boolean;
+  /** Whether the response to a request that was sent in `requestSession` applies to the session `own`. */
+  isOfThisSession(own: string, requestSession: string): boolean;
+  /** Whether a response with `responseEpoch` comes from the run of the owner that the session registered with. */
+  isOfThisEpoch(registered: number, responseEpoch: number): boolean;
   leaseCountsFrom(sentAt: number, receivedAt: number): number;
   /** Returns the margin to subtract from each lease, given the configured margin. */
   leaseMargin(configuredMs: number): number;
@@ -87,7 +87,7 @@ export interface CoherenceRules {
 }
 
 /** The reasons not to store a result, in the order in which they are checked. */
-const storeRefusals: Readonly<Record<StoreRefusal, (fill: FillFacts, compare: CompareVersions) => boolean>> = {
+const storeRejections: Readonly<Record<StoreRejection, (fill: FillFacts, compare: CompareVersions) => boolean>> = {
   private: ({ ticket }) => !ticket.shared,
   void: ({ ticket }) => ticket.fate === 'void',
   session: ({ ticket, lease }) => lease.kind !== 'held' || ticket.session !== lease.session,
@@ -105,10 +105,10 @@ const storeRefusals: Readonly<Record<StoreRefusal, (fill: FillFacts, compare: Co
  */
 export function storeRule(
   compare: CompareVersions,
-  forgotten: readonly StoreRefusal[] = [],
+  forgotten: readonly StoreRejection[] = [],
 ): CoherenceRules['mayStore'] {
-  const reasons = (Object.keys(storeRefusals) as StoreRefusal[]).filter((reason) => !forgotten.includes(reason));
-  return (fill) => reasons.find((reason) => storeRefusals[reason](fill, compare)) ?? 'stored';
+  const reasons = (Object.keys(storeRejections) as StoreRejection[]).filter((reason) => !forgotten.includes(reason));
+  return (fill) => reasons.find((reason) => storeRejections[reason](fill, compare)) ?? 'stored';
 }
 
 /**
@@ -171,9 +171,9 @@ export function coherenceRulesOver(compare: CompareVersions): CoherenceRules {
     // session.
     firstLeaseRaisesFloor: () => true,
 
-    isOfThisSession: (own, asked) => own === asked,
+    isOfThisSession: (own, requestSession) => own === requestSession,
 
-    isOfThisEpoch: (registered, answered) => registered === answered,
+    isOfThisEpoch: (registered, responseEpoch) => registered === responseEpoch,
 
     // The owner starts counting when the request arrives, which cannot be earlier than the time at which it was sent.
     leaseCountsFrom: (sentAt) => sentAt,

@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from '@jest/globals';
 
 import { wholeCollection, type CacheKey } from './cache-key.js';
-import { beginSession, endSession, forecast, takeGrant, takeLeaseAnswer } from './cache-session.js';
+import { beginSession, endSession, forecast, takeGrant, applyLeaseResponse } from './cache-session.js';
 import { createCache, type CacheLimits, type CoherentCacheState } from './cache-state.js';
 import { failFill, fill, forget, invalidate, offer, serve, settleLane, type LoadResult } from './coherent-cache.js';
 import type { FillTicket } from './fill-ticket.js';
@@ -34,7 +34,7 @@ describe('coherent cache core', () => {
   ) => {
     const { epoch = 1, leaseMs = 100_000, sentAt = now, sequence = 0 } = options;
     takeGrant(cache, session, { epoch, number: 1 });
-    return takeLeaseAnswer(cache, { session, epoch, sequence, sentAt, receivedAt: now, leaseMs, invalidations: [] });
+    return applyLeaseResponse(cache, { session, epoch, sequence, sentAt, receivedAt: now, leaseMs, invalidations: [] });
   };
   const load = (key: CacheKey = tux): FillTicket => {
     const decision = serve(cache, key, now);
@@ -288,7 +288,7 @@ describe('coherent cache core', () => {
     it('applies the invalidations of a heartbeat response before it extends the lease', () => {
       put(tux, 1);
 
-      const outcome = takeLeaseAnswer(cache, {
+      const outcome = applyLeaseResponse(cache, {
         session: 's.1',
         epoch: 1,
         sentAt: now,

@@ -268,7 +268,7 @@ export function forget<V>(cache: CoherentCacheState<V>, given: CacheKey): boolea
  * How long an entry is cached, and whether it is shared or private. Durations are in milliseconds. An omitted `ttlMs`
  * or `negativeTtlMs` falls back to the cache's own setting, and the two stale periods default to 0.
  */
-export interface KeepTerms {
+export interface RetentionOptions {
   readonly ttlMs?: number | undefined;
   readonly negativeTtlMs?: number | undefined;
   readonly staleWhileRevalidateMs?: number | undefined;
@@ -284,7 +284,7 @@ interface LoadFacts {
    * `since`.
    */
   readonly groupsReadAt?: ReadonlyMap<CacheKey, number> | undefined;
-  readonly keep?: KeepTerms | undefined;
+  readonly keep?: RetentionOptions | undefined;
   /** The size that counts towards `maxBytes`. `Infinity` prevents the entry from being stored. */
   readonly bytes?: number | undefined;
 }
@@ -439,11 +439,11 @@ function repeatLoad<V>(cache: CoherentCacheState<V>, previous: FillTicket, now: 
 function toEntry<V>(cache: CoherentCacheState<V>, ticket: FillTicket, result: LoadResult<V>, now: number): Entry<V> {
   const { limits } = cache;
   const { ttlMs, negativeTtlMs, staleWhileRevalidateMs = 0, staleIfErrorMs = 0, scope = 'shared' } = result.keep ?? {};
-  const keptMs =
+  const lifetimeMs =
     result.kind === 'value'
       ? Math.min(ttlMs ?? Infinity, limits.maxTtlMs)
       : Math.min(negativeTtlMs ?? Infinity, limits.negativeTtlMs);
-  const freshUntil = now + keptMs;
+  const freshUntil = now + lifetimeMs;
   const facts = {
     version: result.version,
     // The value was read no earlier than the start of its load, so its age counts from then. Its TTL counts from now.

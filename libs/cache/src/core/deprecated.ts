@@ -38,13 +38,13 @@ export {
   /** @deprecated Internal, and not part of the supported API. */
   takeGrant,
   /** @deprecated Internal, and not part of the supported API. */
-  takeLeaseAnswer,
+  applyLeaseResponse as takeLeaseAnswer,
   /** @deprecated Internal, and not part of the supported API. */
   type Forecast,
   /** @deprecated Internal, and not part of the supported API. */
-  type LeaseAnswer,
+  type LeaseResponse as LeaseAnswer,
   /** @deprecated Internal, and not part of the supported API. */
-  type LeaseAnswerOutcome,
+  type LeaseResponseOutcome as LeaseAnswerOutcome,
   /** @deprecated Internal, and not part of the supported API. */
   type PendingInvalidation,
 } from './cache-session.js';
@@ -86,7 +86,7 @@ export {
   /** @deprecated Internal, and not part of the supported API. */
   type InvalidateOutcome,
   /** @deprecated Internal, and not part of the supported API. */
-  type KeepTerms,
+  type RetentionOptions as KeepTerms,
   /** @deprecated Internal, and not part of the supported API. */
   type LoadResult,
   /** @deprecated Internal, and not part of the supported API. */
@@ -168,7 +168,7 @@ export {
   /** @deprecated Internal, and not part of the supported API. */
   announce,
   /** @deprecated Internal, and not part of the supported API. */
-  answeredAs,
+  recordResponder as answeredAs,
   /** @deprecated Internal, and not part of the supported API. */
   heartbeat,
   /** @deprecated Internal, and not part of the supported API. */

@@ -1,9 +1,9 @@
 import { beforeEach, describe, expect, it } from '@jest/globals';
 
 import { cacheGroup, isCacheKey, variantOf, wholeCollection, type CacheKey } from './cache-key.js';
-import { beginSession, forecast, takeGrant, takeLeaseAnswer } from './cache-session.js';
+import { beginSession, forecast, takeGrant, applyLeaseResponse } from './cache-session.js';
 import { createCache, type CacheLimits, type CoherentCacheState } from './cache-state.js';
-import { fill, forget, invalidate, serve, type KeepTerms } from './coherent-cache.js';
+import { fill, forget, invalidate, serve, type RetentionOptions } from './coherent-cache.js';
 import type { FillTicket } from './fill-ticket.js';
 
 const limits: CacheLimits = {
@@ -29,18 +29,18 @@ const load = (key: CacheKey): FillTicket => {
   if (decision.kind !== 'load') throw new Error(`expected a load, got ${decision.kind}`);
   return decision.ticket;
 };
-const answer = (ticket: FillTicket, sequence: number, groups: readonly CacheKey[] = [], keep: KeepTerms = {}) =>
+const complete = (ticket: FillTicket, sequence: number, groups: readonly CacheKey[] = [], keep: RetentionOptions = {}) =>
   fill(cache, ticket, { kind: 'value', value: ticket.key, version: at(sequence), groups, keep }, 0);
-const put = (key: CacheKey, sequence: number, groups: readonly CacheKey[] = [], keep: KeepTerms = {}) =>
-  answer(load(key), sequence, groups, keep);
+const put = (key: CacheKey, sequence: number, groups: readonly CacheKey[] = [], keep: RetentionOptions = {}) =>
+  complete(load(key), sequence, groups, keep);
 const isHit = (key: CacheKey) => forecast(cache, key, 0).wouldServe === 'hit';
 
 beforeEach(() => {
   cache = createCache<string>(limits);
   beginSession(cache, 's.1');
   takeGrant(cache, 's.1', { epoch: 1, number: 1 });
-  const answered = { sentAt: 0, receivedAt: 0, leaseMs: 100_000, sequence: 0, invalidations: [] };
-  takeLeaseAnswer(cache, { session: 's.1', epoch: 1, ...answered });
+  const renewal = { sentAt: 0, receivedAt: 0, leaseMs: 100_000, sequence: 0, invalidations: [] };
+  applyLeaseResponse(cache, { session: 's.1', epoch: 1, ...renewal });
 });
 
 describe('a group', () => {
@@ -60,7 +60,7 @@ describe('a group', () => {
     const ticket = load(tux);
     invalidate(cache, plush, at(2));
 
-    expect(answer(ticket, 1, [plush])).toMatchObject({ kind: 'repeat' });
+    expect(complete(ticket, 1, [plush])).toMatchObject({ kind: 'repeat' });
     expect(cache.values.size).toBe(0);
   });
 
@@ -87,7 +87,7 @@ describe('a group', () => {
     for (const name of ['a', 'b', 'c', 'd']) invalidate(cache, `products/${name}`, at(8));
 
     expect(cache.floors.byKey.size).toBe(4);
-    expect(answer(load(tux), 6, [plush])).toMatchObject({ kind: 'repeat' });
+    expect(complete(load(tux), 6, [plush])).toMatchObject({ kind: 'repeat' });
   });
 
   it('can be invalidated without a version, and then no load in flight is stored', () => {
@@ -97,7 +97,7 @@ describe('a group', () => {
     expect(forget(cache, plush)).toBe(true);
 
     expect(isHit(tux)).toBe(false);
-    expect(answer(ticket, 9, [])).toMatchObject({ verdict: 'void' });
+    expect(complete(ticket, 9, [])).toMatchObject({ verdict: 'void' });
   });
 
   it('has a name, and is never the key of an entry', () => {
@@ -126,7 +126,7 @@ describe('a variant of a key', () => {
     expect(invalidate(cache, key, at(2)).applied).toBe('dropped');
 
     expect(isHit(ann)).toBe(false);
-    expect(answer(ticket, 1)).toMatchObject(key === ann ? { verdict: 'stored' } : { kind: 'repeat' });
+    expect(complete(ticket, 1)).toMatchObject(key === ann ? { verdict: 'stored' } : { kind: 'repeat' });
   });
 
   it('is not stored if the key was invalidated before any variant was requested', () => {

@@ -93,14 +93,14 @@ export interface SubscriberLedger {
 
 export function openLedger(
   limits: LedgerLimits,
-  life: { readonly epoch: number; readonly graceEndsAt: number },
+  run: { readonly epoch: number; readonly graceEndsAt: number },
   rules: OwnerRules = ownerRules,
 ): SubscriberLedger {
   return {
     limits,
     rules,
-    epoch: life.epoch,
-    graceEndsAt: life.graceEndsAt,
+    epoch: run.epoch,
+    graceEndsAt: run.graceEndsAt,
     sessions: new Map(),
     grants: 0,
     sequence: 0,

@@ -23,9 +23,9 @@ export interface OwnerRules {
   /** Whether the registration of the session `later` proves that the session `earlier` no longer serves anything. */
   registrationEnds(later: Session, earlier: Session): boolean;
   /**
-   * Whether the session `meant` has ended, given that the session `answered` responded to a DELETE that was sent to it.
+   * Whether the session `addressee` has ended, given that `responder` responded to a DELETE that was sent to it.
    */
-  answerEnds(answered: Session, meant: Session): boolean;
+  answerEnds(responder: Session, addressee: Session): boolean;
   /** Whether acknowledging the sequence `acknowledged` also acknowledges the sequence `announced`. */
   covers(acknowledged: number, announced: number): boolean;
 }

@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from '@jest/globals';
 
 import type { CacheKey } from './cache-key.js';
-import { beginSession, forecast, takeGrant, takeLeaseAnswer } from './cache-session.js';
+import { beginSession, forecast, takeGrant, applyLeaseResponse } from './cache-session.js';
 import { createCache, type CacheLimits, type CoherentCacheState } from './cache-state.js';
 import {
   failFill,
@@ -11,7 +11,7 @@ import {
   serve,
   serveHeld,
   serveOnError,
-  type KeepTerms,
+  type RetentionOptions,
 } from './coherent-cache.js';
 import type { FillTicket } from './fill-ticket.js';
 
@@ -36,15 +36,15 @@ const load = (now: number): FillTicket => {
   if (decision.kind !== 'load') throw new Error(`expected a load, got ${decision.kind}`);
   return decision.ticket;
 };
-const put = (sequence: number, keep: KeepTerms = {}) =>
+const put = (sequence: number, keep: RetentionOptions = {}) =>
   fill(cache, load(0), { kind: 'value', value: `v${sequence}`, version: at(sequence), keep }, 0);
 
 beforeEach(() => {
   cache = createCache<string>(limits);
   beginSession(cache, 's.1');
   takeGrant(cache, 's.1', { epoch: 1, number: 1 });
-  const answered = { sentAt: 0, receivedAt: 0, leaseMs, sequence: 0, invalidations: [] };
-  takeLeaseAnswer(cache, { session: 's.1', epoch: 1, ...answered });
+  const renewal = { sentAt: 0, receivedAt: 0, leaseMs, sequence: 0, invalidations: [] };
+  applyLeaseResponse(cache, { session: 's.1', epoch: 1, ...renewal });
 });
 
 describe('the TTL of an entry', () => {

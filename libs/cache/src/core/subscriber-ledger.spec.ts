@@ -7,7 +7,7 @@ import {
   acknowledge,
   adoptWaiting,
   announce,
-  answeredAs,
+  recordResponder,
   heartbeat,
   nextLedgerDeadline,
   retryDelivery,
@@ -285,7 +285,7 @@ describe('subscriber ledger', () => {
     join(facts('a', 'a'));
     mutate(1);
 
-    answeredAs(ledger, a1, answered);
+    recordResponder(ledger, a1, answered);
 
     expect(released()).toEqual(ends ? [1] : []);
   });

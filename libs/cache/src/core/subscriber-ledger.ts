@@ -18,7 +18,7 @@ import { formatSession, parseSession } from './session.js';
  * The maximum number of invalidations in a heartbeat response. It also bounds the acknowledgements in the next
  * heartbeat.
  */
-export const invalidationsPerAnswerMax = 256;
+export const invalidationsPerResponseMax = 256;
 
 export type SubscribeDecision =
   /**
@@ -106,10 +106,10 @@ export function unsubscribe(ledger: SubscriberLedger, sessionName: string): void
  * later one of the same instance, the original session has ended and is dropped. A response from another instance
  * proves nothing about the lease holder, so mutations keep waiting for it.
  */
-export function answeredAs(ledger: SubscriberLedger, sessionName: string, answeredName: string): void {
+export function recordResponder(ledger: SubscriberLedger, sessionName: string, responderName: string): void {
   const session = ledger.sessions.get(sessionName);
-  const answered = parseSession(answeredName);
-  if (session !== undefined && answered !== undefined && ledger.rules.answerEnds(answered, session.facts.session))
+  const responder = parseSession(responderName);
+  if (session !== undefined && responder !== undefined && ledger.rules.answerEnds(responder, session.facts.session))
     dropSession(ledger, session);
 }
 
@@ -275,13 +275,13 @@ function nextDelivery(ledger: SubscriberLedger, pending: PendingKey): Delivery |
 }
 
 /**
- * Returns the session's unacknowledged invalidations, oldest first and at most `invalidationsPerAnswerMax`. The rest
+ * Returns the session's unacknowledged invalidations, oldest first and at most `invalidationsPerResponseMax`. The rest
  * are delivered by a later heartbeat response or by their DELETEs.
  */
 export function outstandingOf(session: SubscribedSession): readonly PendingInvalidation[] {
   const outstanding: PendingInvalidation[] = [];
   for (const { key, sent, queued } of session.pending.values()) {
-    if (outstanding.length === invalidationsPerAnswerMax) break;
+    if (outstanding.length === invalidationsPerResponseMax) break;
     outstanding.push({ key, sequence: Math.max(sent?.sequence ?? 0, queued?.sequence ?? 0) });
   }
   return outstanding;

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 
 import { variantOf, type CacheKey } from './cache-key.js';
 import { createCache, type Entry, type EntryScope } from './cache-state.js';
-import { nothingHeld, variantsLookedForMax } from './variant-miss.js';
+import { nothingHeld, variantsScannedMax } from './variant-miss.js';
 
 const tux: CacheKey = 'products/tux';
 const [german, english] = [variantOf(tux, '"de"'), variantOf(tux, '"en"')];
@@ -46,7 +46,7 @@ describe('nothing is cached under a key', () => {
 
   it('miss: too many other entries are cached for a complete search', () => {
     const others = Array.from(
-      { length: variantsLookedForMax + 1 },
+      { length: variantsScannedMax + 1 },
       (_, index) => [`products/${index}`, entry()] as const,
     );
 

@@ -4,7 +4,7 @@ import type { CoherentCacheState } from './cache-state.js';
 /**
  * The maximum number of entries to scan for another variant of a key. A miss must not scan a cache of 100,000 entries.
  */
-export const variantsLookedForMax = 256;
+export const variantsScannedMax = 256;
 
 /**
  * Classifies the miss for a key that has no entry. Private entries are ignored, so that `Cache-Status` does not reveal
@@ -13,7 +13,7 @@ export const variantsLookedForMax = 256;
 export function nothingHeld<V>(cache: CoherentCacheState<V>, key: CacheKey): 'uri-miss' | 'vary-miss' | 'miss' {
   if (!isVariant(key)) return 'uri-miss';
   const base = baseOf(key);
-  let left = variantsLookedForMax;
+  let left = variantsScannedMax;
   for (const slots of [cache.values, cache.absences]) {
     for (const [candidate, { scope }] of slots.entries()) {
       if (left === 0) return 'miss';

@@ -2,7 +2,7 @@ import { Injectable, type OnModuleInit } from '@nestjs/common';
 import { ApplicationConfig, HttpAdapterHost } from '@nestjs/core';
 
 import { CoherentCache } from '../serving/coherent-cache.service.js';
-import { jsonContentType } from '../serving/kept/representation.js';
+import { jsonContentType } from '../serving/response/representation.js';
 import { RouteSurvey, sentByDecorator, type CachedRoute } from './route-survey.js';
 
 /** The parts of an Express response that determine how it serializes an object. */

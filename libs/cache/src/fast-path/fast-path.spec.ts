@@ -29,13 +29,13 @@ import { CoherentCacheTestingModule } from '../testing/coherent-cache-testing.mo
 import { ManualScheduler } from '../testing/manual-scheduler.js';
 import { createRawFastPath } from './raw-fast-path.js';
 
-class NobodyGuard implements CanActivate {
+class DenyAllGuard implements CanActivate {
   canActivate(): boolean {
     return false;
   }
 }
 
-const answered = { byHandler: 0 };
+const served = { byHandler: 0 };
 
 @Controller('products')
 @UseInterceptors(CacheInterceptor)
@@ -44,14 +44,14 @@ class FastController {
   @Cached({ key: ({ name }) => `products/${name}`, fastPath: true })
   @RouteConfig({ kept: true })
   product(@Param('name') name: string) {
-    answered.byHandler += 1;
+    served.byHandler += 1;
     return versioned({ data: { name, quantity: 10 } }, { epoch: 1, sequence: 4 });
   }
 
   @Get(':name/worded')
   @Cached({ key: ({ name }) => `worded/${name}`, fastPath: true, vary: ['Accept-Language'] })
   worded(@Param('name') name: string) {
-    answered.byHandler += 1;
+    served.byHandler += 1;
     return versioned({ data: { name } }, { epoch: 1, sequence: 4 });
   }
 
@@ -65,7 +65,7 @@ class FastController {
 @Controller('guarded')
 class GuardedController {
   @Get(':name')
-  @UseGuards(NobodyGuard)
+  @UseGuards(DenyAllGuard)
   @Cached({ key: ({ name }) => `products/${name}`, fastPath: true })
   product(@Param('name') name: string) {
     return versioned({ name }, { epoch: 1, sequence: 4 });
@@ -170,7 +170,7 @@ describe('the fast path', () => {
       ],
       controllers,
       providers:
-        options.globalGuard === true ? [{ provide: APP_GUARD, useClass: NobodyGuard }] : (options.providers ?? []),
+        options.globalGuard === true ? [{ provide: APP_GUARD, useClass: DenyAllGuard }] : (options.providers ?? []),
     })
     class AppModule {}
 
@@ -196,7 +196,7 @@ describe('the fast path', () => {
   }
 
   afterEach(async () => {
-    answered.byHandler = 0;
+    served.byHandler = 0;
     for (const app of running.splice(0)) await app.close();
   });
 
@@ -216,7 +216,7 @@ describe('the fast path', () => {
       'cache-status': 'frontend; hit; ttl=60',
     });
     expect(fast.rawPayload).toEqual(ordinary.rawPayload);
-    expect(answered.byHandler).toBe(1);
+    expect(served.byHandler).toBe(1);
     expect(statuses).toEqual(['frontend; fwd=uri-miss; stored', 'frontend; hit; ttl=60', 'frontend; hit; ttl=60']);
     expect(cache.stats().hits).toBe(2);
   });
@@ -249,16 +249,16 @@ describe('the fast path', () => {
     expect(other.headers['cache-status']).toBe('frontend; fwd=vary-miss; stored');
     expect(other.headers['etag']).not.toBe(fast.headers['etag']);
     expect(own.headers['cache-status']).toBe('frontend; fwd=request; stored');
-    expect(answered.byHandler).toBe(3);
+    expect(served.byHandler).toBe(3);
   });
 
   it('responds with 304 to a matching If-None-Match', async () => {
     const { get } = await start([FastController]);
     await get('/products/tux');
 
-    const answer = await get('/products/tux', { 'if-none-match': '"1.4-yvS8OrNf2Z3o"' });
+    const response = await get('/products/tux', { 'if-none-match': '"1.4-yvS8OrNf2Z3o"' });
 
-    expect([answer.statusCode, answer.rawPayload.length, answer.headers['etag']]).toEqual([
+    expect([response.statusCode, response.rawPayload.length, response.headers['etag']]).toEqual([
       304,
       0,
       '"1.4-yvS8OrNf2Z3o"',
@@ -274,7 +274,7 @@ describe('the fast path', () => {
 
     expect(withCredentials.headers['cache-status']).toContain('fwd=bypass');
     expect([head.statusCode, head.rawPayload.length]).toEqual([200, 0]);
-    expect(answered.byHandler).toBe(2);
+    expect(served.byHandler).toBe(2);
   });
 
   it('serves nothing after an invalidation', async () => {
@@ -285,26 +285,26 @@ describe('the fast path', () => {
     await get('/products/tux');
 
     // Version 4 is below the floor, so the handler runs four times, and its response is not cached.
-    expect(answered.byHandler).toBe(5);
+    expect(served.byHandler).toBe(5);
     expect(cache.stats()).toMatchObject({ overtaken: 1, keys: [] });
   });
 
   it('is rejected at startup for a route with a guard', async () => {
     await expect(start([GuardedController])).rejects.toThrow(
-      /GuardedController\.product .* has a guard \(NobodyGuard, on the handler\).* would skip it\./,
+      /GuardedController\.product .* has a guard \(DenyAllGuard, on the handler\).* would skip it\./,
     );
   });
 
   it('is rejected at startup when a global guard would be skipped', async () => {
     await expect(start([FastController], { globalGuard: true })).rejects.toThrow(
-      /FastController\.product .* has a guard \(NobodyGuard, global\)/,
+      /FastController\.product .* has a guard \(DenyAllGuard, global\)/,
     );
   });
 
   it.each([
     {
-      prepare: (app: NestFastifyApplication) => app.useGlobalGuards(new NobodyGuard()),
-      skipped: 'a guard (NobodyGuard, global)',
+      prepare: (app: NestFastifyApplication) => app.useGlobalGuards(new DenyAllGuard()),
+      skipped: 'a guard (DenyAllGuard, global)',
     },
     {
       prepare: (app: NestFastifyApplication) => app.useGlobalInterceptors(new StampInterceptor()),
@@ -338,7 +338,7 @@ describe('the fast path', () => {
 
   it('is rejected at startup for a request-scoped global guard or interceptor', async () => {
     const stamp = { provide: APP_INTERCEPTOR, useClass: StampInterceptor, scope: Scope.REQUEST };
-    const guard = { provide: APP_GUARD, useClass: NobodyGuard, scope: Scope.REQUEST };
+    const guard = { provide: APP_GUARD, useClass: DenyAllGuard, scope: Scope.REQUEST };
 
     await expect(start([FastController], { providers: [stamp] })).rejects.toThrow(/an interceptor \(.*, global\)/);
     await expect(start([FastController], { providers: [guard] })).rejects.toThrow(/a guard \(.*, global\)/);

@@ -8,9 +8,9 @@ import { isForUser, requestKey } from '../interceptor/request-key.js';
 import { arrivalOf, arrive } from '../serving/arrival.js';
 import type { CacheRuntime } from '../serving/cache-runtime.js';
 import { CoherentCache } from '../serving/coherent-cache.service.js';
-import { isForJson } from './declared-answer.js';
+import { isForJson } from './declared-response.js';
 import { FastPathRefusedError } from './fast-path-errors.js';
-import { answerHit, type FastifyHook } from './fastify-hit.js';
+import { sendHit, type FastifyHook } from './fastify-hit.js';
 import { FastifyRoutes, type EarlyStage } from './fastify-routes.js';
 import { findHit } from './hit.js';
 import { admit, type Guarded } from './route-guards.js';
@@ -66,15 +66,15 @@ export class FastifyFastPath implements OnModuleInit {
     const forJson = routes.filter(({ declared }) => isForJson(declared));
     // `guards` is undefined here only for a request-scoped route with `fastPath: true`, and `onModuleInit` has checked
     // that such a route has no guards.
-    const answered = new Map(forJson.map((route) => [route.options, { ...route, guards: route.guards ?? [] }]));
-    const hook = hookFor(this.cache.runtime, answered);
+    const servedRoutes = new Map(forJson.map((route) => [route.options, { ...route, guards: route.guards ?? [] }]));
+    const hook = hookFor(this.cache.runtime, servedRoutes);
     this.fastifyRoutes.addHook(stage, hook);
     this.fastifyRoutes.whenReady(() => {
       for (const { name, options } of routes) {
         const skipped = this.fastifyRoutes.stepsAfter(options, stage, hook);
         if (skipped.length === 0) continue;
         if (options.fastPath === true) throw new FastPathRefusedError(name, skipped);
-        answered.delete(options);
+        servedRoutes.delete(options);
       }
     });
   }
@@ -112,12 +112,12 @@ function serve(
 ): void {
   const hit = findHit(runtime, request, key);
   if (hit === undefined) return done();
-  if (route.guards.length === 0) return answerHit(runtime, reply, hit, route);
+  if (route.guards.length === 0) return sendHit(runtime, reply, hit, route);
 
   const afterGuards = (isAdmitted: boolean): void => {
     const current = isAdmitted && !isForUser(request, route.options) ? findHit(runtime, request, key) : undefined;
     if (current === undefined) done();
-    else answerHit(runtime, reply, current, route);
+    else sendHit(runtime, reply, current, route);
   };
   const admission = admit(route, { request, reply });
   if (typeof admission === 'boolean') afterGuards(admission);

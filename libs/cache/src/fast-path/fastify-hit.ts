@@ -1,9 +1,9 @@
 import type { IncomingRequest } from '../calls/call-auth.guard.js';
 import { cachedRouteConfigKey, type CachedOptions } from '../interceptor/cached.decorator.js';
 import type { CacheRuntime } from '../serving/cache-runtime.js';
-import { mergedVary } from '../serving/kept/merged-vary.js';
-import type { DeclaredAnswer } from './declared-answer.js';
-import { headersOfHits, writeHit, type Hit, type RouteAnswer, type RawResponse } from './hit.js';
+import { mergedVary } from '../serving/response/merged-vary.js';
+import type { DeclaredResponse } from './declared-response.js';
+import { headersOfHits, writeHit, type Hit, type RouteResponse, type RawResponse } from './hit.js';
 
 /** The parts of Fastify that the fast path uses. Importing Fastify's own types would make it a dependency. */
 export interface FastifyLike {
@@ -33,11 +33,11 @@ export interface FastifyReplyLike {
 }
 
 /** Sends a hit from a Fastify hook, including the headers that earlier hooks and guards have set on the reply. */
-export function answerHit(
+export function sendHit(
   runtime: CacheRuntime,
   reply: FastifyReplyLike,
   hit: Hit,
-  { options, declared }: { readonly options: CachedOptions; readonly declared: DeclaredAnswer },
+  { options, declared }: { readonly options: CachedOptions; readonly declared: DeclaredResponse },
 ): void {
   const written = writeHit(runtime, reply.raw, hit, {
     moreHeaders: moreHeaders(reply, options, declared),
@@ -53,8 +53,8 @@ export function answerHit(
 function moreHeaders(
   reply: FastifyReplyLike,
   { vary }: CachedOptions,
-  declared: DeclaredAnswer,
-): RouteAnswer['moreHeaders'] {
+  declared: DeclaredResponse,
+): RouteResponse['moreHeaders'] {
   const headers: (string | string[])[] = [];
   const given = reply.getHeaders();
   for (const name in given) {

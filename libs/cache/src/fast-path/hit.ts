@@ -9,10 +9,10 @@ import { logDecision } from '../interceptor/decision-log.js';
 import { parseMinimumVersion } from '../interceptor/minimum-version.js';
 import { nodeRequestOf } from '../interceptor/node-request.js';
 import type { CacheRuntime } from '../serving/cache-runtime.js';
-import type { KeptResponse } from '../serving/kept/kept-response.js';
-import { mergedVary } from '../serving/kept/merged-vary.js';
-import type { Payload } from '../serving/kept/payload.js';
-import { isConditional, jsonContentType, matchesEtag, representationOf } from '../serving/kept/representation.js';
+import type { CachedResponse } from '../serving/response/cached-response.js';
+import { mergedVary } from '../serving/response/merged-vary.js';
+import type { Payload } from '../serving/response/payload.js';
+import { isConditional, jsonContentType, matchesEtag, representationOf } from '../serving/response/representation.js';
 import { isSampled } from '../serving/verification.js';
 
 /** The part of Node's `ServerResponse` that is needed to send a serialized response. */
@@ -33,7 +33,7 @@ export interface Hit {
 }
 
 /** The status and headers that the route and earlier hooks add to a cached entry. */
-export interface RouteAnswer {
+export interface RouteResponse {
   /** Additional headers, as a flat list of alternating names and values. It contains none of `headersOfHits`. */
   readonly moreHeaders: readonly (string | string[])[];
   /** The status code. The default is 200. */
@@ -90,7 +90,7 @@ export function findHit(
 }
 
 /** Counts the hit as a use of its entry and writes it straight to the socket. */
-export function writeHit(runtime: CacheRuntime, response: RawResponse, hit: Hit, route: RouteAnswer): WrittenHit {
+export function writeHit(runtime: CacheRuntime, response: RawResponse, hit: Hit, route: RouteResponse): WrittenHit {
   const { key, entry, text, etag, now, ifNoneMatch, minimum } = hit;
   const representation = representationOf(key, entry);
   slotsOf(runtime.state, entry).touch(key);
@@ -98,8 +98,8 @@ export function writeHit(runtime: CacheRuntime, response: RawResponse, hit: Hit,
   runtime.counters.hits += 1;
   runtime.database?.hit(entry);
   runtime.past.note(key, 'fresh', now);
-  const kept = entry.value.response;
-  const ownCacheControl = kept?.headers.has('cache-control') === true ? representation.cacheControl : undefined;
+  const cached = entry.value.response;
+  const ownCacheControl = cached?.headers.has('cache-control') === true ? representation.cacheControl : undefined;
   const status = cacheStatus(runtime.config.name, { kind: 'hit', negative: false, ttlMs: entry.freshUntil - now });
   const age = String(Math.max(0, Math.floor((now - entry.readAt) / 1000)));
   const headers = [
@@ -111,11 +111,11 @@ export function writeHit(runtime: CacheRuntime, response: RawResponse, hit: Hit,
     ownCacheControl ?? route.cacheControl ?? representation.cacheControl,
     'cache-status',
     status,
-    ...(kept === undefined ? route.moreHeaders : withKept(route.moreHeaders, kept)),
+    ...(cached === undefined ? route.moreHeaders : withCachedHeaders(route.moreHeaders, cached)),
   ];
   if (representation.groups !== undefined && runtime.config.groupsHeader)
     headers.push('cache-groups', representation.groups);
-  const code = kept?.status ?? route.status ?? 200;
+  const code = cached?.status ?? route.status ?? 200;
   if (isConditional(code) && matchesEtag(ifNoneMatch, etag)) {
     response.writeHead(304, headers);
     response.end();
@@ -131,15 +131,15 @@ export function writeHit(runtime: CacheRuntime, response: RawResponse, hit: Hit,
  * Merges the headers that the handler set, which are stored with the entry, into those from hooks and decorators. The
  * handler's headers take precedence, except for `Vary`, whose values are combined.
  */
-function withKept(others: RouteAnswer['moreHeaders'], kept: KeptResponse): RouteAnswer['moreHeaders'] {
+function withCachedHeaders(others: RouteResponse['moreHeaders'], cached: CachedResponse): RouteResponse['moreHeaders'] {
   const headers: (string | string[])[] = [];
   let vary: string | undefined;
   for (let index = 0; index < others.length; index += 2) {
     const [name = '', value = ''] = others.slice(index, index + 2);
-    if (!kept.headers.has(String(name))) headers.push(name, value);
+    if (!cached.headers.has(String(name))) headers.push(name, value);
     else if (name === 'vary') vary = String(value);
   }
-  for (const [name, value] of kept.headers) {
+  for (const [name, value] of cached.headers) {
     if (headersOfHits.has(name) || value === undefined) continue;
     const text = Array.isArray(value) ? value.map(String) : String(value);
     headers.push(name, name === 'vary' && vary !== undefined ? mergedVary(vary, String(text)) : text);

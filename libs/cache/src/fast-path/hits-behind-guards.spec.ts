@@ -32,7 +32,7 @@ import { CoherentCacheTestingModule } from '../testing/coherent-cache-testing.mo
 import { createGate, type Gate } from '../testing/gate.js';
 import { ManualScheduler } from '../testing/manual-scheduler.js';
 
-interface Asking {
+interface GuardedRequest {
   readonly headers: Readonly<Record<string, string | undefined>>;
   readonly params: Readonly<Record<string, string>>;
   user?: string;
@@ -48,7 +48,7 @@ class TokenGuard implements CanActivate {
   constructor(private readonly reflector: Reflector) {}
 
   canActivate(context: ExecutionContext): boolean {
-    const request = context.switchToHttp().getRequest<Asking>();
+    const request = context.switchToHttp().getRequest<GuardedRequest>();
     const role = this.reflector.get<string | undefined>('role', context.getHandler());
     seen.push(`${context.getType()} ${context.getClass().name} ${role ?? '-'} ${request.params['name']}`);
     request.user = request.headers['x-token'] ?? 'nobody';
@@ -67,7 +67,7 @@ class SlowGuard implements CanActivate {
 
 class StreamGuard implements CanActivate {
   canActivate(context: ExecutionContext): Observable<boolean> {
-    return of(context.switchToHttp().getRequest<Asking>().headers['x-token'] === 'tux');
+    return of(context.switchToHttp().getRequest<GuardedRequest>().headers['x-token'] === 'tux');
   }
 }
 
@@ -133,7 +133,7 @@ class StreamedController {
 @Controller('anew')
 @UseGuards(PerRequestGuard)
 @UseInterceptors(CacheInterceptor)
-class AnewController {
+class RequestScopedController {
   @Get(':name')
   @Cached({ key: ({ name }) => `anew/${name}`, public: true })
   product(@Param('name') name: string) {
@@ -253,15 +253,15 @@ describe('hits behind the guards of their route', () => {
     await get('/streamed/tux', 'tux');
     intercepted.mockClear();
 
-    const answers = await Promise.all([
+    const responses = await Promise.all([
       get('/guarded/tux'),
       get('/guarded/tux', 'banned'),
       get('/streamed/tux', 'bob'),
       get('/streamed/tux', 'tux'),
     ]);
 
-    expect(answers.map(({ statusCode }) => statusCode)).toEqual([403, 403, 403, 200]);
-    expect(answers[1]?.json().message).toBe('You are banned.');
+    expect(responses.map(({ statusCode }) => statusCode)).toEqual([403, 403, 403, 200]);
+    expect(responses[1]?.json().message).toBe('You are banned.');
     expect(intercepted).not.toHaveBeenCalled();
   });
 
@@ -271,25 +271,25 @@ describe('hits behind the guards of their route', () => {
     await get('/guarded/tux/slow', 'ann');
     intercepted.mockClear();
     Object.assign(pace, { reached: createGate(), gate: createGate() });
-    const asked = get('/guarded/tux/slow', 'ann');
+    const pending = get('/guarded/tux/slow', 'ann');
     await pace.reached.passed;
 
     cache.invalidate('slow/tux');
     pace.gate.open();
 
-    expect((await asked).headers['cache-status']).toBe('frontend; fwd=uri-miss; detail=overtaken');
+    expect((await pending).headers['cache-status']).toBe('frontend; fwd=uri-miss; detail=overtaken');
     expect(intercepted).toHaveBeenCalledTimes(1);
   });
 
   it("include an entry that was stored after the hook's miss, while an asynchronous guard was running", async () => {
     const { get, cache } = await start([GuardedController]);
-    const asked = get('/guarded/tux/slow', 'ann');
+    const pending = get('/guarded/tux/slow', 'ann');
     await pace.reached.passed;
 
     await cache.wrap('slow/tux', () => product('tux'));
     pace.gate.open();
 
-    expect((await asked).headers['cache-status']).toBe('frontend; hit; ttl=60');
+    expect((await pending).headers['cache-status']).toBe('frontend; hit; ttl=60');
   });
 
   it('cost a miss one lookup, and one more to store the loaded value', async () => {
@@ -304,7 +304,7 @@ describe('hits behind the guards of their route', () => {
   it.each([
     { why: 'a private entry', controllers: [GuardedController], url: '/guarded/tux/own' },
     { why: 'fastPath: false', controllers: [GuardedController], url: '/guarded/tux/ordinary' },
-    { why: 'a request-scoped guard', controllers: [AnewController], url: '/anew/tux' },
+    { why: 'a request-scoped guard', controllers: [RequestScopedController], url: '/anew/tux' },
     { why: 'another interceptor', controllers: [WrappedController], url: '/wrapped/tux' },
     {
       why: 'a text, which frameworks send in their own way',
@@ -353,8 +353,8 @@ describe('hits behind the guards of their route', () => {
 
     expect(intercepted).toHaveBeenCalledTimes(1);
     expect([miss.statusCode, hit.statusCode]).toEqual([203, 203]);
-    for (const answer of [miss, hit]) {
-      expect(answer.headers).toMatchObject({
+    for (const response of [miss, hit]) {
+      expect(response.headers).toMatchObject({
         'content-language': 'de',
         'x-made': 'to order',
         'content-type': 'application/vnd.toys+json; charset=utf-8',

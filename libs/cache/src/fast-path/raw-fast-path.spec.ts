@@ -19,14 +19,14 @@ describe('the fast path in front of the framework', () => {
     scheduler = new ManualScheduler();
     cache = createTestingCache({ name: 'frontend', scheduler, leaseMs: 10_000 });
     log = [];
-    const answer = createRawFastPath(cache, {
+    const serveRaw = createRawFastPath(cache, {
       prefix: '/products/',
       before: 'unchecked',
       key: (name) => (name.startsWith('!') ? undefined : `products/${name.normalize('NFC')}`),
       answered: (request, _response, hit) => log.push(`${request.url} ${hit.status} ${hit.cacheStatus}`),
     });
     server = createServer((request, response) => {
-      if (!answer(request, response)) response.writeHead(418).end();
+      if (!serveRaw(request, response)) response.writeHead(418).end();
     });
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
@@ -42,9 +42,9 @@ describe('the fast path in front of the framework', () => {
   it('serves a hit with its body, ETag, Age and Cache-Status, and calls the logging callback', async () => {
     await scheduler.advance(3_400);
 
-    const answer = await fetch(`${url}/products/tux%20%C3%A9?a=1`);
+    const serveRaw = await fetch(`${url}/products/tux%20%C3%A9?a=1`);
 
-    expect(Object.fromEntries(answer.headers)).toMatchObject({
+    expect(Object.fromEntries(serveRaw.headers)).toMatchObject({
       'content-type': 'application/json; charset=utf-8',
       'content-length': '15',
       etag: '"1.4-nW3o9muUm0Yj"',
@@ -52,14 +52,14 @@ describe('the fast path in front of the framework', () => {
       'cache-control': 'no-cache',
       'cache-status': 'frontend; hit; ttl=56',
     });
-    expect(await answer.json()).toEqual({ data: 'tüx' });
+    expect(await serveRaw.json()).toEqual({ data: 'tüx' });
     expect(log).toEqual(['/products/tux%20%C3%A9?a=1 200 frontend; hit; ttl=56']);
   });
 
   it('responds with 304 to a matching If-None-Match', async () => {
-    const answer = await fetch(`${url}/products/tux%20e%CC%81`, { headers: { 'if-none-match': '"1.4-nW3o9muUm0Yj"' } });
+    const serveRaw = await fetch(`${url}/products/tux%20e%CC%81`, { headers: { 'if-none-match': '"1.4-nW3o9muUm0Yj"' } });
 
-    expect([answer.status, await answer.text()]).toEqual([304, '']);
+    expect([serveRaw.status, await serveRaw.text()]).toEqual([304, '']);
   });
 
   it.each([

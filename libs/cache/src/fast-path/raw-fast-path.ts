@@ -7,7 +7,7 @@ import { keyForHost } from '../interceptor/host-key.js';
 import { credentialIn } from '../interceptor/request-key.js';
 import type { CoherentCache } from '../serving/coherent-cache.service.js';
 import { FastPathRefusedError, UnknownFastRouteError } from './fast-path-errors.js';
-import { findHit, writeHit, type RouteAnswer, type WrittenHit } from './hit.js';
+import { findHit, writeHit, type RouteResponse, type WrittenHit } from './hit.js';
 import { RouteSurvey, type CachedRoute, type SkippedStep } from './route-survey.js';
 
 export interface RawFastRoute {
@@ -57,7 +57,7 @@ export function createRawFastPath(
   route: RawFastRoute,
 ): (request: IncomingMessage, response: ServerResponse) => boolean {
   const { prefix, key: keyOf, answered } = route;
-  if (route.before !== 'unchecked') refuseWhatIsGuarded(route.before, prefix);
+  if (route.before !== 'unchecked') rejectGuardedRoutes(route.before, prefix);
   const { runtime } = cache;
   if (runtime.database !== undefined) return () => false;
   return (request, response) => {
@@ -69,15 +69,15 @@ export function createRawFastPath(
     const key = shared === undefined ? undefined : keyForHost(runtime, shared, headers);
     const hit = key === undefined ? undefined : findHit(runtime, request, key);
     if (hit === undefined) return false;
-    const written = writeHit(runtime, response, hit, plainAnswer);
+    const written = writeHit(runtime, response, hit, plainResponse);
     answered?.(request, response, written);
     return true;
   };
 }
 
-const plainAnswer: RouteAnswer = { moreHeaders: [] };
+const plainResponse: RouteResponse = { moreHeaders: [] };
 
-function refuseWhatIsGuarded(application: INestApplicationContext, prefix: string): void {
+function rejectGuardedRoutes(application: INestApplicationContext, prefix: string): void {
   const survey = application.get(RouteSurvey, { strict: false });
   const all = survey.cachedRoutes();
   const routes = all.filter(({ paths }) => paths.some((path) => isNameBehind(prefix, path)));

@@ -12,7 +12,7 @@ import { CacheInterceptor } from '../interceptor/cache.interceptor.js';
 import { cachedMetadata, type CachedOptions } from '../interceptor/cached.decorator.js';
 import type { CoherentCache } from '../serving/coherent-cache.service.js';
 import { inspectProvider } from './inspect-provider.js';
-import { declaredAnswer, type DeclaredAnswer } from './declared-answer.js';
+import { declaredResponse, type DeclaredResponse } from './declared-response.js';
 import { missingNestInternal } from './nest-internals.js';
 import { bound, guardsOf, type ControllerWrapper } from './route-guards.js';
 import { servedPaths } from './served-paths.js';
@@ -32,7 +32,7 @@ export interface CachedRoute {
   readonly controller: object;
   readonly handler: object;
   readonly options: CachedOptions;
-  readonly declared: DeclaredAnswer;
+  readonly declared: DeclaredResponse;
   /**
    * The guards in the order in which they run. Undefined if the route or a guard is instantiated for each request, or
    * if Nest does not expose the guards.
@@ -96,7 +96,7 @@ export class RouteSurvey {
                 controller: metatype,
                 handler,
                 options,
-                declared: declaredAnswer(handler),
+                declared: declaredResponse(handler),
                 guards:
                   this.missingInternal === undefined
                     ? guardsOf(wrapper, { controller: metatype, handler, application: this.application })

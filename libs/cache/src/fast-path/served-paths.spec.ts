@@ -201,11 +201,11 @@ describe('the raw fast path in an application with prefixes or versions', () => 
     const app = await create();
     prepare(app);
     const cache = app.get(CoherentCache, { strict: false });
-    const stands = plain.map((path) => path.slice(0, -':name'.length));
+    const servedPrefixes = plain.map((path) => path.slice(0, -':name'.length));
     const elsewhere = ['/products/', '/api/products/', '/v3/products/', '/x/products/', 'products/', '/products'];
 
-    for (const prefix of stands) expect(() => createRawFastPath(cache, route(app, prefix))).not.toThrow();
-    for (const prefix of elsewhere.filter((each) => !stands.includes(each)))
+    for (const prefix of servedPrefixes) expect(() => createRawFastPath(cache, route(app, prefix))).not.toThrow();
+    for (const prefix of elsewhere.filter((each) => !servedPrefixes.includes(each)))
       expect(() => createRawFastPath(cache, route(app, prefix))).toThrow(UnknownFastRouteError);
   });
 
@@ -220,16 +220,16 @@ describe('the raw fast path in an application with prefixes or versions', () => 
   });
 
   it('serves hits under the global prefix and version', async () => {
-    let answer: ReturnType<typeof createRawFastPath> = () => false;
+    let serveRaw: ReturnType<typeof createRawFastPath> = () => false;
     let inFront = 0;
     const serverFactory = (handler: RequestListener) =>
       createServer((request, response) => {
-        if (answer(request, response)) inFront += 1;
+        if (serveRaw(request, response)) inFront += 1;
         else handler(request, response);
       });
     const app = await create(new FastifyAdapter({ serverFactory }));
     app.setGlobalPrefix('api').enableVersioning({ type: VersioningType.URI, defaultVersion: '3' });
-    answer = createRawFastPath(app.get(CoherentCache, { strict: false }), route(app, '/api/v3/products/'));
+    serveRaw = createRawFastPath(app.get(CoherentCache, { strict: false }), route(app, '/api/v3/products/'));
     await app.listen(0, '127.0.0.1');
     const url = `${await app.getUrl()}/api/v3/products/tux`;
 

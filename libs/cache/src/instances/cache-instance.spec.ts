@@ -8,11 +8,11 @@ import { createInstanceInMemory, type InstanceInMemory } from '../testing/instan
 import { ManualScheduler } from '../testing/manual-scheduler.js';
 import { LeaderTakesNoPartError, type InstanceGroup } from './instance-group.js';
 import { parseInstanceOptions, type InstanceOptions } from './instance-options.js';
-import type { Answer } from './messages.js';
+import type { CallResponse } from './messages.js';
 
 interface Link {
   failure?: Error | undefined;
-  alter?: (answer: Answer) => Promise<Answer>;
+  alter?: (response: CallResponse) => Promise<CallResponse>;
   readonly calls: string[];
   /** Collects the calls and their responses. */
   readonly sent?: object[];
@@ -30,9 +30,9 @@ async function twoInstances(options: InstanceOptions = {}, link: Link = { calls:
     call: (term, call) => {
       link.calls.push(call.kind);
       if (link.failure) return Promise.reject(link.failure);
-      const answer = leader.instance.answer(term, call);
-      if (link.sent) void answer.then((received) => link.sent?.push(call, received));
-      return link.alter ? answer.then(link.alter) : answer;
+      const response = leader.instance.answer(term, call);
+      if (link.sent) void response.then((received) => link.sent?.push(call, received));
+      return link.alter ? response.then(link.alter) : response;
     },
     hangUp: () => undefined,
   });
@@ -179,7 +179,7 @@ describe('an entry whose load reads another entry', () => {
     let price = 10;
     let offer = async (): Promise<number> => price;
     // A request arrives before each response of the leader.
-    const link: Link = { calls: [], alter: (answer) => offer().then(() => answer) };
+    const link: Link = { calls: [], alter: (response) => offer().then(() => response) };
     const { leader, follower } = await twoInstances({}, link);
     offer = () => follower.cache.wrap('offers/today', () => follower.cache.wrap('prices/tux', () => price));
     await Promise.all([offer(), follower.cache.wrap('names/tux', () => 7)]);
@@ -242,13 +242,13 @@ describe('a write in a collection whose writes have taken 2 ms', () => {
   it.each([
     [3, true],
     [25, false],
-  ])('starts no hold-off after a write of %i ms (runs immediately: %s)', async (tookMs, atOnce) => {
+  ])('starts no hold-off after a write of %i ms (runs immediately: %s)', async (tookMs, isImmediate) => {
     const { link, writer } = await afterOneChange({}, tookMs);
     let hasWritten = false;
 
     const change = writer.mutate('toys/tux', () => (hasWritten = true));
 
-    expect(hasWritten).toBe(atOnce);
+    expect(hasWritten).toBe(isImmediate);
     await change;
     expect(link.calls).toEqual(['note', 'tell']);
   });

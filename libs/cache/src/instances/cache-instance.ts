@@ -15,7 +15,7 @@ import { LeaderCalls, retryPauseMs, type Outcome } from './leader-calls.js';
 import { LeadershipProof } from './leadership-proof.js';
 import { LeaseAuthority } from './lease-authority.js';
 import { LeaseHolder } from './lease-holder.js';
-import { heartbeatMs, leaseMs, type Answer, type Call, type PeerCall } from './messages.js';
+import { heartbeatMs, leaseMs, type CallResponse, type Call, type PeerCall } from './messages.js';
 import { Overlaps } from './overlaps.js';
 import { Peers } from './peers.js';
 import { StandingNotes } from './standing-notes.js';
@@ -112,14 +112,14 @@ export class CacheInstance implements OtherInstances {
   }
 
   /** Handles a call that is addressed to the leader of `term`. */
-  answer(term: number, call: Call): Promise<Answer> {
+  answer(term: number, call: Call): Promise<CallResponse> {
     const leader = this.group.leader();
     if (leader?.isSelf !== true || leader.term !== term) return Promise.resolve({ kind: 'not-leader' });
     if (this.authority?.term !== term) {
       const proof = new LeadershipProof(this.group, term, () => this.runtime.scheduler.now());
       this.authority = new LeaseAuthority(term, proof, this.leaderScheduler, this.config.changeMs);
     }
-    return this.authority.answer(call);
+    return this.authority.handle(call);
   }
 
   answerPeer(call: PeerCall): boolean {
@@ -135,13 +135,13 @@ export class CacheInstance implements OtherInstances {
     const deadline = scheduler.now() + this.config.waitMs;
     const awaited = new Set(this.changes.open.map(({ id }) => id));
     this.standing.isEnabled = false;
-    await Promise.all([this.holder.leave(), this.tellOwedWithin(this.config.waitMs)]);
+    await Promise.all([this.holder.leave(), this.sendPendingWithin(this.config.waitMs)]);
     while (this.changes.open.some(({ id }) => awaited.has(id)) && scheduler.now() < deadline)
       await this.leader.pause(retryPauseMs);
     // Report the notes that have ended. Otherwise the leader would treat this instance's silence as a crash, and
     // invalidate the keys of all its notes.
-    const news = this.overlaps.news(this.changes.open);
-    if (news.ended?.length) await this.leader.ask({ kind: 'heartbeat', holder: undefined, ...news }, heartbeatMs);
+    const updates = this.overlaps.updates(this.changes.open);
+    if (updates.ended?.length) await this.leader.send({ kind: 'heartbeat', holder: undefined, ...updates }, heartbeatMs);
   }
 
   stop(): void {
@@ -152,13 +152,13 @@ export class CacheInstance implements OtherInstances {
   }
 
   /**
-   * Sends the pending invalidations, with a timeout. `tellOwed` alone may take twice `waitMs`, because each message
+   * Sends the pending invalidations, with a timeout. `sendPending` alone may take twice `waitMs`, because each message
    * waits for the previous one.
    */
-  private tellOwedWithin(timeoutMs: number): Promise<void> {
+  private sendPendingWithin(timeoutMs: number): Promise<void> {
     return new Promise((resolve) => {
       const cancel = this.runtime.scheduler.after(timeoutMs, resolve);
-      void this.reports.tellOwed().then(cancel).then(resolve);
+      void this.reports.sendPending().then(cancel).then(resolve);
     });
   }
 
@@ -166,16 +166,16 @@ export class CacheInstance implements OtherInstances {
     const { scheduler, counters } = this.runtime;
     while (this.isRunning) {
       const sentAt = scheduler.now();
-      const news = this.overlaps.news(this.changes.open);
-      const outcome = await this.holder.renew(news);
-      if (outcome.kind === 'known') this.overlaps.heard(news, sentAt, outcome.peers);
-      if (outcome.kind === 'done') this.overlaps.heard(news, sentAt);
-      if (outcome.kind === 'unanswered') {
+      const updates = this.overlaps.updates(this.changes.open);
+      const outcome = await this.holder.renew(updates);
+      if (outcome.kind === 'known') this.overlaps.heartbeatAcknowledged(updates, sentAt, outcome.peers);
+      if (outcome.kind === 'done') this.overlaps.heartbeatAcknowledged(updates, sentAt);
+      if (outcome.kind === 'no-response') {
         counters.heartbeatsFailed += 1;
         // Reconnect, because the connection may be dead, or may have reached another process that shares the leader's
         // port.
         this.leader.hangUp(outcome.cause.message);
-      } else void this.reports.tellOwed();
+      } else void this.reports.sendPending();
       this.logOutage();
       if (this.changes.open.length === 0) this.changes.disableContext();
       const pauseMs = this.isSteady(outcome) ? Math.max(1, sentAt + heartbeatMs - scheduler.now()) : retryPauseMs;
@@ -189,7 +189,7 @@ export class CacheInstance implements OtherInstances {
    * outcome.
    */
   private isSteady(outcome: Outcome): boolean {
-    if (outcome.kind === 'unanswered') return outcome.cause instanceof LeaderTakesNoPartError;
+    if (outcome.kind === 'no-response') return outcome.cause instanceof LeaderTakesNoPartError;
     return outcome.kind === (this.holder.wantsLease ? 'known' : 'done');
   }
 

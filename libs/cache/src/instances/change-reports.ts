@@ -10,11 +10,11 @@ import { bounded, keysPerChangeMax, type Call, type OpenChange } from './message
 export type Failure = Error | undefined;
 
 /**
- * Reports this instance's writes to the leader. Invalidations that no leader has confirmed are "owed", and are kept
+ * Reports this instance's writes to the leader. Invalidations that no leader has confirmed stay pending
  * until a leader confirms them.
  */
 export class ChangeReports {
-  private owed = new Set<CacheKey>();
+  private pending = new Set<CacheKey>();
   private sending: { readonly keys: readonly CacheKey[]; readonly failure: Promise<Failure> } | undefined;
   private next: Promise<Failure> | undefined;
 
@@ -24,8 +24,8 @@ export class ChangeReports {
     private readonly config: InstanceConfig,
   ) {}
 
-  get owedKeys(): readonly CacheKey[] {
-    return [...(this.sending?.keys ?? []), ...this.owed];
+  get pendingKeys(): readonly CacheKey[] {
+    return [...(this.sending?.keys ?? []), ...this.pending];
   }
 
   get reachesLeader(): boolean {
@@ -40,35 +40,35 @@ export class ChangeReports {
   async sendAhead(change: OpenChange, ms: number | undefined, peers: readonly string[]): Promise<boolean> {
     const session = sessionOf(this.runtime.state.lease);
     const call: Call = ms === undefined ? { kind: 'note', change } : { kind: 'hold-off', change, ms, session, peers };
-    return (await this.leader.ask(call, this.config.waitMs)).kind === 'done';
+    return (await this.leader.send(call, this.config.waitMs)).kind === 'done';
   }
 
   note(change: OpenChange): Promise<Failure> {
-    return this.insist({ kind: 'note', change });
+    return this.sendWithRetries({ kind: 'note', change });
   }
 
   /**
-   * Asks the leader to invalidate the keys on the other instances. Call it after this cache has removed the keys. The
+   * Invalidates the keys on the other instances, through the leader. Call it after this cache has removed the keys. The
    * leader skips `peers`, which the caller must notify itself.
    */
-  async tell(keys: readonly CacheKey[], ended: readonly string[], peers: readonly string[] = []): Promise<Failure> {
+  async invalidate(keys: readonly CacheKey[], ended: readonly string[], peers: readonly string[] = []): Promise<Failure> {
     const session = sessionOf(this.runtime.state.lease);
-    const failure = await this.insist({ kind: 'tell', keys, ended, session, peers });
-    if (failure !== undefined) this.owe(keys);
+    const failure = await this.sendWithRetries({ kind: 'tell', keys, ended, session, peers });
+    if (failure !== undefined) this.addPending(keys);
     return failure;
   }
 
-  owe(keys: readonly CacheKey[]): void {
-    for (const key of keys) this.owed.add(key);
-    if (this.owed.size > keysPerChangeMax) this.owed = new Set(bounded(this.owed));
+  addPending(keys: readonly CacheKey[]): void {
+    for (const key of keys) this.pending.add(key);
+    if (this.pending.size > keysPerChangeMax) this.pending = new Set(bounded(this.pending));
   }
 
   /**
-   * Sends all invalidations that are owed. Only one message is in flight at a time, and keys that are added in the
+   * Sends all pending invalidations. Only one message is in flight at a time, and keys that are added in the
    * meantime are batched into the next one.
    */
-  async tellOwed(): Promise<Failure> {
-    if (this.owed.size === 0) return this.sending?.failure;
+  async sendPending(): Promise<Failure> {
+    if (this.pending.size === 0) return this.sending?.failure;
     return (this.next ??= this.sendNext());
   }
 
@@ -79,10 +79,10 @@ export class ChangeReports {
 
   private async sendNext(): Promise<Failure> {
     await this.sending?.failure;
-    const keys = [...this.owed];
-    this.owed.clear();
+    const keys = [...this.pending];
+    this.pending.clear();
     this.next = undefined;
-    const failure = this.tell(keys, []).finally(() => (this.sending = undefined));
+    const failure = this.invalidate(keys, []).finally(() => (this.sending = undefined));
     this.sending = { keys, failure };
     return failure;
   }
@@ -91,7 +91,7 @@ export class ChangeReports {
    * Retries a call until a leader responds or `waitMs` has passed. It would not be safe to wait for one lease and then
    * proceed, because a leader that this instance cannot reach may still be granting leases.
    */
-  private async insist(call: Call): Promise<Failure> {
+  private async sendWithRetries(call: Call): Promise<Failure> {
     const { scheduler } = this.runtime;
     const { outage } = this.leader;
     // With `withoutLeader: 'proceed'`, `waitMs` counts from the start of the outage, so that later writes in the same
@@ -100,8 +100,8 @@ export class ChangeReports {
     const leftMs = () => Math.ceil(from + this.config.waitMs - scheduler.now());
     if (outage !== undefined && leftMs() <= 0) return outage.cause;
     for (;;) {
-      const outcome = await this.leader.ask(call, Math.max(retryPauseMs, leftMs()));
-      if (outcome.kind !== 'unanswered') return undefined;
+      const outcome = await this.leader.send(call, Math.max(retryPauseMs, leftMs()));
+      if (outcome.kind !== 'no-response') return undefined;
       if (leftMs() <= retryPauseMs || this.isFirstDeployment(outcome.cause)) return outcome.cause;
       await this.leader.pause(retryPauseMs);
     }

@@ -51,7 +51,7 @@ export class Changes {
       if (change.outer === undefined) change.overlap = this.overlaps.begin(change);
       if (change.overlap === undefined) {
         const failure = await this.reports.note({ id: change.id, keys: this.keysOfWrite(change) });
-        if (failure !== undefined && !this.reports.tolerates(failure)) throw this.refusal(keys, failure);
+        if (failure !== undefined && !this.reports.tolerates(failure)) throw this.rejection(keys, failure);
       }
       return await this.run(change, write);
     } finally {
@@ -67,13 +67,13 @@ export class Changes {
   dropped(key: CacheKey): void {
     const outer = running(this.context.getStore());
     if (outer !== undefined) this.extend(outer, [key]);
-    this.reports.owe([key]);
-    void this.reports.tellOwed();
+    this.reports.addPending([key]);
+    void this.reports.sendPending();
   }
 
   async acknowledged(): Promise<void> {
-    const keys = this.reports.owedKeys;
-    this.demand(await this.reports.tellOwed(), keys, undefined);
+    const keys = this.reports.pendingKeys;
+    this.requireConfirmed(await this.reports.sendPending(), keys, undefined);
   }
 
   /**
@@ -86,7 +86,7 @@ export class Changes {
 
   private begin(keys: readonly CacheKey[]): Change {
     if (this.openKeys + keys.length > openKeysMax)
-      throw this.refusal(
+      throw this.rejection(
         keys,
         new Error(`writes to ${this.openKeys} keys are already in flight, and the limit is ${openKeysMax} keys`),
       );
@@ -121,7 +121,7 @@ export class Changes {
       throw error;
     }
     if (change.outer === undefined) this.standing.wrote(keys, scheduler.now() - beganAt);
-    this.demand(await this.end(change, [change.id, ...change.innerIds]), change.keys, result);
+    this.requireConfirmed(await this.end(change, [change.id, ...change.innerIds]), change.keys, result);
     return result;
   }
 
@@ -136,7 +136,7 @@ export class Changes {
       return undefined;
     }
     const { overlap, keys } = change;
-    const failure = await (overlap ? this.overlaps.end(overlap, keys, ended) : this.reports.tell(keys, ended));
+    const failure = await (overlap ? this.overlaps.end(overlap, keys, ended) : this.reports.invalidate(keys, ended));
     this.counts[failure === undefined ? 'acknowledged' : 'unacknowledged'] += 1;
     return failure;
   }
@@ -147,12 +147,12 @@ export class Changes {
     change.keys = all;
   }
 
-  private demand(failure: Failure, keys: readonly CacheKey[], result: unknown): void {
+  private requireConfirmed(failure: Failure, keys: readonly CacheKey[], result: unknown): void {
     if (failure === undefined || this.reports.tolerates(failure)) return;
     throw new ChangeUnacknowledgedError(keys, result, failure);
   }
 
-  private refusal(keys: readonly CacheKey[], cause: Error): ChangeRefusedError {
+  private rejection(keys: readonly CacheKey[], cause: Error): ChangeRefusedError {
     this.counts.refused += 1;
     return new ChangeRefusedError(keys, cause);
   }

@@ -1,4 +1,4 @@
-import type { Answer, Call, PeerCall } from './messages.js';
+import type { CallResponse, Call, PeerCall } from './messages.js';
 
 /** The leader election and the transport that the protocol for several instances depends on. */
 export interface InstanceGroup {
@@ -7,7 +7,7 @@ export interface InstanceGroup {
   /** Resolves with a term in which this instance was the leader at some point after this method was called. */
   proveLeadership(): Promise<number>;
   /** Sends a call to the leader, which is another instance. The promise may never settle. */
-  call(term: number, call: Call): Promise<Answer>;
+  call(term: number, call: Call): Promise<CallResponse>;
   /** Closes the connection to the leader, so that the next call opens a new one. */
   hangUp(): void;
   /**
@@ -21,10 +21,10 @@ export interface InstanceGroup {
 /** A connection to whichever process listens at an address. */
 export interface PeerConnection {
   /**
-   * Sends a call to the peer. `answered` receives the result of the peer's `answerPeer`, or false if the call failed.
+   * Sends a call to the peer. `onResponse` receives the result of the peer's `answerPeer`, or false if the call failed.
    * It may never be called.
    */
-  call(call: PeerCall, answered: (isDone: boolean) => void): void;
+  call(call: PeerCall, onResponse: (isDone: boolean) => void): void;
   close(): void;
 }
 

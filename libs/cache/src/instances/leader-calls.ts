@@ -1,16 +1,16 @@
 import type { Scheduler } from '../calls/scheduler.js';
 import type { InstanceGroup } from './instance-group.js';
-import type { Answer, Call } from './messages.js';
+import type { CallResponse, Call } from './messages.js';
 
 export const retryPauseMs = 50;
 
 /** The outcome of a call that got no usable response. The leader may still have received the call. */
-export interface Unanswered {
-  readonly kind: 'unanswered';
+export interface NoResponse {
+  readonly kind: 'no-response';
   readonly cause: Error;
 }
 
-export type Outcome = Exclude<Answer, { readonly kind: 'not-leader' }> | Unanswered;
+export type Outcome = Exclude<CallResponse, { readonly kind: 'not-leader' }> | NoResponse;
 
 type End = (outcome: Outcome) => void;
 
@@ -23,7 +23,7 @@ export class LeaderCalls {
   constructor(
     private readonly group: InstanceGroup,
     private readonly scheduler: Scheduler,
-    private readonly answerHere: (term: number, call: Call) => Promise<Answer>,
+    private readonly handleLocally: (term: number, call: Call) => Promise<CallResponse>,
   ) {}
 
   /**
@@ -32,16 +32,16 @@ export class LeaderCalls {
    * This method avoids a chain of async functions for speed. A write waits for this code on every instance, and each
    * promise runs the async hooks of its context.
    */
-  ask(call: Call, timeoutMs?: number): Promise<Outcome> {
+  send(call: Call, timeoutMs?: number): Promise<Outcome> {
     return new Promise((resolve) => {
       const end = this.wait(timeoutMs, (outcome) => resolve(this.noted(outcome)));
       const leader = this.group.leader();
-      if (leader === undefined) return end(unanswered('no leader is known'));
+      if (leader === undefined) return end(noResponse('no leader is known'));
       const { term, isSelf } = leader;
-      const answered = (answer: Answer): void => end(answer.kind === 'not-leader' ? unproven(term) : answer);
-      const failed = (cause: unknown): void => end({ kind: 'unanswered', cause: cause as Error });
+      const onResponse = (response: CallResponse): void => end(response.kind === 'not-leader' ? unproven(term) : response);
+      const failed = (cause: unknown): void => end({ kind: 'no-response', cause: cause as Error });
       try {
-        (isSelf ? this.answerHere(term, call) : this.group.call(term, call)).then(answered, failed);
+        (isSelf ? this.handleLocally(term, call) : this.group.call(term, call)).then(onResponse, failed);
       } catch (error) {
         failed(error);
       }
@@ -53,9 +53,9 @@ export class LeaderCalls {
     return new Promise((resolve) => this.wait(pauseMs, () => resolve()));
   }
 
-  /** Closes the connection, and ends all calls in flight as unanswered. */
+  /** Closes the connection, and ends all calls in flight without a response. */
   hangUp(why: string): void {
-    for (const end of this.waiting) end(unanswered(why));
+    for (const end of this.waiting) end(noResponse(why));
     this.group.hangUp();
   }
 
@@ -71,19 +71,19 @@ export class LeaderCalls {
   }
 
   private noted(outcome: Outcome): Outcome {
-    if (outcome.kind === 'unanswered')
+    if (outcome.kind === 'no-response')
       this.outage = { since: this.outage?.since ?? this.scheduler.now(), cause: outcome.cause };
     else this.outage = undefined;
     return outcome;
   }
 }
 
-const timedOut = unanswered('the leader did not respond in time');
+const timedOut = noResponse('the leader did not respond in time');
 
-function unanswered(why: string): Unanswered {
-  return { kind: 'unanswered', cause: new Error(why) };
+function noResponse(why: string): NoResponse {
+  return { kind: 'no-response', cause: new Error(why) };
 }
 
-function unproven(term: number): Unanswered {
-  return unanswered(`the process that responded could not prove that it is the leader in term ${term}`);
+function unproven(term: number): NoResponse {
+  return noResponse(`the process that responded could not prove that it is the leader in term ${term}`);
 }

@@ -31,11 +31,11 @@ export class LeadershipProof {
    * Resolves with undefined if this instance may no longer be the leader.
    */
   async ageMs(): Promise<number | undefined> {
-    const askedAt = this.now();
-    if (this.last === undefined || askedAt - this.last.beganAt >= proofLastsMs)
-      this.last = { beganAt: askedAt, holds: this.prove() };
+    const requestedAt = this.now();
+    if (this.last === undefined || requestedAt - this.last.beganAt >= proofLastsMs)
+      this.last = { beganAt: requestedAt, holds: this.prove() };
     const { beganAt, holds } = this.last;
-    return (await holds) ? askedAt - beganAt : undefined;
+    return (await holds) ? requestedAt - beganAt : undefined;
   }
 
   private prove(): Promise<boolean> {

@@ -17,15 +17,15 @@ import {
 import { everything } from '../serving/other-instances.js';
 import { HoldOffs } from './hold-offs.js';
 import { quietMs, type LeadershipProof } from './leadership-proof.js';
-import { bounded, heartbeatMs, holdersWithPeersMax, leaseMs, type Answer, type Call, type Peer } from './messages.js';
+import { bounded, heartbeatMs, holdersWithPeersMax, leaseMs, type CallResponse, type Call, type Peer } from './messages.js';
 import { NotedChanges } from './noted-changes.js';
 
 type CallOf<Kind extends Call['kind']> = Extract<Call, { readonly kind: Kind }>;
-type Reply = (answer: Answer) => void;
+type Reply = (response: CallResponse) => void;
 
 const limits: LedgerLimits = { leaseMs, renewGuardMs: heartbeatMs, subscribersMax: 512, pendingKeysMax: 10_000 };
-const done: Answer = { kind: 'done' };
-const notLeader: Answer = { kind: 'not-leader' };
+const done: CallResponse = { kind: 'done' };
+const notLeader: CallResponse = { kind: 'not-leader' };
 
 /**
  * The leader role of an instance, for one term. It grants leases, and confirms a write when every lease holder has
@@ -62,7 +62,7 @@ export class LeaseAuthority {
     this.holdOffs = new HoldOffs(scheduler);
   }
 
-  answer(call: Call): Promise<Answer> {
+  handle(call: Call): Promise<CallResponse> {
     switch (call.kind) {
       case 'register':
         return Promise.resolve(this.register(call));
@@ -75,7 +75,7 @@ export class LeaseAuthority {
         this.settle();
         return Promise.resolve(done);
       case 'note':
-        this.noted.heard(call.change, this.scheduler.now());
+        this.noted.record(call.change, this.scheduler.now());
         return this.proof.ageMs().then((ageMs) => (ageMs === undefined ? notLeader : done));
       case 'hold-off':
         return this.holdOff(call);
@@ -96,17 +96,17 @@ export class LeaseAuthority {
     }
   }
 
-  private register({ session: name, url = '' }: CallOf<'register'>): Answer {
+  private register({ session: name, url = '' }: CallOf<'register'>): CallResponse {
     const facts = { id: name, session: parseSession(name) as Session, callbackUrl: url, capability: undefined };
     const decision = subscribe(this.ledger, facts, this.scheduler.now());
     this.settle();
     return decision.kind === 'granted' ? decision : { kind: 'void' };
   }
 
-  private async renew({ holder, open, ended = [] }: CallOf<'heartbeat'>): Promise<Answer> {
+  private async renew({ holder, open, ended = [] }: CallOf<'heartbeat'>): Promise<CallResponse> {
     // Use one timestamp for all notes. A write may be covered by several notes, and they must become due together.
-    const heardAt = this.scheduler.now();
-    for (const change of open) this.noted.heard(change, heardAt);
+    const receivedAt = this.scheduler.now();
+    for (const change of open) this.noted.record(change, receivedAt);
     for (const id of ended) this.noted.ended(id);
     const proofAgeMs = await this.proof.ageMs();
     if (proofAgeMs === undefined) return notLeader;
@@ -150,7 +150,7 @@ export class LeaseAuthority {
     this.announce([everything]);
   }
 
-  private poll({ session, acknowledged }: CallOf<'poll'>): Promise<Answer> {
+  private poll({ session, acknowledged }: CallOf<'poll'>): Promise<CallResponse> {
     for (const { key, sequence } of acknowledged) acknowledge(this.ledger, { session, key, sequence });
     return new Promise((reply) => {
       this.polls.get(session)?.({ kind: 'known', leaseMs: 0, invalidations: [] });
@@ -159,20 +159,20 @@ export class LeaseAuthority {
     });
   }
 
-  private holdOff({ change, ms, session, peers = [] }: CallOf<'hold-off'>): Promise<Answer> {
+  private holdOff({ change, ms, session, peers = [] }: CallOf<'hold-off'>): Promise<CallResponse> {
     const now = this.scheduler.now();
-    this.noted.heard(change, now);
+    this.noted.record(change, now);
     for (const key of change.keys) this.holdOffs.add({ key, ms });
     return this.confirm({ kind: 'tell', keys: change.keys, ended: [], session, peers });
   }
 
-  private async confirm({ keys, ended, session, peers = [] }: CallOf<'tell'>): Promise<Answer> {
+  private async confirm({ keys, ended, session, peers = [] }: CallOf<'tell'>): Promise<CallResponse> {
     const except = session === undefined ? peers : [session, ...peers];
     const proven = this.proof.ageMs();
-    const answer = await new Promise<Answer>((reply) => this.announce(keys, reply, except));
+    const response = await new Promise<CallResponse>((reply) => this.announce(keys, reply, except));
     if ((await proven) === undefined) return notLeader;
     for (const id of ended) this.noted.ended(id);
-    return answer;
+    return response;
   }
 
   private announce(keys: readonly CacheKey[], reply?: Reply, except?: readonly string[]): void {
@@ -196,12 +196,12 @@ export class LeaseAuthority {
       const session = ledger.sessions.get(name);
       if (session?.pending.size === 0) continue;
       this.polls.delete(name);
-      reply(session ? this.newsFor(session) : { kind: 'void' });
+      reply(session ? this.pollResponseOf(session) : { kind: 'void' });
     }
     this.settleAgainAt(nextLedgerDeadline(ledger));
   }
 
-  private newsFor(session: SubscribedSession): Answer {
+  private pollResponseOf(session: SubscribedSession): CallResponse {
     const invalidations = allPendingOf(session);
     const holdOffs = this.holdOffs.remaining(invalidations.map(({ key }) => key));
     return { kind: 'known', leaseMs: 0, invalidations, isComplete: true, holdOffs };

@@ -2,7 +2,7 @@ import {
   beginSession,
   endSession,
   takeGrant,
-  takeLeaseAnswer,
+  applyLeaseResponse,
   type PendingInvalidation,
 } from '../core/cache-session.js';
 import { formatSession } from '../core/session.js';
@@ -12,7 +12,7 @@ import { ownVersion } from '../serving/own-data.js';
 import { dropKey } from './drop-key.js';
 import type { HoldOffs } from './hold-offs.js';
 import { retryPauseMs, type LeaderCalls, type Outcome } from './leader-calls.js';
-import { heartbeatMs, leaseMs, type ChangeNews, type HoldOff, type PeerCall, type Registration } from './messages.js';
+import { heartbeatMs, leaseMs, type NoteUpdates, type HoldOff, type PeerCall, type Registration } from './messages.js';
 
 /**
  * The reader role of an instance. It holds a lease from the leader, and removes the keys that the leader invalidates.
@@ -30,14 +30,14 @@ export class LeaseHolder {
   ) {}
 
   /** Sends one registration or heartbeat. */
-  async renew(news: ChangeNews): Promise<Outcome> {
+  async renew(updates: NoteUpdates): Promise<Outcome> {
     const { state, scheduler } = this.runtime;
     const holder = this.registration;
     // Register only while the leader is responding, because each attempt empties the cache.
     if (holder === undefined && this.wantsLease && this.leader.outage === undefined) return this.register();
     const sentAt = scheduler.now();
 
-    const outcome = await this.leader.ask({ kind: 'heartbeat', holder, ...news }, leaseMs);
+    const outcome = await this.leader.send({ kind: 'heartbeat', holder, ...updates }, leaseMs);
 
     if (holder === undefined) return outcome;
     if (outcome.kind === 'void') this.lose(holder);
@@ -47,7 +47,7 @@ export class LeaseHolder {
     // first lease therefore comes with the active hold-offs.
     if (state.lease.kind !== 'held') this.holdOff(outcome.holdOffs);
     const times = { sentAt, receivedAt: scheduler.now(), leaseMs: outcome.leaseMs };
-    takeLeaseAnswer(state, { session: holder.session, ...ownVersion, ...times, invalidations: [] });
+    applyLeaseResponse(state, { session: holder.session, ...ownVersion, ...times, invalidations: [] });
     return outcome;
   }
 
@@ -70,7 +70,7 @@ export class LeaseHolder {
     this.wantsLease = false;
     this.registration = undefined;
     endSession(this.runtime.state);
-    if (holder !== undefined) await this.leader.ask({ kind: 'leave', session: holder.session }, heartbeatMs);
+    if (holder !== undefined) await this.leader.send({ kind: 'leave', session: holder.session }, heartbeatMs);
   }
 
   private async register(): Promise<Outcome> {
@@ -79,7 +79,7 @@ export class LeaseHolder {
     const session = formatSession({ instance, ordinal: this.ordinal });
     beginSession(state, session);
 
-    const outcome = await this.leader.ask({ kind: 'register', session, keepsHoldOffs: true, url: this.url() }, leaseMs);
+    const outcome = await this.leader.send({ kind: 'register', session, keepsHoldOffs: true, url: this.url() }, leaseMs);
 
     if (outcome.kind === 'granted' && takeGrant(state, session, { epoch: ownVersion.epoch, number: outcome.grant })) {
       counters[counters.flushesAtStart === 0 ? 'flushesAtStart' : 'flushesForSession'] += 1;
@@ -92,7 +92,7 @@ export class LeaseHolder {
   private async poll(holder: Registration): Promise<void> {
     let acknowledged: readonly PendingInvalidation[] = [];
     while (this.registration === holder) {
-      const outcome = await this.leader.ask({ kind: 'poll', session: holder.session, acknowledged });
+      const outcome = await this.leader.send({ kind: 'poll', session: holder.session, acknowledged });
       if (outcome.kind === 'known') {
         acknowledged = outcome.invalidations;
         for (const { key } of acknowledged) dropKey(this.runtime, key, sourceOf(key));

@@ -33,7 +33,7 @@ export interface OpenChange {
   readonly keys: readonly CacheKey[];
 }
 
-export interface ChangeNews {
+export interface NoteUpdates {
   readonly open: readonly OpenChange[];
   /** The IDs of writes that can no longer commit anything, and that need no further invalidation. */
   readonly ended?: readonly string[];
@@ -87,7 +87,7 @@ export type Call =
       readonly keepsHoldOffs?: true;
       readonly url?: string | undefined;
     }
-  | ({ readonly kind: 'heartbeat'; readonly holder: Registration | undefined } & ChangeNews)
+  | ({ readonly kind: 'heartbeat'; readonly holder: Registration | undefined } & NoteUpdates)
   | { readonly kind: 'poll'; readonly session: string; readonly acknowledged: readonly PendingInvalidation[] }
   | { readonly kind: 'leave'; readonly session: string }
   | { readonly kind: 'note'; readonly change: OpenChange }
@@ -100,7 +100,7 @@ export type Call =
       readonly ended: readonly string[];
     } & Exceptions);
 
-export type Answer =
+export type CallResponse =
   | { readonly kind: 'done' }
   | { readonly kind: 'granted'; readonly grant: number }
   | {

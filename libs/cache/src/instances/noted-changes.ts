@@ -3,7 +3,7 @@ import { leaseMs, type OpenChange } from './messages.js';
 
 interface Note {
   readonly keys: readonly CacheKey[];
-  readonly heardAt: number;
+  readonly receivedAt: number;
   isSilent: boolean;
 }
 
@@ -16,8 +16,8 @@ export class NotedChanges {
 
   constructor(private readonly changeMs: number) {}
 
-  heard({ id, keys }: OpenChange, now: number): void {
-    this.notes.set(id, { keys, heardAt: now, isSilent: false });
+  record({ id, keys }: OpenChange, now: number): void {
+    this.notes.set(id, { keys, receivedAt: now, isSilent: false });
   }
 
   ended(id: string): void {
@@ -31,8 +31,8 @@ export class NotedChanges {
   takeDue(now: number): readonly CacheKey[] {
     const due: CacheKey[] = [];
     for (const [id, note] of this.notes) {
-      const isSilent = now >= note.heardAt + leaseMs;
-      const isOver = now >= note.heardAt + this.changeMs;
+      const isSilent = now >= note.receivedAt + leaseMs;
+      const isOver = now >= note.receivedAt + this.changeMs;
       if (isOver || (isSilent && !note.isSilent)) due.push(...note.keys);
       note.isSilent = isSilent;
       if (isOver) this.notes.delete(id);

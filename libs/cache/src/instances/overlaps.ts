@@ -1,7 +1,7 @@
 import type { Scheduler } from '../calls/scheduler.js';
 import type { CacheKey } from '../core/cache-key.js';
 import type { ChangeReports, Failure } from './change-reports.js';
-import { holdOffMsMax, type ChangeNews, type OpenChange, type Peer } from './messages.js';
+import { holdOffMsMax, type NoteUpdates, type OpenChange, type Peer } from './messages.js';
 import type { Peers } from './peers.js';
 import type { StandingNotes } from './standing-notes.js';
 
@@ -47,12 +47,12 @@ export class Overlaps {
     if (holdOffMs > holdOffMsMax) return { keys, isConfirmed: this.sendAhead({ id, keys }, undefined) };
     const endsAt = this.clock.now() + holdOffMs * usableShare;
     const isConfirmed = this.sendAhead({ id, keys }, holdOffMs);
-    return { keys, isConfirmed, holdOff: { endsAt, reachesPeers: this.peers.tell(keys, holdOffMs) } };
+    return { keys, isConfirmed, holdOff: { endsAt, reachesPeers: this.peers.invalidate(keys, holdOffMs) } };
   }
 
   /**
-   * Completes an overlapped write, in place of `ChangeReports.tell`. Call it immediately after the write, with all keys
-   * that the write has by then.
+   * Completes an overlapped write, in place of `ChangeReports.invalidate`. Call it immediately after the write, with
+   * all keys that the write has by then.
    */
   async end(overlap: Overlap, keys: readonly CacheKey[], ended: readonly string[]): Promise<Failure> {
     const { holdOff } = overlap;
@@ -60,7 +60,7 @@ export class Overlaps {
     if (!isCovered || !(await overlap.isConfirmed) || !(await holdOff.reachesPeers)) {
       // Also wait for the call that carries the note. The write must stay open, and therefore in the heartbeats, for as
       // long as its note can still get lost.
-      const [failure] = await Promise.all([this.tell(keys), overlap.isConfirmed]);
+      const [failure] = await Promise.all([this.invalidate(keys), overlap.isConfirmed]);
       if (failure !== undefined) return failure;
     }
     for (const id of ended) this.ended.add(id);
@@ -68,7 +68,7 @@ export class Overlaps {
   }
 
   /** Returns the open and the ended notes for the next heartbeat. */
-  news(open: readonly OpenChange[]): ChangeNews {
+  updates(open: readonly OpenChange[]): NoteUpdates {
     for (const id of this.standing.takeIdle()) this.ended.add(id);
     return { open: [...open, ...this.standing.open], ended: [...this.ended] };
   }
@@ -77,19 +77,19 @@ export class Overlaps {
    * Records that a leader has responded to a heartbeat. The instance connects to peers only while it has standing
    * notes, because only fast writes use peers.
    */
-  heard({ open, ended = [] }: ChangeNews, sentAt: number, peers: readonly Peer[] = []): void {
-    this.standing.heard(open, sentAt);
+  heartbeatAcknowledged({ open, ended = [] }: NoteUpdates, sentAt: number, peers: readonly Peer[] = []): void {
+    this.standing.heartbeatAcknowledged(open, sentAt);
     for (const id of ended) this.ended.delete(id);
     this.peers.follow(this.standing.open.length > 0 ? peers : []);
   }
 
   /**
-   * Notifies the peers directly and the other instances through the leader. If a peer fails, the leader is asked to
+   * Notifies the peers directly and the other instances through the leader. If a peer fails, the leader has to
    * notify all instances. The calls end no note, because the leader does not learn whether the peers have responded.
    */
-  private async tell(keys: readonly CacheKey[]): Promise<Failure> {
-    const others = this.reports.tell(keys, [], this.peers.sessions);
-    return (await this.peers.tell(keys)) ? others : this.reports.tell(keys, []);
+  private async invalidate(keys: readonly CacheKey[]): Promise<Failure> {
+    const others = this.reports.invalidate(keys, [], this.peers.sessions);
+    return (await this.peers.invalidate(keys)) ? others : this.reports.invalidate(keys, []);
   }
 
   private async sendAhead(change: OpenChange, ms: number | undefined): Promise<boolean> {

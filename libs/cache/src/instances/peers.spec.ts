@@ -9,8 +9,8 @@ const started: InstanceInMemory[] = [];
 afterEach(() => started.splice(0).forEach(({ instance }) => instance.stop()));
 
 /**
- * Starts instances of which the first is the leader and the second has made one write. `way` controls and counts the
- * connections from the second instance to its peers.
+ * Starts instances of which the first is the leader and the second has made one write. `network` controls and counts
+ * the connections from the second instance to its peers.
  */
 async function afterOneChange({
   count = 3,
@@ -19,22 +19,22 @@ async function afterOneChange({
   urlOf = String as (at: number) => string,
 } = {}) {
   const time = new ManualScheduler();
-  const way = { state: 'open', connections: 0, relayed: 0 };
+  const network = { state: 'open', connections: 0, relayed: 0 };
   const group = (at: number): InstanceGroup => ({
     leader: () => ({ term: 1, isSelf: at === 0 }),
     proveLeadership: async () => 1,
     call: (term, call) => {
-      if (call.kind === 'poll') way.relayed += call.acknowledged.length;
+      if (call.kind === 'poll') network.relayed += call.acknowledged.length;
       return started[0]!.instance.answer(term, call);
     },
     hangUp: () => undefined,
     url: () => urlOf(at),
     connect: (url) => {
-      way.connections += 1;
+      network.connections += 1;
       const { instance } = started.find((_, other) => urlOf(other) === url)!;
       return {
-        call: (call, answered) => way.state !== 'silent' && answered(way.state === 'open' && instance.answerPeer(call)),
-        close: () => (way.connections -= 1),
+        call: (call, onResponse) => network.state !== 'silent' && onResponse(network.state === 'open' && instance.answerPeer(call)),
+        close: () => (network.connections -= 1),
       };
     },
   });
@@ -53,8 +53,8 @@ async function afterOneChange({
   };
   await time.advance(100);
   await change();
-  way.relayed = 0;
-  return { time, way, writer, change };
+  network.relayed = 0;
+  return { time, network, writer, change };
 }
 
 describe('a fast write', () => {
@@ -68,11 +68,11 @@ describe('a fast write', () => {
   ])(
     '%s connects to the expected peers, and leaves the other followers to the leader',
     async (_, fleet, connections, relayed) => {
-      const { way, change } = await afterOneChange(fleet);
+      const { network, change } = await afterOneChange(fleet);
 
       const [, held] = await change();
 
-      expect({ ...way, held }).toMatchObject({ connections, relayed, held: undefined });
+      expect({ ...network, held }).toMatchObject({ connections, relayed, held: undefined });
     },
   );
 
@@ -82,35 +82,35 @@ describe('a fast write', () => {
   ])(
     'waits only once for a peer whose connection is %s, and uses the peer again after it recovers',
     async (state, firstMs) => {
-      const { time, way, change } = await afterOneChange();
-      way.state = state;
+      const { time, network, change } = await afterOneChange();
+      network.state = state;
 
       const changes = [await change(), await change()];
-      way.state = 'open';
+      network.state = 'open';
       await time.advance(1_100);
       changes.push(await change());
 
       expect(changes).toEqual([firstMs, 2, 2].map((ms) => [ms, undefined]));
-      expect(way).toMatchObject({ connections: 1, relayed: 2 });
+      expect(network).toMatchObject({ connections: 1, relayed: 2 });
     },
   );
 });
 
 describe('the connections to peers', () => {
   it('close after a minute without a fast write', async () => {
-    const { time, way } = await afterOneChange();
+    const { time, network } = await afterOneChange();
 
     await time.advance(61_000);
 
-    expect(way.connections).toBe(0);
+    expect(network.connections).toBe(0);
   });
 
   it('close when the application shuts down', async () => {
-    const { time, way, writer } = await afterOneChange();
+    const { time, network, writer } = await afterOneChange();
 
     writer.instance.stop();
     await time.advance(0);
 
-    expect(way.connections).toBe(0);
+    expect(network.connections).toBe(0);
   });
 });

@@ -7,7 +7,7 @@ import type { Peer } from './messages.js';
  * The timeout of a call to a peer. It is well below a lease, so that a write waits no longer for a paused peer than it
  * would through the leader.
  */
-const answerMsMax = 500;
+const responseMsMax = 500;
 
 interface Link {
   readonly session: string;
@@ -29,7 +29,7 @@ export class Peers {
     private readonly scheduler: Scheduler,
   ) {}
 
-  /** The sessions that `tell` would currently notify. */
+  /** The sessions that `invalidate` would currently notify. */
   get sessions(): readonly string[] {
     return this.proven.map(({ session }) => session);
   }
@@ -45,7 +45,7 @@ export class Peers {
    * Sends an invalidation to all peers. Resolves with true if all of them have removed the keys and, if `ms` is given,
    * started a hold-off. A peer that fails is disconnected, and is skipped until it responds on a new connection.
    */
-  tell(keys: readonly CacheKey[], ms?: number): Promise<boolean> {
+  invalidate(keys: readonly CacheKey[], ms?: number): Promise<boolean> {
     return this.call(this.proven, keys, ms);
   }
 
@@ -61,7 +61,7 @@ export class Peers {
     if (links.length === 0) return Promise.resolve(true);
     return new Promise((resolve) => {
       const awaited = new Set(links);
-      const answered = (link: Link, hasDropped: boolean): void => {
+      const onResponse = (link: Link, hasDropped: boolean): void => {
         if (!awaited.delete(link)) return;
         if (!hasDropped) {
           this.close(link);
@@ -71,9 +71,9 @@ export class Peers {
         cancel();
         resolve(true);
       };
-      const cancel = this.scheduler.after(answerMsMax, () => awaited.forEach((link) => answered(link, false)));
+      const cancel = this.scheduler.after(responseMsMax, () => awaited.forEach((link) => onResponse(link, false)));
       for (const link of links)
-        link.connection.call({ kind: 'drop', session: link.session, keys, ms }, (isDone) => answered(link, isDone));
+        link.connection.call({ kind: 'drop', session: link.session, keys, ms }, (isDone) => onResponse(link, isDone));
     });
   }
 

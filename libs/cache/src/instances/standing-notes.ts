@@ -74,7 +74,7 @@ export class StandingNotes {
   }
 
   /** Renews the standing notes in `open`, after a leader has responded to the heartbeat that carried them. */
-  heard(open: readonly OpenChange[], sentAt: number): void {
+  heartbeatAcknowledged(open: readonly OpenChange[], sentAt: number): void {
     const ids = new Set(open.map(({ id }) => id));
     for (const note of this.byCollection.values()) if (ids.has(note.id)) note.trustedUntil = sentAt + trustedMs;
   }

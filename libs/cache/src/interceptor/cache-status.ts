@@ -1,11 +1,11 @@
-import type { ForOneBecause } from '../serving/kept/answer-for-one.js';
+import type { UnshareableReason } from '../serving/response/unshareable-response.js';
 import type { ServedAs } from '../serving/served-as.js';
 import type { BypassReason } from './request-key.js';
 
 /** Describes a request that bypassed the cache. */
 export interface Bypassed {
   readonly kind: 'bypass';
-  readonly because: BypassReason | ForOneBecause;
+  readonly because: BypassReason | UnshareableReason;
 }
 
 /** The `Cache-Status` field (RFC 9211), such as `frontend; hit; ttl=57` or `frontend; fwd=uri-miss; stored`. */

@@ -165,11 +165,11 @@ describe('CacheInterceptor on Fastify', () => {
   ])('responds to If-None-Match: $ifNoneMatch with $status', async ({ ifNoneMatch, status }) => {
     await get('/products/tux');
 
-    const answer = await get('/products/tux', { 'if-none-match': ifNoneMatch });
+    const response = await get('/products/tux', { 'if-none-match': ifNoneMatch });
 
-    expect(answer.statusCode).toBe(status);
-    expect(answer.headers['etag']).toBe('"3.1-yvS8OrNf2Z3o"');
-    expect(answer.rawPayload.length).toBe(status === 304 ? 0 : 37);
+    expect(response.statusCode).toBe(status);
+    expect(response.headers['etag']).toBe('"3.1-yvS8OrNf2Z3o"');
+    expect(response.rawPayload.length).toBe(status === 304 ? 0 : 37);
   });
 
   it('responds to HEAD with the headers of GET and no body', async () => {
@@ -196,12 +196,12 @@ describe('CacheInterceptor on Fastify', () => {
 
   it('calls the handler once for 100 concurrent requests for a cold key', async () => {
     owner.gate = createGate();
-    const answers = Array.from({ length: 100 }, () => get('/products/tux'));
+    const responses = Array.from({ length: 100 }, () => get('/products/tux'));
     while (cache.stats().collapsed < 99) await new Promise((resolve) => setImmediate(resolve));
 
     owner.gate.open();
 
-    const statuses = (await Promise.all(answers)).map(({ headers }) => headers['cache-status']);
+    const statuses = (await Promise.all(responses)).map(({ headers }) => headers['cache-status']);
     expect(owner.reads).toBe(1);
     expect(statuses.filter((status) => status === 'frontend; fwd=uri-miss; collapsed')).toHaveLength(99);
   });
@@ -209,10 +209,10 @@ describe('CacheInterceptor on Fastify', () => {
   it('gives all waiters the error of the load, caches nothing, and loads again for the next request', async () => {
     owner.gate = createGate();
     owner.fails = new HttpException('the catalog does not answer', 502);
-    const answers = Array.from({ length: 100 }, () => get('/products/tux'));
+    const responses = Array.from({ length: 100 }, () => get('/products/tux'));
     while (cache.stats().collapsed < 99) await new Promise((resolve) => setImmediate(resolve));
     owner.gate.open();
-    expect((await Promise.all(answers)).map(({ statusCode }) => statusCode)).toEqual(
+    expect((await Promise.all(responses)).map(({ statusCode }) => statusCode)).toEqual(
       Array.from({ length: 100 }, () => 502),
     );
 
@@ -233,9 +233,9 @@ describe('CacheInterceptor on Fastify', () => {
   it('responds with 200 to 12 concurrent cold keys and never stores more than seven', async () => {
     const names = Array.from({ length: 12 }, (_, index) => `cold${index}`);
 
-    const answers = await Promise.all(names.map((name) => get(`/products/${name}`)));
+    const responses = await Promise.all(names.map((name) => get(`/products/${name}`)));
 
-    expect(answers.every(({ statusCode }) => statusCode === 200)).toBe(true);
+    expect(responses.every(({ statusCode }) => statusCode === 200)).toBe(true);
     expect(cache.stats().keys).toHaveLength(7);
   });
 
@@ -314,24 +314,24 @@ describe('CacheInterceptor on Fastify', () => {
 
   it('sends the headers that the handler set to requests that joined its load', async () => {
     owner.gate = createGate();
-    const answers = [get('/products/tux/counted'), get('/products/tux/counted')];
+    const responses = [get('/products/tux/counted'), get('/products/tux/counted')];
     while (cache.stats().collapsed < 1) await new Promise((resolve) => setImmediate(resolve));
     owner.gate.open();
 
-    const [first, joined] = await Promise.all(answers);
+    const [first, joined] = await Promise.all(responses);
 
-    expect([first, joined].map((answer) => answer?.headers['x-total-count'])).toEqual(['10', '10']);
+    expect([first, joined].map((response) => response?.headers['x-total-count'])).toEqual(['10', '10']);
     expect(joined?.headers['cache-status']).toBe('frontend; fwd=uri-miss; collapsed');
   });
 
   it('does not share a cookie: each waiting caller, including a service, runs its own load', async () => {
     owner.gate = createGate();
-    const answers = [get('/products/tux/visited'), get('/products/tux/visited'), get('/products/tux/visited')];
+    const responses = [get('/products/tux/visited'), get('/products/tux/visited'), get('/products/tux/visited')];
     while (cache.stats().collapsed < 2) await new Promise((resolve) => setImmediate(resolve));
     const inService = cache.fetch('visited/tux', async () => ({ value: 'its own', epoch: 3, sequence: 1 }));
     owner.gate.open();
 
-    const cookies = (await Promise.all(answers)).map(({ headers }) => headers['set-cookie']);
+    const cookies = (await Promise.all(responses)).map(({ headers }) => headers['set-cookie']);
 
     expect(new Set(cookies.flat())).toEqual(new Set(['visit=1', 'visit=2', 'visit=3']));
     expect((await get('/products/tux/visited')).headers).toMatchObject({
@@ -348,9 +348,9 @@ describe('CacheInterceptor on Fastify', () => {
     await scheduler.advance(61_000);
     owner.quantity = 9;
 
-    const answers = [await get('/products/tux/counted'), await get('/products/tux/counted')];
+    const responses = [await get('/products/tux/counted'), await get('/products/tux/counted')];
 
-    expect(answers.map(({ headers }) => [headers['x-total-count'], headers['cache-status']])).toEqual([
+    expect(responses.map(({ headers }) => [headers['x-total-count'], headers['cache-status']])).toEqual([
       ['9', 'frontend; fwd=stale; stored'],
       ['9', 'frontend; hit; ttl=60'],
     ]);
@@ -365,11 +365,11 @@ describe('CacheInterceptor on Fastify', () => {
     cache.runtime.state.lease = { kind: 'none' };
     owner.gate = createGate();
 
-    const answers = Array.from({ length: 10 }, () => get('/products/tux'));
+    const responses = Array.from({ length: 10 }, () => get('/products/tux'));
     while (cache.stats().passes < 10) await new Promise((resolve) => setImmediate(resolve));
     owner.gate.open();
 
-    const statuses = (await Promise.all(answers)).map(({ headers }) => headers['cache-status']);
+    const statuses = (await Promise.all(responses)).map(({ headers }) => headers['cache-status']);
     expect(owner.reads).toBe(3);
     expect(statuses.slice(0, 3)).toEqual([
       'frontend; fwd=stale; detail=lease',
@@ -384,11 +384,11 @@ describe('CacheInterceptor on Fastify', () => {
     while (cache.stats().fillsInFlight < 1) await new Promise((resolve) => setImmediate(resolve));
     cache.runtime.state.fillsInFlight = 1_024;
 
-    const refused = await get('/products/tux');
+    const rejected = await get('/products/tux');
     cache.runtime.state.fillsInFlight = 1;
     await scheduler.advance(5_000);
 
-    expect(refused.statusCode).toBe(503);
+    expect(rejected.statusCode).toBe(503);
     expect((await waiting).statusCode).toBe(504);
     owner.gate.open();
     while (cache.stats().fillsInFlight > 0) await new Promise((resolve) => setImmediate(resolve));
@@ -403,10 +403,10 @@ describe('CacheInterceptor on Fastify', () => {
     await scheduler.advance(5_000);
     expect((await Promise.all(hanging)).map(({ statusCode }) => statusCode)).toEqual([504, 504]);
 
-    const refused = await get('/products/c');
+    const rejected = await get('/products/c');
 
-    expect([refused.statusCode, owner.reads]).toEqual([503, 2]);
-    expect(refused.json().detail).toContain('Of these, 2 timed out (fillTimeoutMs) but did not end');
+    expect([rejected.statusCode, owner.reads]).toEqual([503, 2]);
+    expect(rejected.json().detail).toContain('Of these, 2 timed out (fillTimeoutMs) but did not end');
     owner.gate.open();
     while (cache.stats().fillsInFlight > fillsInFlightMax - 2) await new Promise((resolve) => setImmediate(resolve));
     expect((await get('/products/c')).statusCode).toBe(200);

@@ -11,20 +11,20 @@ import { from, lastValueFrom, map, of, type Observable } from 'rxjs';
 
 import type { IncomingRequest } from '../calls/call-auth.guard.js';
 import type { CacheKey } from '../core/cache-key.js';
-import type { KeepTerms } from '../core/coherent-cache.js';
+import type { RetentionOptions } from '../core/coherent-cache.js';
 import { arrivalOf } from '../serving/arrival.js';
 import { CoherentCache } from '../serving/coherent-cache.service.js';
-import { AnswerForOne, forOneReasons, type ForOneBecause } from '../serving/kept/answer-for-one.js';
-import { ResponseRecord, type HeaderValue } from '../serving/kept/kept-response.js';
-import { mergedVary } from '../serving/kept/merged-vary.js';
-import { cacheControlOf, isConditional } from '../serving/kept/representation.js';
+import { UnshareableResponse, unshareableReasons, type UnshareableReason } from '../serving/response/unshareable-response.js';
+import { ResponseRecord, type HeaderValue } from '../serving/response/cached-response.js';
+import { mergedVary } from '../serving/response/merged-vary.js';
+import { cacheControlOf, isConditional } from '../serving/response/representation.js';
 import { Absent, Versioned } from '../serving/loaded.js';
 import type { LookUp, Served } from '../serving/read-through.js';
 import { cacheStatus } from './cache-status.js';
 import { cachedMetadata, type CachedOptions } from './cached.decorator.js';
 import { logBypass, logDecision } from './decision-log.js';
 import { declaredCacheControl } from './declared-headers.js';
-import { absenceHeaders, answerOf, routeHeaders, type AskedFor, type Header } from './http-answer.js';
+import { absenceHeaders, responseOf, routeHeaders, type RequestFacts, type Header } from './http-response.js';
 import { parseMinimumVersion } from './minimum-version.js';
 import { nodeRequestOf } from './node-request.js';
 import { bypassReasons, requestKey, sharedKey, type BypassReason } from './request-key.js';
@@ -35,7 +35,7 @@ import { isServerFault, rejectAsHttp } from './served-errors.js';
  * The requests that a `CacheInterceptor` is already handling. If the interceptor is bound both globally and on a
  * controller, the outer one does the work and the inner one passes the request on.
  */
-const inHand = new WeakSet<object>();
+const interceptedRequests = new WeakSet<object>();
 
 /**
  * Serves GET and HEAD requests for {@link Cached} routes from the {@link CoherentCache}. It runs after the guards, and
@@ -77,8 +77,8 @@ export class CacheInterceptor implements NestInterceptor {
     if (this.onlyRoutes?.has(options) === false) return next.handle();
     const http = context.switchToHttp();
     const request = http.getRequest<IncomingRequest>();
-    if (inHand.has(request)) return next.handle();
-    inHand.add(request);
+    if (interceptedRequests.has(request)) return next.handle();
+    interceptedRequests.add(request);
     const response = http.getResponse<unknown>();
     const setHeader = (name: string, value: HeaderValue) =>
       this.adapterHost.httpAdapter.setHeader(response, name, value as string);
@@ -89,7 +89,7 @@ export class CacheInterceptor implements NestInterceptor {
       record: new ResponseRecord(response, setHeader),
       declaredCacheControl: declaredCacheControl(context.getHandler()),
       redirects: Reflect.hasMetadata(REDIRECT_METADATA, context.getHandler()),
-      isAnswered: false,
+      hasResponded: false,
     };
 
     const found = requestKey(this.cache.runtime, options, request);
@@ -100,15 +100,15 @@ export class CacheInterceptor implements NestInterceptor {
     logDecision(this.cache.runtime, key, how.minimum);
     const served = this.cache.lookUp(key, () => runHandler(this.cache.runtime, exchange, next), how);
     if (!(served instanceof Promise)) {
-      exchange.isAnswered = true;
-      return of(this.answer(exchange, key, served));
+      exchange.hasResponded = true;
+      return of(this.respond(exchange, key, served));
     }
     const failed = (error: unknown): unknown => {
-      if (error instanceof AnswerForOne) return this.answerForOne(exchange, next, error);
+      if (error instanceof UnshareableResponse) return this.respondUnshared(exchange, next, error);
       this.setHeaders(exchange, routeHeaders(options));
       return rejectAsHttp(error);
     };
-    return from(served.then((fetched) => this.answer(exchange, key, fetched), failed));
+    return from(served.then((fetched) => this.respond(exchange, key, fetched), failed));
   }
 
   private lookUpFor({ request, options }: Exchange, context: ExecutionContext): LookUp {
@@ -117,7 +117,7 @@ export class CacheInterceptor implements NestInterceptor {
     const nodeRequest = nodeRequestOf(request);
     return {
       minimum: parseMinimumVersion(request.headers[runtime.config.minimumVersionHeader]),
-      keep: keepTermsOf(options),
+      keep: retentionOf(options),
       groups: typeof groups === 'function' ? groups(request.params, request.query ?? {}) : groups,
       mayHide: isServerFault,
       ignoresSignal: true,
@@ -163,48 +163,48 @@ export class CacheInterceptor implements NestInterceptor {
    * Handles a response that cannot be shared. The request that produced it receives it, and each request that waited
    * for the same load runs the handler itself.
    */
-  private answerForOne(exchange: Exchange, next: CallHandler, answer: AnswerForOne): unknown {
+  private respondUnshared(exchange: Exchange, next: CallHandler, unshareable: UnshareableResponse): unknown {
     const { request, record, declaredCacheControl } = exchange;
-    const { because, result } = answer;
-    logBypass(this.cache.runtime, `${request.method} ${request.url}`, `${forOneReasons[because]}.`);
+    const { because, result } = unshareable;
+    logBypass(this.cache.runtime, `${request.method} ${request.url}`, `${unshareableReasons[because]}.`);
     this.cache.runtime.counters.bypasses += 1;
-    const isOwn = answer.request === nodeRequestOf(request);
+    const isOwn = unshareable.request === nodeRequestOf(request);
     if (!isOwn) record.restore();
     const others = routeHeaders(exchange.options).filter(([name]) => name !== 'cache-control');
     this.setHeaders(exchange, [this.statusHeader(because), ...others]);
-    const isSaid = declaredCacheControl !== undefined || (isOwn && record.changes()?.headers.has('cache-control'));
-    if (!isSaid) this.setHeaders(exchange, [['cache-control', cacheControlOf('private')]]);
+    const hasCacheControl = declaredCacheControl !== undefined || (isOwn && record.changes()?.headers.has('cache-control'));
+    if (!hasCacheControl) this.setHeaders(exchange, [['cache-control', cacheControlOf('private')]]);
     return isOwn
       ? bodyOf(exchange, result)
       : lastValueFrom(handlerResult(exchange, next)).then((own) => bodyOf(exchange, own));
   }
 
-  private answer(exchange: Exchange, key: CacheKey, served: Served): unknown {
+  private respond(exchange: Exchange, key: CacheKey, served: Served): unknown {
     const { options, request, response, record, declaredCacheControl } = exchange;
     record.restore();
     const status = (served.entry.kind === 'value' ? served.entry.value.response?.status : undefined) ?? record.status;
-    const asked: AskedFor = {
+    const facts: RequestFacts = {
       key,
       options,
       ifNoneMatch: isConditional(status) && !exchange.redirects ? singleHeader(request, 'if-none-match') : undefined,
       declaredCacheControl,
       acceptsJson: this.cache.runtime.acceptsJson?.(options, response) === true,
     };
-    const answer = answerOf(this.cache.runtime, served, asked);
-    if (answer === undefined) {
-      this.setHeaders(exchange, absenceHeaders(this.cache.runtime, served, asked));
+    const reply = responseOf(this.cache.runtime, served, facts);
+    if (reply === undefined) {
+      this.setHeaders(exchange, absenceHeaders(this.cache.runtime, served, facts));
       throw notFound(exchange);
     }
-    if (answer.response !== undefined) record.replay(answer.response);
-    this.setHeaders(exchange, answer.headers);
-    if (answer.status === 304) {
+    if (reply.response !== undefined) record.replay(reply.response);
+    this.setHeaders(exchange, reply.headers);
+    if (reply.status === 304) {
       this.adapterHost.httpAdapter.status(response, 304);
       return undefined;
     }
-    return answer.body;
+    return reply.body;
   }
 
-  private statusHeader(because: BypassReason | ForOneBecause): Header {
+  private statusHeader(because: BypassReason | UnshareableReason): Header {
     return ['cache-status', cacheStatus(this.cache.runtime.config.name, { kind: 'bypass', because })];
   }
 
@@ -217,15 +217,15 @@ export class CacheInterceptor implements NestInterceptor {
   }
 }
 
-const keepTerms = new WeakMap<CachedOptions, KeepTerms>();
+const retentionByRoute = new WeakMap<CachedOptions, RetentionOptions>();
 
-/** Returns the route's `KeepTerms`. The object is created once and reused for every request. */
-function keepTermsOf(options: CachedOptions): KeepTerms {
-  const known = keepTerms.get(options);
+/** Returns the route's `RetentionOptions`. The object is created once and reused for every request. */
+function retentionOf(options: CachedOptions): RetentionOptions {
+  const known = retentionByRoute.get(options);
   if (known !== undefined) return known;
   const { ttlMs, negativeTtlMs, staleWhileRevalidateMs, staleIfErrorMs, scope } = options;
   const terms = { ttlMs, negativeTtlMs, staleWhileRevalidateMs, staleIfErrorMs, scope };
-  keepTerms.set(options, terms);
+  retentionByRoute.set(options, terms);
   return terms;
 }
 

@@ -55,14 +55,14 @@ export function pathKey(
   { params, headers, originalUrl, url }: Pick<IncomingRequest, 'params' | 'headers' | 'originalUrl' | 'url'>,
 ): CacheKey | undefined {
   const place = placeOf(options);
-  const asked = originalUrl ?? url;
-  if (place === undefined || asked.length > urlLengthMax) return undefined;
+  const requested = originalUrl ?? url;
+  if (place === undefined || requested.length > urlLengthMax) return undefined;
   const [collection = indexName, ...others] = place.parts.map((part) =>
     'text' in part ? part.text : (params[part.parameter] ?? ''),
   );
   const host = place.isForHost ? `//${String(headers['host'])}` : '';
   const key = cacheKey(collection, others.length === 0 ? indexName : others.join('/'));
-  return key.includes('\n') ? undefined : variantOf(key, `${place.versions}${host}${asked}`);
+  return key.includes('\n') ? undefined : variantOf(key, `${place.versions}${host}${requested}`);
 }
 
 /** The collection of a route without `key`. */

@@ -3,10 +3,10 @@ import { lastValueFrom, map, type Observable } from 'rxjs';
 
 import type { IncomingRequest } from '../calls/call-auth.guard.js';
 import type { CacheRuntime } from '../serving/cache-runtime.js';
-import { AnswerForOne, isForOne, namesIn } from '../serving/kept/answer-for-one.js';
-import type { ResponseRecord } from '../serving/kept/kept-response.js';
-import { isReadOnce, isStreamedBody, keepStream, KeptStream, letGo } from '../serving/kept/streamed-body.js';
-import type { LoadedAnswer } from '../serving/load-result.js';
+import { UnshareableResponse, whyUnshareable, namesIn } from '../serving/response/unshareable-response.js';
+import type { ResponseRecord } from '../serving/response/cached-response.js';
+import { isReadOnce, isStreamedBody, bufferStream, BufferedStream, destroyBody } from '../serving/response/streamed-body.js';
+import type { LoadedResponse } from '../serving/load-result.js';
 import { loadedFrom } from '../serving/loaded.js';
 import type { CachedOptions } from './cached.decorator.js';
 import { nodeRequestOf } from './node-request.js';
@@ -26,34 +26,34 @@ export interface Exchange {
    * True if the request has already been served. The handler then runs only to refresh the entry, and has no response
    * on which to set a status or headers.
    */
-  isAnswered: boolean;
+  hasResponded: boolean;
 }
 
 /**
  * Runs the handler as a load, and returns a result that can be shared with other requests.
  *
- * @throws AnswerForOne if the response cannot be shared, or the error that the handler throws.
+ * @throws UnshareableResponse if the response cannot be shared, or the error that the handler throws.
  */
 export async function runHandler(
   { config }: CacheRuntime,
   exchange: Exchange,
   next: CallHandler,
-): Promise<LoadedAnswer> {
+): Promise<LoadedResponse> {
   const { record } = exchange;
   const request = nodeRequestOf(exchange.request);
   record.begin();
   const result: unknown = await lastValueFrom(handlerResult(exchange, next));
-  const set = exchange.isAnswered ? undefined : record.changes();
-  const because = exchange.isAnswered ? undefined : isForOne(factsOf(exchange, set));
-  if (because !== undefined) throw new AnswerForOne(because, request, result);
+  const set = exchange.hasResponded ? undefined : record.changes();
+  const because = exchange.hasResponded ? undefined : whyUnshareable(factsOf(exchange, set));
+  if (because !== undefined) throw new UnshareableResponse(because, request, result);
   const loaded = loadedFrom(result);
   if (loaded.absent === true) return loaded;
   const { value } = loaded;
   if (!isReadOnce(value)) return { ...loaded, response: set };
-  const kept = isStreamedBody(value) ? await keepStream(value, config.streamBytesMax) : value;
-  if (kept instanceof KeptStream) return { ...loaded, value: kept, response: set };
-  if (exchange.isAnswered) letGo(kept);
-  throw new AnswerForOne('body', request, kept);
+  const body = isStreamedBody(value) ? await bufferStream(value, config.streamBytesMax) : value;
+  if (body instanceof BufferedStream) return { ...loaded, value: body, response: set };
+  if (exchange.hasResponded) destroyBody(body);
+  throw new UnshareableResponse('body', request, body);
 }
 
 /**
@@ -65,7 +65,7 @@ export function handlerResult({ options }: Exchange, next: CallHandler): Observa
   return call.run(() => next.handle()).pipe(map((result: unknown) => call.rewrap(result)));
 }
 
-function factsOf({ record, options, declaredCacheControl }: Exchange, set: LoadedAnswer['response']) {
+function factsOf({ record, options, declaredCacheControl }: Exchange, set: LoadedResponse['response']) {
   const cacheControl = set?.headers.get('cache-control');
   return {
     set,

@@ -2,14 +2,14 @@ import { HttpException } from '@nestjs/common';
 
 import { CacheProblem } from '../problem/problem.js';
 import { CacheOverloadedError, FillTimeoutError } from '../serving/cache-errors.js';
-import { AnswerForOne } from '../serving/kept/answer-for-one.js';
+import { UnshareableResponse } from '../serving/response/unshareable-response.js';
 
 /**
  * Whether a stale response may be served instead of this error (RFC 5861 §4). That is allowed for a 5xx status and for
  * a failure without a response, but never for a status that the owner returned about the request itself, such as a 4xx.
  */
 export function isServerFault(error: unknown): boolean {
-  if (error instanceof AnswerForOne) return false;
+  if (error instanceof UnshareableResponse) return false;
   return !(error instanceof HttpException) || error.getStatus() >= 500;
 }
 

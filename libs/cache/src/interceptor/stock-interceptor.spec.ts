@@ -51,7 +51,7 @@ class CoherentController {
   }
 }
 
-interface Contestant {
+interface Implementation {
   readonly name: string;
   start(): Promise<NestFastifyApplication>;
   /** Has the effect of a DELETE from the owner. When it resolves, the invalidation has been acknowledged. */
@@ -68,13 +68,13 @@ async function startApp(imports: object[], controller: Type): Promise<NestFastif
   return app;
 }
 
-const nest: Contestant = {
+const nest: Implementation = {
   name: "Nest's CacheInterceptor",
   start: () => startApp([CacheModule.register()], StockController),
   invalidate: async (app) => void (await app.get<Cache>(CACHE_MANAGER).del('/products/tux')),
 };
 
-const ours: Contestant = {
+const ours: Implementation = {
   name: 'this CacheInterceptor',
   start: () => startApp([CoherentCacheTestingModule.forRoot()], CoherentController),
   invalidate: async (app) =>
@@ -82,14 +82,14 @@ const ours: Contestant = {
 };
 
 describe.each([
-  { contestant: nest, afterRaceA: 10, callsForACrowd: 20 },
-  { contestant: ours, afterRaceA: 9, callsForACrowd: 1 },
-])('$contestant.name', ({ contestant, afterRaceA, callsForACrowd }) => {
+  { implementation: nest, afterRaceA: 10, concurrentCalls: 20 },
+  { implementation: ours, afterRaceA: 9, concurrentCalls: 1 },
+])('$implementation.name', ({ implementation, afterRaceA, concurrentCalls }) => {
   let app: NestFastifyApplication;
 
   beforeEach(async () => {
     Object.assign(stock, { quantity: 10, sequence: 0, gates: [], reads: 0 });
-    app = await contestant.start();
+    app = await implementation.start();
   });
 
   afterEach(() => app.close());
@@ -101,7 +101,7 @@ describe.each([
   const sell = async () => {
     stock.quantity -= 1;
     stock.sequence += 1;
-    await contestant.invalidate(app);
+    await implementation.invalidate(app);
   };
 
   it(`race A: after a sale during a load, the next reader gets ${afterRaceA} when 9 are left`, async () => {
@@ -132,15 +132,15 @@ describe.each([
     expect(await quantity()).toBe(afterRaceA);
   });
 
-  it(`makes ${callsForACrowd} calls of the handler for 20 concurrent requests`, async () => {
+  it(`makes ${concurrentCalls} calls of the handler for 20 concurrent requests`, async () => {
     const gate = createGate();
     stock.gates = Array.from({ length: 20 }, () => gate);
-    const crowd = Array.from({ length: 20 }, quantity);
-    await readsStarted(callsForACrowd);
+    const requests = Array.from({ length: 20 }, quantity);
+    await readsStarted(concurrentCalls);
     gate.open();
-    await Promise.all(crowd);
+    await Promise.all(requests);
 
-    expect(stock.reads).toBe(callsForACrowd);
+    expect(stock.reads).toBe(concurrentCalls);
   });
 });
 

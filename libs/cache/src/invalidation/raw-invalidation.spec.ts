@@ -217,9 +217,9 @@ describe("the owner's DELETE in front of the framework", () => {
     it('handles a request that carries the capability', async () => {
       const headers = { 'cache-capability': raw.cache.runtime.capability };
 
-      const answer = await exchange(raw, { ...good, headers });
+      const reply = await exchange(raw, { ...good, headers });
 
-      expect([answer.status, raw.inFront.length]).toEqual([204, 1]);
+      expect([reply.status, raw.inFront.length]).toEqual([204, 1]);
     });
 
     it.each<{ headers: Record<string, string> }>([

@@ -49,7 +49,7 @@ export function createRawInvalidation(
     const capability = request.headers[invalidationHeaders.capability];
     if (verify === 'none' && capability === undefined) return false;
     if (!isCapable(cache.runtime, capability)) return false;
-    if (verify !== 'none' && !isLetIn(verify, request)) return false;
+    if (verify !== 'none' && !isAuthorized(verify, request)) return false;
     const { applied, session } = applyInvalidation(cache, invalidation);
     response.writeHead(204, [invalidationHeaders.applied, applied, invalidationHeaders.session, session]);
     response.end();
@@ -82,7 +82,7 @@ function readInvalidation({ method, url = '', headers }: IncomingMessage): Inval
 
 const noBody = new Uint8Array(0);
 
-function isLetIn(verify: NonNullable<CallAuthenticator['verify']>, request: IncomingMessage): boolean {
+function isAuthorized(verify: NonNullable<CallAuthenticator['verify']>, request: IncomingMessage): boolean {
   const { method = '', url = '', headers } = request;
   try {
     verify({ method, path: url, headers, body: noBody });

@@ -33,7 +33,7 @@ interface Setting {
   readonly host?: 'Express' | 'Fastify' | 'no HTTP';
   readonly upgrade?: keyof typeof upgrades;
   readonly auth?: readonly [CallAuthenticator | 'none', CallAuthenticator | 'none'];
-  readonly leaderTakesPart?: boolean;
+  readonly leaderUsesInstances?: boolean;
   readonly follower?: InstanceOptions;
   /** Responds to the fallback route in place of the leader. */
   readonly intercept?: (response: ServerResponse) => void;
@@ -42,7 +42,7 @@ interface Setting {
 const pairs: (readonly [leader: INestApplicationContext, follower: INestApplicationContext])[] = [];
 const cleanUps: (() => unknown)[] = [];
 afterEach(async () => {
-  // The follower first: without a leader, it would wait for `waitMs` to report the writes that it still owes.
+  // The follower first: without a leader, it would wait for `waitMs` to report the writes that are still pending.
   await Promise.all(pairs.splice(0).map(([leader, follower]) => follower.close().then(() => leader.close())));
   await Promise.all(cleanUps.splice(0).map((cleanUp) => cleanUp()));
 });
@@ -77,7 +77,7 @@ async function twoMembers(setting: Setting) {
   const {
     host = 'Express',
     auth = [sharedSecret(oldSecret), sharedSecret(oldSecret)],
-    leaderTakesPart = true,
+    leaderUsesInstances = true,
   } = setting;
   const folder = await mkdtemp(join(tmpdir(), 'proxied-'));
   cleanUps.push(() => rm(folder, { recursive: true }));
@@ -91,7 +91,7 @@ async function twoMembers(setting: Setting) {
     const instances = acrossInstances({ waitMs: 600_000, ...(at === 1 && setting.follower) });
     const imports = [
       LeaderModule.forRoot({ ...group, metrics: false, ...(host === 'no HTTP' && { listen: { port } }) }),
-      CoherentCacheModule.forRoot({ metrics: false, ...((at === 1 || leaderTakesPart) && { instances }) }),
+      CoherentCacheModule.forRoot({ metrics: false, ...((at === 1 || leaderUsesInstances) && { instances }) }),
     ];
     const module = await Test.createTestingModule({ imports, providers: at === 1 ? [NeverLeads] : [] }).compile();
     if (host === 'no HTTP') return module.init();
@@ -148,7 +148,7 @@ describe('instances behind a proxy that does not forward upgrade requests', () =
   });
 
   it('write with serve: false when the leader states that it runs without acrossInstances', async () => {
-    const { follower } = await twoMembers({ leaderTakesPart: false, follower: { serve: false } });
+    const { follower } = await twoMembers({ leaderUsesInstances: false, follower: { serve: false } });
 
     expect(await follower.mutate('toys/tux', () => 12)).toBe(12);
   });

@@ -12,7 +12,7 @@ import { invariant } from '../core/invariant.js';
 import { CacheInstance } from '../instances/cache-instance.js';
 import type { InstanceGroup, PeerConnection } from '../instances/instance-group.js';
 import type { InstanceConfig } from '../instances/instance-options.js';
-import type { Answer, Call } from '../instances/messages.js';
+import type { CallResponse, Call } from '../instances/messages.js';
 import type { CacheRuntime } from '../serving/cache-runtime.js';
 import { findGroup } from './find-group.js';
 import { InstanceStreams } from './instance-streams.js';
@@ -36,7 +36,7 @@ export class GroupMember implements InstanceGroup, OnModuleInit, OnApplicationSh
   onModuleInit(): void {
     const { instance } = this;
     const { groups, group } = findGroup(this.application, this.groupName);
-    this.refuseHttp2();
+    this.rejectHttp2();
     const streams = new InstanceStreams(groups, group, this.runtime.config.name);
     const service = streams.service(instance);
     groups.memberStreams.add(group, streams.path, service);
@@ -72,7 +72,7 @@ export class GroupMember implements InstanceGroup, OnModuleInit, OnApplicationSh
     return (await this.joined.group.election.verifyLeader()).term;
   }
 
-  call(term: number, call: Call): Promise<Answer> {
+  call(term: number, call: Call): Promise<CallResponse> {
     invariant(this.joined !== undefined, 'only a group member can call the leader');
     return this.joined.streams.call(this.joined.state, term, call);
   }
@@ -90,7 +90,7 @@ export class GroupMember implements InstanceGroup, OnModuleInit, OnApplicationSh
     return this.joined.streams.connectToPeer(url);
   }
 
-  private refuseHttp2(): void {
+  private rejectHttp2(): void {
     const server: unknown = this.application.get(HttpAdapterHost, { strict: false }).httpAdapter?.getHttpServer();
     if (server === undefined || server instanceof Server || server instanceof TlsServer) return;
     throw new CacheOptionsError('acrossInstances', [

@@ -6,11 +6,11 @@ import type { HostedCall, StreamService } from '@quorumkit/leader/internal';
 import { CacheOptionsError } from '../calls/options-error.js';
 import type { CacheInstance } from '../instances/cache-instance.js';
 import type { PeerConnection } from '../instances/instance-group.js';
-import { isCall, isPeerCall, type Answer, type Call } from '../instances/messages.js';
+import { isCall, isPeerCall, type CallResponse, type Call } from '../instances/messages.js';
 import { LeaderConnection, type Lane } from './leader-connection.js';
 import { OutgoingStream, type OutgoingStreamOptions } from './outgoing-stream.js';
 
-type Answering = Pick<CacheInstance, 'answer' | 'answerPeer'>;
+type CallReceiver = Pick<CacheInstance, 'answer' | 'answerPeer'>;
 
 /**
  * The host name in the stream's handshake. It is a constant, because any process behind an address may accept the
@@ -50,7 +50,7 @@ export class InstanceStreams {
     this.secret = secret;
   }
 
-  service(instance: Answering): StreamService {
+  service(instance: CallReceiver): StreamService {
     const serve = (hosted: HostedCall): void => {
       const failed = (error: unknown): void => hosted.answer('failed', Buffer.from(String(error)));
       try {
@@ -62,11 +62,11 @@ export class InstanceStreams {
     return { purpose: this.purpose, host, secret: this.secret, callBytesMax, callsMax, serve };
   }
 
-  call({ leader: to = '', leaderUrl = '' }: ElectionState, term: number, call: Call): Promise<Answer> {
+  call({ leader: to = '', leaderUrl = '' }: ElectionState, term: number, call: Call): Promise<CallResponse> {
     const leader = (this.leader ??= this.connectToLeader({ id: to, url: leaderUrl, term }));
     return new Promise<Buffer>((resolve, reject) =>
       leader.call(encode({ to, term, call }), laneOf(call), resolve, reject),
-    ).then(decode<Answer>);
+    ).then(decode<CallResponse>);
   }
 
   hangUp(): void {
@@ -77,11 +77,11 @@ export class InstanceStreams {
   connectToPeer(url: string): PeerConnection {
     const stream: OutgoingStream = new OutgoingStream({ ...this.streamTo(url), onClosed: () => stream.close() });
     return {
-      call: (call, answered) =>
+      call: (call, onResponse) =>
         stream.call(
           encode({ call }),
-          () => answered(true),
-          () => answered(false),
+          () => onResponse(true),
+          () => onResponse(false),
         ),
       close: () => stream.close(),
     };
@@ -89,7 +89,7 @@ export class InstanceStreams {
 
   private serve(
     body: Buffer,
-    instance: Answering,
+    instance: CallReceiver,
     reply: (bytes: Buffer) => void,
     fail: (error: unknown) => void,
   ): void {
@@ -100,7 +100,7 @@ export class InstanceStreams {
     // a local socket to the leader forwards the call.
     if (this.leader?.isDirectFor(term) === true) this.leader.call(body, laneOf(call), reply, fail);
     else if (to === this.group.config.nodeId)
-      instance.answer(term, call).then((answered) => reply(encode(answered)), fail);
+      instance.answer(term, call).then((response) => reply(encode(response)), fail);
     else reply(encode({ kind: 'not-leader' }));
   }
 

@@ -47,9 +47,9 @@ export class LeaderConnection {
    * Sends a call to the leader. It fails with `LeaderTakesNoPartError` only on evidence from the leader itself, never
    * on a status code alone.
    */
-  call(body: Uint8Array, lane: Lane, answered: (body: Buffer) => void, failed: (error: Error) => void): void {
-    if (this.stream?.isReady === true) this.stream.call(body, answered, failed);
-    else this.prepared.then(() => this.callWithoutStream(body, lane)).then(answered, failed);
+  call(body: Uint8Array, lane: Lane, onResponse: (body: Buffer) => void, failed: (error: Error) => void): void {
+    if (this.stream?.isReady === true) this.stream.call(body, onResponse, failed);
+    else this.prepared.then(() => this.callWithoutStream(body, lane)).then(onResponse, failed);
   }
 
   close(): void {
@@ -81,10 +81,10 @@ export class LeaderConnection {
 
   /** Repeats a failed POST request over the stream, if the stream opens. */
   private async recover(stream: OutgoingStream, body: Uint8Array, cause: Error): Promise<Buffer> {
-    const refusal = await stream.opened;
+    const rejection = await stream.opened;
     if (stream.isReady) return callOver(stream, body);
-    if (refusal === undefined && !this.isClosed) this.options.onBroken();
-    throw this.failure(`${cause.message}, and no stream is open (${refusal?.why ?? 'the stream has ended'})`);
+    if (rejection === undefined && !this.isClosed) this.options.onBroken();
+    throw this.failure(`${cause.message}, and no stream is open (${rejection?.why ?? 'the stream has ended'})`);
   }
 
   private callerOf(lane: Lane): PostCaller {

@@ -39,12 +39,12 @@ export class OutgoingStream {
    * Sends a call, after waiting for the first attempt to open the stream. A response other than `ok` counts as a
    * failure.
    */
-  call(body: Uint8Array, answered: (body: Buffer) => void, failed: StreamReply['failed']): void {
+  call(body: Uint8Array, onResponse: (body: Buffer) => void, failed: StreamReply['failed']): void {
     const fail = (why: string): void => failed(new Error(`a call to the instance at ${this.url} failed: ${why}`));
     const send = (): void => {
       if (!this.isReady) return fail('the stream is closed or full');
       this.caller.call('', body, {
-        answered: (head, bytes) => (head === 'ok' ? answered(bytes) : fail(bytes.toString())),
+        answered: (head, bytes) => (head === 'ok' ? onResponse(bytes) : fail(bytes.toString())),
         failed: ({ message }) => fail(message),
       });
     };

@@ -1,13 +1,13 @@
 import { Injectable, Logger, type OnApplicationBootstrap, type OnApplicationShutdown } from '@nestjs/common';
 
 import { callInBackground } from '../calls/background-call.js';
-import type { HttpAnswer, HttpCaller } from '../calls/http-caller.js';
+import type { HttpResponse, HttpCaller } from '../calls/http-caller.js';
 import type { Cancel } from '../calls/scheduler.js';
 import {
   beginSession,
   endSession,
   takeGrant,
-  takeLeaseAnswer,
+  applyLeaseResponse,
   type PendingInvalidation,
 } from '../core/cache-session.js';
 import { invariant } from '../core/invariant.js';
@@ -15,8 +15,8 @@ import type { Grant } from '../core/lease.js';
 import { formatSession } from '../core/session.js';
 import type { Parsed } from '../protocol/shape.js';
 import {
-  parseHeartbeatAnswer,
-  parseSubscribeAnswer,
+  parseHeartbeatResponse,
+  parseSubscribeResponse,
   type HeartbeatRequest,
   type SubscribeRequest,
 } from '../protocol/subscriber-messages.js';
@@ -70,7 +70,7 @@ export class LeaseRenewer implements OnApplicationBootstrap, OnApplicationShutdo
     this.subscription = subscription;
     this.heartbeatMs = subscription.heartbeatMs;
     this.callTimeoutMs = this.heartbeatMs * 2;
-    runtime.onEpochAhead = () => this.hurry();
+    runtime.onEpochAhead = () => this.renewNow();
   }
 
   onApplicationBootstrap(): void {
@@ -99,7 +99,7 @@ export class LeaseRenewer implements OnApplicationBootstrap, OnApplicationShutdo
     this.wake();
     endSession(this.runtime.state);
     await this.loop;
-    await this.giveBack();
+    await this.releaseLease();
     await this.owner.close();
   }
 
@@ -148,14 +148,14 @@ export class LeaseRenewer implements OnApplicationBootstrap, OnApplicationShutdo
     this.acknowledge = [];
     const body: SubscribeRequest = { id: subscriberId, session, callbackUrl: callbackUrl(), capability };
 
-    const answer = await callInBackground(this.owner, {
+    const response = await callInBackground(this.owner, {
       method: 'POST',
       path: '/subscribers',
       body,
       timeoutMs: this.callTimeoutMs,
     });
 
-    const granted = bodyOf(answer, 201, parseSubscribeAnswer);
+    const granted = bodyOf(response, 201, parseSubscribeResponse);
     const { epoch } = granted;
     counters[
       this.lastEpoch === undefined
@@ -183,11 +183,11 @@ export class LeaseRenewer implements OnApplicationBootstrap, OnApplicationShutdo
     const sentAt = scheduler.now();
 
     const path = `/subscribers/${encodeURIComponent(this.subscription.subscriberId)}/heartbeat`;
-    const answer = await callInBackground(this.owner, { method: 'PUT', path, body, timeoutMs: this.callTimeoutMs });
+    const response = await callInBackground(this.owner, { method: 'PUT', path, body, timeoutMs: this.callTimeoutMs });
 
-    if (answer.status === 404 || answer.status === 410) return this.loseSession(sentAt);
-    const kept = bodyOf(answer, 200, parseHeartbeatAnswer);
-    const outcome = takeLeaseAnswer(state, { session, sentAt, receivedAt: scheduler.now(), ...kept });
+    if (response.status === 404 || response.status === 410) return this.loseSession(sentAt);
+    const renewal = bodyOf(response, 200, parseHeartbeatResponse);
+    const outcome = applyLeaseResponse(state, { session, sentAt, receivedAt: scheduler.now(), ...renewal });
     if (this.stopping) return 0;
     if (outcome.kind !== 'applied') return this.loseSession(sentAt);
     for (const applied of outcome.applied) this.runtime.invalidations.add('heartbeat', applied);
@@ -213,11 +213,11 @@ export class LeaseRenewer implements OnApplicationBootstrap, OnApplicationShutdo
    * Sends the next heartbeat now, because the owner appears to have restarted. This happens at most every 50 ms,
    * regardless of the traffic.
    */
-  private hurry(): void {
+  private renewNow(): void {
     if (this.runtime.scheduler.now() - this.lastTurnAt >= 50) this.wake();
   }
 
-  private async giveBack(): Promise<void> {
+  private async releaseLease(): Promise<void> {
     if (this.registered === undefined) return;
     const path = `/subscribers/${encodeURIComponent(this.subscription.subscriberId)}?session=${this.registered.session}`;
     this.registered = undefined;
@@ -239,13 +239,13 @@ export class LeaseRenewer implements OnApplicationBootstrap, OnApplicationShutdo
   }
 }
 
-function bodyOf<T>(answer: HttpAnswer, status: number, parse: (body: unknown) => Parsed<T>): T {
-  if (answer.status !== status) {
+function bodyOf<T>(response: HttpResponse, status: number, parse: (body: unknown) => Parsed<T>): T {
+  if (response.status !== status) {
     throw new UnexpectedLeaseAnswer(
-      `It responded with ${answer.status} instead of ${status}: ${answer.body.toString('utf8', 0, 300)}`,
+      `It responded with ${response.status} instead of ${status}: ${response.body.toString('utf8', 0, 300)}`,
     );
   }
-  const parsed = parse(JSON.parse(answer.body.toString('utf8')));
+  const parsed = parse(JSON.parse(response.body.toString('utf8')));
   if (parsed.ok) return parsed.value;
   throw new UnexpectedLeaseAnswer(
     `Its response is invalid: ${parsed.problems.map(({ pointer, detail }) => `${pointer} ${detail}`).join('; ')}`,

@@ -22,7 +22,7 @@ import { leaseToItself } from '../serving/own-data.js';
 import { parseCacheOptions } from '../serving/parse-cache-options.js';
 import { AutomaticBinding } from './automatic-binding.js';
 import { cacheServing } from './cache-serving.js';
-import { refuseSecondCache } from './one-cache.js';
+import { rejectSecondCache } from './one-cache.js';
 
 type GivenOptions = CoherentCacheOptions | OwnDataCacheOptions;
 
@@ -37,7 +37,7 @@ const OPTIONS = Symbol.for('@quorumkit/cache:options');
 const RUNTIME = Symbol.for('@quorumkit/cache:runtime');
 const INSTANCE = Symbol.for('@quorumkit/cache:instance');
 
-const nothingSaid: OwnDataCacheOptions = Object.freeze({});
+const defaultOptions: OwnDataCacheOptions = Object.freeze({});
 
 /**
  * The dynamic module for each options object. Nest distinguishes dynamic modules by identity, and would create a
@@ -74,7 +74,7 @@ export class CoherentCacheModule implements NestModule {
    * The application fails at startup with {@link CacheOptionsError} if the options are invalid, and with
    * {@link SecondCacheError} if it creates two caches for the same data.
    */
-  static forRoot(options: GivenOptions & { readonly isGlobal?: boolean } = nothingSaid): DynamicModule {
+  static forRoot(options: GivenOptions & { readonly isGlobal?: boolean } = defaultOptions): DynamicModule {
     let module = modules.get(options);
     if (module === undefined) {
       module = CoherentCacheModule.forRootAsync({ useFactory: () => options, isGlobal: options.isGlobal ?? false });
@@ -123,7 +123,7 @@ export class CoherentCacheModule implements NestModule {
 
 function createCacheRuntime(given: GivenOptions, application: ModulesContainer): CacheRuntime {
   const config = parseCacheOptions(given);
-  refuseSecondCache(application, config);
+  rejectSecondCache(application, config);
   const runtime = createRuntime(config, leaseholderScheduler);
   if (config.subscription === undefined && config.instances === undefined) leaseToItself(runtime);
   return runtime;

@@ -28,7 +28,7 @@ const caches = new WeakMap<object, Set<string>>();
  * @param application - An object that all modules of one application share.
  * @throws SecondCacheError if the application already has one.
  */
-export function refuseSecondCache(application: object, { name, subscription }: CacheConfig): void {
+export function rejectSecondCache(application: object, { name, subscription }: CacheConfig): void {
   const of =
     subscription === undefined
       ? `the application's own data (name ${name})`

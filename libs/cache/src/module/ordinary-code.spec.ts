@@ -36,7 +36,7 @@ import { CoherentCacheModule } from './coherent-cache.module.js';
 type Request = IncomingMessage & { user?: unknown; row?: unknown; raw?: Request };
 
 let price: number;
-let slow: { reached: Gate<void>; goOn: Gate<void> } | undefined;
+let slow: { reached: Gate<void>; proceed: Gate<void> } | undefined;
 let logged: string[];
 let app: INestApplication;
 let cache: CoherentCache;
@@ -47,7 +47,7 @@ async function readEarly(request: Request): Promise<boolean> {
   slow = undefined;
   request.row = { price };
   pause?.reached.open();
-  await pause?.goOn.passed;
+  await pause?.proceed.passed;
   return true;
 }
 
@@ -182,12 +182,12 @@ describe.each([
   ])('does not store what /%s read before the interceptor and before a write', async (route, key) => {
     const middleware = (request: Request, __: unknown, next: () => void) => void readEarly(request).then(() => next());
     await start({}, () => route === 'middleware' && app.use(middleware));
-    const pause = (slow = { reached: createGate(), goOn: createGate() });
+    const pause = (slow = { reached: createGate(), proceed: createGate() });
     const early = get(`/${route}`);
     await pause.reached.passed;
 
     await cache.mutate(key, () => (price = 12));
-    pause.goOn.open();
+    pause.proceed.open();
     await early;
 
     expect([await get(`/${route}`), await get(`/${route}`)]).toMatchObject([
@@ -221,10 +221,10 @@ describe.each([
     await start();
     await get('/mine');
 
-    const answers = [await get('/mine', { 'x-api-key': 'ann' }), await get('/mine', { 'x-api-key': 'bob' })];
+    const responses = [await get('/mine', { 'x-api-key': 'ann' }), await get('/mine', { 'x-api-key': 'bob' })];
 
-    expect(answers).toMatchObject(['ann', 'bob'].map((user) => ({ body: `{"user":"${user}"}`, isHit: false })));
-    expect(answers[0]?.status).toBe('cache; fwd=bypass; detail=authenticated');
+    expect(responses).toMatchObject(['ann', 'bob'].map((user) => ({ body: `{"user":"${user}"}`, isHit: false })));
+    expect(responses[0]?.status).toBe('cache; fwd=bypass; detail=authenticated');
   });
 
   it('passes versioned() and absent() around a serializer', async () => {
@@ -293,10 +293,10 @@ describe.each([
     await get('/tenant');
 
     price = 12;
-    const answers = [await get('/tenant'), await get('/tenant')];
+    const responses = [await get('/tenant'), await get('/tenant')];
 
     expect(found).toEqual([{ key: 'tenant/index', path: 'price' }]);
-    expect(answers.map(({ body }) => JSON.parse(body).price)).toEqual([11, 12]);
+    expect(responses.map(({ body }) => JSON.parse(body).price)).toEqual([11, 12]);
     expect(cache.stats()).toMatchObject({ verified: 2, mismatches: 1 });
     expect(logged).toContainEqual(expect.stringContaining('"tenant/index" differs from a fresh load at price'));
   });

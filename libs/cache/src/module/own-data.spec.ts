@@ -70,12 +70,12 @@ describe('a cache of the process’s own data', () => {
       app,
       cache: app.get(CoherentCache, { strict: false }),
       get: async (url: string, headers: Record<string, string> = {}) => {
-        const answer = await app.inject({ url, headers });
+        const response = await app.inject({ url, headers });
         return {
-          status: answer.statusCode,
-          body: answer.payload,
-          how: String(answer.headers['cache-status']),
-          headers: answer.headers,
+          status: response.statusCode,
+          body: response.payload,
+          how: String(response.headers['cache-status']),
+          headers: response.headers,
         };
       },
     };
@@ -298,10 +298,10 @@ describe('a cache of the process’s own data', () => {
     class ShelvesModule {}
     const { get } = await start([PricesModule, ShelvesModule], { controllers: [] });
 
-    const answers = [];
+    const responses = [];
     for (const url of ['/toys/tux/price', '/shelves/tux', '/toys/tux/price', '/shelves/tux'])
-      answers.push((await get(url)).body);
+      responses.push((await get(url)).body);
 
-    expect(answers).toEqual(['{"price":10}', '{"shelf":"plush"}', '{"price":10}', '{"shelf":"plush"}']);
+    expect(responses).toEqual(['{"price":10}', '{"shelf":"plush"}', '{"price":10}', '{"shelf":"plush"}']);
   });
 });

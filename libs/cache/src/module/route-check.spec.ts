@@ -68,12 +68,12 @@ describe('routes that cannot be cached', () => {
     class AppModule {}
     const app = await NestFactory.create(AppModule, new FastifyAdapter(), { logger: false, abortOnError: false });
 
-    const refusal = await app.init().then(
+    const rejection = await app.init().then(
       () => undefined,
       (error: { readonly problems: readonly string[] }) => error.problems,
     );
 
-    expect(refusal?.map((problem) => problem.split(' ').slice(0, 4).join(' '))).toEqual([
+    expect(rejection?.map((problem) => problem.split(' ').slice(0, 4).join(' '))).toEqual([
       'ToysController.news is an @Sse',
       'ToysController.sent sends its response',
       'ToysController.next sends its response',

@@ -2,7 +2,7 @@ import { clockCalls, type CatalogFacts, type RelationFacts } from './sql/catalog
 import type { RelationName, Statement } from './sql/statement.js';
 
 /** Why a value must not be cached. `reason` is a metric label, and `because` completes "… is not cached, because". */
-export interface Doubt {
+export interface CachingBlocker {
   readonly reason:
     | 'function'
     | 'clock'
@@ -22,7 +22,7 @@ export interface Doubt {
  */
 export interface Resolution {
   readonly tables: Set<string>;
-  readonly doubts: Doubt[];
+  readonly blockers: CachingBlocker[];
 }
 
 /** A table with all its parents and partitions. They count as one table, because a write to one can change the others. */
@@ -74,11 +74,11 @@ export class Catalog {
 
   /** Resolves table names that were given in options. */
   resolveNames(names: readonly string[], ignored: readonly string[]): Resolution {
-    const found: Resolution = { tables: new Set(), doubts: [] };
+    const found: Resolution = { tables: new Set(), blockers: [] };
     for (const name of names) {
       const relations = this.byName.get(name);
       if (relations === undefined)
-        found.doubts.push({
+        found.blockers.push({
           reason: 'unwatched',
           because: `it declares ${JSON.stringify(name)}, which does not exist`,
         });
@@ -90,26 +90,26 @@ export class Catalog {
   /** Returns undefined if the statement is irrelevant: it accesses no data, or only ignored tables. */
   resolve(statement: Readonly<Statement>, ignored: readonly string[]): Resolution | undefined {
     if (statement.kind === 'neutral') return undefined;
-    const found: Resolution = { tables: new Set(), doubts: [] };
+    const found: Resolution = { tables: new Set(), blockers: [] };
     if (statement.kind === 'unknown')
-      found.doubts.push({
+      found.blockers.push({
         reason: 'unanalysed',
         because: `it ran a statement that cannot be analysed. ${declareTables}`,
       });
     const call = this.opaqueCallOf(statement);
-    if (call !== undefined) found.doubts.push(callDoubt(call));
+    if (call !== undefined) found.blockers.push(callBlocker(call));
     // Without a schema, the name may mean a relation in any schema: the search path is not known.
     for (const name of statement.relations) {
       const relations = this.byName.get(qualifiedName(name));
       if (relations !== undefined) this.visit(relations, ignored, found);
       else if (!statement.localNames.has(qualifiedName(name)) && !isIgnored(name, ignored))
-        found.doubts.push(unknownDoubt(qualifiedName(name)));
+        found.blockers.push(unknownBlocker(qualifiedName(name)));
     }
-    if (!this.namesOnlyIgnored(statement, ignored)) found.doubts.push(...clockDoubts([...statement.calls]));
-    if (found.tables.size + found.doubts.length === 0) return undefined;
+    if (!this.namesOnlyIgnored(statement, ignored)) found.blockers.push(...clockBlockers([...statement.calls]));
+    if (found.tables.size + found.blockers.length === 0) return undefined;
     if (statement.kind === 'write') {
       const because = `it writes to or locks rows of ${statement.relations.map(qualifiedName)[0]}. ${ignoreTable}`;
-      found.doubts.unshift({ reason: 'write', because });
+      found.blockers.unshift({ reason: 'write', because });
     }
     return found;
   }
@@ -142,15 +142,15 @@ export class Catalog {
       const family = this.families.get(relation.id) as Family;
       if (this.ignores(relation, ignored)) continue;
       if (relation.kind !== 'v') {
-        const doubt = family.members.map(doubtAbout).find((each) => each !== undefined);
-        if (doubt === undefined) found.tables.add(family.name);
-        else found.doubts.push(doubt);
+        const blocker = family.members.map(relationBlocker).find((each) => each !== undefined);
+        if (blocker === undefined) found.tables.add(family.name);
+        else found.blockers.push(blocker);
       }
-      found.doubts.push(...relation.calls.filter((name) => this.opaqueCalls.has(name)).map(callDoubt));
-      found.doubts.push(...clockDoubts(relation.calls));
+      found.blockers.push(...relation.calls.filter((name) => this.opaqueCalls.has(name)).map(callBlocker));
+      found.blockers.push(...clockBlockers(relation.calls));
       for (const id of relation.uses) {
         const used = this.byId.get(id);
-        if (used === undefined) found.doubts.push(unknownDoubt(`a relation behind ${qualifiedName(relation)}`));
+        if (used === undefined) found.blockers.push(unknownBlocker(`a relation behind ${qualifiedName(relation)}`));
         else reached.add(used);
       }
     }
@@ -184,9 +184,9 @@ function isIgnored(relation: RelationName, ignored: readonly string[]): boolean 
   return ignored.includes(relation.name) || ignored.includes(qualifiedName(relation));
 }
 
-function doubtAbout(relation: RelationFacts): Doubt | undefined {
+function relationBlocker(relation: RelationFacts): CachingBlocker | undefined {
   const reads = `it reads ${qualifiedName(relation)}`;
-  const unwatchable = (what: string): Doubt => ({
+  const unwatchable = (what: string): CachingBlocker => ({
     reason: 'unwatched',
     because: `${reads}, ${what}, whose changes fire no trigger. If its data may be stale for up to ttlMs, name it in \`ignoreTables\``,
   });
@@ -203,18 +203,18 @@ function doubtAbout(relation: RelationFacts): Doubt | undefined {
   };
 }
 
-function callDoubt(name: string): Doubt {
+function callBlocker(name: string): CachingBlocker {
   return { reason: 'function', because: `it calls ${name}, which may access any table. ${declareTables}` };
 }
 
-function clockDoubts(calls: readonly string[]): Doubt[] {
+function clockBlockers(calls: readonly string[]): CachingBlocker[] {
   const name = calls.find((call) => clockCalls.has(call));
   if (name === undefined) return [];
   const because = `it reads the clock with ${name}, so its result can change without a write. Set ttlMs on the route or in wrap to the staleness that you accept`;
   return [{ reason: 'clock', because }];
 }
 
-function unknownDoubt(name: string): Doubt {
+function unknownBlocker(name: string): CachingBlocker {
   const because = `it reads ${name}, which is a system or temporary relation, or was created less than a second ago. ${declareTables}`;
   return { reason: 'unanalysed', because };
 }

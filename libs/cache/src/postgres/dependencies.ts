@@ -1,5 +1,5 @@
 import { groupsPerEntryMax } from '../serving/group-keys.js';
-import type { Catalog, Doubt, Resolution } from './catalog.js';
+import type { Catalog, CachingBlocker, Resolution } from './catalog.js';
 import { readsMax, type Read, type ReadScope } from './tracking/read-scope.js';
 import type { ServerIdentity } from './tracking/server-identity.js';
 
@@ -43,17 +43,17 @@ export interface Dependencies {
   /** The tables that the request or function has read itself. */
   readonly ownTables: ReadonlySet<string>;
   /** Set if the value must not be cached. */
-  readonly doubt: Doubt | undefined;
+  readonly blocker: CachingBlocker | undefined;
 }
 
 /** Determines the tables that a load depends on, and whether its value may be cached. */
 export function dependenciesOf(load: FinishedLoad, catalog: Catalog, followed: ServerIdentity): Dependencies {
   const tables = new Map<string, number>();
   const ownTables = new Set<string>();
-  const doubts: Doubt[] = [];
+  const blockers: CachingBlocker[] = [];
   const add = (found: Resolution, tick: number): void => {
     for (const table of found.tables) tables.set(table, Math.min(tick, tables.get(table) ?? Infinity));
-    doubts.push(...found.doubts);
+    blockers.push(...found.blockers);
   };
   let isTracked = false;
   for (const [read, origin] of load.scope.reads) {
@@ -63,30 +63,30 @@ export function dependenciesOf(load: FinishedLoad, catalog: Catalog, followed: S
       isTracked ||= isOfLoad && read.kind === 'statement' && read.statement.relations.length > 0;
       continue;
     }
-    const isOnlyClock = found.tables.size === 0 && found.doubts.length > 0 && found.doubts.every(isClock);
+    const isOnlyClock = found.tables.size === 0 && found.blockers.length > 0 && found.blockers.every(isClock);
     isTracked ||= !isOnlyClock && (isOfLoad || (origin === 'own' && !load.hasWaited));
     if (origin === 'own') for (const table of found.tables) ownTables.add(table);
     // A guard that checks the expiry of a session reads the clock, but it runs on hits too.
-    const relevant = isOfLoad && !load.hasTtl ? found.doubts : found.doubts.filter((doubt) => !isClock(doubt));
-    add({ tables: found.tables, doubts: origin === 'own' ? relevant : borrowed(relevant) }, read.startedAt);
+    const relevant = isOfLoad && !load.hasTtl ? found.blockers : found.blockers.filter((blocker) => !isClock(blocker));
+    add({ tables: found.tables, blockers: origin === 'own' ? relevant : borrowed(relevant) }, read.startedAt);
   }
   if (load.scope.forgottenThrough > 0)
-    doubts.push({ reason: 'unanalysed', because: `it ran more than ${readsMax} statements` });
+    blockers.push({ reason: 'unanalysed', because: `it ran more than ${readsMax} statements` });
   if (load.own.connectionsAwaited > 0)
-    doubts.push({ reason: 'write', because: 'it does not wait for one of its queries, which may write' });
+    blockers.push({ reason: 'write', because: 'it does not wait for one of its queries, which may write' });
 
   if (load.declared !== undefined) {
     const declared = catalog.resolveNames(load.declared, load.ignored);
-    add({ ...declared, doubts: declared.doubts.filter((doubt) => !load.hasTtl || !isClock(doubt)) }, load.since);
+    add({ ...declared, blockers: declared.blockers.filter((blocker) => !load.hasTtl || !isClock(blocker)) }, load.since);
   }
   const unread = [...load.tablesOfRoute].filter((table) => !tables.has(table));
   const ofRoute = catalog.resolveNames(unread, load.ignored);
-  add({ ...ofRoute, doubts: ofRoute.doubts.filter(lacksTrigger) }, load.since);
+  add({ ...ofRoute, blockers: ofRoute.blockers.filter(lacksTrigger) }, load.since);
   if (load.tablesOfRoute.has(anyTable)) tables.set(anyTable, tables.get(anyTable) ?? load.since);
   if ((load.declared === undefined && !isTracked) || load.isScopeUncertain) {
     const all = catalog.resolveNames(catalog.wanted, load.ignored);
     const named = load.isIgnoringMore && all.tables.size > 0 ? all.tables : new Set([anyTable]);
-    add({ tables: named, doubts: all.doubts.filter(lacksTrigger).map(ofAnyTable) }, load.since);
+    add({ tables: named, blockers: all.blockers.filter(lacksTrigger).map(ofAnyTable) }, load.since);
   }
   // An entry with too many groups would not be stored, so a load that reads many tables depends on `anyTable` instead.
   // Half of the limit is reserved for the application's own groups.
@@ -95,19 +95,19 @@ export function dependenciesOf(load: FinishedLoad, catalog: Catalog, followed: S
     tables.clear();
     tables.set(anyTable, firstReadAt);
   }
-  return { tables, ownTables, doubt: doubts.find((doubt) => !isWaived(doubt, load)) };
+  return { tables, ownTables, blocker: blockers.find((blocker) => !isWaived(blocker, load)) };
 }
 
 /** Returns why a route cannot be cached if one of its loads has sent this statement after it had returned. */
-export function doubtAboutLateStatement(
+export function lateStatementBlocker(
   read: Read,
   load: Pick<FinishedLoad, 'declared' | 'ignored'>,
   catalog: Catalog,
-): Doubt | undefined {
+): CachingBlocker | undefined {
   if (read.kind !== 'statement' || !catalog.mayWrite(read.statement)) return undefined;
-  const doubts = catalog.resolve(read.statement, load.ignored)?.doubts ?? [];
-  const doubt = doubts.find((each) => (each.reason === 'write' || isOpaque(each)) && !isWaived(each, load));
-  return doubt && { reason: doubt.reason, because: `after it has returned, ${doubt.because}` };
+  const blockers = catalog.resolve(read.statement, load.ignored)?.blockers ?? [];
+  const blocker = blockers.find((each) => (each.reason === 'write' || isOpaque(each)) && !isWaived(each, load));
+  return blocker && { reason: blocker.reason, because: `after it has returned, ${blocker.because}` };
 }
 
 function resolveRead(
@@ -116,18 +116,18 @@ function resolveRead(
   catalog: Catalog,
   followed: ServerIdentity,
 ): Resolution | undefined {
-  if (read.kind === 'entry') return { tables: new Set(read.tables), doubts: [...read.doubts] };
+  if (read.kind === 'entry') return { tables: new Set(read.tables), blockers: [...read.blockers] };
   const found = catalog.resolve(read.statement, ignored);
   if (found === undefined) return undefined;
   const { server, earlierWrites, transaction } = read;
   // A statement that is still in flight has contributed no rows, and its server may not be identified yet.
   const isElsewhere = server.startedAt !== followed.startedAt && read.endedAt !== Infinity;
-  if (server.address !== followed.address || isElsewhere) found.doubts.unshift(otherServer(server, followed));
+  if (server.address !== followed.address || isElsewhere) found.blockers.unshift(otherServer(server, followed));
   if (earlierWrites === 'certain')
-    found.doubts.push({ reason: 'uncommitted', because: 'it reads inside a transaction that has written' });
+    found.blockers.push({ reason: 'uncommitted', because: 'it reads inside a transaction that has written' });
   // After the commit, the call of a function counts as it would outside a transaction.
   if (earlierWrites === 'possible' && transaction?.isCommitted !== true)
-    found.doubts.push({
+    found.blockers.push({
       reason: 'uncommitted',
       because:
         'it reads inside an uncommitted transaction that has called a function, which may have written. Make the transaction READ ONLY',
@@ -135,7 +135,7 @@ function resolveRead(
   return found;
 }
 
-function otherServer({ address, startedAt }: ServerIdentity, followed: ServerIdentity): Doubt {
+function otherServer({ address, startedAt }: ServerIdentity, followed: ServerIdentity): CachingBlocker {
   const advice = 'Give followPostgres the connection settings that the application reads with';
   if (address !== followed.address)
     return {
@@ -149,26 +149,26 @@ function otherServer({ address, startedAt }: ServerIdentity, followed: ServerIde
   return { reason: 'other_server', because };
 }
 
-/** Declaring tables overrides the doubts that arise because the analysis cannot determine the tables. */
-function isWaived(doubt: Doubt, { declared }: Pick<FinishedLoad, 'declared'>): boolean {
-  return declared !== undefined && isOpaque(doubt);
+/** Declaring tables overrides the blockers that arise because the analysis cannot determine the tables. */
+function isWaived(blocker: CachingBlocker, { declared }: Pick<FinishedLoad, 'declared'>): boolean {
+  return declared !== undefined && isOpaque(blocker);
 }
 
-function isOpaque({ reason }: Doubt): boolean {
+function isOpaque({ reason }: CachingBlocker): boolean {
   return reason === 'function' || reason === 'unanalysed';
 }
 
-function isClock({ reason }: Doubt): boolean {
+function isClock({ reason }: CachingBlocker): boolean {
   return reason === 'clock';
 }
 
-function lacksTrigger({ reason }: Doubt): boolean {
+function lacksTrigger({ reason }: CachingBlocker): boolean {
   return reason === 'no_trigger';
 }
 
 /** A write by other code counts only as a read, because a hit on this entry would not skip that write. */
-function borrowed(doubts: readonly Doubt[]): Doubt[] {
-  return doubts
+function borrowed(blockers: readonly CachingBlocker[]): CachingBlocker[] {
+  return blockers
     .filter(({ reason }) => reason !== 'write')
     .map(({ reason, because }) => ({
       reason,
@@ -176,6 +176,6 @@ function borrowed(doubts: readonly Doubt[]): Doubt[] {
     }));
 }
 
-function ofAnyTable({ reason, because }: Doubt): Doubt {
+function ofAnyTable({ reason, because }: CachingBlocker): CachingBlocker {
   return { reason, because: `its queries could not be tracked, so it is assumed that ${because}` };
 }

@@ -9,8 +9,8 @@ import type { DatabaseExplanation } from '../serving/cache-report.js';
 import type { CacheRuntime } from '../serving/cache-runtime.js';
 import type { FollowedDatabase, RouteOptions, TrackedLoad, TrackedTerms } from '../serving/followed-database.js';
 import { everything } from '../serving/other-instances.js';
-import type { Doubt } from './catalog.js';
-import { anyTable, dependenciesOf, doubtAboutLateStatement } from './dependencies.js';
+import type { CachingBlocker } from './catalog.js';
+import { anyTable, dependenciesOf, lateStatementBlocker } from './dependencies.js';
 import type { FollowSettings } from './follow-options.js';
 import { FollowedRoutes, type Origin } from './followed-routes.js';
 import { digestOf, relevantHeaders } from './header-key.js';
@@ -134,23 +134,23 @@ export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstra
       tablesOfRoute: route.tables,
       isIgnoringMore: ignored.length > settings.ignoreTables.length,
     };
-    const known = hasTtl && route.doubt?.reason === 'mismatch' ? undefined : route.doubt;
-    const { tables, ownTables, doubt = known } = dependenciesOf(finished, follower.feed.catalog, this.server);
+    const known = hasTtl && route.blocker?.reason === 'mismatch' ? undefined : route.blocker;
+    const { tables, ownTables, blocker = known } = dependenciesOf(finished, follower.feed.catalog, this.server);
     const { own, loaded } = observed;
-    if (doubt !== undefined && !isRoute)
-      own.outer?.add({ kind: 'entry', tables: [], doubts: [doubt], startedAt, endedAt: this.tick() });
+    if (blocker !== undefined && !isRoute)
+      own.outer?.add({ kind: 'entry', tables: [], blockers: [blocker], startedAt, endedAt: this.tick() });
     const readAt = new Map([...tables].map(([table, tick]) => [this.groupOf(table), tick]));
     if (!isReported)
-      return { loaded, readAt, isUncacheable: isPaused || doubt !== undefined, storedAs: () => undefined };
+      return { loaded, readAt, isUncacheable: isPaused || blocker !== undefined, storedAs: () => undefined };
 
     const name = terms.route ?? `wrap(${collectionOf(key)})`;
-    const report = this.reports.loaded(key, name, [...tables.keys()].sort(), doubt);
-    this.learn({ route, report }, { terms, ownTables, readAt, doubt });
-    if (doubt === undefined)
+    const report = this.reports.loaded(key, name, [...tables.keys()].sort(), blocker);
+    this.learn({ route, report }, { terms, ownTables, readAt, blocker });
+    if (blocker === undefined)
       own.onRead = (read) =>
-        this.stop({ route, report }, doubtAboutLateStatement(read, finished, follower.feed.catalog));
+        this.stop({ route, report }, lateStatementBlocker(read, finished, follower.feed.catalog));
     return {
-      ...{ loaded, readAt, isUncacheable: doubt !== undefined },
+      ...{ loaded, readAt, isUncacheable: blocker !== undefined },
       storedAs: (groups) => routes.loaded(key, groups, { route, report, hasTtl }),
     };
   }
@@ -184,7 +184,7 @@ export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstra
 
   readEntry({ groups }: Entry<unknown>, startedAt: number): void {
     const tables = this.tablesIn(groups);
-    this.tracker.current.add({ kind: 'entry', tables, doubts: [], startedAt, endedAt: this.tick() });
+    this.tracker.current.add({ kind: 'entry', tables, blockers: [], startedAt, endedAt: this.tick() });
   }
 
   follows({ groups }: Entry<unknown>): boolean {
@@ -218,12 +218,12 @@ export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstra
     load: Pick<TrackedLoad<unknown>, 'readAt'> & {
       readonly terms: TrackedTerms;
       readonly ownTables: ReadonlySet<string>;
-      readonly doubt: Doubt | undefined;
+      readonly blocker: CachingBlocker | undefined;
     },
   ): void {
     const { scheduler, state } = this.runtime;
     const { request, routeOptions } = load.terms;
-    route.hasStored ||= load.doubt === undefined;
+    route.hasStored ||= load.blocker === undefined;
     for (const table of load.ownTables) {
       if (route.tables.has(table)) continue;
       route.tables.add(table);
@@ -233,7 +233,7 @@ export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstra
     }
     const headers = (): (readonly [string, string])[] =>
       (request && routeOptions ? this.headersOf(request, routeOptions) : []).map(([name, v]) => [name, digestOf(v)]);
-    const loss = route.hitRate.loaded(scheduler.now(), load.doubt !== undefined, headers);
+    const loss = route.hitRate.loaded(scheduler.now(), load.blocker !== undefined, headers);
     if (loss !== undefined) {
       this.reports.paused(report, route.hitRate, loss);
       this.routes.removeEntries(route);
@@ -242,12 +242,12 @@ export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstra
       if (groupChangedSince(state.changes, tick, [group])) route.hitRate.lostTo(this.tableNames.get(group) as string);
   }
 
-  /** Stops caching a route for the rest of the process, if there is a doubt. */
-  private stop({ route, report }: Reported, doubt: Doubt | undefined): void {
-    if (doubt === undefined || route.doubt !== undefined) return;
-    route.doubt = doubt;
+  /** Stops caching a route for the rest of the process, if it has a blocker. */
+  private stop({ route, report }: Reported, blocker: CachingBlocker | undefined): void {
+    if (blocker === undefined || route.blocker !== undefined) return;
+    route.blocker = blocker;
     this.routes.removeEntries(route);
-    this.reports.warn(report, doubt);
+    this.reports.warn(report, blocker);
   }
 
   private invalidate(tables: readonly string[]): void {

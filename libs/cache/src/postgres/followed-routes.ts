@@ -2,7 +2,7 @@ import type { CacheKey } from '../core/cache-key.js';
 import { heldUnder, type Entry } from '../core/cache-state.js';
 import { remove } from '../core/held-entries.js';
 import type { CacheRuntime } from '../serving/cache-runtime.js';
-import type { Doubt } from './catalog.js';
+import type { CachingBlocker } from './catalog.js';
 import { HitRate } from './hit-rate.js';
 import { routesMax, type RouteReport } from './route-reports.js';
 
@@ -21,7 +21,7 @@ export interface FollowedRoute {
   /** Whether one of its loads has been cacheable. */
   hasStored: boolean;
   /** Set once the route has shown that it cannot be cached. */
-  doubt: Doubt | undefined;
+  blocker: CachingBlocker | undefined;
 }
 
 /** The load that an entry comes from. */
@@ -50,7 +50,7 @@ export class FollowedRoutes {
     const known = this.find(id);
     if (known !== undefined) return known;
     const hitRate = new HitRate((now) => this.countEntries(route, now));
-    const route: FollowedRoute = { tables: new Set(), keys: new Set(), hitRate, hasStored: false, doubt: undefined };
+    const route: FollowedRoute = { tables: new Set(), keys: new Set(), hitRate, hasStored: false, blocker: undefined };
     this.routes.set(this.limited(id), route);
     return route;
   }

@@ -1,4 +1,4 @@
-/** A route is judged after this many lost loads, and on its first pause only after this long. */
+/** A route is evaluated after this many lost loads, and on its first pause only after this long. */
 const lostLoadsMin = 200;
 const observationMsMin = 5000;
 /** A miss costs about 1.4 times as much as an uncached request and a hit about 0.3 times, so fewer hits are a loss. */
@@ -18,7 +18,7 @@ export interface Loss {
   readonly isUncacheable: boolean;
 }
 
-/** What has happened since a route was last judged. */
+/** What has happened since a route was last evaluated. */
 class Observation {
   hits = 0;
   loads = 0;
@@ -39,7 +39,7 @@ class Observation {
  */
 export class HitRate {
   private observation: Observation | undefined;
-  private judgeAtLoads = lostLoadsMin;
+  private evaluateAtLoads = lostLoadsMin;
   private pausedUntil = -Infinity;
   /** The length of the last pause, or 0 if the route has paid off since. */
   private pauseMs = 0;
@@ -70,27 +70,27 @@ export class HitRate {
   loaded(now: number, isUncacheable: boolean, headers: () => Iterable<readonly [string, string]>): Loss | undefined {
     if (this.isPaused(now)) return undefined;
     const observation = (this.observation ??= new Observation(now, 0));
-    const loss = observation.loads >= this.judgeAtLoads ? this.judge(observation, now) : undefined;
+    const loss = observation.loads >= this.evaluateAtLoads ? this.evaluate(observation, now) : undefined;
     if (loss === undefined) record(this.observation, isUncacheable, headers);
     return loss;
   }
 
-  private judge(observation: Observation, now: number): Loss | undefined {
+  private evaluate(observation: Observation, now: number): Loss | undefined {
     const entries = this.countEntries(now);
     const { hits, loads, entriesAtStart, startedAt } = observation;
     const lost = loads - (entries - entriesAtStart);
     // The interval grows with the number of entries, so that counting them takes constant time per load.
     const interval = Math.max(lostLoadsMin, entries);
-    this.judgeAtLoads = loads + interval;
+    this.evaluateAtLoads = loads + interval;
     if (lost < lostLoadsMin) return undefined;
     const hitRate = hits / (hits + lost);
     if (hitRate >= hitRateMin) {
-      [this.observation, this.judgeAtLoads, this.pauseMs] = [new Observation(now, entries), interval, 0];
+      [this.observation, this.evaluateAtLoads, this.pauseMs] = [new Observation(now, entries), interval, 0];
       return undefined;
     }
     if (this.pauseMs === 0 && now - startedAt < observationMsMin) return undefined;
     this.pauseMs = Math.min(Math.max(2 * this.pauseMs, pauseMsMin), pauseMsMax);
-    [this.observation, this.judgeAtLoads, this.pausedUntil] = [undefined, lostLoadsMin, now + this.pauseMs];
+    [this.observation, this.evaluateAtLoads, this.pausedUntil] = [undefined, lostLoadsMin, now + this.pauseMs];
     return { hitRate: hits / (hits + loads), ...causeOf(observation, lost) };
   }
 }

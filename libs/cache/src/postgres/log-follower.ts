@@ -91,9 +91,9 @@ export class LogFollower {
     const isReachable = barrier.isUp || feed.catalog !== before;
     // A new catalog makes maintenance due immediately, unless the change log was missing. In that state every check
     // reloads the catalog, which is no reason to retry sooner.
-    const isNews =
+    const hasChanged =
       maintained === undefined || (maintained.catalog !== feed.catalog && maintained.catalog.facts.hasChangeLog);
-    const isDue = isNews || this.clock.now() - maintained.at >= maintainEveryMs;
+    const isDue = hasChanged || this.clock.now() - maintained.at >= maintainEveryMs;
     if (isReachable && isDue) this.maintaining ??= this.maintain().finally(() => (this.maintaining = undefined));
   }
 

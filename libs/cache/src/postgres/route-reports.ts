@@ -3,7 +3,7 @@ import { Logger } from '@nestjs/common';
 import { baseOf, type CacheKey } from '../core/cache-key.js';
 import { LruSlots } from '../core/slots/lru-slots.js';
 import type { DatabaseExplanation } from '../serving/cache-report.js';
-import type { Doubt } from './catalog.js';
+import type { CachingBlocker } from './catalog.js';
 import { anyTable } from './dependencies.js';
 import type { HitRate, Loss } from './hit-rate.js';
 
@@ -19,7 +19,7 @@ export interface RouteReport {
   readonly route: string;
   /** Every table that one of its entries has depended on, with the number of entries that the table has invalidated. */
   readonly invalidations: Map<string, number>;
-  readonly uncached: Map<Doubt['reason'], number>;
+  readonly uncached: Map<CachingBlocker['reason'], number>;
   readonly logged: Set<string>;
   /** The last pause of the route. */
   pause?: { readonly hitRate: HitRate; readonly because: string };
@@ -28,7 +28,7 @@ export interface RouteReport {
 interface LastLoad {
   readonly report: RouteReport;
   readonly tables: readonly string[];
-  readonly doubt: Doubt | undefined;
+  readonly blocker: CachingBlocker | undefined;
 }
 
 /** Records the outcomes of each route's loads, for `explain`, the metrics and the log. */
@@ -37,19 +37,19 @@ export class RouteReports {
   private readonly logger = new Logger('CoherentCache');
   private readonly lastLoads = new LruSlots<CacheKey, LastLoad>(keysMax);
 
-  loaded(key: CacheKey, route: string, tables: readonly string[], doubt: Doubt | undefined): RouteReport {
+  loaded(key: CacheKey, route: string, tables: readonly string[], blocker: CachingBlocker | undefined): RouteReport {
     const report = this.reportOf(this.routes.size < routesMax || this.routes.has(route) ? route : 'other');
-    this.lastLoads.set(baseOf(key), { report, tables, doubt });
-    if (doubt === undefined) {
+    this.lastLoads.set(baseOf(key), { report, tables, blocker });
+    if (blocker === undefined) {
       for (const table of tables) report.invalidations.set(table, report.invalidations.get(table) ?? 0);
       return report;
     }
-    this.warn(report, doubt);
-    report.uncached.set(doubt.reason, (report.uncached.get(doubt.reason) ?? 0) + 1);
+    this.warn(report, blocker);
+    report.uncached.set(blocker.reason, (report.uncached.get(blocker.reason) ?? 0) + 1);
     return report;
   }
 
-  warn({ route, logged }: RouteReport, { because }: Doubt): void {
+  warn({ route, logged }: RouteReport, { because }: CachingBlocker): void {
     if (logged.has(because) || logged.size >= warningsPerRouteMax) return;
     logged.add(because);
     this.logger.warn(`${route} is not cached, because ${because}`);
@@ -65,13 +65,13 @@ export class RouteReports {
   }
 
   explain(key: CacheKey, now: number): DatabaseExplanation {
-    const { report, tables = [], doubt } = this.lastLoads.peek(baseOf(key)) ?? {};
+    const { report, tables = [], blocker } = this.lastLoads.peek(baseOf(key)) ?? {};
     const invalidatedBy = [...(report?.invalidations ?? [])]
       .filter(([, count]) => count > 0)
       .map(([table, count]) => ({ table, count }))
       .sort((a, b) => b.count - a.count);
     const pause = report?.pause?.hitRate.isPaused(now) === true ? report.pause : undefined;
-    return { route: report?.route, tables, invalidatedBy, notCachedBecause: (doubt ?? pause)?.because };
+    return { route: report?.route, tables, invalidatedBy, notCachedBecause: (blocker ?? pause)?.because };
   }
 
   private reportOf(route: string): RouteReport {

@@ -25,14 +25,14 @@ export class ShapeReader {
       if (!known.includes(name)) this.report(name, 'is not a known property');
   }
 
-  text(name: string, rule: { readonly pattern: RegExp; readonly says: string }): string {
+  text(name: string, rule: { readonly pattern: RegExp; readonly requirement: string }): string {
     const value = this.own(name);
     if (typeof value === 'string' && rule.pattern.test(value)) return value;
-    this.report(name, rule.says);
+    this.report(name, rule.requirement);
     return '';
   }
 
-  optionalText(name: string, rule: { readonly pattern: RegExp; readonly says: string }): string | undefined {
+  optionalText(name: string, rule: { readonly pattern: RegExp; readonly requirement: string }): string | undefined {
     return this.own(name) === undefined ? undefined : this.text(name, rule);
   }
 

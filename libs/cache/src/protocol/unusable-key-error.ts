@@ -26,7 +26,7 @@ export class UnusableCacheKeyError extends Error {
 function suggestionFor(key: unknown): string {
   if (typeof key !== 'string' || key.length > 100 || isCacheKey(key)) return '';
   const bare = key.replace(/^\/+/, '');
-  const meant = [bare, bare.replace(':', '/')].find(isCacheKey);
-  if (meant !== undefined) return `Write ${meant}. `;
+  const intended = [bare, bare.replace(':', '/')].find(isCacheKey);
+  if (intended !== undefined) return `Write ${intended}. `;
   return /^[\w-]+$/.test(bare) ? `Write <collection>/${bare} for one entry, or ${bare}/ for a whole collection. ` : '';
 }

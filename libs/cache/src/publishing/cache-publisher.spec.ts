@@ -21,10 +21,10 @@ describe('cache publisher', () => {
   /** The number of connections opened so far. */
   let opens: number;
 
-  const nobody = (): HttpCaller => {
+  const noSubscribers = (): HttpCaller => {
     throw new Error('there are no subscribers');
   };
-  const createPublisher = (options: Partial<CachePublisherOptions> = {}, connect: () => HttpCaller = nobody) => {
+  const createPublisher = (options: Partial<CachePublisherOptions> = {}, connect: () => HttpCaller = noSubscribers) => {
     const config = parsePublisherOptions({ auth: 'none', metrics: false, ...options });
     const counters = createPublisherCounters(false);
     const calls = new SubscriberCalls(() => {
@@ -41,8 +41,8 @@ describe('cache publisher', () => {
     if (decision.kind !== 'granted') throw new Error(`not subscribed: ${decision.kind}`);
     const { epoch, grant } = decision;
     const beat = { subscriberId: facts.id, session: formatSession(session), epoch, grant, acknowledged: [] };
-    const answer = publisher.heartbeat(beat);
-    return answer.kind === 'known' ? answer.sequence : -1;
+    const response = publisher.heartbeat(beat);
+    return response.kind === 'known' ? response.sequence : -1;
   };
 
   beforeEach(() => {

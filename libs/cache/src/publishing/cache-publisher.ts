@@ -9,7 +9,7 @@ import {
   acknowledge,
   adoptWaiting,
   announce,
-  answeredAs,
+  recordResponder,
   heartbeat,
   lastLeaseEnd,
   nextLedgerDeadline,
@@ -100,7 +100,7 @@ export class CachePublisher implements OnApplicationShutdown {
   >();
   private thisTick: Announcement[] = [];
   /** The number of mutations that are committing or waiting for acknowledgements. */
-  private underWay = 0;
+  private inFlight = 0;
   private isStopped = false;
   private lastMutation = 0;
   /** The sessions whose DELETE requests are currently failing. The set ensures that each outage is logged only once. */
@@ -313,15 +313,15 @@ export class CachePublisher implements OnApplicationShutdown {
   }
 
   private mayWait(): boolean {
-    return this.underWay < this.parts.config.mutationsWaitingMax;
+    return this.inFlight < this.parts.config.mutationsWaitingMax;
   }
 
   private async counted<T>(step: () => Promise<T>): Promise<T> {
-    this.underWay += 1;
+    this.inFlight += 1;
     try {
       return await step();
     } finally {
-      this.underWay -= 1;
+      this.inFlight -= 1;
     }
   }
 
@@ -390,7 +390,7 @@ export class CachePublisher implements OnApplicationShutdown {
         acknowledge(ledger, delivery);
         return this.settle();
       case 'other-session':
-        answeredAs(ledger, delivery.session, outcome.session);
+        recordResponder(ledger, delivery.session, outcome.session);
         this.settle();
         return this.retry(ledger, delivery, {
           attempt,

@@ -16,9 +16,9 @@ describeLeaseRecord(
 
 describe('the lease plan of a new run', () => {
   it.each([
-    { life: 'the first run', recordedMs: undefined, unrecordedMs: 0, graceMs: 0, longestMs: 2_000, shrinks: false },
+    { run: 'the first run', recordedMs: undefined, unrecordedMs: 0, graceMs: 0, longestMs: 2_000, shrinks: false },
     {
-      life: 'the first run with a record',
+      run: 'the first run with a record',
       recordedMs: undefined,
       unrecordedMs: 2_000,
       graceMs: 2_000,
@@ -26,7 +26,7 @@ describe('the lease plan of a new run', () => {
       shrinks: false,
     },
     {
-      life: 'a run with the same lease',
+      run: 'a run with the same lease',
       recordedMs: 2_000,
       unrecordedMs: 0,
       graceMs: 2_000,
@@ -34,7 +34,7 @@ describe('the lease plan of a new run', () => {
       shrinks: false,
     },
     {
-      life: 'a run with a shorter lease',
+      run: 'a run with a shorter lease',
       recordedMs: 10_000,
       unrecordedMs: 0,
       graceMs: 10_000,
@@ -42,27 +42,27 @@ describe('the lease plan of a new run', () => {
       shrinks: true,
     },
     {
-      life: 'a run with a longer lease',
+      run: 'a run with a longer lease',
       recordedMs: 500,
       unrecordedMs: 0,
       graceMs: 500,
       longestMs: 2_000,
       shrinks: false,
     },
-  ])('$life', ({ recordedMs, unrecordedMs, ...plan }) => {
+  ])('$run', ({ recordedMs, unrecordedMs, ...plan }) => {
     expect(plan).toMatchObject(planLeases(2_000, { recordedMs, unrecordedMs }));
   });
 });
 
 describe('an owner with a lease record', () => {
-  const nobody = () => {
+  const noSubscribers = () => {
     throw new Error('there are no subscribers');
   };
 
   /** Starts one run of the owner. */
   const start = async (record: LeaseRecord, leaseMs: number, epoch: number) => {
     const time = new ManualScheduler();
-    const { publisher, endpoint } = createPublisherInMemory({ leaseMs }, { scheduler: time, callerOf: nobody });
+    const { publisher, endpoint } = createPublisherInMemory({ leaseMs }, { scheduler: time, callerOf: noSubscribers });
     const opened = publisher.openRecorded(epoch, record, { unrecordedMs: epoch === 1 ? 0 : leaseMs });
     const waitOfSale = async () => {
       let waited: number | undefined;

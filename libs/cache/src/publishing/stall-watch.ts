@@ -4,7 +4,7 @@ import type { Cancel, Scheduler } from '../calls/scheduler.js';
  * The interval of the timer that detects stalls. If the timer fires more than `lateMs` late, the excess counts as a
  * stall.
  */
-const lookEveryMs = 20;
+const checkEveryMs = 20;
 const lateMs = 5;
 
 /**
@@ -18,7 +18,7 @@ export class StallWatch {
   private stalledMs = 0;
   private dueAt = 0;
   private watching = 0;
-  private cancelLook: Cancel = () => undefined;
+  private cancelCheck: Cancel = () => undefined;
 
   constructor(private readonly scheduler: Scheduler) {}
 
@@ -28,18 +28,18 @@ export class StallWatch {
    */
   begin(): () => number {
     this.watching += 1;
-    if (this.watching === 1) this.lookAgain();
+    if (this.watching === 1) this.scheduleCheck();
     const before = this.soFarMs();
     return () => {
       this.watching -= 1;
-      if (this.watching === 0) this.cancelLook();
+      if (this.watching === 0) this.cancelCheck();
       return this.soFarMs() - before;
     };
   }
 
   /** Stops the timer, even if waits are still being measured. */
   close(): void {
-    this.cancelLook();
+    this.cancelCheck();
   }
 
   // Include the delay of a timer that is overdue but has not fired yet. After a stall, a waiting caller may resume
@@ -48,11 +48,11 @@ export class StallWatch {
     return this.stalledMs + Math.max(0, this.scheduler.now() - this.dueAt);
   }
 
-  private lookAgain(): void {
-    this.dueAt = this.scheduler.now() + lookEveryMs + lateMs;
-    this.cancelLook = this.scheduler.after(lookEveryMs, () => {
+  private scheduleCheck(): void {
+    this.dueAt = this.scheduler.now() + checkEveryMs + lateMs;
+    this.cancelCheck = this.scheduler.after(checkEveryMs, () => {
       this.stalledMs = this.soFarMs();
-      this.lookAgain();
+      this.scheduleCheck();
     });
   }
 }

@@ -6,12 +6,12 @@ import { invalidationHeaders, invalidationPath } from '../invalidation/invalidat
 
 export type DeliveryOutcome =
   | { readonly kind: 'acknowledged' }
-  /** The response came from a different session than the one that was addressed. See `answeredAs`. */
+  /** The response came from a different session than the one that was addressed. See `recordResponder`. */
   | { readonly kind: 'other-session'; readonly session: string }
   | { readonly kind: 'failed'; readonly why: string };
 
 /** The maximum length of the part of a response body that is quoted in a failure message. */
-const answerCharactersMax = 300;
+const responseCharactersMax = 300;
 
 /** Creates the client for one subscriber. */
 export type OpenCaller = (subscriber: SubscriberFacts) => HttpCaller;
@@ -33,17 +33,17 @@ export class SubscriberCalls {
     };
     const path = invalidationPath(delivery.key, { epoch, sequence: delivery.sequence });
     try {
-      const answer = await this.callerOf(delivery.subscriber).call({
+      const response = await this.callerOf(delivery.subscriber).call({
         method: 'DELETE',
         path,
         headers,
         timeoutMs: this.timeoutMs,
       });
-      if (answer.status !== 204) {
-        const says = answer.body.toString('utf8', 0, answerCharactersMax);
-        return { kind: 'failed', why: `it responded with ${answer.status} instead of 204${says && `: ${says}`}` };
+      if (response.status !== 204) {
+        const excerpt = response.body.toString('utf8', 0, responseCharactersMax);
+        return { kind: 'failed', why: `it responded with ${response.status} instead of 204${excerpt && `: ${excerpt}`}` };
       }
-      const session = answer.headers[invalidationHeaders.session];
+      const session = response.headers[invalidationHeaders.session];
       if (session === delivery.session) return { kind: 'acknowledged' };
       return { kind: 'other-session', session: typeof session === 'string' ? session : '' };
     } catch (error) {

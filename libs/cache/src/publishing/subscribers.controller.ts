@@ -7,8 +7,8 @@ import {
   isSubscriberId,
   parseHeartbeatRequest,
   parseSubscribeRequest,
-  type HeartbeatAnswer,
-  type SubscribeAnswer,
+  type HeartbeatResponse,
+  type SubscribeResponse,
 } from '../protocol/subscriber-messages.js';
 import { CachePublisher } from './cache-publisher.js';
 import { mayCallBack } from './callback-hosts.js';
@@ -32,7 +32,7 @@ export class SubscribersController {
 
   @Post()
   @HttpCode(201)
-  subscribe(@Req() { body }: IncomingRequest): SubscribeAnswer {
+  subscribe(@Req() { body }: IncomingRequest): SubscribeResponse {
     const parsed = parseSubscribeRequest(body);
     if (!parsed.ok) throw invalidMessage(parsed.problems);
     const { session: sessionName, ...subscriber } = parsed.value;
@@ -67,7 +67,7 @@ export class SubscribersController {
   }
 
   @Put(':id/heartbeat')
-  heartbeat(@Req() { params, body }: IncomingRequest): HeartbeatAnswer {
+  heartbeat(@Req() { params, body }: IncomingRequest): HeartbeatResponse {
     const parsed = parseHeartbeatRequest(body);
     if (!parsed.ok) throw invalidMessage(parsed.problems);
     const subscriberId = subscriberIdOf(params);

@@ -61,7 +61,7 @@ export class AwaitedSets {
     return { key, since, position: this.position, session: mayKeep ? sessionOf(state.lease) : undefined };
   }
 
-  /** Records a miss, so that `judge` can match a later `set` with it. */
+  /** Records a miss, so that `evaluate` can match a later `set` with it. */
   missed(read: Read): void {
     const { late, recent } = this.take(read.key);
     if (recent.length < this.runtime.config.fillsInFlightMax) recent.push(read);
@@ -98,7 +98,7 @@ export class AwaitedSets {
    *
    * @param own - The miss that happened in the async context of the `set`, if there is one.
    */
-  judge(key: CacheKey, groups: readonly CacheKey[], own: Read | undefined): SetVerdict {
+  evaluate(key: CacheKey, groups: readonly CacheKey[], own: Read | undefined): SetVerdict {
     const { late, recent } = this.take(key);
     const all = [...late, ...recent];
     const followed = own ?? all.at(-1);

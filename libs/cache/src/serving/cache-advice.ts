@@ -1,7 +1,7 @@
 import { Logger } from '@nestjs/common';
 
 import { collectionOf, isGroup, type CacheKey } from '../core/cache-key.js';
-import type { UncopyableError } from './kept/copy.js';
+import type { UncopyableError } from './response/copy.js';
 
 /**
  * An application normally has few collections. If it has this many, their names are probably generated from data, and
@@ -26,8 +26,8 @@ export class CacheAdvice {
   written(key: CacheKey): void {
     const { collections } = this;
     const collection = collectionOf(key);
-    const isJudged = this.unknownRoutes.size === 0 && collections.size > 0 && collections.size < namesMax;
-    if (!isJudged || isGroup(key) || collections.has(collection)) return;
+    const canEvaluate = this.unknownRoutes.size === 0 && collections.size > 0 && collections.size < namesMax;
+    if (!canEvaluate || isGroup(key) || collections.has(collection)) return;
     this.once(
       `written ${collection}`,
       `mutate names the collection ${JSON.stringify(collection)}, but no route caches it and nothing has been cached in it so far. ` +

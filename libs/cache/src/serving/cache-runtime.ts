@@ -9,7 +9,7 @@ import { zeroCounters, type CacheCounters } from './cache-counters.js';
 import type { CacheConfig } from './cache-options.js';
 import type { FollowedDatabase } from './followed-database.js';
 import { InvalidationTally } from './invalidation-tally.js';
-import type { Payload } from './kept/payload.js';
+import type { Payload } from './response/payload.js';
 import type { OtherInstances } from './other-instances.js';
 import { PastRequests } from './past-requests.js';
 

@@ -13,8 +13,8 @@ import type { CacheRuntime } from './cache-runtime.js';
 import { currentLoad, currentWrite, runWrite } from './call-context.js';
 import { explain } from './explain.js';
 import { sourceOf } from './invalidation-tally.js';
-import { AnswerForOne } from './kept/answer-for-one.js';
-import type { Payload } from './kept/payload.js';
+import { UnshareableResponse } from './response/unshareable-response.js';
+import type { Payload } from './response/payload.js';
 import { loadedFrom, type Unwrapped } from './loaded.js';
 import { everything } from './other-instances.js';
 import { ReadThrough, type Load, type LookUp, type Served } from './read-through.js';
@@ -76,7 +76,7 @@ export class CoherentCache {
       const { entry } = await this.readThrough.lookUp(key, load, how);
       return valueOf<T>(entry);
     } catch (error) {
-      if (!(error instanceof AnswerForOne)) throw error;
+      if (!(error instanceof UnshareableResponse)) throw error;
       if (error.request === load) return error.result as T;
       // This call shared another caller's load, but that result cannot be shared. It therefore runs its own load.
       const own = await load(new AbortController().signal);

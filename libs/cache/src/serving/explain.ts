@@ -5,7 +5,7 @@ import { remainingMs } from '../core/lease.js';
 import { formatVersion, type Version } from '../core/version.js';
 import type { CacheExplanation } from './cache-report.js';
 import type { CacheRuntime } from './cache-runtime.js';
-import type { Payload } from './kept/payload.js';
+import type { Payload } from './response/payload.js';
 
 const heldOff = {
   wouldServe: 'pass',
@@ -24,7 +24,7 @@ export function explain(
   const now = scheduler.now();
   const about = heldUnder(state, key) === undefined ? (variantHeldUnder(state, key) ?? key) : key;
   const held = heldUnder(state, about);
-  const outlook = forecast(state, about, now, minimum);
+  const prediction = forecast(state, about, now, minimum);
   const isHeldOff = instances?.holdOffs.covers(key) === true;
   const tables = database?.explain(key, held);
   return {
@@ -36,11 +36,11 @@ export function explain(
     ageMs: held === undefined ? undefined : now - held.readAt,
     freshForMs: held === undefined ? undefined : Math.max(0, held.freshUntil - now),
     leaseRemainingMs: remainingMs(state.lease, now),
-    ...outlook,
+    ...prediction,
     because:
-      instances !== undefined && outlook.wouldServe === 'pass'
+      instances !== undefined && prediction.wouldServe === 'pass'
         ? `${instances.status().because}, so every request bypasses the cache.`
-        : reason(state, { key, held, outlook, minimum }),
+        : reason(state, { key, held, prediction, minimum }),
     ...(isHeldOff && heldOff),
     ...(tables && { database: tables }),
     ...(tables?.notCachedBecause && { because: `It is not cached, because ${tables.notCachedBecause}.` }),
@@ -58,15 +58,15 @@ function variantHeldUnder({ values, absences, heldVariants }: CoherentCacheState
   return undefined;
 }
 
-interface Question {
+interface ExplanationFacts {
   readonly key: CacheKey;
   readonly held: Entry<Payload> | undefined;
-  readonly outlook: Forecast;
+  readonly prediction: Forecast;
   readonly minimum: Version | undefined;
 }
 
-function reason(state: CoherentCacheState<Payload>, { key, held, outlook, minimum }: Question): string {
-  const { wouldServe, floor } = outlook;
+function reason(state: CoherentCacheState<Payload>, { key, held, prediction, minimum }: ExplanationFacts): string {
+  const { wouldServe, floor } = prediction;
   const version = held === undefined ? '' : formatVersion(held.version);
   switch (wouldServe) {
     case 'hit':
@@ -100,14 +100,14 @@ function nothingHeld({ floors }: CoherentCacheState<Payload>, key: CacheKey): st
 }
 
 function passReason({ lease }: CoherentCacheState<Payload>): string {
-  const soNothing =
+  const consequence =
     'so the owner may have changed the value without notifying this cache. Every request goes to the owner.';
   switch (lease.kind) {
     case 'none':
-      return `There is no session with the owner, ${soNothing}`;
+      return `There is no session with the owner, ${consequence}`;
     case 'asked':
-      return `The owner has not responded to the registration yet, ${soNothing}`;
+      return `The owner has not responded to the registration yet, ${consequence}`;
     case 'held':
-      return `The lease expired and was not renewed, ${soNothing}`;
+      return `The lease expired and was not renewed, ${consequence}`;
   }
 }

@@ -1,6 +1,6 @@
 import type { CacheKey } from '../core/cache-key.js';
 import type { Entry } from '../core/cache-state.js';
-import type { KeepTerms } from '../core/coherent-cache.js';
+import type { RetentionOptions } from '../core/coherent-cache.js';
 import type { DatabaseExplanation } from './cache-report.js';
 import type { CacheRuntime } from './cache-runtime.js';
 
@@ -24,7 +24,7 @@ export interface RouteOptions {
 }
 
 export interface TrackedTerms extends DatabaseTerms {
-  readonly keep?: KeepTerms | undefined;
+  readonly keep?: RetentionOptions | undefined;
   readonly routeOptions?: RouteOptions | undefined;
   readonly request?: object | undefined;
   readonly since?: number | undefined;

@@ -4,14 +4,14 @@ import { isVersionPart, type Version } from '../core/version.js';
 import { UnversionedValueError } from './cache-errors.js';
 import type { CacheConfig } from './cache-options.js';
 import { groupKeys, groupsPerEntryMax } from './group-keys.js';
-import type { KeptResponse } from './kept/kept-response.js';
-import { Payload } from './kept/payload.js';
+import type { CachedResponse } from './response/cached-response.js';
+import { Payload } from './response/payload.js';
 import type { Loaded } from './loaded.js';
 import { ownVersion } from './own-data.js';
 import type { LookUp } from './look-up-terms.js';
 
 /** The result of running a handler: the body, and the status and headers that the handler set. */
-export type LoadedAnswer = Loaded<unknown> & { readonly response?: KeptResponse | undefined };
+export type LoadedResponse = Loaded<unknown> & { readonly response?: CachedResponse | undefined };
 
 /**
  * The estimated memory of an entry's own fields (`entryBytes`), and of its record in the index of one group
@@ -28,7 +28,7 @@ const groupBytes = 150;
 export function toResult(
   config: CacheConfig,
   key: CacheKey,
-  loaded: LoadedAnswer,
+  loaded: LoadedResponse,
   how: Pick<LookUp, 'keep' | 'groups' | 'mayKeepJson'>,
 ): LoadResult<Payload> {
   const version = config.subscription === undefined ? ownVersion : versionOf(key, loaded);

@@ -61,19 +61,19 @@ describe('a write', () => {
 
   it('neither reads, stores nor shares what it loads', async () => {
     const cache = ownCache();
-    const [loading, goOn] = [createGate(), createGate()];
+    const [loading, proceed] = [createGate(), createGate()];
     await cache.wrap('toys/tux', () => 'committed');
-    const uncommitted = () => (loading.open(), goOn.passed.then(() => 'uncommitted'));
+    const uncommitted = () => (loading.open(), proceed.passed.then(() => 'uncommitted'));
     const write = cache.mutate('other/row', () =>
       Promise.all([cache.get('toys/tux'), cache.wrap('toys/tux', uncommitted), cache.wrap('toys/fox', uncommitted)]),
     );
     await loading.passed;
 
-    const beside = await cache.wrap('toys/fox', () => 'committed');
-    goOn.open();
+    const concurrent = await cache.wrap('toys/fox', () => 'committed');
+    proceed.open();
 
     expect(await write).toEqual([undefined, 'uncommitted', 'uncommitted']);
-    expect([beside, cache.get('toys/tux'), cache.get('toys/fox')]).toEqual(['committed', 'committed', 'committed']);
+    expect([concurrent, cache.get('toys/tux'), cache.get('toys/fox')]).toEqual(['committed', 'committed', 'committed']);
   });
 });
 
@@ -167,9 +167,9 @@ describe('under random interleavings of guards, nested loads and writes', () => 
     Object.assign(cache.runtime.state, { rules: { ...coherenceRules, ...bug } });
     const rows = [0, 0, 0];
     const acknowledged = [0, 0, 0];
-    const draw = (count: number): number => random.integer(0, count - 1);
+    const pick = (count: number): number => random.integer(0, count - 1);
     const pause = async (most: number): Promise<void> => {
-      for (let turn = draw(most); turn > 0; turn--) await undefined;
+      for (let turn = pick(most); turn > 0; turn--) await undefined;
     };
     const read = async (row: number): Promise<number> => {
       const value = rows[row] as number;
@@ -180,7 +180,7 @@ describe('under random interleavings of guards, nested loads and writes', () => 
     let stale = 0;
 
     const request = async (): Promise<void> => {
-      const [row, route] = [draw(3), draw(3)];
+      const [row, route] = [pick(3), pick(3)];
       const [atLeast, since, early] = [acknowledged[row] as number, arrive(cache.runtime), rows[row] as number];
       await pause(40);
       const handlers = [
@@ -192,7 +192,7 @@ describe('under random interleavings of guards, nested loads and writes', () => 
         stale++;
     };
     const write = async (): Promise<void> => {
-      const row = draw(3);
+      const row = pick(3);
       const keys: CacheKey[] = [`route-0/${row}`, cacheGroup(`row-${row}`)];
       const written = await cache.mutate(keys, () => pause(10).then(() => (rows[row] = (rows[row] as number) + 1)));
       acknowledged[row] = Math.max(acknowledged[row] as number, written);

@@ -1,4 +1,4 @@
-import type { KeepTerms } from '../core/coherent-cache.js';
+import type { RetentionOptions } from '../core/coherent-cache.js';
 import type { Miss } from '../core/look-up.js';
 import type { Version } from '../core/version.js';
 import type { DatabaseTerms, RouteOptions } from './followed-database.js';
@@ -8,7 +8,7 @@ export interface LookUp extends DatabaseTerms {
   /** The oldest version that the caller accepts. An older entry is treated as a miss. */
   readonly minimum?: Version | undefined;
   /** How long the loaded value is cached. */
-  readonly keep?: KeepTerms | undefined;
+  readonly keep?: RetentionOptions | undefined;
   /** The names of the entry's groups, in addition to those that the load reports. */
   readonly groups?: readonly string[] | undefined;
   /**

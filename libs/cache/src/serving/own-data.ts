@@ -1,4 +1,4 @@
-import { beginSession, takeGrant, takeLeaseAnswer } from '../core/cache-session.js';
+import { beginSession, takeGrant, applyLeaseResponse } from '../core/cache-session.js';
 import { formatSession } from '../core/session.js';
 import type { Version } from '../core/version.js';
 import type { CacheRuntime } from './cache-runtime.js';
@@ -19,7 +19,7 @@ export function leaseToItself({ state, scheduler, instance }: CacheRuntime): voi
   const { epoch, sequence } = ownVersion;
   beginSession(state, session);
   takeGrant(state, session, { epoch, number: 1 });
-  takeLeaseAnswer(state, {
+  applyLeaseResponse(state, {
     session,
     epoch,
     sequence,

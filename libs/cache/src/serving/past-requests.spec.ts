@@ -16,7 +16,7 @@ import { CoherentCache } from './coherent-cache.service.js';
 import { absent, versioned, type Loaded } from './loaded.js';
 import { PastRequests, pastKeysMax } from './past-requests.js';
 
-const told = (cache: CoherentCache, key: CacheKey) =>
+const historyOf = (cache: CoherentCache, key: CacheKey) =>
   cache.explain(key).pastRequests.map(({ outcome, reason, count, lastAgoMs }) => [outcome, reason, count, lastAgoMs]);
 
 describe('the history of requests', () => {
@@ -91,9 +91,9 @@ describe('the history of requests that a cache reports', () => {
       minimum: { epoch: 1, sequence: 2 },
     });
 
-    const counts = Object.fromEntries(told(cache, 'products/tux').map(([, reason, count]) => [reason, count]));
+    const counts = Object.fromEntries(historyOf(cache, 'products/tux').map(([, reason, count]) => [reason, count]));
     expect(counts).toEqual({ 'not-held': 1, joined: 1, fresh: 1, outlived: 1, 'below-minimum': 1 });
-    expect(told(cache, 'products/tux').at(-1)?.[3]).toBe(1_100);
+    expect(historyOf(cache, 'products/tux').at(-1)?.[3]).toBe(1_100);
   });
 
   it('records absences, and expired entries that were served', async () => {
@@ -107,13 +107,13 @@ describe('the history of requests that a cache reports', () => {
     await scheduler.advance(200);
     await cache.fetch('products/tux', fails, { keep, mayHide: () => true });
 
-    expect(told(cache, 'products/owl').map(([outcome, reason]) => [outcome, reason])).toEqual(
+    expect(historyOf(cache, 'products/owl').map(([outcome, reason]) => [outcome, reason])).toEqual(
       expect.arrayContaining([
         ['hit', 'absent'],
         ['miss', 'not-held'],
       ]),
     );
-    expect(told(cache, 'products/tux')).toEqual([
+    expect(historyOf(cache, 'products/tux')).toEqual([
       ['hit', 'stale-on-error', 1, 0],
       ['hit', 'stale', 1, 200],
       ['miss', 'not-held', 1, 300],
@@ -129,7 +129,7 @@ describe('the history of requests that a cache reports', () => {
       return { value: 'v', epoch: 1, sequence: seen };
     });
 
-    expect(told(cache, 'products/tux')).toEqual([['miss', 'overtaken', 1, 0]]);
+    expect(historyOf(cache, 'products/tux')).toEqual([['miss', 'overtaken', 1, 0]]);
   });
 
   it('records failed loads and overload rejections', async () => {
@@ -144,7 +144,7 @@ describe('the history of requests that a cache reports', () => {
     await scheduler.advance(1);
     await expect(cache.fetch('products/tux', () => Promise.reject(new Error('down')))).rejects.toThrow('down');
 
-    expect(told(cache, 'products/tux')).toEqual([
+    expect(historyOf(cache, 'products/tux')).toEqual([
       ['error', 'failed', 1, 0],
       ['error', 'overloaded', 1, 1],
     ]);
@@ -156,7 +156,7 @@ describe('the history of requests that a cache reports', () => {
 
     await cache.fetch('products/tux', value);
 
-    expect(told(cache, 'products/tux')).toEqual([
+    expect(historyOf(cache, 'products/tux')).toEqual([
       ['bypass', 'no-lease', 1, 0],
       ['miss', 'not-held', 1, 10_000],
     ]);
@@ -215,52 +215,52 @@ describe('the history of HTTP requests', () => {
 
   afterEach(() => app.close());
 
-  const ask = (url: string, headers: Record<string, string> = {}, method: 'GET' | 'POST' = 'GET') =>
+  const send = (url: string, headers: Record<string, string> = {}, method: 'GET' | 'POST' = 'GET') =>
     app.inject({ method, url, headers });
-  const counts = (key: CacheKey) => Object.fromEntries(told(cache, key).map(([, reason, count]) => [reason, count]));
+  const counts = (key: CacheKey) => Object.fromEntries(historyOf(cache, key).map(([, reason, count]) => [reason, count]));
 
-  it.each<{ way: string; path: `${string}/tux` }>([
-    { way: 'behind the guards', path: 'products/tux' },
-    { way: 'in front of the pipeline', path: 'fast/tux' },
-  ])('records hits $way', async ({ path }) => {
-    await ask(`/${path}`);
-    await ask(`/${path}`);
-    await ask(`/${path}`, { authorization: 'Bearer x' });
+  it.each<{ where: string; path: `${string}/tux` }>([
+    { where: 'behind the guards', path: 'products/tux' },
+    { where: 'in front of the pipeline', path: 'fast/tux' },
+  ])('records hits $where', async ({ path }) => {
+    await send(`/${path}`);
+    await send(`/${path}`);
+    await send(`/${path}`, { authorization: 'Bearer x' });
 
     expect(counts(path)).toEqual({ 'not-held': 1, fresh: 1, authorization: 1 });
   });
 
   it('records hits that are served in front of the framework', async () => {
-    await ask('/products/tux');
-    const answer = createRawFastPath(cache, {
+    await send('/products/tux');
+    const serveRaw = createRawFastPath(cache, {
       prefix: '/products/',
       key: (name) => `products/${name}`,
       before: 'unchecked',
     });
     const response = { writeHead: () => response, end: () => response };
 
-    answer({ method: 'GET', url: '/products/tux', headers: { host: 'localhost:80' } } as never, response as never);
+    serveRaw({ method: 'GET', url: '/products/tux', headers: { host: 'localhost:80' } } as never, response as never);
 
     expect(counts('products/tux')).toEqual({ 'not-held': 1, fresh: 1 });
   });
 
   it('records requests with other methods', async () => {
-    await ask('/any/tux', {}, 'POST');
+    await send('/any/tux', {}, 'POST');
 
     expect(counts('any/tux')).toEqual({ method: 1 });
   });
 
   it('records requests for private routes under their base key', async () => {
-    await ask('/mine/tux', { 'x-user': 'ann' });
-    await ask('/mine/tux', { 'x-user': 'ann' });
-    await ask('/mine/tux', { 'x-user': 'bob' });
-    await ask('/mine/tux');
+    await send('/mine/tux', { 'x-user': 'ann' });
+    await send('/mine/tux', { 'x-user': 'ann' });
+    await send('/mine/tux', { 'x-user': 'bob' });
+    await send('/mine/tux');
 
     expect(counts('mine/tux')).toEqual({ 'not-held': 2, fresh: 1, user: 1 });
   });
 
   it('does not record a request without a valid key', async () => {
-    await ask('/products/!');
+    await send('/products/!');
 
     expect(counts('products/!')).toEqual({});
   });

@@ -4,7 +4,7 @@ import { unreachable } from '../core/invariant.js';
 import type { ServedAs } from './served-as.js';
 
 /** The possible outcomes of a request, each with its explanation. */
-const fates = {
+const outcomeReasons = {
   fresh: { outcome: 'hit', because: 'The entry was fresh and the lease was valid.' },
   absent: { outcome: 'hit', because: 'The cache had recorded that the owner has no value for this key.' },
   stale: { outcome: 'hit', because: 'The entry had expired, and was served while it was reloaded.' },
@@ -51,13 +51,13 @@ const fates = {
   failed: { outcome: 'error', because: 'The load failed, and the request failed with the same error.' },
 } as const satisfies Record<string, { readonly outcome: PastOutcome['outcome']; readonly because: string }>;
 
-export type Fate = keyof typeof fates;
+export type OutcomeReason = keyof typeof outcomeReasons;
 
 /** A summary of all requests for one key that had the same outcome for the same reason. */
 export interface PastOutcome {
   readonly outcome: 'hit' | 'miss' | 'bypass' | 'error';
   /** A short identifier of the reason. */
-  readonly reason: Fate;
+  readonly reason: OutcomeReason;
   /** The reason, as text for a person to read. */
   readonly because: string;
   /** The number of such requests since the cache last started to track the key. */
@@ -79,7 +79,7 @@ interface Tally {
 
 interface Past {
   lastAt: number;
-  readonly tallies: Map<Fate, Tally>;
+  readonly tallies: Map<OutcomeReason, Tally>;
 }
 
 /**
@@ -92,8 +92,8 @@ interface Past {
 export class PastRequests {
   private readonly keys = new Map<CacheKey, Past>();
 
-  note(asked: CacheKey, fate: Fate, now: number): void {
-    const key = baseOf(asked);
+  note(requested: CacheKey, outcomeReason: OutcomeReason, now: number): void {
+    const key = baseOf(requested);
     let past = this.keys.get(key);
     if (past === undefined) {
       if (key.length > cacheKeyLengthMax) return;
@@ -101,8 +101,8 @@ export class PastRequests {
       this.keys.set(key, (past = { lastAt: now, tallies: new Map() }));
     }
     past.lastAt = now;
-    const tally = past.tallies.get(fate);
-    if (tally === undefined) past.tallies.set(fate, { count: 1, lastAt: now });
+    const tally = past.tallies.get(outcomeReason);
+    if (tally === undefined) past.tallies.set(outcomeReason, { count: 1, lastAt: now });
     else {
       tally.count += 1;
       tally.lastAt = now;
@@ -110,11 +110,11 @@ export class PastRequests {
   }
 
   /** Returns the outcomes for the key, the most recent one first. */
-  of(asked: CacheKey, now: number): readonly PastOutcome[] {
-    return [...(this.keys.get(baseOf(asked))?.tallies ?? [])]
+  of(requested: CacheKey, now: number): readonly PastOutcome[] {
+    return [...(this.keys.get(baseOf(requested))?.tallies ?? [])]
       .sort(([, a], [, b]) => b.lastAt - a.lastAt)
       .map(([reason, { count, lastAt }]) => ({
-        ...fates[reason],
+        ...outcomeReasons[reason],
         reason,
         count,
         lastAgoMs: Math.max(0, now - lastAt),
@@ -137,16 +137,16 @@ export class PastRequests {
   }
 }
 
-const fateOfMiss = {
+const reasonOfMiss = {
   'uri-miss': 'not-held',
   'vary-miss': 'not-held',
   miss: 'not-held',
   stale: 'outlived',
   request: 'below-minimum',
-} as const satisfies Record<MissReason, Fate>;
+} as const satisfies Record<MissReason, OutcomeReason>;
 
 /** Returns the outcome to record for a request that was served successfully. */
-export function fateOf(as: ServedAs): Fate {
+export function reasonOf(as: ServedAs): OutcomeReason {
   switch (as.kind) {
     case 'hit':
       return as.ttlMs <= 0 ? 'stale' : as.negative ? 'absent' : 'fresh';
@@ -154,7 +154,7 @@ export function fateOf(as: ServedAs): Fate {
       return 'stale-on-error';
     case 'forward':
       if (as.detail !== undefined) return as.detail === 'lease' ? 'no-lease' : as.detail;
-      return as.collapsed ? 'joined' : fateOfMiss[as.because];
+      return as.collapsed ? 'joined' : reasonOfMiss[as.because];
     default:
       return unreachable(as);
   }

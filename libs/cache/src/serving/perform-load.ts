@@ -4,9 +4,9 @@ import { beforeAnyVersion, newerOf } from '../core/version.js';
 import type { CacheRuntime } from './cache-runtime.js';
 import { currentLoad, LoadScope, runLoad } from './call-context.js';
 import { groupKeys } from './group-keys.js';
-import { AnswerForOne } from './kept/answer-for-one.js';
-import { UncopyableError } from './kept/copy.js';
-import type { Payload } from './kept/payload.js';
+import { UnshareableResponse } from './response/unshareable-response.js';
+import { UncopyableError } from './response/copy.js';
+import type { Payload } from './response/payload.js';
 import { toResult } from './load-result.js';
 import type { Loaded } from './loaded.js';
 import type { LookUp } from './look-up-terms.js';
@@ -23,7 +23,7 @@ interface RequestedLoad {
 /**
  * Runs the application's load function, and collects the groups, tables and versions that its value depends on.
  *
- * @throws AnswerForOne if the result cannot be shared, or the error that the load function throws.
+ * @throws UnshareableResponse if the result cannot be shared, or the error that the load function throws.
  */
 export async function performLoad(
   runtime: CacheRuntime,
@@ -55,6 +55,6 @@ export async function performLoad(
     if (!(error instanceof UncopyableError)) throw error;
     advice.uncopyable(key, error);
     currentLoad()?.add(groupKeys(key, groups, loaded.groups));
-    throw new AnswerForOne('uncopyable', how.request ?? load, (loaded as { readonly value: unknown }).value);
+    throw new UnshareableResponse('uncopyable', how.request ?? load, (loaded as { readonly value: unknown }).value);
   }
 }

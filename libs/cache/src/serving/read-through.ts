@@ -25,11 +25,11 @@ import type { CacheRuntime } from './cache-runtime.js';
 import { currentLoad, currentWrite, type LoadScope } from './call-context.js';
 import type { FollowedDatabase } from './followed-database.js';
 import { groupKeys } from './group-keys.js';
-import { AnswerForOne } from './kept/answer-for-one.js';
-import type { Payload } from './kept/payload.js';
+import { UnshareableResponse } from './response/unshareable-response.js';
+import type { Payload } from './response/payload.js';
 import type { Loaded } from './loaded.js';
 import type { LookUp } from './look-up-terms.js';
-import { fateOf, type Fate } from './past-requests.js';
+import { reasonOf, type OutcomeReason } from './past-requests.js';
 import { performLoad, type PerformedLoad } from './perform-load.js';
 import type { ServedAs } from './served-as.js';
 import { compareWithLoad, isSampled, verify } from './verification.js';
@@ -80,14 +80,14 @@ interface LoadOutcome {
 }
 
 /** One request for a key. */
-interface Asked {
+interface ReadRequest {
   readonly key: CacheKey;
   readonly load: Load<unknown>;
   readonly how: LookUp;
   readonly round: 1 | 2;
   readonly since: number;
   /** How many times this request has waited for a load whose result turned out to be too old for it. */
-  readonly letDowns: number;
+  readonly staleJoins: number;
   /** For a repeated load, the groups that its previous attempt reported. */
   readonly knownGroups?: readonly CacheKey[] | undefined;
   /** The followed database could not confirm that the cache is current. */
@@ -96,7 +96,7 @@ interface Asked {
   readonly isPaused?: boolean;
 }
 
-interface Way {
+interface Forwarding {
   readonly because: MissReason;
   readonly collapsed: boolean;
   /** The start tick of the load that the caller has joined. */
@@ -111,7 +111,7 @@ interface Way {
 const harmless: ReadonlySet<StoreVerdict> = new Set(['stored', 'private', 'no-room']);
 
 /** After this many shared loads have turned out to be too old for a caller, the caller runs its own load. */
-const letDownsMax = 2;
+const staleJoinsMax = 2;
 
 const neverAborted = new AbortController().signal;
 
@@ -123,7 +123,7 @@ export class ReadThrough {
   private readonly outcomes = new Map<number, Promise<LoadOutcome>>();
   private readonly starters = new Map<number, () => void>();
   /** For each queued ticket, the request whose load function will run. This is the request that arrived last. */
-  private readonly latest = new Map<number, Asked>();
+  private readonly latest = new Map<number, ReadRequest>();
 
   constructor(private readonly runtime: CacheRuntime) {}
 
@@ -136,10 +136,10 @@ export class ReadThrough {
     const since = (runtime.state.rules.countsFromArrival() ? how.since : undefined) ?? arrive(runtime);
     const outer = currentLoad();
     const terms = outer === undefined ? how : { ...how, minimum: outer.minimumFor(runtime, how.minimum) };
-    const asked: Asked = { key, load, how: terms, round: 1, since, letDowns: 0 };
-    const served = runtime.database === undefined ? this.answer(asked) : this.afterBarrier(runtime.database, asked);
+    const request: ReadRequest = { key, load, how: terms, round: 1, since, staleJoins: 0 };
+    const served = runtime.database === undefined ? this.respond(request) : this.afterBarrier(runtime.database, request);
     if (served instanceof Promise) return this.noted(key, served, outer);
-    this.note(key, fateOf(served.as));
+    this.note(key, reasonOf(served.as));
     outer?.read(runtime, served.entry);
     return served;
   }
@@ -148,16 +148,16 @@ export class ReadThrough {
    * Serves the request after the database's read barrier. Misses wait for the barrier too, because otherwise the next
    * poll would report an earlier write and remove the new entry.
    */
-  private afterBarrier(database: FollowedDatabase, given: Asked): Served | Promise<Served> {
+  private afterBarrier(database: FollowedDatabase, given: ReadRequest): Served | Promise<Served> {
     const isRoute = given.how.request !== undefined;
     // A paused route bypasses the cache in the interceptor.
     const isPaused = !isRoute && database.isPaused(given.key);
     const barrier = !isPaused && (database.isInWrite || database.barrier(given.since, given.how.maxStalenessMs));
     // The request of a route has usually passed the barrier on arrival.
-    if (isRoute && barrier === true) return this.answer(given);
+    if (isRoute && barrier === true) return this.respond(given);
     return Promise.resolve(barrier).then(async (isConfirmed) => {
       const tick = arrive(this.runtime);
-      const served = await this.answer({ ...given, isUnconfirmed: !isConfirmed, isPaused });
+      const served = await this.respond({ ...given, isUnconfirmed: !isConfirmed, isPaused });
       if (!isRoute) database.readEntry(served.entry, tick);
       return served;
     });
@@ -166,24 +166,24 @@ export class ReadThrough {
   private async noted(key: CacheKey, pending: Promise<Served>, outer: LoadScope | undefined): Promise<Served> {
     try {
       const served = await pending;
-      this.note(key, fateOf(served.as));
+      this.note(key, reasonOf(served.as));
       outer?.read(this.runtime, served.entry);
       return served;
     } catch (error) {
-      this.note(key, fateOfError(error));
+      this.note(key, reasonOfError(error));
       throw error;
     }
   }
 
-  private note(key: CacheKey, fate: Fate): void {
-    this.runtime.past.note(key, fate, this.runtime.scheduler.now());
+  private note(key: CacheKey, reason: OutcomeReason): void {
+    this.runtime.past.note(key, reason, this.runtime.scheduler.now());
   }
 
-  private answer(asked: Asked): Served | Promise<Served> {
-    const { key, how } = asked;
+  private respond(request: ReadRequest): Served | Promise<Served> {
+    const { key, how } = request;
     const { state, scheduler, counters, config, advice, database } = this.runtime;
     const now = scheduler.now();
-    const { decision, detail } = this.decide(asked, now);
+    const { decision, detail } = this.decide(request, now);
     if (decision.kind !== 'hit') advice.cached(key);
     if ('because' in decision && decision.because === 'request') counters.belowMinimum += 1;
     switch (decision.kind) {
@@ -193,44 +193,44 @@ export class ReadThrough {
         const negative = entry.kind === 'absence';
         counters[decision.kind === 'stale-hit' ? 'staleHits' : negative ? 'negativeHits' : 'hits'] += 1;
         if (decision.kind === 'stale-hit' && decision.revalidation !== undefined)
-          this.revalidate(decision.revalidation, asked);
+          this.revalidate(decision.revalidation, request);
         const served: Served = { entry, as: { kind: 'hit', negative, ttlMs: entry.freshUntil - now } };
         const isCheckDue = decision.kind === 'hit' && database?.isCheckDue(entry, now) === true;
         if (!isCheckDue) database?.hit(entry);
         if (!isCheckDue && (decision.kind !== 'hit' || !isSampled(this.runtime, how.request))) return served;
-        return this.verified(served, asked, isCheckDue ? database : undefined);
+        return this.verified(served, request, isCheckDue ? database : undefined);
       }
       case 'join':
         counters.collapsed += 1;
-        return this.joined(decision.ticket, decision.because, asked);
+        return this.joined(decision.ticket, decision.because, request);
       case 'load':
         counters.misses += 1;
         if (decision.lateJoinPrevented) counters.lateJoinsPrevented += 1;
         return this.forwarded(
-          this.start(decision.ticket, asked),
+          this.start(decision.ticket, request),
           { because: decision.because, collapsed: false },
-          asked,
+          request,
         );
       case 'pass': {
         const { ticket, role, because } = decision;
         const isBypass = detail === 'write' || detail === 'paused';
         counters[detail === 'lease' || detail === 'database' ? 'passes' : isBypass ? 'bypasses' : 'misses'] += 1;
         if (role === 'joins') counters.collapsed += 1;
-        if (asked.since > (this.latest.get(ticket.id)?.since ?? Infinity)) this.latest.set(ticket.id, asked);
+        if (request.since > (this.latest.get(ticket.id)?.since ?? Infinity)) this.latest.set(ticket.id, request);
         const outcome =
           role === 'runs'
-            ? this.start(ticket, asked)
+            ? this.start(ticket, request)
             : role === 'queued'
-              ? this.queue(ticket, asked)
+              ? this.queue(ticket, request)
               : this.outcomeOf(ticket);
-        return this.forwarded(outcome, { because, collapsed: role === 'joins', detail }, asked);
+        return this.forwarded(outcome, { because, collapsed: role === 'joins', detail }, request);
       }
       case 'refuse':
         counters.refused += 1;
         return this.forwarded(
           Promise.reject(new CacheOverloadedError(key, config.fillsInFlightMax, state.fillsAbandoned)),
           { because: 'stale', collapsed: false },
-          asked,
+          request,
         );
       default:
         return unreachable(decision);
@@ -241,28 +241,28 @@ export class ReadThrough {
    * Compares a hit with a fresh load, for the followed database or else for the `verify` option. If the database finds
    * a difference, the request is served by a load.
    */
-  private async verified(served: Served, asked: Asked, database: FollowedDatabase | undefined): Promise<Served> {
+  private async verified(served: Served, request: ReadRequest, database: FollowedDatabase | undefined): Promise<Served> {
     const { runtime } = this;
     const load = (): Promise<PerformedLoad> =>
-      performLoad(runtime, asked, AbortSignal.timeout(runtime.config.fillTimeoutMs));
-    const hit = { key: asked.key, entry: served.entry, load };
+      performLoad(runtime, request, AbortSignal.timeout(runtime.config.fillTimeoutMs));
+    const hit = { key: request.key, entry: served.entry, load };
     if (database === undefined) return verify(runtime, hit).then(() => served);
     const isValid = await database.check(hit.key, hit.entry, () => compareWithLoad(runtime, hit));
-    return isValid ? served : this.answer({ ...asked, letDowns: letDownsMax });
+    return isValid ? served : this.respond({ ...request, staleJoins: staleJoinsMax });
   }
 
   /** Decides how to serve the request. If the decision is `pass`, `detail` gives the reason. */
-  private decide(asked: Asked, now: number): { decision: ServeDecision<Payload>; detail: Way['detail'] } {
-    const { key, how, since } = asked;
+  private decide(request: ReadRequest, now: number): { decision: ServeDecision<Payload>; detail: Forwarding['detail'] } {
+    const { key, how, since } = request;
     const { state, instances, database } = this.runtime;
     if (currentWrite(this.runtime) !== undefined || database?.isInWrite === true)
       return { decision: loadAlone(state, key, now, 'miss'), detail: 'write' };
-    if (asked.isUnconfirmed === true)
-      return { decision: loadAlone(state, key, now, 'miss'), detail: asked.isPaused === true ? 'paused' : 'database' };
+    if (request.isUnconfirmed === true)
+      return { decision: loadAlone(state, key, now, 'miss'), detail: request.isPaused === true ? 'paused' : 'database' };
     // The caller holds a database connection, and the load in flight may be waiting for one. Joining it could deadlock.
     if (database?.isInTransaction === true && state.flights.has(key))
       return { decision: loadAlone(state, key, now, 'miss'), detail: undefined };
-    if (asked.letDowns >= letDownsMax) return { decision: loadAlone(state, key, now, 'miss'), detail: 'overtaken' };
+    if (request.staleJoins >= staleJoinsMax) return { decision: loadAlone(state, key, now, 'miss'), detail: 'overtaken' };
     if (instances?.holdOffs.covers(key) === true)
       return { decision: passThrough(state, key, now, 'miss'), detail: 'changing' };
     const arrival = { since, groups: () => groupKeys(key, how.groups) };
@@ -274,51 +274,51 @@ export class ReadThrough {
    * Waits for another caller's load. That load started before this request, so its result may be below the request's
    * minimum version. The request then looks the key up once more, and accepts the second result.
    */
-  private async joined(ticket: FillTicket, because: MissReason, asked: Asked): Promise<Served> {
+  private async joined(ticket: FillTicket, because: MissReason, request: ReadRequest): Promise<Served> {
     const served = await this.forwarded(
       this.outcomeOf(ticket),
       { because, collapsed: true, joinedSince: ticket.since },
-      asked,
+      request,
     );
-    if (asked.round === 2 || joinSuffices(this.runtime.state, served.entry.version, asked.how.minimum)) return served;
-    return await this.answer({ ...asked, round: 2 });
+    if (request.round === 2 || joinSuffices(this.runtime.state, served.entry.version, request.how.minimum)) return served;
+    return await this.respond({ ...request, round: 2 });
   }
 
   /**
    * Reloads an expired entry in the background, after the caller has been served. If the load fails, the entry is left
    * unchanged.
    */
-  private revalidate(ticket: FillTicket, asked: Asked): void {
-    this.start(ticket, asked).catch(() => {
+  private revalidate(ticket: FillTicket, request: ReadRequest): void {
+    this.start(ticket, request).catch(() => {
       // The failure has already been counted in `loadErrors`. The next request loads again, or reports the error.
     });
   }
 
-  private async forwarded(pending: Promise<LoadOutcome>, way: Way, asked: Asked): Promise<Served> {
-    const { key, how, since } = asked;
+  private async forwarded(pending: Promise<LoadOutcome>, forwarding: Forwarding, request: ReadRequest): Promise<Served> {
+    const { key, how, since } = request;
     const { changes, rules } = this.runtime.state;
     const { anyGroupAt } = changes;
     try {
       const { entry, verdict, overtaken, ...load } = await pending;
-      if (load.isUncacheable && load.since !== since) return await this.answer({ ...asked, letDowns: letDownsMax });
+      if (load.isUncacheable && load.since !== since) return await this.respond({ ...request, staleJoins: staleJoinsMax });
       // The groups of a load are known only now. One of them may have been invalidated before this caller arrived.
       const isLate = load.isInChangedGroup && anyGroupAt > load.firstReadAt && rules.lateJoinerAsksAgain();
       if (load.since < since && (isLate || load.isBehind))
-        return await this.answer({ ...asked, letDowns: asked.letDowns + 1 });
-      if (way.collapsed) this.runtime.database?.hit(entry);
-      const isUncacheable = load.isUncacheable && way.detail !== 'write' && asked.isUnconfirmed !== true;
-      const detail = isUncacheable ? 'uncacheable' : (way.detail ?? (overtaken ? 'overtaken' : undefined));
-      return { entry, as: { kind: 'forward', because: way.because, verdict, collapsed: way.collapsed, detail } };
+        return await this.respond({ ...request, staleJoins: request.staleJoins + 1 });
+      if (forwarding.collapsed) this.runtime.database?.hit(entry);
+      const isUncacheable = load.isUncacheable && forwarding.detail !== 'write' && request.isUnconfirmed !== true;
+      const detail = isUncacheable ? 'uncacheable' : (forwarding.detail ?? (overtaken ? 'overtaken' : undefined));
+      return { entry, as: { kind: 'forward', because: forwarding.because, verdict, collapsed: forwarding.collapsed, detail } };
     } catch (error) {
       const { state, scheduler, counters, database } = this.runtime;
       // A failed load reports no groups, so they cannot be checked for invalidations. Its error, such as a 404, may
       // predate the caller's arrival.
-      const mayBeStale = way.joinedSince !== undefined && (database !== undefined || anyGroupAt > way.joinedSince);
-      if (mayBeStale && !(error instanceof AnswerForOne || error instanceof FillTimeoutError))
-        return await this.answer({ ...asked, letDowns: letDownsMax });
+      const mayBeStale = forwarding.joinedSince !== undefined && (database !== undefined || anyGroupAt > forwarding.joinedSince);
+      if (mayBeStale && !(error instanceof UnshareableResponse || error instanceof FillTimeoutError))
+        return await this.respond({ ...request, staleJoins: staleJoinsMax });
       const now = scheduler.now();
       // An entry that the database has not confirmed may be stale even while it is fresh.
-      const isAllowed = asked.isUnconfirmed !== true || (how.keep?.staleIfErrorMs ?? 0) > 0;
+      const isAllowed = request.isUnconfirmed !== true || (how.keep?.staleIfErrorMs ?? 0) > 0;
       const held = isAllowed && how.mayHide?.(error) === true ? serveOnError(state, key, now, how.minimum) : undefined;
       if (held === undefined) throw error;
       counters.staleOnError += 1;
@@ -332,8 +332,8 @@ export class ReadThrough {
     return outcome;
   }
 
-  private start(ticket: FillTicket, asked: Asked): Promise<LoadOutcome> {
-    return this.remember(ticket, this.perform(ticket, asked));
+  private start(ticket: FillTicket, request: ReadRequest): Promise<LoadOutcome> {
+    return this.remember(ticket, this.perform(ticket, request));
   }
 
   /**
@@ -341,12 +341,12 @@ export class ReadThrough {
    * caller that arrived last, because only that caller's guards and middleware read their data after all the other
    * callers had arrived.
    */
-  private queue(ticket: FillTicket, asked: Asked): Promise<LoadOutcome> {
+  private queue(ticket: FillTicket, request: ReadRequest): Promise<LoadOutcome> {
     const turn = new Promise<void>((resolve) => this.starters.set(ticket.id, resolve));
-    this.latest.set(ticket.id, asked);
+    this.latest.set(ticket.id, request);
     return this.remember(
       ticket,
-      turn.then(() => this.perform(ticket, this.latest.get(ticket.id) ?? asked)),
+      turn.then(() => this.perform(ticket, this.latest.get(ticket.id) ?? request)),
     );
   }
 
@@ -355,13 +355,13 @@ export class ReadThrough {
     return outcome;
   }
 
-  private async perform(ticket: FillTicket, asked: Asked): Promise<LoadOutcome> {
+  private async perform(ticket: FillTicket, request: ReadRequest): Promise<LoadOutcome> {
     this.latest.delete(ticket.id);
     try {
-      const result = await this.loadInTime(ticket, asked);
+      const result = await this.loadInTime(ticket, request);
       // `fill` is synchronous, so no invalidation can run between its checks and the storing of the result.
       const decision = fill(this.runtime.state, ticket, result, this.runtime.scheduler.now());
-      return await this.conclude(decision, ticket, asked, result);
+      return await this.conclude(decision, ticket, request, result);
     } finally {
       this.outcomes.delete(ticket.id);
       const next = settleLane(this.runtime.state, ticket);
@@ -372,7 +372,7 @@ export class ReadThrough {
   private conclude(
     decision: FillDecision<Payload>,
     ticket: FillTicket,
-    asked: Asked,
+    request: ReadRequest,
     { groups, groupsReadAt, isUncacheable }: PerformedLoad,
   ): LoadOutcome | Promise<LoadOutcome> {
     const { counters } = this.runtime;
@@ -380,7 +380,7 @@ export class ReadThrough {
     if (decision.kind === 'repeat') {
       counters.staleFillsPrevented += 1;
       if (decision.role === 'joins') return this.outcomeOf(decision.ticket);
-      return this.start(decision.ticket, { ...asked, knownGroups: groups });
+      return this.start(decision.ticket, { ...request, knownGroups: groups });
     }
     if (decision.evicted !== undefined) counters.evictions += decision.evictions ?? 1;
     if (decision.overtaken) counters.overtaken += 1;
@@ -388,14 +388,14 @@ export class ReadThrough {
     if (decision.epochAhead) this.runtime.onEpochAhead();
     const { entry, verdict, overtaken, regressed } = decision;
     return {
-      ...{ entry, verdict, overtaken, since: asked.since, isUncacheable: isUncacheable === true },
-      firstReadAt: Math.min(asked.since, ...(groupsReadAt?.values() ?? [])),
+      ...{ entry, verdict, overtaken, since: request.since, isUncacheable: isUncacheable === true },
+      firstReadAt: Math.min(request.since, ...(groupsReadAt?.values() ?? [])),
       isInChangedGroup: isInChangedGroup(this.runtime.state, ticket, entry.groups, groupsReadAt),
       isBehind: regressed && verdict !== 'stored' && ticket.attempt > 1,
     };
   }
 
-  private async loadInTime(ticket: FillTicket, asked: Asked): Promise<PerformedLoad> {
+  private async loadInTime(ticket: FillTicket, request: ReadRequest): Promise<PerformedLoad> {
     const { state, scheduler, config, counters } = this.runtime;
     const abort = new AbortController();
     let cancel = () => {};
@@ -408,11 +408,11 @@ export class ReadThrough {
     });
     let loading: Promise<unknown> | undefined;
     try {
-      const loaded = performLoad(this.runtime, asked, asked.how.ignoresSignal === true ? neverAborted : abort.signal);
+      const loaded = performLoad(this.runtime, request, request.how.ignoresSignal === true ? neverAborted : abort.signal);
       loading = loaded;
       return await Promise.race([loaded, timeout]);
     } catch (error) {
-      if (!(error instanceof AnswerForOne)) counters.loadErrors += 1;
+      if (!(error instanceof UnshareableResponse)) counters.loadErrors += 1;
       if (abort.signal.aborted && loading !== undefined) this.abandon(ticket, loading);
       else failFill(state, ticket);
       throw error;
@@ -436,7 +436,7 @@ export class ReadThrough {
   }
 }
 
-function fateOfError(error: unknown): Fate {
-  if (error instanceof AnswerForOne) return 'for-one';
+function reasonOfError(error: unknown): OutcomeReason {
+  if (error instanceof UnshareableResponse) return 'for-one';
   return error instanceof CacheOverloadedError ? 'overloaded' : 'failed';
 }

@@ -9,7 +9,7 @@ import { remove } from '../core/held-entries.js';
 import { leaseInForce } from '../core/lease.js';
 import { groupChangedSince } from '../core/recent-changes.js';
 import type { CacheRuntime } from './cache-runtime.js';
-import type { Payload } from './kept/payload.js';
+import type { Payload } from './response/payload.js';
 
 /**
  * The time to wait before reporting a mismatch. Within it, the invalidation for a write that has just committed

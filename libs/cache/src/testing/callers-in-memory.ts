@@ -1,7 +1,7 @@
 import type { HttpAdapterHost } from '@nestjs/core';
 
 import type { IncomingRequest } from '../calls/call-auth.guard.js';
-import type { HttpAnswer, HttpCall, HttpCaller } from '../calls/http-caller.js';
+import type { HttpResponse, HttpCall, HttpCaller } from '../calls/http-caller.js';
 import type { Scheduler } from '../calls/scheduler.js';
 import type { CoherenceRules } from '../core/coherence-rules.js';
 import { ownerRules, type OwnerRules } from '../core/owner-rules.js';
@@ -20,7 +20,7 @@ import { CoherentCache } from '../serving/coherent-cache.service.js';
 import { parseCacheOptions } from '../serving/parse-cache-options.js';
 
 /** Handles a call of this package's protocol without HTTP. It is synchronous, like the real handlers. */
-export type Endpoint = (call: HttpCall) => HttpAnswer;
+export type Endpoint = (call: HttpCall) => HttpResponse;
 
 interface Reachable {
   readonly endpoint: Endpoint;
@@ -54,7 +54,7 @@ export function createPublisherInMemory(
   });
   const controller = new SubscribersController(publisher, config);
   const endpoint: Endpoint = (call) =>
-    answering(call.method === 'POST' ? 201 : 200, () => {
+    respondWith(call.method === 'POST' ? 201 : 200, () => {
       const request = requestOf(call, 'subscribers');
       if (call.method === 'POST') return controller.subscribe(request);
       if (call.method === 'PUT') return controller.heartbeat(request);
@@ -89,8 +89,8 @@ export function createSubscriberInMemory(
       httpAdapter: { setHeader: (_response: unknown, name: string, value: string) => void (headers[name] = value) },
     };
     const controller = new InvalidationController(cache, adapter as unknown as HttpAdapterHost);
-    const answer = answering(204, () => void controller.invalidateKey(requestOf(call, 'cache'), undefined));
-    return { ...answer, headers };
+    const response = respondWith(204, () => void controller.invalidateKey(requestOf(call, 'cache'), undefined));
+    return { ...response, headers };
   };
   return { cache, lease: new LeaseRenewer(cache.runtime, ports.owner), endpoint, desk: endpoint };
 }
@@ -108,7 +108,7 @@ function requestOf({ method, path, headers = {}, body }: HttpCall, root: 'cache'
   return { method, url: path, headers, params, query: Object.fromEntries(url.searchParams), body: sent };
 }
 
-function answering(status: number, handle: () => unknown): HttpAnswer {
+function respondWith(status: number, handle: () => unknown): HttpResponse {
   try {
     return { status, headers: {}, body: Buffer.from(JSON.stringify(handle() ?? {})) };
   } catch (error) {

@@ -2,7 +2,7 @@
 
 export type {
   /** @deprecated Internal, and not part of the supported API. */
-  HttpAnswer,
+  HttpResponse as HttpAnswer,
   /** @deprecated Internal, and not part of the supported API. */
   HttpCall,
   /** @deprecated Internal, and not part of the supported API. */
@@ -54,17 +54,17 @@ export {
 } from './manual-scheduler.js';
 export {
   /** @deprecated Internal, and not part of the supported API. */
-  hunt,
+  testMutant as hunt,
   /** @deprecated Internal, and not part of the supported API. */
-  huntAll,
+  testAllMutants as huntAll,
   /** @deprecated Internal, and not part of the supported API. */
-  huntRedundant,
+  testRedundantRule as huntRedundant,
   /** @deprecated Internal, and not part of the supported API. */
   mutantTable,
   /** @deprecated Internal, and not part of the supported API. */
-  type MutantFate,
+  type MutantResult as MutantFate,
   /** @deprecated Internal, and not part of the supported API. */
-  type RedundancyFate,
+  type RedundancyResult as RedundancyFate,
 } from './simulation/mutant-table.js';
 export {
   /** @deprecated Internal, and not part of the supported API. */

@@ -1,4 +1,4 @@
-import { beginSession, takeGrant, takeLeaseAnswer } from '../core/cache-session.js';
+import { beginSession, takeGrant, applyLeaseResponse } from '../core/cache-session.js';
 import { formatSession } from '../core/session.js';
 import type { CoherentCache } from '../serving/coherent-cache.service.js';
 
@@ -20,7 +20,7 @@ export function holdLease(
   const epoch = lease.epoch ?? 1;
   beginSession(state, session);
   takeGrant(state, session, { epoch, number: 1 });
-  takeLeaseAnswer(state, {
+  applyLeaseResponse(state, {
     session,
     epoch,
     sequence: 0,

@@ -1,5 +1,5 @@
 import { cacheGroup, type CacheKey } from '../../src/core/cache-key.js';
-import { beginSession, takeGrant, takeLeaseAnswer } from '../../src/core/cache-session.js';
+import { beginSession, takeGrant, applyLeaseResponse } from '../../src/core/cache-session.js';
 import { createCache, heldUnder, type CoherentCacheState, type Entry } from '../../src/core/cache-state.js';
 import type { CoherenceRules } from '../../src/core/coherence-rules.js';
 import {
@@ -12,19 +12,19 @@ import {
   serveOnError,
   settleLane,
   type FillDecision,
-  type KeepTerms,
+  type RetentionOptions,
   type LoadResult,
 } from '../../src/core/coherent-cache.js';
 import type { FillTicket } from '../../src/core/fill-ticket.js';
 import type { Version } from '../../src/core/version.js';
-import { asAtFirst, NaiveStore, type Change, type Said } from './naive-store.js';
+import { initialState, NaiveStore, type Change, type KeyState } from './naive-store.js';
 
 export const keys: readonly CacheKey[] = Array.from({ length: 5 }, (_, index): CacheKey => `products/${index}`);
 /** The group that contains every second key. The cache learns that a key is a member only with the key's value. */
 const even = cacheGroup('even');
 const membersOfEven = keys.filter((_, index) => index % 2 === 0);
 const groupsOf = (key: CacheKey): readonly CacheKey[] => (membersOfEven.includes(key) ? [even] : []);
-const keep: KeepTerms = { ttlMs: 30, staleWhileRevalidateMs: 30, staleIfErrorMs: 60 };
+const keep: RetentionOptions = { ttlMs: 30, staleWhileRevalidateMs: 30, staleIfErrorMs: 60 };
 const capacity = 3;
 const leaseMs = 50;
 const limits = {
@@ -41,7 +41,7 @@ const limits = {
 /** A client that has requested a key. */
 interface Reader {
   /** The number of the oldest write whose data the client may receive. */
-  readonly owed: number;
+  readonly required: number;
   /** The minimum version that the client requires, because it has seen that write acknowledged. */
   readonly minimum: Version | undefined;
   /** Whether the client joined a load in flight, and may therefore have to retry once. */
@@ -51,7 +51,7 @@ interface Reader {
 interface Loading {
   readonly ticket: FillTicket;
   /** The value that the load read, and its version. It is set in a separate step, some time after the load began. */
-  read: (Said & { readonly version: Version }) | undefined;
+  read: (KeyState & { readonly version: Version }) | undefined;
   /** The clients that are waiting for this load. */
   readonly waiting: Reader[];
 }
@@ -74,7 +74,7 @@ export type Step =
 
 function resultOf(
   key: CacheKey,
-  { change, present, version }: Said & { readonly version: Version },
+  { change, present, version }: KeyState & { readonly version: Version },
 ): LoadResult<number> {
   const facts = { version, groups: groupsOf(key), keep };
   return present ? { kind: 'value', value: change, ...facts } : { kind: 'absence', ...facts };
@@ -88,12 +88,12 @@ function must(condition: boolean, otherwise: string): void {
 }
 
 /** Applies random steps to one real cache, and checks its behavior against `NaiveStore`. */
-export class CacheTrial {
+export class CacheModelCheck {
   readonly cache: CoherentCacheState<number>;
   readonly naive = new NaiveStore();
   private loading: Loading[] = [];
   private undelivered: (Change & { readonly key: CacheKey })[] = [];
-  private readonly aside: (Said & { readonly key: CacheKey; readonly version: Version })[] = [];
+  private readonly uncachedReads: (KeyState & { readonly key: CacheKey; readonly version: Version })[] = [];
   /**
    * The number of the write that each entry reflects. It is tracked here because an absence has no value that could
    * hold it.
@@ -114,7 +114,7 @@ export class CacheTrial {
       case 'read':
         return this.read(step.which);
       case 'answer':
-        return this.answer(step.which);
+        return this.completeLoad(step.which);
       case 'fail':
         return this.fail(step.which);
       case 'sell':
@@ -126,7 +126,7 @@ export class CacheTrial {
       case 'restart-owner':
         return this.naive.restart();
       case 'read-aside':
-        this.aside.push({ key: step.key, ...this.said(step.key), version: this.naive.version() });
+        this.uncachedReads.push({ key: step.key, ...this.stateOf(step.key), version: this.naive.version() });
         return;
       case 'offer':
         return this.offer(step.which);
@@ -143,12 +143,12 @@ export class CacheTrial {
 
   /** Requests a key. With `own`, the client made the latest write to the key itself, and sends a minimum version. */
   private request(key: CacheKey, own: boolean): void {
-    const seen = own ? this.said(key).change : 0;
+    const seen = own ? this.stateOf(key).change : 0;
     const minimum = own ? this.naive.version() : undefined;
-    this.ask(key, { owed: Math.max(seen, this.naive.acknowledged.get(key) ?? 0), minimum, joined: true });
+    this.requestKey(key, { required: Math.max(seen, this.naive.acknowledged.get(key) ?? 0), minimum, joined: true });
   }
 
-  private ask(key: CacheKey, reader: Reader): void {
+  private requestKey(key: CacheKey, reader: Reader): void {
     const decision = serve(this.cache, key, this.now, reader.minimum);
     switch (decision.kind) {
       case 'refuse':
@@ -165,13 +165,13 @@ export class CacheTrial {
     }
   }
 
-  private said(key: CacheKey): Said {
-    return this.naive.says.get(key) ?? asAtFirst;
+  private stateOf(key: CacheKey): KeyState {
+    return this.naive.states.get(key) ?? initialState;
   }
 
-  private show(key: CacheKey, entry: Entry<number>, { owed }: Reader): void {
+  private show(key: CacheKey, entry: Entry<number>, { required }: Reader): void {
     const change = this.shows.get(entry) ?? -1;
-    must(change >= owed, `${key} was shown from the cache with change ${change} to a client that requires ${owed}`);
+    must(change >= required, `${key} was shown from the cache with change ${change} to a client that requires ${required}`);
     if (entry.kind === 'value') this.use(key);
   }
 
@@ -188,10 +188,10 @@ export class CacheTrial {
   private read(which: number): void {
     const load = this.runningLoad(which);
     if (load === undefined || load.read !== undefined) return;
-    load.read = { ...this.said(load.ticket.key), version: this.naive.version() };
+    load.read = { ...this.stateOf(load.ticket.key), version: this.naive.version() };
   }
 
-  private answer(which: number): void {
+  private completeLoad(which: number): void {
     const load = this.runningLoad(which);
     if (load?.read === undefined) return;
     const { ticket, read } = load;
@@ -203,7 +203,7 @@ export class CacheTrial {
   }
 
   private offer(which: number): void {
-    const read = this.aside[which % Math.max(1, this.aside.length)];
+    const read = this.uncachedReads[which % Math.max(1, this.uncachedReads.length)];
     if (read === undefined) return;
     const before = this.heldChange(read.key);
     if (offer(this.cache, read.key, resultOf(read.key, read), this.now) !== 'stored') return;
@@ -216,7 +216,7 @@ export class CacheTrial {
     return held === undefined ? undefined : this.shows.get(held);
   }
 
-  private stored(key: CacheKey, { change, present }: Said, before: number | undefined): void {
+  private stored(key: CacheKey, { change, present }: KeyState, before: number | undefined): void {
     must((before ?? -1) <= change, `${key} of change ${before} gave way to change ${change}`);
     this.naive.recency = this.naive.recency.filter((other) => other !== key);
     if (present) this.use(key);
@@ -245,8 +245,8 @@ export class CacheTrial {
     const change = load.read?.change ?? 0;
     for (const reader of load.waiting) {
       if (reader.joined && !joinSuffices(this.cache, decision.entry.version, reader.minimum))
-        this.ask(key, { ...reader, joined: false });
-      else must(change >= reader.owed, `a load of ${key} gave change ${change} to a client that requires ${reader.owed}`);
+        this.requestKey(key, { ...reader, joined: false });
+      else must(change >= reader.required, `a load of ${key} gave change ${change} to a client that requires ${reader.required}`);
     }
   }
 
@@ -272,12 +272,12 @@ export class CacheTrial {
 
   private extend(): void {
     const lease = this.cache.lease;
-    if (lease.kind === 'held' && this.takeAnswer(lease.session) === 'other-epoch') this.register();
+    if (lease.kind === 'held' && this.renewLease(lease.session) === 'other-epoch') this.register();
   }
 
-  private takeAnswer(session: string): string {
+  private renewLease(session: string): string {
     const times = { sentAt: this.now, receivedAt: this.now, leaseMs };
-    return takeLeaseAnswer(this.cache, { session, ...this.naive.version(), ...times, invalidations: [] }).kind;
+    return applyLeaseResponse(this.cache, { session, ...this.naive.version(), ...times, invalidations: [] }).kind;
   }
 
   private register(): void {
@@ -285,11 +285,11 @@ export class CacheTrial {
     const session = `s.${this.sessions}`;
     beginSession(this.cache, session);
     takeGrant(this.cache, session, { epoch: this.naive.epoch, number: this.sessions });
-    this.takeAnswer(session);
+    this.renewLease(session);
     this.naive.recency = [];
     // The owner no longer waits for the session that has ended, so all writes up to now count as acknowledged for later
     // requests.
-    for (const [key, { change }] of this.naive.says) this.acknowledge(key, change);
+    for (const [key, { change }] of this.naive.states) this.acknowledge(key, change);
   }
 
   /** Picks one of the running loads. It skips queued loads, because they have not begun to read. */

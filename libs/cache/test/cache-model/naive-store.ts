@@ -5,12 +5,12 @@ import type { Version } from '../../src/core/version.js';
  * The owner's state of one key. `change` is the number of the write that produced it, counted across all runs of the
  * owner.
  */
-export interface Said {
+export interface KeyState {
   readonly change: number;
   readonly present: boolean;
 }
 
-export const asAtFirst: Said = { change: 0, present: true };
+export const initialState: KeyState = { change: 0, present: true };
 
 /**
  * A reference model of what a reader may receive. It records the owner's history, and uses none of the cache's own
@@ -21,7 +21,7 @@ export class NaiveStore {
   /** The owner's epoch and sequence. The sequence restarts at 0 in each epoch. */
   epoch = 1;
   sequence = 0;
-  readonly says = new Map<CacheKey, Said>();
+  readonly states = new Map<CacheKey, KeyState>();
   /** For each key, the latest write that the cache has acknowledged, or for which the owner no longer waits. */
   readonly acknowledged = new Map<CacheKey, number>();
   /** The cached keys in a plain array, starting with the least recently used. */
@@ -30,7 +30,7 @@ export class NaiveStore {
   change(present: boolean, ...changed: readonly CacheKey[]): Change {
     this.changes += 1;
     this.sequence += 1;
-    for (const key of changed) this.says.set(key, { change: this.changes, present });
+    for (const key of changed) this.states.set(key, { change: this.changes, present });
     return { change: this.changes, version: this.version() };
   }
 

@@ -20,8 +20,8 @@ const owner = `http://127.0.0.1:${OWNER_PORT}`;
 @UseInterceptors(CacheInterceptor)
 class ToysController {
   @Get('tux') @Cached() async read() {
-    const answer = await fetch(`${owner}/toys/tux`);
-    const { toy, version } = (await answer.json()) as { toy: object; version: Version };
+    const response = await fetch(`${owner}/toys/tux`);
+    const { toy, version } = (await response.json()) as { toy: object; version: Version };
     return versioned(toy, version);
   }
 }

@@ -11,7 +11,7 @@ import { hasLiveLeader } from './votes.js';
  * How many heartbeat intervals a candidate waits for the remaining voters after the first rejection. A voter that has
  * not responded by then may be down, like the leader.
  */
-const heartbeatsOfHope = 2;
+const heartbeatsAfterRejection = 2;
 
 /** Starts a pre-vote, which checks whether this replica could win an election without changing any replica's term. */
 export function startPreVote(raft: RaftState, why: string): void {
@@ -28,7 +28,7 @@ export function startPreVote(raft: RaftState, why: string): void {
   raft.election.leaderlessSince ??= raft.now;
   raft.campaign = newCampaign(raft, { kind: 'preVote', term: (raft.term + 1) as Term, why, leadershipTransfer: false });
   raft.trace({ kind: 'preVoteStarted', term: raft.campaign.term, why });
-  askForPreVotes(raft, raft.campaign);
+  requestPreVotes(raft, raft.campaign);
 }
 
 /**
@@ -37,9 +37,9 @@ export function startPreVote(raft: RaftState, why: string): void {
  */
 export function tickCampaign(raft: RaftState): void {
   const { campaign, election } = raft;
-  if (campaign?.kind === 'vote' && raft.now >= campaign.askAgainAt) {
-    if (raft.now >= campaign.hopeUntil) giveUp(raft, campaign);
-    askForVotes(raft, campaign);
+  if (campaign?.kind === 'vote' && raft.now >= campaign.resendAt) {
+    if (raft.now >= campaign.waitUntil) giveUp(raft, campaign);
+    requestVotes(raft, campaign);
   }
   if (raft.now < election.dueAt) return;
   if (campaign?.kind === 'vote' && !isOwnVoteDurable(raft)) {
@@ -50,13 +50,13 @@ export function tickCampaign(raft: RaftState): void {
   if (campaign === undefined) startPreVote(raft, 'no message from a leader arrived within the election timeout');
   else if (campaign.kind === 'vote') startPreVote(raft, `the election of term ${campaign.term} had no winner`);
   else if (hasPreVoteMajority(raft, campaign)) startElection(raft, campaign);
-  else askForPreVotes(raft, campaign);
+  else requestPreVotes(raft, campaign);
 }
 
 export function campaignDeadline(raft: RaftState): number {
   return Math.min(
     raft.election.dueAt,
-    raft.campaign?.kind === 'vote' ? raft.campaign.askAgainAt : Number.POSITIVE_INFINITY,
+    raft.campaign?.kind === 'vote' ? raft.campaign.resendAt : Number.POSITIVE_INFINITY,
   );
 }
 
@@ -82,7 +82,7 @@ export function startElection(
     leadershipTransfer: reason.leadershipTransfer,
   });
   raft.trace({ kind: 'electionStarted', term, why: reason.why });
-  askForVotes(raft, raft.campaign);
+  requestVotes(raft, raft.campaign);
 }
 
 /**
@@ -100,7 +100,7 @@ export function receivePreVote(raft: RaftState, from: ReplicaId, response: PreVo
     retreatTo(raft, from, response.term);
     return;
   }
-  if (campaign?.kind !== 'preVote' || !takeAsked(campaign, from, response.requestId)) {
+  if (campaign?.kind !== 'preVote' || !takeRequest(campaign, from, response.requestId)) {
     raft.drop(from, response, 'no pre-vote of this campaign is waiting for this response');
     return;
   }
@@ -121,7 +121,7 @@ export function receiveVote(raft: RaftState, from: ReplicaId, response: VoteResp
     retreatTo(raft, from, response.term);
     return;
   }
-  if (campaign?.kind !== 'vote' || !takeAsked(campaign, from, response.requestId)) {
+  if (campaign?.kind !== 'vote' || !takeRequest(campaign, from, response.requestId)) {
     raft.drop(from, response, 'no election of this term is waiting for this response');
     return;
   }
@@ -140,14 +140,14 @@ export function receiveVote(raft: RaftState, from: ReplicaId, response: VoteResp
     concludeElection(raft);
     return;
   }
-  if (campaign.refused.size === 0) campaign.hopeUntil = raft.now + heartbeatsOfHope * raft.options.heartbeatIntervalMs;
+  if (campaign.rejectedBy.size === 0) campaign.waitUntil = raft.now + heartbeatsAfterRejection * raft.options.heartbeatIntervalMs;
   const couldStillWin = canStillWin(raft, campaign);
-  campaign.refused.add(from);
+  campaign.rejectedBy.add(from);
   if (couldStillWin && !canStillWin(raft, campaign)) giveUp(raft, campaign);
 }
 
-function canStillWin(raft: RaftState, { refused }: Campaign): boolean {
-  return raft.voterPeers.length + ownVotes(raft) - refused.size >= raft.majority;
+function canStillWin(raft: RaftState, { rejectedBy }: Campaign): boolean {
+  return raft.voterPeers.length + ownVotes(raft) - rejectedBy.size >= raft.majority;
 }
 
 /**
@@ -155,12 +155,12 @@ function canStillWin(raft: RaftState, { refused }: Campaign): boolean {
  * count.
  */
 function giveUp(raft: RaftState, campaign: Campaign): void {
-  campaign.hopeUntil = Number.POSITIVE_INFINITY;
+  campaign.waitUntil = Number.POSITIVE_INFINITY;
   raft.election.retrySoon(raft.now);
 }
 
-function takeAsked(campaign: Campaign, from: ReplicaId, requestId: number): boolean {
-  return campaign.asked.get(requestId) === from && campaign.asked.delete(requestId);
+function takeRequest(campaign: Campaign, from: ReplicaId, requestId: number): boolean {
+  return campaign.requests.get(requestId) === from && campaign.requests.delete(requestId);
 }
 
 /**
@@ -187,12 +187,12 @@ function isOwnVoteDurable(raft: RaftState): boolean {
   return raft.durability.isDurable(raft.durability.hardStateSequence);
 }
 
-function askForPreVotes(raft: RaftState, campaign: Campaign): void {
+function requestPreVotes(raft: RaftState, campaign: Campaign): void {
   for (const peer of raft.voterPeers) {
     if (isFreshlyGranted(raft, campaign, peer)) continue;
     const requestId = raft.nextRequestId();
-    campaign.asked.set(requestId, peer);
-    raft.sendAtOnce(peer, {
+    campaign.requests.set(requestId, peer);
+    raft.sendImmediately(peer, {
       kind: 'preVoteRequest',
       requestId,
       term: campaign.term,
@@ -200,17 +200,17 @@ function askForPreVotes(raft: RaftState, campaign: Campaign): void {
       lastLogTerm: raft.log.lastTerm,
     });
   }
-  forgetOldest(campaign.asked, raft.voterPeers.length * roundsRemembered);
+  forgetOldest(campaign.requests, raft.voterPeers.length * roundsRemembered);
   raft.election.retrySoon(raft.now);
 }
 
-function askForVotes(raft: RaftState, campaign: Campaign): void {
-  campaign.askAgainAt = raft.now + raft.options.heartbeatIntervalMs;
-  if (!isOwnVoteDurable(raft) && campaign.asked.size > 0) return;
+function requestVotes(raft: RaftState, campaign: Campaign): void {
+  campaign.resendAt = raft.now + raft.options.heartbeatIntervalMs;
+  if (!isOwnVoteDurable(raft) && campaign.requests.size > 0) return;
   for (const peer of raft.voterPeers) {
-    if (campaign.granted.has(peer) || campaign.refused.has(peer)) continue;
+    if (campaign.granted.has(peer) || campaign.rejectedBy.has(peer)) continue;
     const requestId = raft.nextRequestId();
-    campaign.asked.set(requestId, peer);
+    campaign.requests.set(requestId, peer);
     raft.send(peer, {
       kind: 'voteRequest',
       requestId,
@@ -220,7 +220,7 @@ function askForVotes(raft: RaftState, campaign: Campaign): void {
       leadershipTransfer: campaign.leadershipTransfer,
     });
   }
-  forgetOldest(campaign.asked, raft.voterPeers.length * roundsRemembered);
+  forgetOldest(campaign.requests, raft.voterPeers.length * roundsRemembered);
 }
 
 /**
@@ -229,10 +229,10 @@ function askForVotes(raft: RaftState, campaign: Campaign): void {
  */
 const roundsRemembered = 16;
 
-function forgetOldest(asked: Map<number, ReplicaId>, max: number): void {
-  for (const requestId of asked.keys()) {
-    if (asked.size <= max) return;
-    asked.delete(requestId);
+function forgetOldest(requests: Map<number, ReplicaId>, max: number): void {
+  for (const requestId of requests.keys()) {
+    if (requests.size <= max) return;
+    requests.delete(requestId);
   }
 }
 
@@ -251,10 +251,10 @@ function isFreshlyGranted(raft: RaftState, campaign: Campaign, peer: ReplicaId):
 function newCampaign(raft: RaftState, about: Pick<Campaign, 'kind' | 'term' | 'why' | 'leadershipTransfer'>): Campaign {
   return {
     ...about,
-    asked: new Map(),
+    requests: new Map(),
     granted: new Map(),
-    refused: new Set(),
-    askAgainAt: raft.now,
-    hopeUntil: Number.POSITIVE_INFINITY,
+    rejectedBy: new Set(),
+    resendAt: raft.now,
+    waitUntil: Number.POSITIVE_INFINITY,
   };
 }

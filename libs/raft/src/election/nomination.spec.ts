@@ -92,10 +92,10 @@ describe('nominate', () => {
     a.wait(2000);
     for (let round = 0; round < 12; round += 1) a.tick();
     expect(a.status.role).toBe('preCandidate');
-    const asked = a.messages('preVoteRequest').length;
+    const requestCount = a.messages('preVoteRequest').length;
 
     a.give({ kind: 'nominate', observedTerm: toTerm(3) });
-    expect(a.messages('preVoteRequest')).toHaveLength(asked + 2);
+    expect(a.messages('preVoteRequest')).toHaveLength(requestCount + 2);
 
     const start = a.now;
     a.tick();

@@ -2,7 +2,7 @@ import type { ReplicaId, Term } from '../ids.js';
 import type { RaftState } from '../state.js';
 import { abortTransfer } from '../leadership/transfer.js';
 import { startPreVote } from './campaign.js';
-import { leaderHeard } from './votes.js';
+import { leaderContactReason } from './votes.js';
 
 /**
  * A hint from an external failure detector is accepted only after this many heartbeat intervals without a message from
@@ -16,9 +16,9 @@ const heartbeatsBelieved = 2;
  * to accept the hint, because the campaign that follows starts with a pre-vote.
  */
 export function forgetLeader(raft: RaftState, observedTerm: Term): void {
-  const objection = objectionToHint(raft, observedTerm);
-  if (objection === undefined) forget(raft);
-  else raft.trace({ kind: 'nominationRefused', term: raft.term, why: objection });
+  const rejection = hintRejection(raft, observedTerm);
+  if (rejection === undefined) forget(raft);
+  else raft.trace({ kind: 'nominationRefused', term: raft.term, why: rejection });
 }
 
 /**
@@ -26,9 +26,9 @@ export function forgetLeader(raft: RaftState, observedTerm: Term): void {
  * timeout, so that a flood of nominations cannot cause a flood of campaigns.
  */
 export function nominate(raft: RaftState, observedTerm: Term): void {
-  const objection = objectionToHint(raft, observedTerm) ?? objectionToCampaign(raft);
-  if (objection !== undefined) {
-    raft.trace({ kind: 'nominationRefused', term: raft.term, why: objection });
+  const rejection = hintRejection(raft, observedTerm) ?? campaignBlocker(raft);
+  if (rejection !== undefined) {
+    raft.trace({ kind: 'nominationRefused', term: raft.term, why: rejection });
     return;
   }
   forget(raft);
@@ -46,28 +46,28 @@ export function peerGone(raft: RaftState, peer: ReplicaId): void {
     if (raft.leadership.transfer?.target === peer) abortTransfer(raft, 'its process is gone');
     return;
   }
-  if (raft.election.wasHeardFrom(peer)) raft.election.releaseLeader();
+  if (raft.election.wasLastLeaderContact(peer)) raft.election.releaseLeader();
   const isLeaderElect = raft.leader === undefined && raft.votedFor === peer;
   if (raft.leader !== undefined && raft.leader !== peer) return;
-  const isNews = raft.election.peerGone(raft.now, { peer, term: raft.term });
+  const isNew = raft.election.peerGone(raft.now, { peer, term: raft.term });
   // React only to the first hint about the candidate that this replica voted for. A campaign sends requests to every
   // voter, and each refused connection would otherwise restart the campaign.
-  if (raft.leader !== peer && !(isLeaderElect && isNews)) return;
+  if (raft.leader !== peer && !(isLeaderElect && isNew)) return;
   forget(raft);
   raft.election.campaignByRank(raft.now, peer);
 }
 
-function objectionToHint(raft: RaftState, observedTerm: Term): string | undefined {
+function hintRejection(raft: RaftState, observedTerm: Term): string | undefined {
   if (observedTerm < raft.term)
     return `the observation is from term ${observedTerm}, but this replica is in term ${raft.term}`;
   if (raft.role === 'leader') return 'this replica leads';
   const believedMs = heartbeatsBelieved * raft.options.heartbeatIntervalMs;
-  if (raft.election.heardLeaderWithin(raft.now, believedMs))
-    return `${leaderHeard(raft)} less than ${believedMs} ms ago`;
+  if (raft.election.hadLeaderContactWithin(raft.now, believedMs))
+    return `${leaderContactReason(raft)} less than ${believedMs} ms ago`;
   return undefined;
 }
 
-function objectionToCampaign(raft: RaftState): string | undefined {
+function campaignBlocker(raft: RaftState): string | undefined {
   if (raft.role === 'candidate') return 'its election is already in progress';
   if (!raft.mayCampaign) return 'this replica is not a voter';
   if (raft.election.isInStartWait(raft.now)) return 'it is waiting for a replica with a higher priority to start';

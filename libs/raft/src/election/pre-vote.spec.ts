@@ -26,14 +26,14 @@ describe('requesting pre-votes', () => {
   it('is retried soon after a rejection, and then with increasing delays', () => {
     const a = new DrivenReplica({ raft: { campaignRetryMs: 30, electionTimeoutMinMs: 500 } });
     a.tick();
-    const askedAt = [a.now];
-    while (askedAt.length < 12) {
+    const requestedAt = [a.now];
+    while (requestedAt.length < 12) {
       a.answer('b', 'preVote', false);
       a.tick();
-      askedAt.push(a.now);
+      requestedAt.push(a.now);
     }
 
-    const pauses = askedAt.slice(1).map((time, offset) => time - (askedAt[offset] ?? 0));
+    const pauses = requestedAt.slice(1).map((time, offset) => time - (requestedAt[offset] ?? 0));
 
     expect(pauses[0]).toBeGreaterThanOrEqual(30);
     expect(pauses[0]).toBeLessThanOrEqual(51);

@@ -8,7 +8,7 @@ import { startElection } from './campaign.js';
  * Handles a TimeoutNow request. The leader itself requested this election, so the replica skips the pre-vote
  * (canonical/raft#203).
  */
-export function answerTimeoutNow(raft: RaftState, from: ReplicaId, request: TimeoutNowRequest): void {
+export function handleTimeoutNow(raft: RaftState, from: ReplicaId, request: TimeoutNowRequest): void {
   if (request.term >= raft.term) {
     followLeader(raft, from, request.term);
     if (raft.isVoter) startElection(raft, { why: `leader ${from} transfers leadership`, leadershipTransfer: true });

@@ -8,17 +8,17 @@ import type { RaftState } from '../state.js';
  * particular, it must not reset the time of the last contact with the leader. Otherwise, a replica that keeps losing
  * pre-votes would make the others believe that a dead leader is alive.
  */
-export function answerPreVote(raft: RaftState, from: ReplicaId, request: PreVoteRequest): void {
-  const objection = objectionToPreVote(raft, request);
-  if (objection === undefined) raft.election.deferTo(raft.now, from);
+export function handlePreVote(raft: RaftState, from: ReplicaId, request: PreVoteRequest): void {
+  const rejection = preVoteRejection(raft, request);
+  if (rejection === undefined) raft.election.deferTo(raft.now, from);
   else if (isHoldingBackFor(raft, request)) campaignInsteadOf(raft, from);
-  if (objection !== undefined)
-    raft.trace({ kind: 'voteRefused', term: request.term, candidate: from, why: `pre-vote: ${objection}` });
-  raft.sendAtOnce(from, {
+  if (rejection !== undefined)
+    raft.trace({ kind: 'voteRefused', term: request.term, candidate: from, why: `pre-vote: ${rejection}` });
+  raft.sendImmediately(from, {
     kind: 'preVoteResponse',
     requestId: request.requestId,
     term: raft.term,
-    granted: objection === undefined,
+    granted: rejection === undefined,
   });
 }
 
@@ -42,11 +42,11 @@ function campaignInsteadOf({ election, takeoverPatience, now }: RaftState, candi
   election.waitNoLonger(now, candidate);
 }
 
-function objectionToPreVote(raft: RaftState, request: PreVoteRequest): string | undefined {
+function preVoteRejection(raft: RaftState, request: PreVoteRequest): string | undefined {
   if (request.term <= raft.term) return `this replica is already in term ${raft.term}`;
   if (raft.hasLostStore) return storeLost;
-  if (hasLiveLeader(raft)) return leaderHeard(raft);
-  return objectionToLog(raft, request);
+  if (hasLiveLeader(raft)) return leaderContactReason(raft);
+  return logRejection(raft, request);
 }
 
 /**
@@ -57,15 +57,15 @@ function objectionToPreVote(raft: RaftState, request: PreVoteRequest): string | 
  * configuration. This replica's log may not contain that configuration yet, and the new group might have no majority
  * without its vote.
  */
-export function answerVote(raft: RaftState, from: ReplicaId, request: VoteRequest): void {
+export function handleVote(raft: RaftState, from: ReplicaId, request: VoteRequest): void {
   // Leader stickiness also applies to the term, because adopting the newer term would depose the live leader.
   const sticks = !request.leadershipTransfer && hasLiveLeader(raft);
   if (request.leadershipTransfer && request.term > raft.term) raft.election.releaseLeader();
   if (request.term > raft.term && !sticks) {
     becomeFollower(raft, { term: request.term, leader: undefined, why: `${from} stands for election` });
   }
-  const objection = sticks ? leaderHeard(raft) : objectionToVote(raft, from, request);
-  if (objection === undefined) {
+  const rejection = sticks ? leaderContactReason(raft) : voteRejection(raft, from, request);
+  if (rejection === undefined) {
     // Abandon this replica's own pre-vote. It could otherwise succeed after this vote, and depose the newly elected
     // leader.
     if (raft.campaign !== undefined)
@@ -74,22 +74,22 @@ export function answerVote(raft: RaftState, from: ReplicaId, request: VoteReques
     raft.election.restart(raft.now);
     raft.trace({ kind: 'voteGranted', term: raft.term, candidate: from });
   } else {
-    raft.trace({ kind: 'voteRefused', term: request.term, candidate: from, why: objection });
+    raft.trace({ kind: 'voteRefused', term: request.term, candidate: from, why: rejection });
   }
   raft.send(from, {
     kind: 'voteResponse',
     requestId: request.requestId,
     term: raft.term,
-    granted: objection === undefined,
+    granted: rejection === undefined,
   });
 }
 
-function objectionToVote(raft: RaftState, from: ReplicaId, request: VoteRequest): string | undefined {
+function voteRejection(raft: RaftState, from: ReplicaId, request: VoteRequest): string | undefined {
   if (request.term < raft.term) return `this replica is already in term ${raft.term}`;
   if (raft.hasLostStore) return storeLost;
   if (raft.votedFor !== undefined && raft.votedFor !== from) return `this term's vote went to ${raft.votedFor}`;
   if (raft.votedFor === undefined && raft.leader !== undefined) return `this term's leader is ${raft.leader}`;
-  return objectionToLog(raft, request);
+  return logRejection(raft, request);
 }
 
 /**
@@ -101,13 +101,13 @@ const storeLost =
   'this store has not rejoined the group yet, and does not know the votes and entries of the lost store';
 
 /** The election restriction (Raft §5.4.1): a candidate that may lack a committed entry must not become the leader. */
-function objectionToLog(raft: RaftState, request: PreVoteRequest | VoteRequest): string | undefined {
+function logRejection(raft: RaftState, request: PreVoteRequest | VoteRequest): string | undefined {
   if (raft.log.isUpToDate(request)) return undefined;
   return `its log ends at ${request.lastLogIndex} (term ${request.lastLogTerm}), this one at ${raft.log.lastIndex} (term ${raft.log.lastTerm})`;
 }
 
 /** Returns the reason for rejecting a vote or a hint while a leader is live. */
-export function leaderHeard(raft: RaftState): string {
+export function leaderContactReason(raft: RaftState): string {
   return raft.leader === undefined
     ? 'a message arrived from the leader of an earlier term'
     : `a message arrived from leader ${raft.leader}`;
@@ -128,5 +128,5 @@ export function leaderHeard(raft: RaftState): string {
 export function hasLiveLeader(raft: RaftState): boolean {
   const { electionTimeoutMinMs } = raft.options;
   if (raft.leadership !== undefined) return raft.now - raft.leadership.quorumContactAt(raft.now) < electionTimeoutMinMs;
-  return raft.election.heardLeaderWithin(raft.now, electionTimeoutMinMs);
+  return raft.election.hadLeaderContactWithin(raft.now, electionTimeoutMinMs);
 }

@@ -11,9 +11,9 @@ import type { RaftState } from '../state.js';
 export function propose(raft: RaftState, proposals: readonly Proposal[]): void {
   const entries: Entry[] = [];
   for (const proposal of proposals) {
-    const objection = objectionTo(raft, proposal);
-    if (objection !== undefined) {
-      raft.out.reject({ id: proposal.id, reason: objection, leader: raft.leader, term: raft.term });
+    const rejection = rejectionOf(raft, proposal);
+    if (rejection !== undefined) {
+      raft.out.reject({ id: proposal.id, reason: rejection, leader: raft.leader, term: raft.term });
       continue;
     }
     const index = (raft.log.lastIndex + entries.length + 1) as LogIndex;
@@ -24,7 +24,7 @@ export function propose(raft: RaftState, proposals: readonly Proposal[]): void {
   if (entries.length > 0) raft.appendEntries(entries);
 }
 
-function objectionTo(raft: RaftState, proposal: Proposal): RejectionReason | undefined {
+function rejectionOf(raft: RaftState, proposal: Proposal): RejectionReason | undefined {
   const { leadership } = raft;
   if (leadership === undefined) return 'notLeader';
   if (leadership.transfer !== undefined) return 'transferring';

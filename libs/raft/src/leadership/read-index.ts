@@ -8,7 +8,7 @@ import type { Leadership } from '../state/leadership.js';
 export function readIndex(raft: RaftState, id: number): void {
   const { leadership } = raft;
   if (leadership === undefined || leadership.reads.size >= raft.options.maxPendingReads) {
-    raft.out.answerRead({ id, index: undefined, term: raft.term });
+    raft.out.resolveRead({ id, index: undefined, term: raft.term });
     return;
   }
   leadership.reads.add(id);
@@ -21,17 +21,17 @@ export function readIndex(raft: RaftState, id: number): void {
  */
 export function advanceReads(raft: RaftState, leadership: Leadership): void {
   if (!leadership.committedInTerm) return;
-  answerConfirmed(raft, leadership);
+  resolveConfirmedReads(raft, leadership);
   if (!leadership.reads.wantsRound) return;
   const firstRequestId = raft.nextRequestId();
   leadership.reads.beginRound({ index: raft.commitIndex, firstRequestId });
   // A leader that is the only voter needs no confirmation from other replicas.
-  if (leadership.voters.length === 0) answerConfirmed(raft, leadership);
+  if (leadership.voters.length === 0) resolveConfirmedReads(raft, leadership);
   else broadcastHeartbeats(raft, leadership);
 }
 
-function answerConfirmed(raft: RaftState, leadership: Leadership): void {
+function resolveConfirmedReads(raft: RaftState, leadership: Leadership): void {
   const confirmed = leadership.reads.takeConfirmed(leadership.quorumConfirmedRequest());
   if (confirmed === undefined) return;
-  for (const id of confirmed.ids) raft.out.answerRead({ id, index: confirmed.index, term: raft.term });
+  for (const id of confirmed.ids) raft.out.resolveRead({ id, index: confirmed.index, term: raft.term });
 }

@@ -4,7 +4,7 @@ import type { Leadership } from '../state/leadership.js';
 import { hasFsyncLimit, isQuickToElect, isQuickToLead, keepsUp } from './disk-speed.js';
 
 export function isInContact(raft: RaftState, follower: Follower): boolean {
-  return follower.answeredOnce && raft.now - follower.lastContactAt < raft.options.electionTimeoutMinMs;
+  return follower.hasResponded && raft.now - follower.lastContactAt < raft.options.electionTimeoutMinMs;
 }
 
 /** Returns the voters that are in contact and have not lost their store. Every successor is chosen from these. */

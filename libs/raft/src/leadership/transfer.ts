@@ -21,9 +21,9 @@ export function startTransfer(
     raft.trace({ kind: 'transferAborted', term: raft.term, target: successor ?? raft.id, why });
     return;
   }
-  const objection = objectionToTransfer(raft, leadership, successor);
-  if (objection !== undefined) {
-    raft.trace({ kind: 'transferAborted', term: raft.term, target: successor, why: objection });
+  const rejection = transferRejection(raft, leadership, successor);
+  if (rejection !== undefined) {
+    raft.trace({ kind: 'transferAborted', term: raft.term, target: successor, why: rejection });
     return;
   }
   if (reason === 'priority') raft.takeoverPatience.offered(successor);
@@ -31,7 +31,7 @@ export function startTransfer(
   raft.trace({ kind: 'transferStarted', term: raft.term, target: successor });
 }
 
-function objectionToTransfer(raft: RaftState, leadership: Leadership, target: ReplicaId): string | undefined {
+function transferRejection(raft: RaftState, leadership: Leadership, target: ReplicaId): string | undefined {
   if (target === raft.id) return 'this replica is already the leader';
   const follower = leadership.followerOf(target);
   if (follower?.member?.kind !== 'voter') return 'it is not a voter of this group';

@@ -78,12 +78,12 @@ export class LogView {
 
   append(entries: readonly Entry[]): void {
     for (const entry of entries) {
-      if (entry.index !== this.lastIndex + 1 || entry.term < this.lastTerm) this.refuse(entry);
+      if (entry.index !== this.lastIndex + 1 || entry.term < this.lastTerm) this.fail(entry);
       this.entries.push(entry);
     }
   }
 
-  private refuse(entry: Entry): never {
+  private fail(entry: Entry): never {
     const last = `position ${this.lastIndex}, term ${this.lastTerm}`;
     throw new InvariantViolation(
       `indexes must be contiguous and terms must not decrease along a log: position ${entry.index}, term ${entry.term} cannot follow ${last}`,

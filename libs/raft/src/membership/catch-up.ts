@@ -32,6 +32,6 @@ function noteRound(raft: RaftState, follower: Follower): void {
 export function isCaughtUp(raft: RaftState, follower: Follower | undefined): boolean {
   if (follower?.round === undefined || follower.hasLostStore || !isInContact(raft, follower)) return false;
   const { electionTimeoutMinMs } = raft.options;
-  const underWayMs = follower.matchIndex >= follower.round.target ? 0 : raft.now - follower.round.startedAt;
-  return follower.lastRoundTookMs < electionTimeoutMinMs && underWayMs < electionTimeoutMinMs;
+  const elapsedMs = follower.matchIndex >= follower.round.target ? 0 : raft.now - follower.round.startedAt;
+  return follower.lastRoundTookMs < electionTimeoutMinMs && elapsedMs < electionTimeoutMinMs;
 }

@@ -31,8 +31,8 @@ function changeUntilDone(cluster: SimulatedCluster, wanted: MembershipChange): v
     () => {
       const id = cluster.leader?.id;
       if (id === undefined) return false;
-      const isRefused = request !== undefined && cluster.refused.has(request);
-      if (request === undefined || isRefused) request = cluster.changeMembership(id, wanted);
+      const isRejected = request !== undefined && cluster.refused.has(request);
+      if (request === undefined || isRejected) request = cluster.changeMembership(id, wanted);
       const at = cluster.accepted.get(request);
       return at !== undefined && cluster.committed.lastIndex >= at.index;
     },

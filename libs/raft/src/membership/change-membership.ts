@@ -20,7 +20,7 @@ import type { Follower } from '../state/follower.js';
 import type { Leadership } from '../state/leadership.js';
 import { isCaughtUp } from './catch-up.js';
 
-interface Objection {
+interface Rejection {
   readonly reason: MembershipRejection;
   readonly why: string;
 }
@@ -55,21 +55,21 @@ export function changeMembership(
     raft.out.reject({ id, reason, leader: raft.leader, term: raft.term });
     return;
   }
-  const objection =
-    objectionToNow(raft, leadership) ??
-    objectionTo(raft, leadership, change) ??
-    objectionToResult(raft, leadership, configurationAfter(raft, change.member, memberAfter(raft, change)));
-  if (objection === undefined) {
+  const rejection =
+    changeBlocker(raft, leadership) ??
+    rejectionOf(raft, leadership, change) ??
+    resultRejection(raft, leadership, configurationAfter(raft, change.member, memberAfter(raft, change)));
+  if (rejection === undefined) {
     raft.out.accept({ id, index: (raft.log.lastIndex + 1) as LogIndex, term: raft.term });
     appendConfiguration(raft, change.member, memberAfter(raft, change));
     return;
   }
-  raft.trace({ kind: 'membershipRefused', term: raft.term, change, why: objection.why });
-  raft.out.reject({ id, ...objection, leader: raft.leader, term: raft.term });
+  raft.trace({ kind: 'membershipRefused', term: raft.term, change, why: rejection.why });
+  raft.out.reject({ id, ...rejection, leader: raft.leader, term: raft.term });
 }
 
 /** Returns the reason why this leader cannot make any membership change at the moment, or undefined if it can. */
-export function objectionToNow(raft: RaftState, leadership: Leadership): Objection | undefined {
+export function changeBlocker(raft: RaftState, leadership: Leadership): Rejection | undefined {
   if (!leadership.committedInTerm) {
     const why = `no entry of term ${raft.term} is committed yet`;
     return { reason: 'notCommittedInTerm', why };
@@ -102,11 +102,11 @@ function configurationAfter(raft: RaftState, id: Member['id'], member: Member | 
  * Rejects a change if a majority of the new voters is not reachable. The new voters must commit the change, so the
  * group would become unavailable, and could not even revert the change.
  */
-function objectionToResult(
+function resultRejection(
   raft: RaftState,
   leadership: Leadership,
   configuration: Configuration,
-): Objection | undefined {
+): Rejection | undefined {
   const voters = votersOf(configuration);
   const present = voters.filter(({ id }) => id === raft.id || isPresent(raft, leadership.followerOf(id)));
   if (present.length >= majorityOf(voters.length)) return undefined;
@@ -124,9 +124,9 @@ function isPresent(raft: RaftState, follower: Follower | undefined): boolean {
   return raft.now - follower.confirmedSentAt < raft.options.electionTimeoutMaxMs;
 }
 
-function objectionTo(raft: RaftState, leadership: Leadership, change: MembershipChange): Objection | undefined {
+function rejectionOf(raft: RaftState, leadership: Leadership, change: MembershipChange): Rejection | undefined {
   const member = memberOf(raft.configuration, change.member);
-  if (change.kind === 'addLearner') return objectionToNewcomer(raft, change);
+  if (change.kind === 'addLearner') return newMemberRejection(raft, change);
   if (member === undefined) return impossible(`${change.member} is not a member of this group`);
   const voters = votersOf(raft.configuration);
   switch (change.kind) {
@@ -148,10 +148,10 @@ function objectionTo(raft: RaftState, leadership: Leadership, change: Membership
   }
 }
 
-function objectionToNewcomer(
+function newMemberRejection(
   raft: RaftState,
   change: Extract<MembershipChange, { kind: 'addLearner' }>,
-): Objection | undefined {
+): Rejection | undefined {
   const { member, priority, context } = change;
   const { members } = raft.configuration;
   if (memberOf(raft.configuration, member) !== undefined) return impossible(`${member} is already a member`);
@@ -173,6 +173,6 @@ function memberAfter(raft: RaftState, change: MembershipChange): Member | undefi
   return member && { ...member, kind: change.kind === 'promote' ? 'voter' : 'learner' };
 }
 
-function impossible(why: string): Objection {
+function impossible(why: string): Rejection {
   return { reason: 'impossible', why };
 }

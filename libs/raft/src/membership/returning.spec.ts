@@ -73,8 +73,8 @@ describe('a replica that has lost its store', () => {
     a.tick();
     a.confirmHeartbeat('b', 7);
 
-    const told = a.trace.filter(({ kind }) => kind === 'memberLostStore' || kind === 'followerRegressed');
-    expect(told).toEqual([{ kind: 'memberLostStore', peer: 'b', storeId: 7 }]);
+    const traced = a.trace.filter(({ kind }) => kind === 'memberLostStore' || kind === 'followerRegressed');
+    expect(traced).toEqual([{ kind: 'memberLostStore', peer: 'b', storeId: 7 }]);
     expect(a.latest('appendRequest', 'b').prevLogIndex).toBe(0);
   });
 

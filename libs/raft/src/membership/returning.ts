@@ -3,7 +3,7 @@ import type { RaftState } from '../state.js';
 import type { Follower } from '../state/follower.js';
 import type { Leadership } from '../state/leadership.js';
 import { isCaughtUp } from './catch-up.js';
-import { appendConfiguration, objectionToNow } from './change-membership.js';
+import { appendConfiguration, changeBlocker } from './change-membership.js';
 
 /**
  * Recovers members that have lost their store. Using ordinary membership changes, the leader removes the member from
@@ -38,7 +38,7 @@ import { appendConfiguration, objectionToNow } from './change-membership.js';
 export function bringBackLostStores(raft: RaftState, leadership: Leadership): void {
   if (leadership.transfer !== undefined) return;
   const next = memberToChange(raft, leadership);
-  if (next === undefined || objectionToNow(raft, leadership) !== undefined) return;
+  if (next === undefined || changeBlocker(raft, leadership) !== undefined) return;
   appendConfiguration(raft, next.id, next);
 }
 

@@ -7,7 +7,7 @@ import type { RaftState } from '../state.js';
 type Conflict = NonNullable<AppendResponse['conflict']>;
 
 /** Handles an AppendEntries request on the receiver (Raft §5.3 and figure 2). */
-export function answerAppend(raft: RaftState, from: ReplicaId, request: AppendRequest): void {
+export function handleAppend(raft: RaftState, from: ReplicaId, request: AppendRequest): void {
   if (request.term < raft.term) {
     respond(raft, from, request, {});
     return;
@@ -81,7 +81,7 @@ function respond(
   // Only a successful response acknowledges entries. A conflict can be reported without waiting for the disk.
   if (conflict === undefined)
     raft.send(from, response, matchIndex === undefined ? 0 : raft.durability.sequenceFor(matchIndex));
-  else raft.sendAtOnce(from, response);
+  else raft.sendImmediately(from, response);
 }
 
 function isContiguous(request: AppendRequest): boolean {

@@ -4,7 +4,7 @@ import type { AppendResponse } from '../message.js';
 import { becomeFollower } from '../roles.js';
 import type { RaftState } from '../state.js';
 import type { Follower, InflightRequest } from '../state/follower.js';
-import { hearFromStore } from './hear-from-store.js';
+import { recordStore } from './record-store.js';
 
 /** Handles an AppendEntries response on the leader (Raft §5.3). */
 export function receiveAppend(raft: RaftState, from: ReplicaId, response: AppendResponse): void {
@@ -26,7 +26,7 @@ export function receiveAppend(raft: RaftState, from: ReplicaId, response: Append
     return;
   }
   const request = follower.takeInflight(response.requestId, raft.now);
-  const isKnownStore = hearFromStore(raft, follower, response);
+  const isKnownStore = recordStore(raft, follower, response);
   if (response.matchIndex !== undefined) {
     invariant(
       response.matchIndex <= raft.log.lastIndex,
@@ -62,12 +62,12 @@ function resolveConflict(raft: RaftState, follower: Follower, { request, conflic
     });
     follower.lostItsLog();
   }
-  const earlierUnderWay = follower.inflight.some((other) => other.requestId < request.requestId);
-  if (earlierUnderWay && follower.state === 'replicate') {
+  const hasEarlierInFlight = follower.inflight.some((other) => other.requestId < request.requestId);
+  if (hasEarlierInFlight && follower.state === 'replicate') {
     // Two requests used different connections, and this one arrived before the earlier one. Resend it after the
     // response to the earlier one has arrived.
     follower.nextIndex = Math.min(follower.nextIndex, request.prevIndex + 1) as LogIndex;
-    follower.holdUntilAnswered = true;
+    follower.isPaused = true;
   } else {
     follower.probeAt(nextIndexAfter(raft, { request, conflict }));
   }

@@ -1,20 +1,20 @@
 import { describe, expect, it } from '@jest/globals';
 import { SimulatedCluster } from '../testing/simulated-cluster.js';
 
-const away = 100_000;
+const missed = 100_000;
 
-/** r1 leads; r3 was down while `away` entries were committed. */
-function withReplicaAway(options: { readonly compacted: boolean }): SimulatedCluster {
+/** r1 leads; r3 was down while `missed` entries were committed. */
+function withLaggingReplica(options: { readonly compacted: boolean }): SimulatedCluster {
   const raft = { trailingEntries: 5000, priorityTakeoverStableMs: 0 };
   const cluster = new SimulatedCluster({ seed: 41, raft });
   for (const replica of cluster.replicas) replica.snapshotEvery = options.compacted ? 20_000 : 0;
   cluster.elect();
   cluster.kill('r3');
-  for (let count = 0; count < away; count += 1000) {
+  for (let count = 0; count < missed; count += 1000) {
     cluster.proposeMany('r1', 1000);
     cluster.runFor(5);
   }
-  cluster.runUntil(() => cluster.replica('r1').applied.count === away, { withinMs: 1000 });
+  cluster.runUntil(() => cluster.replica('r1').applied.count === missed, { withinMs: 1000 });
   return cluster;
 }
 
@@ -54,7 +54,7 @@ describe('a replica that missed 100000 entries', () => {
     { how: 'by the log', compacted: false, withinMs: 1500 },
     { how: 'by snapshots, because the log was compacted,', compacted: true, withinMs: 1000 },
   ])('is brought up to date $how while the group goes on, and its leader takes at most twice as long', (about) => {
-    const cluster = withReplicaAway(about);
+    const cluster = withLaggingReplica(about);
     const calmUntil = cluster.clock.now + 300;
     const calm = latencies(cluster, () => cluster.clock.now >= calmUntil);
 
@@ -67,7 +67,7 @@ describe('a replica that missed 100000 entries', () => {
     for (const share of [0.5, 0.99, 1]) expect(quantile(during, share)).toBeLessThanOrEqual(2 * quantile(calm, share));
     expect(cluster.events.some(({ event }) => event.kind === 'snapshotInstalled')).toBe(about.compacted);
     cluster.runFor(200);
-    expect(behind.applied.count).toBe(away + calm.length + during.length);
+    expect(behind.applied.count).toBe(missed + calm.length + during.length);
     expect(behind.applied.digest).toBe(cluster.committed.digest);
   });
 });

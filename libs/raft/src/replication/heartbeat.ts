@@ -4,7 +4,7 @@ import { becomeFollower, followLeader } from '../roles.js';
 import type { RaftState } from '../state.js';
 import type { Follower } from '../state/follower.js';
 import type { Leadership } from '../state/leadership.js';
-import { hearFromStore } from './hear-from-store.js';
+import { recordStore } from './record-store.js';
 
 /**
  * Sends a heartbeat to every follower. Heartbeats have their own schedule, and are not delayed by AppendEntries
@@ -22,7 +22,7 @@ export function broadcastHeartbeats(raft: RaftState, leadership: Leadership): vo
 export function sendCommitNotices(raft: RaftState, leadership: Leadership): void {
   leadership.commitNoticeAt = Number.POSITIVE_INFINITY;
   for (const follower of leadership.followers) {
-    if (follower.heartbeatsUnderWay >= noticesUnderWayMax) continue;
+    if (follower.heartbeatsInFlight >= noticesInFlightMax) continue;
     if (follower.commitSent < commitKnownTo(raft, follower)) sendHeartbeat(raft, follower);
   }
 }
@@ -31,7 +31,7 @@ export function sendCommitNotices(raft: RaftState, leadership: Leadership): void
  * A follower with this many heartbeats in flight gets no extra commit notices. They would not help a slow follower, and
  * the periodic heartbeats also carry the commit index.
  */
-const noticesUnderWayMax = 4;
+const noticesInFlightMax = 4;
 
 /**
  * Returns the commit index that can be sent to the follower. Its log is known to match only up to `matchIndex`, and
@@ -50,7 +50,7 @@ export function sendHeartbeat(raft: RaftState, follower: Follower): void {
   raft.send(follower.peer, { kind: 'heartbeatRequest', requestId, term: raft.term, commitIndex, storeId });
 }
 
-export function answerHeartbeat(raft: RaftState, from: ReplicaId, request: HeartbeatRequest): void {
+export function handleHeartbeat(raft: RaftState, from: ReplicaId, request: HeartbeatRequest): void {
   const { requestId } = request;
   if (request.term < raft.term) {
     raft.send(from, { kind: 'heartbeatResponse', requestId, term: raft.term });
@@ -61,7 +61,7 @@ export function answerHeartbeat(raft: RaftState, from: ReplicaId, request: Heart
   // may have received different entries at the same indexes from a deposed leader.
   if ((request.storeId ?? 0) === raft.storeId)
     raft.commitThrough(Math.min(request.commitIndex, raft.log.lastIndex) as LogIndex);
-  raft.sendAtOnce(from, { kind: 'heartbeatResponse', requestId, term: raft.term });
+  raft.sendImmediately(from, { kind: 'heartbeatResponse', requestId, term: raft.term });
 }
 
 export function receiveHeartbeat(raft: RaftState, from: ReplicaId, response: HeartbeatResponse): void {
@@ -77,7 +77,7 @@ export function receiveHeartbeat(raft: RaftState, from: ReplicaId, response: Hea
   if (follower === undefined) raft.drop(from, response, `it belongs to the leadership of term ${response.term}`);
   else if (follower.mayBeReplaced(response))
     raft.drop(from, response, 'the responding store may have been replaced by another one');
-  else if (!follower.heartbeatAnswered(response.requestId, raft.now))
+  else if (!follower.heartbeatAcknowledged(response.requestId, raft.now))
     raft.drop(from, response, 'no heartbeat is waiting for this response');
-  else hearFromStore(raft, follower, response);
+  else recordStore(raft, follower, response);
 }

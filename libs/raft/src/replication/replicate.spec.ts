@@ -71,8 +71,8 @@ describe('the pipeline to a follower', () => {
     const a = new DrivenReplica({ raft: { electionTimeoutMinMs: 60_000, electionTimeoutMaxMs: 90_000 } });
     a.becomeLeader();
     const first = a.latest('appendRequest', 'b');
-    const asked = (): number => a.messages('appendRequest', 'b').length;
-    while (asked() < 2) a.tick();
+    const requestCount = (): number => a.messages('appendRequest', 'b').length;
+    while (requestCount() < 2) a.tick();
     a.receive('b', {
       kind: 'appendResponse',
       requestId: first.requestId,
@@ -81,8 +81,8 @@ describe('the pipeline to a follower', () => {
       conflict: undefined,
     });
 
-    for (let ticks = 0; asked() < 3 && ticks < 100; ticks += 1) a.tick();
-    expect(asked()).toBe(3);
+    for (let ticks = 0; requestCount() < 3 && ticks < 100; ticks += 1) a.tick();
+    expect(requestCount()).toBe(3);
     a.confirmAppend('b');
 
     expect(progressOf(a.raft)[0]).toMatchObject({ peer: 'b', matchIndex: 1, state: 'replicate' });
@@ -135,17 +135,17 @@ describe('the pipeline to a follower', () => {
     const a = leader();
     a.propose('p');
     const { requestId } = a.latest('appendRequest', 'b');
-    const answer = {
+    const reply = {
       kind: 'appendResponse',
       requestId,
       term: toTerm(1),
       matchIndex: toLogIndex(2),
       conflict: undefined,
     } as const;
-    a.receive('b', answer);
+    a.receive('b', reply);
     const sent = a.sent.length;
 
-    a.receive('b', answer);
+    a.receive('b', reply);
 
     expect(a.sent).toHaveLength(sent);
     expect(a.status.commitIndex).toBe(2);
@@ -193,7 +193,7 @@ describe('the pipeline to a follower', () => {
     a.give({ kind: 'peerGone', peer: toReplicaId('b') });
     const sent = a.sent.length;
 
-    for (let refusals = 0; refusals < 5; refusals++) a.give({ kind: 'peerGone', peer: toReplicaId('b') });
+    for (let hints = 0; hints < 5; hints++) a.give({ kind: 'peerGone', peer: toReplicaId('b') });
 
     expect(a.sent).toHaveLength(sent);
     a.wait(50);
@@ -221,16 +221,16 @@ describe('the pipeline to a follower', () => {
     a.give({ kind: 'peerGone', peer: toReplicaId('b') });
     a.wait(50);
     a.confirmHeartbeat('b');
-    const asked = a.latest('appendRequest', 'b');
-    expect(asked).toMatchObject({ prevLogIndex: 1, entries: [] });
+    const requestCount = a.latest('appendRequest', 'b');
+    expect(requestCount).toMatchObject({ prevLogIndex: 1, entries: [] });
 
     if (conflictIndex === undefined) a.confirmAppend('b');
-    else conflictFrom(a, 'b', asked.requestId, { index: conflictIndex });
+    else conflictFrom(a, 'b', requestCount.requestId, { index: conflictIndex });
 
     const regressed = a.trace.filter(({ kind }) => kind === 'followerRegressed');
     expect(regressed).toHaveLength(conflictIndex === undefined ? 0 : 1);
     const again = a.latest('appendRequest', 'b');
-    expect(again.requestId === asked.requestId).toBe(conflictIndex === undefined);
+    expect(again.requestId === requestCount.requestId).toBe(conflictIndex === undefined);
     expect(again.prevLogIndex).toBe(conflictIndex === undefined ? 1 : 0);
   });
 });

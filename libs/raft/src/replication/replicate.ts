@@ -29,9 +29,9 @@ function mayAppend(raft: RaftState, follower: Follower): boolean {
       return follower.inflight.length === 0;
     case 'replicate':
       return (
-        (follower.nextIndex <= lastIndex || isToBeAsked(follower)) &&
+        (follower.nextIndex <= lastIndex || needsProbe(follower)) &&
         follower.inflight.length < raft.options.maxInflightBatches &&
-        !follower.holdUntilAnswered
+        !follower.isPaused
       );
     case 'snapshot':
       return false;
@@ -42,8 +42,8 @@ function mayAppend(raft: RaftState, follower: Follower): boolean {
  * Returns whether a follower that has reconnected needs an empty request to verify its log. Otherwise, a disk that was
  * rolled back while the process was down would go unnoticed until the next write.
  */
-function isToBeAsked({ isBackUnasked, inflight }: Follower): boolean {
-  return isBackUnasked && inflight.length === 0;
+function needsProbe({ needsCheckAfterReconnect, inflight }: Follower): boolean {
+  return needsCheckAfterReconnect && inflight.length === 0;
 }
 
 function sendAppend(raft: RaftState, follower: Follower): void {
@@ -83,6 +83,6 @@ function sendAppend(raft: RaftState, follower: Follower): void {
  */
 export function retransmitLost(raft: RaftState, leadership: Leadership): void {
   for (const follower of leadership.followers) {
-    if (raft.now >= follower.retransmitAt(raft.options.retransmitAfterMs)) follower.doubtWhatIsUnderWay();
+    if (raft.now >= follower.retransmitAt(raft.options.retransmitAfterMs)) follower.timeOutInflight();
   }
 }

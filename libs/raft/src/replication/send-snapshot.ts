@@ -5,7 +5,7 @@ import { becomeFollower } from '../roles.js';
 import type { RaftState } from '../state.js';
 import type { Follower } from '../state/follower.js';
 import { outgoing } from '../state/outgoing-snapshot.js';
-import { hearFromStore } from './hear-from-store.js';
+import { recordStore } from './record-store.js';
 
 /** Starts sending a snapshot to a follower whose next entry has been compacted (Raft §7). */
 export function startSnapshot(raft: RaftState, follower: Follower): void {
@@ -47,7 +47,7 @@ export function sendSnapshotChunk(raft: RaftState, follower: Follower): void {
   });
 }
 
-export function receiveSnapshotAnswer(raft: RaftState, from: ReplicaId, response: SnapshotResponse): void {
+export function receiveSnapshotResponse(raft: RaftState, from: ReplicaId, response: SnapshotResponse): void {
   if (response.term > raft.term) {
     becomeFollower(raft, {
       term: response.term,
@@ -65,8 +65,8 @@ export function receiveSnapshotAnswer(raft: RaftState, from: ReplicaId, response
     raft.drop(from, response, 'no snapshot chunk is waiting for this response');
     return;
   }
-  hearFromStore(raft, follower, response);
-  // `hearFromStore` cancels the transfer if the response comes from a new store. The leader then first probes what that
+  recordStore(raft, follower, response);
+  // `recordStore` cancels the transfer if the response comes from a new store. The leader then first probes what that
   // store needs.
   const sending = follower.outgoingSnapshot;
   if (sending === undefined) return;

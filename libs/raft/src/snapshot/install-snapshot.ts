@@ -6,7 +6,7 @@ import type { RaftState } from '../state.js';
 import { IncomingSnapshot } from '../state/incoming-snapshot.js';
 
 /** Handles an InstallSnapshot request on the receiver (Raft §7 and figure 13). */
-export function answerSnapshot(raft: RaftState, from: ReplicaId, request: SnapshotRequest): void {
+export function handleSnapshot(raft: RaftState, from: ReplicaId, request: SnapshotRequest): void {
   if (request.term < raft.term) {
     respond(raft, from, request, { nextOffset: 0 });
     return;
@@ -66,11 +66,11 @@ function respond(
   raft: RaftState,
   from: ReplicaId,
   request: SnapshotRequest,
-  answer: { readonly nextOffset: number; readonly after?: number },
+  response: { readonly nextOffset: number; readonly after?: number },
 ): void {
   raft.send(
     from,
-    { kind: 'snapshotResponse', requestId: request.requestId, term: raft.term, nextOffset: answer.nextOffset },
-    answer.after,
+    { kind: 'snapshotResponse', requestId: request.requestId, term: raft.term, nextOffset: response.nextOffset },
+    response.after,
   );
 }

@@ -12,15 +12,15 @@ export interface Campaign {
    */
   readonly leadershipTransfer: boolean;
   /** The recipients of this campaign's requests whose responses still count, by request id. */
-  readonly asked: Map<number, ReplicaId>;
+  readonly requests: Map<number, ReplicaId>;
   /** When each peer granted its vote or pre-vote. */
   readonly granted: Map<ReplicaId, number>;
-  readonly refused: Set<ReplicaId>;
+  readonly rejectedBy: Set<ReplicaId>;
   /** In an election, when to resend RequestVote to the voters that have not responded. */
-  askAgainAt: number;
+  resendAt: number;
   /**
    * How long the candidate waits for voters that have not responded before it schedules a new campaign. It is
    * `Infinity` until a voter rejects the request.
    */
-  hopeUntil: number;
+  waitUntil: number;
 }

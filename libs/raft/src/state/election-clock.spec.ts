@@ -41,7 +41,7 @@ describe('ElectionClock', () => {
     );
     const first = clock.campaignAt;
 
-    clock.heardLeader(0, toReplicaId('middle'));
+    clock.recordLeaderContact(0, toReplicaId('middle'));
 
     expect(first).toBeGreaterThanOrEqual(min);
     expect(first).toBeLessThan(max);

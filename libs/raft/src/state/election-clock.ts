@@ -28,7 +28,7 @@ export class ElectionClock {
   campaignAt = Number.POSITIVE_INFINITY;
   /** When the last message from a leader arrived. `releaseLeader` resets it. See `hasLiveLeader`. */
   private leaderContactAt = Number.NEGATIVE_INFINITY;
-  private heardFrom: ReplicaId | undefined;
+  private lastLeaderContact: ReplicaId | undefined;
   /** When this replica lost its leader. It is undefined while the replica has a leader. */
   leaderlessSince: number | undefined;
   /** This replica does not start an election before this time, so that a better-ranked candidate can finish its own. */
@@ -86,7 +86,7 @@ export class ElectionClock {
 
   /** Restarts the election timer with a new random timeout. */
   restart(now: number): void {
-    if (this.ranking.length > 0) this.campaignAt = now + this.drawTimeout();
+    if (this.ranking.length > 0) this.campaignAt = now + this.randomTimeout();
   }
 
   /** Whether this replica still leaves the first election after its start to voters with a higher priority. */
@@ -98,10 +98,10 @@ export class ElectionClock {
     this.startWaitUntil = Number.NEGATIVE_INFINITY;
   }
 
-  heardLeader(now: number, leader: ReplicaId): void {
+  recordLeaderContact(now: number, leader: ReplicaId): void {
     this.endStartWait();
     this.leaderContactAt = now;
-    this.heardFrom = leader;
+    this.lastLeaderContact = leader;
     this.leaderlessSince = undefined;
     this.gone = undefined;
     this.attempts = 0;
@@ -116,14 +116,14 @@ export class ElectionClock {
   /** Ends leader stickiness, because the last known leader has exited or has given up leadership. */
   releaseLeader(): void {
     this.leaderContactAt = Number.NEGATIVE_INFINITY;
-    this.heardFrom = undefined;
+    this.lastLeaderContact = undefined;
   }
 
-  wasHeardFrom(peer: ReplicaId): boolean {
-    return this.heardFrom === peer;
+  wasLastLeaderContact(peer: ReplicaId): boolean {
+    return this.lastLeaderContact === peer;
   }
 
-  heardLeaderWithin(now: number, windowMs: number): boolean {
+  hadLeaderContactWithin(now: number, windowMs: number): boolean {
     return now - this.leaderContactAt < windowMs;
   }
 
@@ -134,9 +134,9 @@ export class ElectionClock {
    * refused connection.
    */
   peerGone(now: number, { peer, term }: { readonly peer: ReplicaId; readonly term: Term }): boolean {
-    const isNews = this.gone?.peer !== peer || this.gone.term !== term;
+    const isNew = this.gone?.peer !== peer || this.gone.term !== term;
     this.gone = { peer, term, until: now + this.options.heartbeatIntervalMs };
-    return isNews;
+    return isNew;
   }
 
   /** Returns whether a message from this peer in this term is presumed to have been sent before its process exited. */
@@ -196,7 +196,7 @@ export class ElectionClock {
     this.campaignAt = Math.max(this.campaignAt, this.deferUntil);
   }
 
-  private drawTimeout(): number {
+  private randomTimeout(): number {
     const { electionTimeoutMinMs, electionTimeoutMaxMs } = this.options;
     const rank = this.ranking.indexOf(this.options.id);
     invariant(rank >= 0, 'a replica that campaigns is a voter');

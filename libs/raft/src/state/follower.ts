@@ -59,12 +59,12 @@ export class Follower {
   /** The number of consecutive retransmission timeouts without a response. */
   private timesGivenUp = 0;
   /** How long the last response took, including both network and disk time. */
-  private answerTookMs = 0;
+  private responseTookMs = 0;
   /**
    * If true, the leader sends no more entries until all requests in flight have responses, because one arrived out of
    * order or an earlier one was lost.
    */
-  holdUntilAnswered = false;
+  isPaused = false;
   outgoingSnapshot: OutgoingSnapshot | undefined;
   /**
    * How long the follower took to acknowledge its last write. A follower that writes slowly is also slow to win an
@@ -105,12 +105,12 @@ export class Follower {
    * respond.
    */
   lastContactAt: number;
-  answeredOnce = false;
+  hasResponded = false;
   /**
    * True if the follower has reconnected after a loss of contact or a process exit, and has not been sent a request
    * since. The next request checks that it still has the entries that it acknowledged.
    */
-  isBackUnasked = false;
+  needsCheckAfterReconnect = false;
   /** When the current period of uninterrupted contact began. It is undefined while the follower is out of contact. */
   steadySince: number | undefined;
   /**
@@ -138,8 +138,8 @@ export class Follower {
    * Returns whether the response may be a delayed one from a store that the known store has replaced.
    *
    * A member has one store at a time. Once a store has responded, only that store or a later one can respond to
-   * subsequent requests. If a different store responds to an earlier request, the leader cannot tell which of the two
-   * is newer, and must wait for further responses.
+   * subsequent requests. If a different store responds to an earlier request, the leader cannot determine which of the
+   * two is newer, and must wait for further responses.
    *
    * Store ids are compared only for equality, because they may be random or come from a clock that can go backwards.
    */
@@ -151,7 +151,7 @@ export class Follower {
    * Records the store of a response that passed the `mayBeReplaced` check. If the store has changed, the follower's
    * progress is reset, because the new store may lack the entries of the previous one.
    */
-  heardFromStore({ storeId = 0 }: FromStore, lastRequestId: number): void {
+  respondedFromStore({ storeId = 0 }: FromStore, lastRequestId: number): void {
     if (storeId === this.storeId) return;
     if (this.storeId !== undefined) {
       this.lostItsLog();
@@ -166,7 +166,7 @@ export class Follower {
     this.heartbeats.push({ requestId, sentAt });
   }
 
-  get heartbeatsUnderWay(): number {
+  get heartbeatsInFlight(): number {
     return this.heartbeats.length;
   }
 
@@ -175,7 +175,7 @@ export class Follower {
    *
    * @returns False if no heartbeat is waiting for this response, because it is late, duplicated or unsolicited.
    */
-  heartbeatAnswered(requestId: number, now: number): boolean {
+  heartbeatAcknowledged(requestId: number, now: number): boolean {
     const offset = this.heartbeats.findIndex((sent) => sent.requestId === requestId);
     const sent = this.heartbeats[offset];
     if (sent === undefined) return false;
@@ -186,7 +186,7 @@ export class Follower {
   }
 
   requestSent(request: InflightRequest): void {
-    this.isBackUnasked = false;
+    this.needsCheckAfterReconnect = false;
     this.inflight.push(request);
     const { prevIndex, lastIndex, sentAt } = request;
     if (lastIndex > prevIndex && this.writing.length < writesRemembered) this.writing.push({ lastIndex, sentAt });
@@ -198,33 +198,33 @@ export class Follower {
    * would move the search for the matching index in conflicting directions.
    */
   takeInflight(requestId: number, now: number): InflightRequest | undefined {
-    const sent = takeOff(this.inflight, requestId);
+    const sent = removeRequest(this.inflight, requestId);
     if (sent !== undefined) {
-      if (this.inflight.length === 0) this.holdUntilAnswered = false;
-      this.answered(sent, now);
+      if (this.inflight.length === 0) this.isPaused = false;
+      this.recordResponse(sent, now);
       return sent;
     }
-    const late = takeOff(this.givenUp, requestId);
-    if (late !== undefined) this.answered(late, now);
+    const late = removeRequest(this.givenUp, requestId);
+    if (late !== undefined) this.recordResponse(late, now);
     return undefined;
   }
 
-  private answered(sent: InflightRequest, now: number): void {
+  private recordResponse(sent: InflightRequest, now: number): void {
     this.confirmed(sent, now);
     this.timesGivenUp = 0;
-    this.answerTookMs = now - sent.sentAt;
+    this.responseTookMs = now - sent.sentAt;
   }
 
   confirmed(sent: { readonly requestId: number; readonly sentAt: number }, now: number): void {
     this.lastContactAt = now;
     if (this.steadySince === undefined) {
-      this.isBackUnasked = this.answeredOnce;
+      this.needsCheckAfterReconnect = this.hasResponded;
       this.steadySince = now;
       // The follower has reconnected, so the backoff and the response time from the outage no longer apply.
       this.timesGivenUp = 0;
-      this.answerTookMs = 0;
+      this.responseTookMs = 0;
     }
-    this.answeredOnce = true;
+    this.hasResponded = true;
     this.confirmedSentAt = Math.max(this.confirmedSentAt, sent.sentAt);
     this.confirmedRequestId = Math.max(this.confirmedRequestId, sent.requestId);
   }
@@ -278,7 +278,7 @@ export class Follower {
   stopWaiting(): void {
     this.inflight = [];
     this.givenUp = [];
-    this.holdUntilAnswered = false;
+    this.isPaused = false;
   }
 
   /**
@@ -286,7 +286,7 @@ export class Follower {
    * probing at the index *after* them. If the follower lacks the entries, it reports a conflict immediately. If it has
    * them, it responds when they are durable. Entries that did arrive are therefore not sent twice.
    */
-  doubtWhatIsUnderWay(): void {
+  timeOutInflight(): void {
     if (this.inflight.length === 0) return;
     if (this.state !== 'snapshot') {
       this.state = 'probe';
@@ -305,7 +305,7 @@ export class Follower {
    * requests wait for the retransmission timeout, until the follower responds to a heartbeat.
    */
   processGone(): void {
-    if (this.steadySince !== undefined) this.doubtWhatIsUnderWay();
+    if (this.steadySince !== undefined) this.timeOutInflight();
     this.lostContact();
   }
 
@@ -322,12 +322,12 @@ export class Follower {
   retransmitAt(afterMs: number): number {
     const oldest = this.inflight[0];
     if (oldest === undefined) return Number.POSITIVE_INFINITY;
-    const patienceMs = Math.max(afterMs, 2 * this.answerTookMs) * 2 ** Math.min(this.timesGivenUp, doublingsMax);
+    const patienceMs = Math.max(afterMs, 2 * this.responseTookMs) * 2 ** Math.min(this.timesGivenUp, doublingsMax);
     return oldest.sentAt + Math.min(patienceMs, patienceFactorMax * afterMs);
   }
 }
 
-function takeOff(requests: InflightRequest[], requestId: number): InflightRequest | undefined {
+function removeRequest(requests: InflightRequest[], requestId: number): InflightRequest | undefined {
   const offset = requests.findIndex((sent) => sent.requestId === requestId);
   return offset === -1 ? undefined : requests.splice(offset, 1)[0];
 }

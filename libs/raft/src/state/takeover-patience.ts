@@ -18,7 +18,7 @@ const doublingsMax = 5;
  * attempt itself ends the leadership in which it was made.
  */
 export class TakeoverPatience {
-  private readonly refusals = new Map<ReplicaId, { readonly count: number; readonly lastAt: number }>();
+  private readonly failures = new Map<ReplicaId, { readonly count: number; readonly lastAt: number }>();
   private offeredTo: ReplicaId | undefined;
   private waived: { readonly peer: ReplicaId; readonly until: number } | undefined;
 
@@ -41,7 +41,7 @@ export class TakeoverPatience {
 
   /** Records that the peer was offered leadership because of its priority and did not take over. */
   refused(peer: ReplicaId, now: number): void {
-    this.refusals.set(peer, { count: this.refusalsOf(peer, now) + 1, lastAt: now });
+    this.failures.set(peer, { count: this.failuresOf(peer, now) + 1, lastAt: now });
   }
 
   /**
@@ -52,16 +52,16 @@ export class TakeoverPatience {
     const { offeredTo } = this;
     this.offeredTo = undefined;
     if (offeredTo !== undefined && offeredTo !== leader) this.refused(offeredTo, now);
-    this.refusals.delete(leader);
+    this.failures.delete(leader);
   }
 
   neededMs(peer: ReplicaId, now: number): number {
     if (this.waived?.peer === peer && now < this.waived.until) return 0;
-    return this.stableMs * 2 ** Math.min(doublingsMax, this.refusalsOf(peer, now));
+    return this.stableMs * 2 ** Math.min(doublingsMax, this.failuresOf(peer, now));
   }
 
-  private refusalsOf(peer: ReplicaId, now: number): number {
-    const known = this.refusals.get(peer);
+  private failuresOf(peer: ReplicaId, now: number): number {
+    const known = this.failures.get(peer);
     if (known === undefined || now - known.lastAt >= 2 * 2 ** doublingsMax * this.stableMs) return 0;
     return known.count;
   }

@@ -86,14 +86,14 @@ export {
 } from './run-schedule.js';
 export {
   /** @deprecated Internal, and not part of the supported API. */
-  drawFaults,
+  generateFaults as drawFaults,
   /** @deprecated Internal, and not part of the supported API. */
   recipes,
   /** @deprecated Internal, and not part of the supported API. */
   type FaultLimits,
   /** @deprecated Internal, and not part of the supported API. */
   type Recipe,
-} from './schedule/draw-faults.js';
+} from './schedule/generate-faults.js';
 export type {
   /** @deprecated Internal, and not part of the supported API. */
   DrawLimits,
@@ -170,7 +170,7 @@ export {
   /** @deprecated Internal, and not part of the supported API. */
   type Observation,
   /** @deprecated Internal, and not part of the supported API. */
-  type ReplicaSurroundings,
+  type ReplicaEnvironment as ReplicaSurroundings,
 } from './simulated-replica.js';
 export {
   /** @deprecated Internal, and not part of the supported API. */
@@ -192,10 +192,10 @@ export {
 } from './workload/counted-logs.js';
 export {
   /** @deprecated Internal, and not part of the supported API. */
-  FrontDoor,
+  ClientGateway as FrontDoor,
   /** @deprecated Internal, and not part of the supported API. */
-  type Answer,
-} from './workload/front-door.js';
+  type ClientResponse as Answer,
+} from './workload/client-gateway.js';
 export {
   /** @deprecated Internal, and not part of the supported API. */
   History,
@@ -210,7 +210,7 @@ export {
   /** @deprecated Internal, and not part of the supported API. */
   SimulatedClient,
   /** @deprecated Internal, and not part of the supported API. */
-  type ClientHabits,
+  type ClientBehavior as ClientHabits,
 } from './workload/simulated-client.js';
 export type {
   /** @deprecated Internal, and not part of the supported API. */

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
 import { simulate, SimulationError } from './simulate.js';
-import type { Recipe } from './schedule/draw-faults.js';
+import type { Recipe } from './schedule/generate-faults.js';
 import type { SchedulePlan } from './schedule/plan.js';
 import type { FinishedRun, SimulatedStateMachine } from './workload/workload.js';
 

@@ -1,6 +1,6 @@
 import { Prng } from '../prng.js';
 import type { Model } from './linearizability/model.js';
-import { drawFaults, recipes, type Recipe } from './schedule/draw-faults.js';
+import { generateFaults, recipes, type Recipe } from './schedule/generate-faults.js';
 import { drawPlan } from './schedule/draw-plan.js';
 import { describeFault } from './schedule/fault.js';
 import type { ScheduleFailure, ScheduleReport } from './schedule/outcome.js';
@@ -153,7 +153,7 @@ function again(plan: SchedulePlan): string {
  * @throws RangeError if `replicas`, `faults` or `plan` is invalid. No schedule has run in that case.
  */
 export function simulate<C, R, Q = never, S = unknown>(options: SimulateOptions<C, R, Q, S>): SimulationReport {
-  refuseBadOptions(options);
+  validateOptions(options);
   const { schedules = 100, seed: firstSeed = 1, repeatEvery = 20, plan: replayed } = options;
   const workload = workloadOf(options);
   if (replayed !== undefined) return replay(replayed, workload);
@@ -188,7 +188,7 @@ function add(sums: { -readonly [Sum in keyof SimulationReport]: number }, report
 const replicasMax = 7;
 
 /** Rejects only those invalid options that would otherwise look like a successful run or like a bug in the group. */
-function refuseBadOptions({
+function validateOptions({
   replicas,
   faults = [],
   plan,
@@ -217,20 +217,20 @@ function isPlan(plan: unknown): boolean {
  * Returns the plan for a seed. If `replicas` or `faults` is set, the faults are generated again to match those options.
  */
 function planOf<C, R, Q, S>(seed: number, { faultsMs, replicas, faults }: SimulateOptions<C, R, Q, S>): SchedulePlan {
-  const drawn = drawPlan(seed, faultsMs === undefined ? {} : { faultsMs });
-  if (replicas === undefined && faults === undefined) return drawn;
+  const generated = drawPlan(seed, faultsMs === undefined ? {} : { faultsMs });
+  if (replicas === undefined && faults === undefined) return generated;
   const prng = new Prng(seed);
-  const { group } = drawn;
+  const { group } = generated;
   const size = replicas ?? group.priorities.length;
-  const priorities = size === group.priorities.length ? group.priorities : drawPriorities(prng.fork(), size);
+  const priorities = size === group.priorities.length ? group.priorities : generatePriorities(prng.fork(), size);
   const share = prng.chance(0.3) ? 0.25 : 0.6;
   return {
-    ...drawn,
+    ...generated,
     group: { ...group, priorities },
-    faults: drawFaults(prng.fork(), {
+    faults: generateFaults(prng.fork(), {
       replicas: priorities.map((_priority, offset) => `r${offset + 1}`),
       spares: Array.from({ length: group.spares ?? 0 }, (_unused, offset) => `r${size + offset + 1}`),
-      durationMs: drawn.faultsMs,
+      durationMs: generated.faultsMs,
       recipes: faults ?? recipes.filter(() => prng.chance(share)),
       meanPauseMs: prng.chance(0.25) ? prng.between(5, 60) : prng.between(60, 500),
       heartbeatMs: group.raft.heartbeatIntervalMs ?? 100,
@@ -238,7 +238,7 @@ function planOf<C, R, Q, S>(seed: number, { faultsMs, replicas, faults }: Simula
   };
 }
 
-function drawPriorities(prng: Prng, size: number): readonly number[] {
+function generatePriorities(prng: Prng, size: number): readonly number[] {
   const areDistinct = prng.chance(0.6);
   return Array.from({ length: size }, (_unused, offset) => (areDistinct ? size - offset : prng.integer(0, 2)));
 }

@@ -280,7 +280,7 @@ export class SimulatedCluster {
   }
 
   private createReplica(options: RaftOptions, ordinal: number, core: StartCore | undefined): SimulatedReplica {
-    const surroundings = {
+    const environment = {
       clock: this.clock,
       prng: this.prng.fork(),
       send: (envelope: Envelope) => {
@@ -292,7 +292,7 @@ export class SimulatedCluster {
       stateMachine: this.stateMachine,
       core,
     };
-    return new SimulatedReplica(options, surroundings, ordinal);
+    return new SimulatedReplica(options, environment, ordinal);
   }
 
   private observe(observation: Observation): void {

@@ -24,7 +24,7 @@ export interface Observation {
   readonly results: readonly unknown[];
 }
 
-export interface ReplicaSurroundings {
+export interface ReplicaEnvironment {
   readonly clock: VirtualClock;
   readonly prng: Prng;
   readonly send: (envelope: Envelope) => void;
@@ -60,7 +60,7 @@ export class SimulatedReplica {
   /** The inputs that arrived while the core was blocked. */
   private backlog: Input[] = [];
   private paused = false;
-  private isMakingWay = false;
+  private isTransferring = false;
   private held: Input[] = [];
   private deferred: DeferredEnvelope[] = [];
   private durableSequence = 0;
@@ -72,7 +72,7 @@ export class SimulatedReplica {
   /** @param ordinal The replica's position in the cluster, starting at 0. */
   constructor(
     readonly options: RaftOptions,
-    private readonly around: ReplicaSurroundings,
+    private readonly around: ReplicaEnvironment,
     readonly ordinal = 0,
   ) {
     this.clock = new LocalClock(around.clock);
@@ -123,7 +123,7 @@ export class SimulatedReplica {
     this.incarnation += 1;
     this.paused = false;
     this.held = [];
-    this.isMakingWay = false;
+    this.isTransferring = false;
     this.deferred = [];
     this.durableSequence = 0;
     this.wakeAt = Number.POSITIVE_INFINITY;
@@ -227,15 +227,15 @@ export class SimulatedReplica {
    * during which the decision may become stale.
    */
   private considerHandOver(): void {
-    if (this.options.driverHandsOver !== true || this.raft === undefined || this.isMakingWay) return;
+    if (this.options.driverHandsOver !== true || this.raft === undefined || this.isTransferring) return;
     const due = handOverDue(this.raft);
     if (due === undefined) return;
-    this.isMakingWay = true;
+    this.isTransferring = true;
     const { incarnation } = this;
     const stoppingMs = this.around.prng.between(0, this.options.electionTimeoutMinMs);
     this.clock.schedule(this.clock.now + stoppingMs, () => {
       if (incarnation !== this.incarnation) return;
-      this.isMakingWay = false;
+      this.isTransferring = false;
       this.give({ kind: 'transferLeadership', target: due.successors[0], reason: due.reason });
     });
   }

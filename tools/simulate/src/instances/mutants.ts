@@ -89,7 +89,7 @@ export const instanceMutants = mutantsIn(
       sentence: 'The leader keeps no note of a write that begins.',
       rule: 'The leader knows the keys of a write before anything is written.',
       breaks: 'Abandoned',
-      edits: [['lease-authority.js', 'this.noted.heard(call.change, this.scheduler.now());', '']],
+      edits: [['lease-authority.js', 'this.noted.record(call.change, this.scheduler.now());', '']],
     },
     {
       name: 'writes-unnoted',
@@ -97,7 +97,7 @@ export const instanceMutants = mutantsIn(
       sentence: 'A write runs although no leader has a note of it.',
       rule: 'An instance rejects a write when there is no leader.',
       breaks: 'Abandoned',
-      edits: [['changes.js', 'throw this.refusal(keys, failure);', ';']],
+      edits: [['changes.js', 'throw this.rejection(keys, failure);', ';']],
     },
     {
       name: 'heartbeat-without-keys',
@@ -105,7 +105,7 @@ export const instanceMutants = mutantsIn(
       sentence: 'Heartbeats do not list the writes in progress.',
       rule: 'Every heartbeat includes the keys of the writes in progress.',
       breaks: 'Abandoned',
-      edits: [['cache-instance.js', 'renew(news)', 'renew(this.overlaps.news([]))']],
+      edits: [['cache-instance.js', 'renew(updates)', 'renew(this.overlaps.updates([]))']],
     },
     {
       name: 'invalidates-once',
@@ -180,7 +180,7 @@ export const instanceMutants = mutantsIn(
       name: 'invalidates-here',
       sentence: 'invalidate and clear affect only one process.',
       rule: 'invalidate and clear reach all instances.',
-      edits: [['changes.js', 'this.reports.owe([key]);', '']],
+      edits: [['changes.js', 'this.reports.addPending([key]);', '']],
     },
     {
       name: 'owes-nothing',
@@ -188,7 +188,7 @@ export const instanceMutants = mutantsIn(
       sentence: 'An instance forgets a write that no leader confirmed.',
       rule: 'An instance reports an unconfirmed write as soon as there is a new leader.',
       breaks: 'Told Later',
-      edits: [['change-reports.js', 'this.owe(keys);', ';']],
+      edits: [['change-reports.js', 'this.addPending(keys);', ';']],
     },
     {
       name: 'holds-nothing-off',
@@ -276,7 +276,7 @@ export const instanceMutants = mutantsIn(
       sentence: 'The leader keeps no note of a write that uses a hold-off.',
       rule: 'The leader also keeps a note of a write that uses a hold-off.',
       breaks: 'Abandoned',
-      edits: [['lease-authority.js', 'this.noted.heard(change, now);', '']],
+      edits: [['lease-authority.js', 'this.noted.record(change, now);', '']],
     },
     {
       name: 'trusts-unheard-note',
@@ -318,7 +318,7 @@ export const instanceMutants = mutantsIn(
       where: 'severed writer',
       sentence: 'A write ignores a peer that does not respond.',
       rule: 'When a peer does not respond, the writer lets the leader invalidate it.',
-      edits: [['overlaps.js', 'others : this.reports.tell(keys, [])', 'others : others']],
+      edits: [['overlaps.js', 'others : this.reports.invalidate(keys, [])', 'others : others']],
     },
     {
       name: 'waits-for-peer-for-ever',
@@ -326,7 +326,7 @@ export const instanceMutants = mutantsIn(
       sentence: 'A write waits for a peer without a time limit.',
       rule: 'When a peer does not respond, the writer lets the leader invalidate it.',
       breaks: 'Recovery',
-      edits: [['peers.js', 'answerMsMax = 500', 'answerMsMax = 1e9']],
+      edits: [['peers.js', 'responseMsMax = 500', 'responseMsMax = 1e9']],
     },
     {
       name: 'spares-all-peers',
@@ -358,8 +358,8 @@ export const instanceMutants = mutantsIn(
       rule: 'The leader keeps a note until all lease holders have removed its keys.',
       breaks: 'Abandoned',
       edits: [
-        ['overlaps.js', 'this.tell(keys),', 'this.tell(keys, ended),'],
-        ['overlaps.js', 'async tell(keys)', 'async tell(keys, ended)'],
+        ['overlaps.js', 'this.invalidate(keys),', 'this.invalidate(keys, ended),'],
+        ['overlaps.js', 'async invalidate(keys)', 'async invalidate(keys, ended)'],
         ['overlaps.js', '[], this.peers.sessions', 'ended, this.peers.sessions'],
       ],
     },

@@ -1,4 +1,4 @@
-import type { Doubt } from '../catalog.js';
+import type { CachingBlocker } from '../catalog.js';
 import type { Statement } from '../sql/statement.js';
 import type { ServerIdentity } from './server-identity.js';
 import type { Transaction, Writes } from './transactions.js';
@@ -14,7 +14,7 @@ export type Read = { readonly startedAt: number; endedAt: number } & (
       readonly earlierWrites: Writes;
     }
   /** The result of `wrap`. */
-  | { readonly kind: 'entry'; readonly tables: readonly string[]; readonly doubts: readonly Doubt[] }
+  | { readonly kind: 'entry'; readonly tables: readonly string[]; readonly blockers: readonly CachingBlocker[] }
 );
 
 /**

@@ -21,9 +21,9 @@ describe('the ledger with modelled caches', () => {
   }, 300_000);
 
   it('produces the same walk for the same seed', () => {
-    const hasty = { ...ownerRules, mustWaitFor: () => false };
+    const faulty = { ...ownerRules, mustWaitFor: () => false };
 
-    expect(walkLedger(3, hasty)).toEqual(walkLedger(3, hasty));
+    expect(walkLedger(3, faulty)).toEqual(walkLedger(3, faulty));
   });
 
   it.each([

@@ -3,7 +3,7 @@ import type { PendingInvalidation } from '../../core/cache-session.js';
 import type { Session } from '../../core/session.js';
 
 /** The owner's response to a heartbeat, together with the time at which the heartbeat was sent. */
-export interface BeatAnswer {
+export interface ModelledResponse {
   readonly session: string;
   readonly epoch: number;
   readonly sentAt: number;
@@ -40,10 +40,10 @@ export class ModelledCache {
     this.leaseUntil = -Infinity;
   }
 
-  take(answer: BeatAnswer): void {
-    for (const { key, sequence } of answer.invalidations) this.invalidate(key, sequence);
-    this.acknowledge = answer.invalidations;
-    if (answer.leaseMs > 0) this.leaseUntil = Math.max(this.leaseUntil, answer.sentAt + answer.leaseMs);
+  take(response: ModelledResponse): void {
+    for (const { key, sequence } of response.invalidations) this.invalidate(key, sequence);
+    this.acknowledge = response.invalidations;
+    if (response.leaseMs > 0) this.leaseUntil = Math.max(this.leaseUntil, response.sentAt + response.leaseMs);
   }
 
   invalidate(key: CacheKey, sequence: number): void {

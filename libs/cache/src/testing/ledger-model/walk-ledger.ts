@@ -1,7 +1,7 @@
 import type { OwnerRules } from '../../core/owner-rules.js';
 import { Prng } from '../simulation/prng.js';
 import type { Witness } from '../simulation/witness.js';
-import { LedgerTrial, LedgerViolation } from './ledger-trial.js';
+import { LedgerModelCheck, LedgerViolation } from './ledger-model-check.js';
 
 const stepsOfWalk = 400;
 
@@ -14,11 +14,11 @@ export function walkLedger(
   rules: OwnerRules,
   witness?: Witness,
 ): { readonly promise: string; readonly detail: string } | undefined {
-  const trial = new LedgerTrial(new Prng(seed), rules, witness);
+  const check = new LedgerModelCheck(new Prng(seed), rules, witness);
   let step = 0;
   try {
-    for (step = 1; step <= stepsOfWalk; step += 1) trial.step();
-    trial.finish();
+    for (step = 1; step <= stepsOfWalk; step += 1) check.step();
+    check.finish();
     return undefined;
   } catch (error) {
     if (!(error instanceof LedgerViolation)) throw error;

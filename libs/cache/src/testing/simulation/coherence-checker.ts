@@ -64,7 +64,7 @@ export class CoherenceChecker {
     };
   }
 
-  readAnswered(read: PendingRead, revision: number): void {
+  readCompleted(read: PendingRead, revision: number): void {
     this.reads += 1;
     if (revision < read.requiredBySystem)
       this.report(

@@ -4,7 +4,7 @@ import type { RedundantRule } from './redundant-rules.js';
 import { simulate } from './sim-world.js';
 
 /** The result of testing one mutant. */
-export interface MutantFate {
+export interface MutantResult {
   readonly mutant: string;
   /** The number of schedules up to and including the first that violated a guarantee, or undefined if none did. */
   readonly schedules: number | undefined;
@@ -14,7 +14,7 @@ export interface MutantFate {
 }
 
 /** Runs seeds 1, 2, … until the mutant violates one of the guarantees that it is expected to violate. */
-export function hunt(mutant: Mutant, seedsMax: number): MutantFate {
+export function testMutant(mutant: Mutant, seedsMax: number): MutantResult {
   for (let seed = 1; seed <= seedsMax; seed += 1) {
     const found = firstBreach(seed, mutant);
     if (found !== undefined) return { mutant: mutant.name, schedules: seed, ...found };
@@ -22,7 +22,7 @@ export function hunt(mutant: Mutant, seedsMax: number): MutantFate {
   return { mutant: mutant.name, schedules: undefined, promise: '–', detail: `survived ${seedsMax} schedules` };
 }
 
-function firstBreach(seed: number, mutant: Mutant): Pick<MutantFate, 'promise' | 'detail'> | undefined {
+function firstBreach(seed: number, mutant: Mutant): Pick<MutantResult, 'promise' | 'detail'> | undefined {
   if (mutant.model === 'ledger') {
     const found = walkLedger(seed, mutant.owner);
     return found !== undefined && mutant.breaks.test(found.promise) ? found : undefined;
@@ -33,30 +33,30 @@ function firstBreach(seed: number, mutant: Mutant): Pick<MutantFate, 'promise' |
   return { promise, detail: `seed ${seed} at ${at} ms: ${detail.replaceAll('\n', ' for ')}` };
 }
 
-export function huntAll(seedsMax: number): readonly MutantFate[] {
-  return mutants.map((mutant) => hunt(mutant, seedsMax));
+export function testAllMutants(seedsMax: number): readonly MutantResult[] {
+  return mutants.map((mutant) => testMutant(mutant, seedsMax));
 }
 
 /**
  * The result of testing a redundant rule. `alone` is the result of removing only that rule, and `together` is the
  * result of also removing its backup rule, which `behind` describes.
  */
-export interface RedundancyFate {
+export interface RedundancyResult {
   readonly behind: string;
-  readonly alone: MutantFate;
-  readonly together: MutantFate;
+  readonly alone: MutantResult;
+  readonly together: MutantResult;
 }
 
-export function huntRedundant(
+export function testRedundantRule(
   { alone, behind, together }: RedundantRule,
   seedsMax: { readonly alone: number; readonly together: number },
-): RedundancyFate {
-  return { behind, alone: hunt(alone, seedsMax.alone), together: hunt(together, seedsMax.together) };
+): RedundancyResult {
+  return { behind, alone: testMutant(alone, seedsMax.alone), together: testMutant(together, seedsMax.together) };
 }
 
 /** Formats the results as a text table, with the widest column last. */
-export function mutantTable(fates: readonly MutantFate[]): string {
-  const rows = fates.map(
+export function mutantTable(results: readonly MutantResult[]): string {
+  const rows = results.map(
     ({ mutant, schedules, promise, detail }) =>
       [mutant, schedules === undefined ? 'none' : String(schedules), promise, detail] as const,
   );

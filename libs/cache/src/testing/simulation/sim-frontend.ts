@@ -1,5 +1,5 @@
 import { baseOf, isVariant, type CacheKey } from '../../core/cache-key.js';
-import { beginSession, takeGrant, takeLeaseAnswer, type PendingInvalidation } from '../../core/cache-session.js';
+import { beginSession, takeGrant, applyLeaseResponse, type PendingInvalidation } from '../../core/cache-session.js';
 import { createCache, heldUnder, type CoherentCacheState, type Entry } from '../../core/cache-state.js';
 import type { CoherenceRules } from '../../core/coherence-rules.js';
 import {
@@ -11,7 +11,7 @@ import {
   serve,
   serveOnError,
   settleLane,
-  type KeepTerms,
+  type RetentionOptions,
   type LoadResult,
 } from '../../core/coherent-cache.js';
 import type { FillTicket } from '../../core/fill-ticket.js';
@@ -22,7 +22,7 @@ import type { Version } from '../../core/version.js';
 import type { PendingRead } from './coherence-checker.js';
 import { NodeClock } from './node-clock.js';
 import type { NodeName } from './sim-network.js';
-import type { ReadAnswer } from './sim-owner.js';
+import type { ReadResponse } from './sim-owner.js';
 import type { SimWorld } from './sim-world.js';
 
 const loadTimeoutMs = 40;
@@ -72,11 +72,11 @@ export class SimFrontend {
     switch (decision.kind) {
       case 'hit':
         this.world.checker.hits += 1;
-        return this.answer(read, decision.entry);
+        return this.respond(read, decision.entry);
       case 'stale-hit':
         this.world.checker.hits += 1;
         this.world.checker.staleHits += 1;
-        this.answer(read, decision.entry);
+        this.respond(read, decision.entry);
         if (decision.revalidation !== undefined) this.load(decision.revalidation);
         return;
       case 'refuse':
@@ -134,7 +134,7 @@ export class SimFrontend {
 
   private load(ticket: FillTicket): void {
     let done = false;
-    const conclude = (result: ReadAnswer | undefined) => {
+    const conclude = (result: ReadResponse | undefined) => {
       if (this.dead || done) return;
       done = true;
       if (result === undefined) this.giveUp(ticket);
@@ -147,14 +147,14 @@ export class SimFrontend {
     this.later(loadTimeoutMs, () => conclude(undefined));
   }
 
-  private resultOf(key: CacheKey, { revision, present, version, groups }: ReadAnswer): LoadResult<number> {
+  private resultOf(key: CacheKey, { revision, present, version, groups }: ReadResponse): LoadResult<number> {
     const { staleWhileRevalidateMs, staleIfErrorMs } = this.world.scenario;
     const scope = isVariant(key) ? 'private' : 'shared';
-    const facts = { version, groups, keep: { staleWhileRevalidateMs, staleIfErrorMs, scope } satisfies KeepTerms };
+    const facts = { version, groups, keep: { staleWhileRevalidateMs, staleIfErrorMs, scope } satisfies RetentionOptions };
     return present ? { kind: 'value', value: revision, ...facts } : { kind: 'absence', ...facts };
   }
 
-  private conclude(ticket: FillTicket, read: ReadAnswer): void {
+  private conclude(ticket: FillTicket, read: ReadResponse): void {
     const { revision, version } = read;
     const before = this.heldRevision(ticket.key);
     const decision = fill(this.state, ticket, this.resultOf(ticket.key, read), this.clock.now());
@@ -167,7 +167,7 @@ export class SimFrontend {
       if (decision.verdict === 'stored') this.world.checker.heldBecame(ticket.key, before, revision, revision);
       for (const { read, joined } of waiting) {
         if (joined && !joinSuffices(this.state, version, read.minimum)) this.read(read, 2);
-        else this.world.checker.readAnswered(read, revision);
+        else this.world.checker.readCompleted(read, revision);
       }
       return;
     }
@@ -181,14 +181,14 @@ export class SimFrontend {
       const held = serveOnError(this.state, read.key, this.clock.now(), read.minimum);
       if (held === undefined) continue;
       this.world.checker.staleHits += 1;
-      this.answer(read, held);
+      this.respond(read, held);
     }
     this.waiters.delete(ticket.id);
   }
 
-  private answer(read: PendingRead, entry: Entry<number>): void {
+  private respond(read: PendingRead, entry: Entry<number>): void {
     const revision = entry.kind === 'value' ? entry.value : this.world.absenceRevision(this.name, read.key, entry);
-    this.world.checker.readAnswered(read, revision);
+    this.world.checker.readCompleted(read, revision);
   }
 
   private turn(): void {
@@ -232,8 +232,8 @@ export class SimFrontend {
           return;
         }
         const { epoch, leaseMs, sequence, invalidations } = decision;
-        const answer = { session, epoch, leaseMs, sequence, invalidations };
-        const outcome = takeLeaseAnswer(this.state, { ...answer, sentAt, receivedAt: this.clock.now() });
+        const response = { session, epoch, leaseMs, sequence, invalidations };
+        const outcome = applyLeaseResponse(this.state, { ...response, sentAt, receivedAt: this.clock.now() });
         if (outcome.kind === 'applied') this.acknowledge = outcome.acknowledge;
         else if (inTime) this.registered = undefined;
       },
@@ -245,15 +245,15 @@ export class SimFrontend {
    * that arrives after the timeout.
    */
   private call<T>(
-    ask: (owner: Parameters<Parameters<SimWorld['callOwner']>[1]>[0]) => T,
-    take: (answer: T, inTime: boolean) => void,
+    handle: (owner: Parameters<Parameters<SimWorld['callOwner']>[1]>[0]) => T,
+    take: (response: T, inTime: boolean) => void,
   ): void {
     const { heartbeatMs } = this.world.scenario;
     const before = this.registered;
     let concluded = false;
-    this.world.callOwner(this.name, ask, (answer) => {
+    this.world.callOwner(this.name, handle, (response) => {
       if (this.dead) return;
-      take(answer, !concluded);
+      take(response, !concluded);
       if (concluded) return;
       concluded = true;
       this.later(this.registered === before ? heartbeatMs : 0, () => this.turn());

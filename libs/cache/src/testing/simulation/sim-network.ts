@@ -1,14 +1,14 @@
 import type { EventQueue } from './event-queue.js';
 import type { Prng } from './prng.js';
 import type { Scenario } from './scenario.js';
-import { type Witness, witnessed, type Words } from './witness.js';
+import { type Witness, witnessed, type MessageLabel } from './witness.js';
 
 export type NodeName = 'owner' | `frontend-${number}`;
 
 const usualMs = { min: 1, max: 3 } as const;
 const slowMs = { min: 5, max: 50 } as const;
 
-interface Cut {
+interface Partition {
   readonly since: number;
   readonly until: number;
 }
@@ -18,7 +18,7 @@ interface Cut {
  * directions.
  */
 export class SimNetwork {
-  private readonly cuts = new Map<NodeName, Map<NodeName, Cut>>();
+  private readonly partitions = new Map<NodeName, Map<NodeName, Partition>>();
   private readonly pausedUntil = new Map<NodeName, number>();
   private healed = false;
 
@@ -33,8 +33,8 @@ export class SimNetwork {
    * Sends a message. `receive` runs when it arrives, and must handle the case that the receiver has crashed in the
    * meantime.
    */
-  send(from: NodeName, to: NodeName, words: Words, receive: () => void): void {
-    const arrive = witnessed(this.witness, [from, to, words], receive);
+  send(from: NodeName, to: NodeName, label: MessageLabel, receive: () => void): void {
+    const arrive = witnessed(this.witness, [from, to, label], receive);
     const { loss, duplication } = this.scenario;
     if (this.cutSince(from, to) !== undefined || (!this.healed && this.random.chance(loss))) return;
     this.runAt(to, this.queue.now + this.delayMs(), arrive);
@@ -42,9 +42,9 @@ export class SimNetwork {
   }
 
   cut(from: NodeName, to: NodeName, forMs: number): void {
-    const cuts = this.cuts.get(from) ?? new Map<NodeName, Cut>();
+    const partitions = this.partitions.get(from) ?? new Map<NodeName, Partition>();
     const { now } = this.queue;
-    this.cuts.set(from, cuts.set(to, { since: this.cutSince(from, to) ?? now, until: now + forMs }));
+    this.partitions.set(from, partitions.set(to, { since: this.cutSince(from, to) ?? now, until: now + forMs }));
   }
 
   /**
@@ -52,8 +52,8 @@ export class SimNetwork {
    * since then arrives.
    */
   cutSince(from: NodeName, to: NodeName): number | undefined {
-    const cut = this.cuts.get(from)?.get(to);
-    return cut === undefined || cut.until <= this.queue.now ? undefined : cut.since;
+    const partition = this.partitions.get(from)?.get(to);
+    return partition === undefined || partition.until <= this.queue.now ? undefined : partition.since;
   }
 
   /** The maximum delay of a message, except for late duplicates. */
@@ -73,7 +73,7 @@ export class SimNetwork {
   /** Ends all faults. From now on, every message arrives with a normal delay. */
   heal(): void {
     this.healed = true;
-    this.cuts.clear();
+    this.partitions.clear();
     this.pausedUntil.clear();
   }
 

@@ -4,7 +4,7 @@ import type { OwnerRules } from '../../core/owner-rules.js';
 import {
   acknowledge,
   announce,
-  answeredAs,
+  recordResponder,
   heartbeat,
   nextLedgerDeadline,
   retryDelivery,
@@ -20,7 +20,7 @@ import type { Version } from '../../core/version.js';
 import { NodeClock } from './node-clock.js';
 import type { NodeName } from './sim-network.js';
 import type { SimWorld } from './sim-world.js';
-import { answers, asks } from './witness.js';
+import { responseLabel, requestLabel } from './witness.js';
 
 /** Bugs that can be planted in the simulated owner. The correct algorithm has all of them set to false. */
 export interface OwnerFlaws {
@@ -42,7 +42,7 @@ export const noFlaws: OwnerFlaws = Object.freeze({
 });
 
 /** The result of a read at the owner. The checker uses `revision`, and the cache uses `version`. */
-export interface ReadAnswer {
+export interface ReadResponse {
   readonly revision: number;
   readonly present: boolean;
   readonly version: Version;
@@ -84,9 +84,9 @@ export class SimOwner {
     const { leaseMs, renewGuardMs } = world.scenario;
     stock.lives += 1;
     this.epoch = flaws.noEpochs ? 1 : stock.lives;
-    const firstLife = stock.lives === 1;
+    const isFirstRun = stock.lives === 1;
     this.clock = new NodeClock(() => world.now(), world.scenario.clockRates.owner);
-    const graceEndsAt = this.clock.now() + (firstLife || flaws.noGrace ? 0 : leaseMs);
+    const graceEndsAt = this.clock.now() + (isFirstRun || flaws.noGrace ? 0 : leaseMs);
     const limits = { leaseMs, renewGuardMs, subscribersMax: 16, pendingKeysMax: 8 };
     this.ledger = openLedger(limits, { epoch: this.epoch, graceEndsAt }, rules);
   }
@@ -104,12 +104,12 @@ export class SimOwner {
   }
 
   /** Reads the value and its version in one step, and sends the response after a delay. */
-  read(key: CacheKey, answer: (read: ReadAnswer) => void): void {
+  read(key: CacheKey, respond: (read: ReadResponse) => void): void {
     const row = this.stock.rows.get(key);
     const value = { revision: row?.revision ?? 0, present: row?.present ?? true, groups: this.world.groupsOf(key) };
     const version = this.version();
     this.world.network.runAt('owner', this.world.now() + this.world.random.integer(0, 6), () => {
-      if (!this.dead) answer({ ...value, version: this.flaws.versionAtSend ? this.version() : version });
+      if (!this.dead) respond({ ...value, version: this.flaws.versionAtSend ? this.version() : version });
     });
   }
 
@@ -179,8 +179,8 @@ export class SimOwner {
   private deliver(delivery: Delivery): void {
     const { world } = this;
     const to = delivery.subscriber.id as NodeName;
-    let answered = false;
-    world.network.send('owner', to, asks(`DELETE ${delivery.key}`), () => {
+    let hasResponded = false;
+    world.network.send('owner', to, requestLabel(`DELETE ${delivery.key}`), () => {
       const session = world.invalidateAt(
         to,
         delivery.key,
@@ -188,17 +188,17 @@ export class SimOwner {
         this.revisionAt.get(delivery.sequence),
       );
       if (session === undefined) return;
-      world.network.send(to, 'owner', answers('Dropped'), () => {
-        if (this.dead || answered) return;
-        answered = true;
+      world.network.send(to, 'owner', responseLabel('Dropped'), () => {
+        if (this.dead || hasResponded) return;
+        hasResponded = true;
         if (session === delivery.session) acknowledge(this.ledger, delivery);
-        else answeredAs(this.ledger, delivery.session, session);
+        else recordResponder(this.ledger, delivery.session, session);
         this.settle();
       });
     });
     world.network.runAt('owner', world.now() + 10, () => {
-      if (this.dead || answered) return;
-      answered = true;
+      if (this.dead || hasResponded) return;
+      hasResponded = true;
       const next = retryDelivery(this.ledger, delivery, this.clock.now());
       if (next !== undefined) this.deliver(next);
       this.settle();

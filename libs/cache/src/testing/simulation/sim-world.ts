@@ -16,9 +16,9 @@ import { Prng } from './prng.js';
 import { scenarioOf, type Scenario } from './scenario.js';
 import { SimFrontend } from './sim-frontend.js';
 import { SimNetwork, type NodeName } from './sim-network.js';
-import { SimOwner, type DurableStock, type ReadAnswer } from './sim-owner.js';
+import { SimOwner, type DurableStock, type ReadResponse } from './sim-owner.js';
 import { WaitMeter } from './wait-meter.js';
-import { answers, asks, type Witness } from './witness.js';
+import { responseLabel, requestLabel, type Witness } from './witness.js';
 
 const plush = cacheGroup('plush');
 
@@ -91,19 +91,19 @@ export class SimWorld {
     return { seed, violations, reads, hits, staleHits, regressions, orders, longestWaitMs };
   }
 
-  callOwner<T>(from: NodeName, ask: (owner: SimOwner) => T, answered: (answer: T) => void): void {
-    this.network.send(from, 'owner', asks('A lease?', 'heartbeat'), () => {
+  callOwner<T>(from: NodeName, handle: (owner: SimOwner) => T, onResponse: (response: T) => void): void {
+    this.network.send(from, 'owner', requestLabel('A lease?', 'heartbeat'), () => {
       const { owner } = this;
       if (owner === undefined) return;
-      const answer = ask(owner);
-      this.network.send('owner', from, answers('About your lease', 'heartbeat'), () => answered(answer));
+      const response = handle(owner);
+      this.network.send('owner', from, responseLabel('About your lease', 'heartbeat'), () => onResponse(response));
     });
   }
 
-  readAtOwner(from: NodeName, key: CacheKey, answered: (answer: ReadAnswer) => void): void {
-    this.network.send(from, 'owner', asks(`GET ${key}`), () => {
-      this.owner?.read(key, (answer) =>
-        this.network.send('owner', from, answers(`${key} of revision ${answer.revision}`), () => answered(answer)),
+  readAtOwner(from: NodeName, key: CacheKey, onResponse: (response: ReadResponse) => void): void {
+    this.network.send(from, 'owner', requestLabel(`GET ${key}`), () => {
+      this.owner?.read(key, (response) =>
+        this.network.send('owner', from, responseLabel(`${key} of revision ${response.revision}`), () => onResponse(response)),
       );
     });
   }
@@ -165,8 +165,8 @@ export class SimWorld {
     const frontend = this.random.pick(frontends);
     // Most reads go to one popular product.
     const product = this.random.chance(0.6) ? (this.keys[0] as CacheKey) : this.random.pick(this.keys);
-    const isForOne = this.random.chance(this.scenario.variants);
-    const key = isForOne ? variantOf(product, `user-${this.random.integer(1, 3)}`) : product;
+    const isForVariant = this.random.chance(this.scenario.variants);
+    const key = isForVariant ? variantOf(product, `user-${this.random.integer(1, 3)}`) : product;
     this.ask(frontend, this.checker.readSent(frontend.name, key));
   }
 
@@ -222,13 +222,13 @@ export class SimWorld {
     const { partitions, pauses, ownerCrashes, frontendCrashes } = this.scenario;
     const names = [...this.frontends.keys()];
     const name = names.length === 0 ? undefined : this.random.pick(names);
-    if (partitions && name !== undefined && this.random.chance(0.25)) this.cutLink(name);
+    if (partitions && name !== undefined && this.random.chance(0.25)) this.partitionLink(name);
     if (pauses && name !== undefined && this.random.chance(0.2)) this.network.pause(name, this.random.integer(10, 150));
     if (frontendCrashes && name !== undefined && this.random.chance(0.1)) this.restartFrontend(name);
     if (ownerCrashes && this.owner !== undefined && this.random.chance(0.1)) this.restartOwner();
   }
 
-  private cutLink(name: NodeName): void {
+  private partitionLink(name: NodeName): void {
     const direction = this.random.integer(0, 2);
     const forMs = this.scenario.longCuts ? this.random.integer(100, 350) : this.random.integer(20, 150);
     if (direction !== 1) this.network.cut('owner', name, forMs);
@@ -246,7 +246,7 @@ export class SimWorld {
     this.queue.schedule(at, () => this.startFrontend(name));
     if (!this.scenario.partitions || this.random.chance(0.5)) return;
     this.queue.schedule(at + this.random.integer(-5, 40), () => {
-      if (!this.isQuiet) this.cutLink(name);
+      if (!this.isQuiet) this.partitionLink(name);
     });
   }
 

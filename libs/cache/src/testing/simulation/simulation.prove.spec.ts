@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 
-import { hunt, huntRedundant, mutantTable } from './mutant-table.js';
+import { testMutant, testRedundantRule, mutantTable } from './mutant-table.js';
 import { mutants } from './mutants.js';
 import { redundantRules } from './redundant-rules.js';
 
@@ -13,7 +13,7 @@ describe('the histories of the simulation', () => {
   it.each(mutants.map((mutant) => [mutant.name, mutant] as const))(
     'catches a cache that %s',
     (_name, mutant) => {
-      const fate = hunt(mutant, seedsForMutants);
+      const fate = testMutant(mutant, seedsForMutants);
 
       expect(fate.promise).toMatch(mutant.breaks);
       expect(mutantTable([fate])).toContain(fate.detail);
@@ -24,7 +24,7 @@ describe('the histories of the simulation', () => {
   it.each(redundantRules.map((rule) => [rule.alone.name, rule] as const))(
     'keeps its guarantees when it %s, but not if the backup rule is removed as well',
     (_name, rule) => {
-      const { alone, together } = huntRedundant(rule, { alone: 50, together: seedsForMutants });
+      const { alone, together } = testRedundantRule(rule, { alone: 50, together: seedsForMutants });
 
       expect(alone.schedules).toBeUndefined();
       expect(together.promise).toMatch(rule.together.breaks);

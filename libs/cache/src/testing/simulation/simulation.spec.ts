@@ -18,7 +18,7 @@ function* upTo(count: number): Generator<number> {
   for (let seed = 1; seed <= count; seed += 1) yield seed;
 }
 
-function story({ seed, violations }: SimulationReport): string {
+function describeFailure({ seed, violations }: SimulationReport): string {
   const lines = violations.slice(0, 5).map(({ at, promise, detail }) => `  at ${at} ms, ${promise}: ${detail}`);
   return [`Seed ${seed}:`, ...lines, `Replay: CACHE_SIMULATION_SEED=${seed} npx nx test cache -- simulation`].join(
     '\n',
@@ -29,7 +29,7 @@ describe('frontends, owner and an unreliable network in virtual time', () => {
   it(`keeps every guarantee in ${onlySeed === undefined ? seedCount : `seed ${onlySeed}`} histories`, () => {
     const broken = firstViolation(theAlgorithm, onlySeed === undefined ? upTo(seedCount) : [Number(onlySeed)]);
 
-    if (broken !== undefined) throw new Error(story(broken));
+    if (broken !== undefined) throw new Error(describeFailure(broken));
   }, 900_000);
 
   it('generates enough load: many reads and orders, and a substantial share of hits', () => {
@@ -53,8 +53,8 @@ describe('frontends, owner and an unreliable network in virtual time', () => {
   }, 300_000);
 
   it('detects an owner that sends the DELETE before the commit', () => {
-    const hasty = mutants.find(({ flaws }) => flaws.deleteBeforeCommit) as Mutant;
+    const faulty = mutants.find(({ flaws }) => flaws.deleteBeforeCommit) as Mutant;
 
-    expect([...upTo(20)].reduce((total, seed) => total + simulate(seed, hasty).regressions, 0)).toBeGreaterThan(0);
+    expect([...upTo(20)].reduce((total, seed) => total + simulate(seed, faulty).regressions, 0)).toBeGreaterThan(0);
   }, 300_000);
 });

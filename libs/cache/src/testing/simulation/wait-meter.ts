@@ -2,7 +2,7 @@ import type { SubscriberLedger } from '../../core/ledger-state.js';
 import type { NodeName, SimNetwork } from './sim-network.js';
 
 /** The time for which the owner has waited for one process during one partition of the link to or from it. */
-interface CutCost {
+interface PartitionCost {
   readonly since: number;
   ms: number;
 }
@@ -13,9 +13,9 @@ interface CutCost {
  * each partition.
  */
 export class WaitMeter {
-  private readonly costs = new Map<string, CutCost>();
+  private readonly costs = new Map<string, PartitionCost>();
   private readonly blockers = new Map<string, NodeName>();
-  private lookedAt = 0;
+  private sampledAt = 0;
 
   constructor(
     private readonly network: SimNetwork,
@@ -29,7 +29,7 @@ export class WaitMeter {
       this.add(`${instance}, nothing arriving there`, this.network.cutSince('owner', name), now);
       this.add(`${instance}, nothing arriving from there`, this.network.cutSince(name, 'owner'), now);
     }
-    this.lookedAt = now;
+    this.sampledAt = now;
     this.blockers.clear();
     for (const { facts, pending, waitingForLeaseEnd } of ledger.sessions.values()) {
       const isWaitedFor =
@@ -48,7 +48,7 @@ export class WaitMeter {
     const cost = known?.since === since ? known : { since, ms: 0 };
     this.costs.set(who, cost);
     const before = cost.ms;
-    cost.ms += now - Math.max(this.lookedAt, since);
+    cost.ms += now - Math.max(this.sampledAt, since);
     if (before <= this.costMaxMs && cost.ms > this.costMaxMs)
       this.report(`orders waited ${cost.ms} ms for ${who} since ${since}; at most ${this.costMaxMs} were promised`);
   }

@@ -1,5 +1,5 @@
 /** The description of a simulated message in a recording. */
-export interface Words {
+export interface MessageLabel {
   readonly topic: 'cache' | 'heartbeat';
   readonly isAnswer: boolean;
   readonly text: string;
@@ -10,28 +10,28 @@ export interface Witness {
   now: () => number;
   declare(kind: 'catalog' | 'frontend', names: readonly string[]): void;
   /** Registers a callback that reports the current state. The witness calls it whenever it needs that state. */
-  watch(look: () => void): void;
+  watch(sample: () => void): void;
   /** Records that a message was sent, and returns the function to call when the message arrives. */
-  send(from: string, to: string, words: Words): () => void;
+  send(from: string, to: string, label: MessageLabel): () => void;
   process(node: string, state: 'running' | 'paused' | 'dead'): void;
   links<Name extends string>(names: readonly Name[], isCut: (from: Name, to: Name) => boolean): void;
   value(held: { node: string; topic: 'cache'; key: string; value: string | null }): void;
   note(text: string, node?: string): void;
 }
 
-export const asks = (text: string, topic: Words['topic'] = 'cache'): Words => ({ topic, isAnswer: false, text });
-export const answers = (text: string, topic: Words['topic'] = 'cache'): Words => ({ topic, isAnswer: true, text });
+export const requestLabel = (text: string, topic: MessageLabel['topic'] = 'cache'): MessageLabel => ({ topic, isAnswer: false, text });
+export const responseLabel = (text: string, topic: MessageLabel['topic'] = 'cache'): MessageLabel => ({ topic, isAnswer: true, text });
 
 /** Reports a sent message to the witness, and returns a version of `arrive` that also reports the message's arrival. */
 export function witnessed(
   witness: Witness | undefined,
-  [from, to, words]: readonly [from: string, to: string, words: Words],
+  [from, to, label]: readonly [from: string, to: string, label: MessageLabel],
   arrive: () => void,
 ): () => void {
   if (witness === undefined) return arrive;
-  const heard = witness.send(from, to, words);
+  const recordArrival = witness.send(from, to, label);
   return () => {
-    heard();
+    recordArrival();
     arrive();
   };
 }

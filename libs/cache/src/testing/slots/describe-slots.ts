@@ -70,10 +70,10 @@ export function describeSlots(name: string, policy: EvictionPolicy, { describe, 
     });
 
     it('does not change the eviction order on peek', () => {
-      const looked = filled(3, 3);
+      const peeked = filled(3, 3);
       const untouched = filled(3, 3);
-      looked.peek('k0');
-      deepEqual(looked.set('x', 1), untouched.set('x', 1));
+      peeked.peek('k0');
+      deepEqual(peeked.set('x', 1), untouched.set('x', 1));
     });
 
     it('stores nothing with a capacity of 0', () => {

@@ -290,6 +290,6 @@ export const attributionTraps: readonly Trap[] = [
       const instance = await bed.start({ routes: { price: () => bed.read(price, pool) } });
       await expectUncached(bed, instance, 'price', /reads from localhost:\d+\/\w+, but the cache follows/);
     },
-    bugs: [['postgres/dependencies.js', 'found.doubts.unshift(otherServer(server, followed))', 'void 0']],
+    bugs: [['postgres/dependencies.js', 'found.blockers.unshift(otherServer(server, followed))', 'void 0']],
   },
 ];

@@ -209,7 +209,7 @@ export const schemaTraps: readonly Trap[] = [
         await expectUncached(bed, instance, `clock${n}`, new RegExp(`reads the clock with ${name},`));
       for (const route of ['timeless', 'ignored']) await instance.warm(route);
     },
-    bugs: [[catalog, 'clockDoubts(relation.calls)', '[]']],
+    bugs: [[catalog, 'clockBlockers(relation.calls)', '[]']],
   },
   uncached(
     'a materialized view is read',

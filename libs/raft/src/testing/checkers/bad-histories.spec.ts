@@ -134,11 +134,11 @@ describe('checkers reject', () => {
       matchIndex: undefined,
       conflict: undefined,
     };
-    const heard: Input = { kind: 'message', from: toReplicaId('b'), message: message as Message };
-    checker.observe(step({ input: heard, before: { term: 5 }, after: { term: 9 } }));
+    const received: Input = { kind: 'message', from: toReplicaId('b'), message: message as Message };
+    checker.observe(step({ input: received, before: { term: 5 }, after: { term: 9 } }));
 
     expect(() => checker.observe(step({ before: { term: 5 }, after: { term: 4 } }))).toThrow(/back to 4/);
-    expect(() => checker.observe(step({ input: heard, before: { term: 5 } }))).toThrow(/stays in term 5/);
+    expect(() => checker.observe(step({ input: received, before: { term: 5 } }))).toThrow(/stays in term 5/);
   });
 
   it('Commit Rule: an older entry committed by counting, and a commit index that decreases', () => {
@@ -163,10 +163,10 @@ describe('checkers reject', () => {
       step({ before, after: { lastLogIndex: 2 }, effects: { persist: { ...persist, entries: appended } } }),
     );
 
-    const cut = step({ before, effects: { persist: { ...persist, truncateFrom: toLogIndex(1) } } });
+    const truncated = step({ before, effects: { persist: { ...persist, truncateFrom: toLogIndex(1) } } });
     const overwritten = step({ before, effects: { persist: { ...persist, entries: logOf([3], 1) } } });
 
-    expect(() => checker.observe(cut)).toThrow(/Leader Append-Only/);
+    expect(() => checker.observe(truncated)).toThrow(/Leader Append-Only/);
     expect(() => checker.observe(overwritten)).toThrow(/Leader Append-Only/);
   });
 
@@ -207,24 +207,24 @@ describe('checkers reject', () => {
 
   it('Linearizable Reads: a read index below the commit index, and a second result', () => {
     const checker = new LinearizableReads(() => 7);
-    const answered = (id: number, index: number) =>
+    const readResult = (id: number, index: number) =>
       step({ effects: { reads: [{ id, index: toLogIndex(index), term: toTerm(1) }] } });
     for (const id of [1, 2]) checker.asked(id);
-    checker.observe(answered(1, 7));
+    checker.observe(readResult(1, 7));
 
-    expect(() => checker.observe(answered(2, 6))).toThrow(/answers 6, but 7 was committed/);
-    expect(() => checker.observe(answered(1, 7))).toThrow(/answered twice/);
+    expect(() => checker.observe(readResult(2, 6))).toThrow(/answers 6, but 7 was committed/);
+    expect(() => checker.observe(readResult(1, 7))).toThrow(/answered twice/);
   });
 
   it('One Response: a request without a response, and one with two', () => {
     const message = { kind: 'heartbeatRequest', requestId: 5, term: toTerm(1), commitIndex: toLogIndex(0) } as const;
     const input: Input = { kind: 'message', from: toReplicaId('b'), message };
-    const answer = sent('a', 'b', { kind: 'heartbeatResponse', requestId: 5, term: 1 });
+    const response = sent('a', 'b', { kind: 'heartbeatResponse', requestId: 5, term: 1 });
     const checker = new OneResponse();
-    checker.observe(step({ input, effects: { send: [answer] } }));
+    checker.observe(step({ input, effects: { send: [response] } }));
 
     expect(() => checker.observe(step({ input }))).toThrow(/gives 0 answers/);
-    expect(() => checker.observe(step({ input, effects: { send: [answer, answer] } }))).toThrow(/gives 2 answers/);
+    expect(() => checker.observe(step({ input, effects: { send: [response, response] } }))).toThrow(/gives 2 answers/);
   });
 
   it.each([

@@ -7,11 +7,11 @@ export class LeaderAppendOnly implements Checker {
     const ledThroughout = before.role === 'leader' && after.role === 'leader' && before.term === after.term;
     if (!ledThroughout) return;
     const { persist } = effects;
-    const cut =
+    const truncates =
       persist?.truncateFrom !== undefined || effects.restore !== undefined || after.lastLogIndex < before.lastLogIndex;
     const first = persist?.entries[0];
     const overwrites = first !== undefined && first.index !== before.lastLogIndex + 1;
-    if (cut || overwrites) {
+    if (truncates || overwrites) {
       throw new PropertyViolation(
         'Leader Append-Only',
         `${replica.id} changed its log below ${before.lastLogIndex + 1} while leading term ${after.term}`,

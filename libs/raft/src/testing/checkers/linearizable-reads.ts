@@ -6,20 +6,20 @@ import { PropertyViolation, type Checker } from './checker.js';
  * requested (dissertation §6.4).
  */
 export class LinearizableReads implements Checker {
-  private readonly committedWhenAsked = new Map<number, number>();
+  private readonly committedAtRequest = new Map<number, number>();
   answered = 0;
 
   constructor(private readonly committed: () => number) {}
 
   asked(id: number): void {
-    this.committedWhenAsked.set(id, this.committed());
+    this.committedAtRequest.set(id, this.committed());
   }
 
   observe({ replica, effects }: Observation): void {
     for (const { id, index } of effects.reads) {
-      const required = this.committedWhenAsked.get(id);
+      const required = this.committedAtRequest.get(id);
       if (required === undefined) throw new PropertyViolation('Linearizable Reads', `read ${id} was answered twice`);
-      this.committedWhenAsked.delete(id);
+      this.committedAtRequest.delete(id);
       if (index === undefined) continue;
       this.answered += 1;
       if (index < required) {

@@ -25,21 +25,21 @@ export class PersistedBeforeSent {
       case 'heartbeatRequest':
         return this.checkTerm(from, message.term);
       default:
-        // Pre-votes and heartbeat responses do not depend on durable state. `RaftState.sendAtOnce` explains why.
+        // Pre-votes and heartbeat responses do not depend on durable state. `RaftState.sendImmediately` explains why.
         return;
     }
   }
 
   private checkTerm(from: string, term: number): void {
     const stored = this.diskOf(from).hardState.term;
-    if (stored < term) this.refuse(`${from} speaks in term ${term}, its disk knows term ${stored}`);
+    if (stored < term) this.fail(`${from} speaks in term ${term}, its disk knows term ${stored}`);
   }
 
   private checkVote(from: string, candidate: string, term: number): void {
     const { hardState } = this.diskOf(from);
     if (hardState.term > term || (hardState.term === term && hardState.votedFor === candidate)) return;
     const stored = `term ${hardState.term}, vote for ${hardState.votedFor ?? 'nobody'}`;
-    this.refuse(`${from} votes for ${candidate} in term ${term}, its disk has ${stored}`);
+    this.fail(`${from} votes for ${candidate} in term ${term}, its disk has ${stored}`);
   }
 
   private checkEntries(from: string, matchIndex: number, term: number): void {
@@ -47,11 +47,11 @@ export class PersistedBeforeSent {
     const { lastIndex } = this.diskOf(from);
     // A later leader may have truncated the acknowledged entries. In that case, the term on disk is later too.
     if (matchIndex > lastIndex && this.diskOf(from).hardState.term === term) {
-      this.refuse(`${from} confirms entry ${matchIndex}, its disk ends at ${lastIndex}`);
+      this.fail(`${from} confirms entry ${matchIndex}, its disk ends at ${lastIndex}`);
     }
   }
 
-  private refuse(detail: string): never {
+  private fail(detail: string): never {
     throw new PropertyViolation('Persisted Before Sent', detail);
   }
 }

@@ -95,8 +95,8 @@ const histories = fc
     }),
     { maxLength: 6 },
   )
-  .map((drawn) =>
-    drawn.map(({ input, invoked, duration, known, output }): Operation<RegisterInput, number> => {
+  .map((generated) =>
+    generated.map(({ input, invoked, duration, known, output }): Operation<RegisterInput, number> => {
       const returned = known === 0 ? undefined : invoked + duration;
       return { client: 0, key: 'k', input, invoked, returned, output };
     }),

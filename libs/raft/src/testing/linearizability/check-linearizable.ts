@@ -57,7 +57,7 @@ class KeyCheck<S, I, O> {
   /** The offsets of the operations that have been invoked but have not returned. */
   private readonly open = new Set<number>();
   private configurations: Configuration<S>[];
-  private looked = 0;
+  private visited = 0;
 
   constructor(
     private readonly model: Model<S, I, O>,
@@ -76,7 +76,7 @@ class KeyCheck<S, I, O> {
       this.configurations = this.demand(offset);
       this.open.delete(offset);
       const operation = this.operations[offset];
-      if (this.looked > this.max) return { kind: 'undecided', key, configurations: this.looked };
+      if (this.visited > this.max) return { kind: 'undecided', key, configurations: this.visited };
       if (this.configurations.length === 0 && operation !== undefined) return { kind: 'violation', key, operation };
     }
     return { kind: 'linearizable' };
@@ -109,8 +109,8 @@ class KeyCheck<S, I, O> {
       const identity = this.identity(next);
       if (seen.has(identity)) continue;
       seen.add(identity);
-      this.looked += 1;
-      if (this.looked > this.max) return [];
+      this.visited += 1;
+      if (this.visited > this.max) return [];
       for (const candidate of this.open) {
         const after = this.take(next, candidate);
         if (after !== undefined) stack.push(after);

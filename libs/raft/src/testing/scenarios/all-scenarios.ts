@@ -1,6 +1,6 @@
 import { disturbances } from './disturbances.js';
 import { elections } from './elections.js';
-import { makingWay } from './making-way.js';
+import { leadershipTransfers } from './making-way.js';
 import { membership } from './membership.js';
 import { reads } from './reads.js';
 import { replication } from './replication.js';
@@ -22,5 +22,5 @@ export const scenarios: readonly Scenario[] = [
   ...membership,
   ...disturbances,
   ...takeOvers,
-  ...makingWay,
+  ...leadershipTransfers,
 ];

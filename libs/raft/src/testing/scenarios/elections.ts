@@ -240,8 +240,8 @@ export const elections: readonly Scenario[] = [
       const a = new DrivenReplica({ term: 1 });
       a.heartbeat('b', { term: 1 });
       a.wait(500);
-      for (let asked = 0; asked < 20 && a.status.role === 'follower'; asked += 1) {
-        expectThat(a.preVote('c', { term: 2, last: [0, 0] }) === true, `c is encouraged, also for the ${asked}th time`);
+      for (let requestCount = 0; requestCount < 20 && a.status.role === 'follower'; requestCount += 1) {
+        expectThat(a.preVote('c', { term: 2, last: [0, 0] }) === true, `c is encouraged, also for the ${requestCount}th time`);
         a.wait(30);
         a.give({ kind: 'tick' });
       }
@@ -276,8 +276,8 @@ export const elections: readonly Scenario[] = [
 function followerOfADeposedLeader(): DrivenReplica {
   const a = new DrivenReplica({ term: 1 });
   a.tick();
-  const asked = a.latest('preVoteRequest', 'c');
+  const requestCount = a.latest('preVoteRequest', 'c');
   a.heartbeat('b', { term: 1 });
-  a.receive('c', { kind: 'preVoteResponse', requestId: asked.requestId, term: toTerm(2), granted: false });
+  a.receive('c', { kind: 'preVoteResponse', requestId: requestCount.requestId, term: toTerm(2), granted: false });
   return a;
 }

@@ -24,12 +24,12 @@ function leaderWithHeldDisk(): DrivenReplica {
   return a;
 }
 
-/** Advances the time by `durationMs`, during which the peers in `answering` respond to each heartbeat. */
-function pass(a: DrivenReplica, durationMs: number, answering: readonly string[] = a.peers): void {
+/** Advances the time by `durationMs`, during which the peers in `responding` respond to each heartbeat. */
+function pass(a: DrivenReplica, durationMs: number, responding: readonly string[] = a.peers): void {
   for (let passedMs = 0; passedMs < durationMs; passedMs += 100) {
     a.wait(100);
     a.give({ kind: 'tick' });
-    for (const peer of answering) answer(a, peer);
+    for (const peer of responding) respond(a, peer);
   }
 }
 
@@ -37,7 +37,7 @@ function pass(a: DrivenReplica, durationMs: number, answering: readonly string[]
  * Responds to the latest heartbeat, and to the empty AppendEntries request with which a leader checks that a follower
  * still has its acknowledged entries.
  */
-function answer(a: DrivenReplica, peer: string): void {
+function respond(a: DrivenReplica, peer: string): void {
   a.confirmHeartbeat(peer);
   const { entries, prevLogIndex } = a.latest('appendRequest', peer);
   const progress = progressOf(a.raft).find((each) => each.peer === peer);
@@ -53,7 +53,7 @@ function write(a: DrivenReplica, tookMs: number): void {
 }
 
 /** Starts a leadership transfer that b ignores, and waits until the leader aborts it. */
-function offerInVain(a: DrivenReplica, reason: 'priority' | 'slowDisk' = 'priority'): void {
+function failTransfer(a: DrivenReplica, reason: 'priority' | 'slowDisk' = 'priority'): void {
   const giveUpAt = a.now + 2000;
   a.give({ kind: 'transferLeadership', target: toReplicaId('b'), reason });
   while (a.status.transferringTo !== undefined && a.now < giveUpAt) pass(a, 100);
@@ -73,7 +73,7 @@ function expectTakeoverAfter(a: DrivenReplica, durationMs: number): void {
 }
 
 /** Scenarios for what `handOverDue` reports to a driver that starts leadership transfers itself. */
-export const makingWay: readonly Scenario[] = [
+export const leadershipTransfers: readonly Scenario[] = [
   {
     name: 'a higher priority is named after the stable period, and the transfer is left to the driver',
     run: () => {
@@ -172,7 +172,7 @@ export const makingWay: readonly Scenario[] = [
     run: () => {
       const a = leader();
       for (const periods of [2, 4, 8, 16, 32, 32]) {
-        offerInVain(a);
+        failTransfer(a);
         expectTakeoverAfter(a, periods * stableMs);
       }
     },
@@ -181,7 +181,7 @@ export const makingWay: readonly Scenario[] = [
     name: 'a hand-over for another reason that fails does not count against a higher priority',
     run: () => {
       const a = leader();
-      offerInVain(a, 'slowDisk');
+      failTransfer(a, 'slowDisk');
       expectTakeoverAfter(a, stableMs);
     },
   },

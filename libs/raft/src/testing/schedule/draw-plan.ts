@@ -1,5 +1,5 @@
 import { Prng } from '../../prng.js';
-import { drawFaults, recipes, type Recipe } from './draw-faults.js';
+import { generateFaults, recipes, type Recipe } from './generate-faults.js';
 import { calmNetwork, type NetworkConditions } from '../simulated-network.js';
 import type { GroupPlan, SchedulePlan } from './plan.js';
 
@@ -18,15 +18,15 @@ export interface DrawLimits {
 export function drawPlan(seed: number, limits: DrawLimits = {}): SchedulePlan {
   const source = new Prng(seed);
   const [ofGroup, ofClients, ofMix, ofFaults] = [source.fork(), source.fork(), source.fork(), source.fork()];
-  const group = drawHandOvers(source.fork(), enoughAtATime(drawGroup(ofGroup)));
+  const group = generateHandOvers(source.fork(), enoughAtATime(generateGroup(ofGroup)));
   const faultsMs = limits.faultsMs ?? ofMix.integer(1500, 6000);
   return {
     seed,
     group,
-    clients: drawClients(ofClients),
+    clients: generateClients(ofClients),
     faultsMs,
     recoveryMs: limits.recoveryMs ?? 20_000,
-    faults: drawFaults(ofFaults, {
+    faults: generateFaults(ofFaults, {
       replicas: group.priorities.map((_priority, offset) => `r${offset + 1}`),
       spares: Array.from(
         { length: group.spares ?? 0 },
@@ -34,7 +34,7 @@ export function drawPlan(seed: number, limits: DrawLimits = {}): SchedulePlan {
       ),
       durationMs: faultsMs,
       heartbeatMs: group.raft.heartbeatIntervalMs ?? 100,
-      ...drawMix(ofMix, group),
+      ...generateMix(ofMix, group),
     }),
   };
 }
@@ -78,7 +78,7 @@ const aroundElections: readonly Recipe[] = [
  * Chooses the recipes and their frequency. A quarter of the schedules have a fault every few milliseconds, so that many
  * faults occur during an election.
  */
-function drawMix(prng: Prng, group: GroupPlan): { readonly recipes: readonly Recipe[]; readonly meanPauseMs: number } {
+function generateMix(prng: Prng, group: GroupPlan): { readonly recipes: readonly Recipe[]; readonly meanPauseMs: number } {
   const meanPauseMs = prng.chance(0.25) ? prng.between(5, 60) : prng.between(60, 500);
   if (prng.chance(0.2)) {
     return { recipes: ['electionStorm', ...aroundElections.filter(() => prng.chance(0.5))], meanPauseMs };
@@ -88,7 +88,7 @@ function drawMix(prng: Prng, group: GroupPlan): { readonly recipes: readonly Rec
   return { recipes: candidates.filter(() => prng.chance(share)), meanPauseMs };
 }
 
-function drawGroup(prng: Prng): GroupPlan {
+function generateGroup(prng: Prng): GroupPlan {
   const size = prng.chance(0.65) ? 3 : ([1, 2, 4, 5, 5][prng.integer(0, 4)] ?? 3);
   const distinct = prng.chance(0.6);
   // Short timeouts produce many elections in one run.
@@ -97,7 +97,7 @@ function drawGroup(prng: Prng): GroupPlan {
   return {
     priorities: Array.from({ length: size }, (_unused, offset) => (distinct ? size - offset : prng.integer(0, 2))),
     noticesGoneProcesses: prng.chance(0.7),
-    network: drawNetwork(prng, heartbeatIntervalMs),
+    network: generateNetwork(prng, heartbeatIntervalMs),
     snapshotEvery: prng.chance(0.5) ? prng.integer(3, 60) : 0,
     raft: {
       heartbeatIntervalMs,
@@ -121,7 +121,7 @@ function drawGroup(prng: Prng): GroupPlan {
 /**
  * Sets `driverHandsOver`, as `@quorumkit/leader` does, in half of the groups that have automatic leadership transfers.
  */
-function drawHandOvers(prng: Prng, group: GroupPlan): GroupPlan {
+function generateHandOvers(prng: Prng, group: GroupPlan): GroupPlan {
   if (group.raft.priorityTakeoverStableMs === 0 || prng.chance(0.5)) return group;
   return { ...group, raft: { ...group.raft, driverHandsOver: true, slowFsyncMs: prng.integer(20, 500) } };
 }
@@ -143,7 +143,7 @@ function enoughAtATime(group: GroupPlan): GroupPlan {
  * requests are in flight concurrently and can be reordered. In some of those, the round-trip time is close to the
  * retransmission timeout.
  */
-function drawNetwork(prng: Prng, heartbeatIntervalMs: number): NetworkConditions {
+function generateNetwork(prng: Prng, heartbeatIntervalMs: number): NetworkConditions {
   if (prng.chance(0.5)) return calmNetwork;
   if (prng.chance(0.2)) {
     const delayMinMs = prng.integer(heartbeatIntervalMs, Math.ceil(heartbeatIntervalMs * 1.5));
@@ -152,7 +152,7 @@ function drawNetwork(prng: Prng, heartbeatIntervalMs: number): NetworkConditions
   return { ...calmNetwork, delayMaxMs: prng.integer(2, Math.ceil(heartbeatIntervalMs / 2)) };
 }
 
-function drawClients(prng: Prng): SchedulePlan['clients'] {
+function generateClients(prng: Prng): SchedulePlan['clients'] {
   return {
     count: prng.integer(1, 6),
     gatherMs: prng.chance(0.5) ? 0 : Math.round(prng.between(0, 30)) / 10,

@@ -57,11 +57,11 @@ export class OutsideFaults<P extends Process, E extends Addressed> {
       case 'isolate':
         return this.isolate(this.find(fault.victim), fault.direction, fault.forMs);
       case 'cut':
-        return this.cut(fault.from, fault.to, fault);
+        return this.blockLink(fault.from, fault.to, fault);
       case 'split':
         return this.split(fault.side, fault.forMs);
       case 'ring':
-        return this.cutToRing(fault.forMs);
+        return this.partitionIntoRing(fault.forMs);
       case 'heal':
         return cluster.network.heal();
       case 'badNetwork':
@@ -100,7 +100,7 @@ export class OutsideFaults<P extends Process, E extends Addressed> {
     this.later(forMs, () => victim.resume());
   }
 
-  private cut(from: Victim, to: Victim, { oneWay, forMs }: { readonly oneWay: boolean; readonly forMs: number }): void {
+  private blockLink(from: Victim, to: Victim, { oneWay, forMs }: { readonly oneWay: boolean; readonly forMs: number }): void {
     const [left, right] = [this.find(from).id, this.find(to).id];
     if (oneWay) this.cluster.network.cutOneWay(left, right, forMs);
     else this.cluster.network.cut(left, right, forMs);
@@ -121,7 +121,7 @@ export class OutsideFaults<P extends Process, E extends Addressed> {
     this.cluster.network.partition([...inside], outside, forMs);
   }
 
-  private cutToRing(forMs: number): void {
+  private partitionIntoRing(forMs: number): void {
     const { replicas, network } = this.cluster;
     if (replicas.length <= 3) return;
     replicas.forEach((replica, offset) => {

@@ -1,6 +1,6 @@
 import type { RaftOptions } from '../../options.js';
 import type { NetworkConditions } from '../simulated-network.js';
-import type { ClientHabits } from '../workload/simulated-client.js';
+import type { ClientBehavior } from '../workload/simulated-client.js';
 import type { TimedFault } from './fault.js';
 
 /**
@@ -14,7 +14,7 @@ export interface SchedulePlan {
    */
   readonly seed: number;
   readonly group: GroupPlan;
-  readonly clients: ClientHabits & {
+  readonly clients: ClientBehavior & {
     readonly count: number;
     /** Proposals that reach a process within this time, in virtual ms, are passed to the core in one input. */
     readonly gatherMs: number;

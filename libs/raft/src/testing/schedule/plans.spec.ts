@@ -83,14 +83,14 @@ describe('a plan with a lasting outage', () => {
   );
 
   /** Makes the group need every replica: no entry is delivered while one is down or partitioned. */
-  const needEverybody = ({ network, replicas }: SimulatedCluster) => {
+  const requireAllReplicas = ({ network, replicas }: SimulatedCluster) => {
     const isAnyLost = () =>
       replicas.some((one) => !one.isUp || replicas.some((other) => network.isCut(one.id, other.id)));
     network.dropIf = ({ message }) => message.kind === 'appendRequest' && isAnyLost();
   };
 
   it.each(outages)('requires progress after %j', (outage) => {
-    const failures = [runPlan({ ...plan, outage }), runPlan({ ...plan, outage }, undefined, { watch: needEverybody })];
+    const failures = [runPlan({ ...plan, outage }), runPlan({ ...plan, outage }, undefined, { watch: requireAllReplicas })];
 
     expect(failures.map(({ failure }) => failure?.property)).toEqual([undefined, 'Liveness']);
   });

@@ -8,10 +8,10 @@ import { SimulatedCluster } from '../simulated-cluster.js';
 import type { StartCore } from '../simulated-core.js';
 import type { Observation, SimulatedReplica } from '../simulated-replica.js';
 import { countedLogs } from '../workload/counted-logs.js';
-import { FrontDoor } from '../workload/front-door.js';
+import { ClientGateway } from '../workload/client-gateway.js';
 import { History } from '../workload/history.js';
 import { SessionMachine } from '../workload/session-machine.js';
-import { SimulatedClient, type ClientHabits } from '../workload/simulated-client.js';
+import { SimulatedClient, type ClientBehavior } from '../workload/simulated-client.js';
 import type { OperationInput, Workload } from '../workload/workload.js';
 import type { Fault } from './fault.js';
 import { FaultInjector } from './inject-fault.js';
@@ -61,7 +61,7 @@ class PlanRun {
   private readonly clients: readonly SimulatedClient[];
   private readonly recorder: SequenceRecorder | undefined;
   private readonly events: Partial<Record<TraceEvent['kind'], number>> = {};
-  private readonly newClient: (id: number, habits: ClientHabits) => SimulatedClient;
+  private readonly newClient: (id: number, behavior: ClientBehavior) => SimulatedClient;
   private recoveryMs = 0;
 
   constructor(
@@ -89,9 +89,9 @@ class PlanRun {
     watch?.(cluster);
     this.injector = new FaultInjector(cluster, group.network);
     this.injector.schedule(plan.faults);
-    const door = new FrontDoor(cluster, plan.clients.gatherMs);
-    this.newClient = (id, habits) =>
-      new SimulatedClient(id, { cluster, door, history: this.history, workload, habits, prng: source.fork() });
+    const gateway = new ClientGateway(cluster, plan.clients.gatherMs);
+    this.newClient = (id, behavior) =>
+      new SimulatedClient(id, { cluster, door: gateway, history: this.history, workload, habits: behavior, prng: source.fork() });
     this.clients = Array.from({ length: plan.clients.count }, (_unused, offset) =>
       this.newClient(offset + 1, plan.clients),
     );
@@ -213,8 +213,8 @@ class PlanRun {
     const { model, check } = this.workload;
     if (model !== undefined) {
       // A read that never returned does not constrain the history.
-      const said = operations.filter(({ input, returned }) => input.kind === 'command' || returned !== undefined);
-      const verdict = checkLinearizable(model, said);
+      const observed = operations.filter(({ input, returned }) => input.kind === 'command' || returned !== undefined);
+      const verdict = checkLinearizable(model, observed);
       if (verdict.kind !== 'linearizable') throw new PropertyViolation('Linearizability', JSON.stringify(verdict));
     }
     const machines = this.cluster.members.map((replica) => replica.applied.machine);

@@ -46,15 +46,15 @@ class Shrinking {
   ) {}
 
   execute(): void {
-    this.cutTail();
+    this.truncateTail();
     this.dropFaults();
     this.simplifyClients();
     this.dropFaults();
-    this.cutTail();
+    this.truncateTail();
   }
 
   /** Removes the part of the plan after the failure, which cannot have caused it. */
-  private cutTail(): void {
+  private truncateTail(): void {
     const atMs = this.outcome.failure?.atMs ?? this.plan.faultsMs;
     if (atMs >= this.plan.faultsMs) {
       const last = this.plan.faults[this.plan.faults.length - 1]?.atMs ?? 0;

@@ -2,13 +2,13 @@ import { invariant } from '../../invariant.js';
 import type { ReplicaId } from '../../ids.js';
 import type { Prng } from '../../prng.js';
 import type { SimulatedCluster } from '../simulated-cluster.js';
-import type { Answer, FrontDoor } from './front-door.js';
+import type { ClientResponse, ClientGateway } from './client-gateway.js';
 import type { History } from './history.js';
 import { encodeCommand, SessionMachine, type SessionResult } from './session-machine.js';
 import type { ClientOperation, OperationInput, Workload } from './workload.js';
 
 /** How a client behaves. Times are virtual milliseconds. */
-export interface ClientHabits {
+export interface ClientBehavior {
   readonly thinkMs: number;
   /**
    * The client pauses for `restMs` after this many operations. A fast client would otherwise perform most of its
@@ -32,7 +32,7 @@ export interface ClientHabits {
 }
 
 const patienceMaxMs = 4000;
-const clientsForOneThatGivesUp = 3;
+const clientsPerImpatientClient = 3;
 const operationsBetweenGivingUp = 25;
 
 /**
@@ -55,11 +55,11 @@ export class SimulatedClient {
     private readonly id: number,
     private readonly around: {
       readonly cluster: SimulatedCluster;
-      readonly door: FrontDoor;
+      readonly door: ClientGateway;
       readonly history: History<OperationInput>;
       readonly workload: Workload;
       readonly prng: Prng;
-      readonly habits: ClientHabits;
+      readonly habits: ClientBehavior;
     },
   ) {
     this.think();
@@ -95,10 +95,10 @@ export class SimulatedClient {
     const offset = history.invoke({ client: this.id, sequence, key: operation.key ?? 'all', input });
     this.current = { operation, offset, sequence };
     this.isLast = this.mode === 'finishing';
-    this.ask();
+    this.sendRequest();
   }
 
-  private ask(): void {
+  private sendRequest(): void {
     const { cluster, prng, habits } = this.around;
     this.attempt += 1;
     const { attempt } = this;
@@ -116,9 +116,9 @@ export class SimulatedClient {
   private arrive(target: ReplicaId, attempt: number): void {
     const { current } = this;
     if (current === undefined) return;
-    const listener = (answer: Answer): void => {
+    const listener = (response: ClientResponse): void => {
       if (attempt === this.attempt && !this.around.prng.chance(this.around.habits.answerLoss)) {
-        this.answered(answer, target);
+        this.receive(response, target);
       }
     };
     const { door } = this.around;
@@ -133,21 +133,21 @@ export class SimulatedClient {
     if (!isTaken) this.retryElsewhere(undefined);
   }
 
-  private answered(answer: Answer, from: ReplicaId): void {
-    switch (answer.kind) {
+  private receive(response: ClientResponse, from: ReplicaId): void {
+    switch (response.kind) {
       case 'refused':
-        return this.retryElsewhere(answer.leader === from ? undefined : answer.leader);
+        return this.retryElsewhere(response.leader === from ? undefined : response.leader);
       case 'overwritten':
         return this.retryElsewhere(undefined);
       case 'applied': {
         this.leader = from;
-        const result = answer.result as SessionResult;
+        const result = response.result as SessionResult;
         invariant(result.kind === 'applied', 'nothing later of this client can be applied before this was answered');
         return this.complete(result.result);
       }
       case 'readable': {
         this.leader = from;
-        const { machine } = answer.replica.applied;
+        const { machine } = response.replica.applied;
         const operation = this.current?.operation;
         if (operation?.kind !== 'query' || !(machine instanceof SessionMachine)) return;
         return this.complete(machine.inner.query?.(operation.query));
@@ -179,7 +179,7 @@ export class SimulatedClient {
       this.gaveUpAt = this.sequence;
       this.next();
     } else {
-      this.ask();
+      this.sendRequest();
     }
   }
 
@@ -188,7 +188,7 @@ export class SimulatedClient {
    * linearizability check.
    */
   private get mayGiveUp(): boolean {
-    return this.id % clientsForOneThatGivesUp === 1 && this.sequence - this.gaveUpAt >= operationsBetweenGivingUp;
+    return this.id % clientsPerImpatientClient === 1 && this.sequence - this.gaveUpAt >= operationsBetweenGivingUp;
   }
 
   private retryElsewhere(leader: ReplicaId | undefined): void {
@@ -197,18 +197,18 @@ export class SimulatedClient {
     this.attempt += 1;
     const { attempt } = this;
     cluster.clock.after(prng.between(1, 20), () => {
-      if (attempt === this.attempt) this.ask();
+      if (attempt === this.attempt) this.sendRequest();
     });
   }
 
   private chooseTarget(): ReplicaId {
     const { cluster, prng, habits } = this.around;
-    if (prng.chance(habits.loyalty)) return this.leader ?? this.anybody();
+    if (prng.chance(habits.loyalty)) return this.leader ?? this.randomReplica();
     const { leaders } = cluster;
-    return leaders[prng.integer(0, Math.max(0, leaders.length - 1))]?.id ?? this.anybody();
+    return leaders[prng.integer(0, Math.max(0, leaders.length - 1))]?.id ?? this.randomReplica();
   }
 
-  private anybody(): ReplicaId {
+  private randomReplica(): ReplicaId {
     const { cluster, prng } = this.around;
     const replica = cluster.replicas[prng.integer(0, cluster.replicas.length - 1)];
     invariant(replica !== undefined, 'a cluster has replicas');

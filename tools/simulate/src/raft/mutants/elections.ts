@@ -17,7 +17,7 @@ export const elections = mutantsIn('libs/raft/dist', { source, breaks: 'Stable L
       [
         votes,
         "raft.send(from, {\n        kind: 'voteResponse'",
-        "raft.sendAtOnce(from, {\n        kind: 'voteResponse'",
+        "raft.sendImmediately(from, {\n        kind: 'voteResponse'",
       ],
     ],
   },
@@ -31,7 +31,7 @@ export const elections = mutantsIn('libs/raft/dist', { source, breaks: 'Stable L
       [
         campaign,
         "raft.send(peer, {\n            kind: 'voteRequest'",
-        "raft.sendAtOnce(peer, {\n            kind: 'voteRequest'",
+        "raft.sendImmediately(peer, {\n            kind: 'voteRequest'",
       ],
     ],
   },
@@ -111,7 +111,7 @@ export const elections = mutantsIn('libs/raft/dist', { source, breaks: 'Stable L
     sentence: 'A follower grants a pre-vote although its leader is working.',
     rule: 'A follower that is in contact with a leader grants no pre-vote.',
     source: 'dissertation §9.6',
-    edits: [[votes, 'if (hasLiveLeader(raft))\n        return leaderHeard(raft);', '']],
+    edits: [[votes, 'if (hasLiveLeader(raft))\n        return leaderContactReason(raft);', '']],
   },
   {
     name: 'no-pre-vote',
@@ -146,7 +146,7 @@ export const elections = mutantsIn('libs/raft/dist', { source, breaks: 'Stable L
     name: 'nomination-despite-leader',
     sentence: 'A nominated replica starts an election although it is in contact with a leader.',
     rule: 'A replica that is in contact with a leader ignores nominations.',
-    edits: [[nomination, 'if (raft.election.heardLeaderWithin(raft.now, believedMs))', 'if (false)']],
+    edits: [[nomination, 'if (raft.election.hadLeaderContactWithin(raft.now, believedMs))', 'if (false)']],
   },
   {
     name: 'nomination-of-the-past',
@@ -165,7 +165,7 @@ export const elections = mutantsIn('libs/raft/dist', { source, breaks: 'Stable L
     sentence: 'A candidate remembers every vote request that it has ever sent.',
     rule: 'A candidate remembers its vote requests for a limited number of rounds.',
     breaks: 'Bounds',
-    edits: [['election/campaign.js', 'if (asked.size <= max)', 'if (true)']],
+    edits: [['election/campaign.js', 'if (requests.size <= max)', 'if (true)']],
   },
   {
     name: 'lease-ends-with-the-term',
@@ -176,8 +176,8 @@ export const elections = mutantsIn('libs/raft/dist', { source, breaks: 'Stable L
     edits: [
       [
         'election/votes.js',
-        'return raft.election.heardLeaderWithin(',
-        'return raft.leader !== undefined && raft.election.heardLeaderWithin(',
+        'return raft.election.hadLeaderContactWithin(',
+        'return raft.leader !== undefined && raft.election.hadLeaderContactWithin(',
       ],
     ],
   },
@@ -199,7 +199,7 @@ export const elections = mutantsIn('libs/raft/dist', { source, breaks: 'Stable L
     rule: 'Followers do not wait for the lease of a leader whose process has exited.',
     breaks: 'Liveness',
     edits: [
-      ['election/nomination.js', 'if (raft.election.wasHeardFrom(peer))\n        raft.election.releaseLeader();', ''],
+      ['election/nomination.js', 'if (raft.election.wasLastLeaderContact(peer))\n        raft.election.releaseLeader();', ''],
     ],
   },
   {
@@ -208,7 +208,7 @@ export const elections = mutantsIn('libs/raft/dist', { source, breaks: 'Stable L
     rule: 'Granting a pre-vote does not count as contact with a leader.',
     source: 'hashicorp/raft#609',
     breaks: 'Liveness',
-    edits: [[votes, 'raft.election.deferTo(raft.now, from);', 'raft.election.heardLeader(raft.now, from);']],
+    edits: [[votes, 'raft.election.deferTo(raft.now, from);', 'raft.election.recordLeaderContact(raft.now, from);']],
   },
   {
     name: 'silent-leader-is-waited-for',
@@ -219,8 +219,8 @@ export const elections = mutantsIn('libs/raft/dist', { source, breaks: 'Stable L
     edits: [
       [
         votes,
-        'if (hasLiveLeader(raft))\n        return leaderHeard(raft);',
-        'if (raft.leader !== undefined)\n        return leaderHeard(raft);',
+        'if (hasLiveLeader(raft))\n        return leaderContactReason(raft);',
+        'if (raft.leader !== undefined)\n        return leaderContactReason(raft);',
       ],
     ],
   },

@@ -76,7 +76,7 @@ export const leadership = mutantsIn('libs/raft/dist', { source, breaks: 'Making 
     edits: [
       [
         'roles.js',
-        'for (const id of leadership.reads.takeAll())\n        raft.out.answerRead({ id, index: undefined, term: raft.term });',
+        'for (const id of leadership.reads.takeAll())\n        raft.out.resolveRead({ id, index: undefined, term: raft.term });',
         '',
       ],
     ],
@@ -161,13 +161,13 @@ export const leadership = mutantsIn('libs/raft/dist', { source, breaks: 'Making 
     name: 'slow-write-forgotten',
     sentence: 'One fast write hides all earlier slow writes.',
     rule: 'A slow write restarts the period for which a replica must be stable, even if a fast write follows.',
-    edits: [['leadership/making-way.js', 'noteSlowWrites(raft, leadership);', '']],
+    edits: [['leadership/transfer-policy.js', 'noteSlowWrites(raft, leadership);', '']],
   },
   {
     name: 'hand-over-without-the-driver',
     sentence: 'The Raft core transfers leadership while the application is still working as the leader.',
     rule: 'A driver that manages leadership transfers stops its work before a transfer begins.',
-    edits: [['leadership/making-way.js', 'raft.options.driverHandsOver === true', 'false']],
+    edits: [['leadership/transfer-policy.js', 'raft.options.driverHandsOver === true', 'false']],
   },
   {
     name: 'lower-priority-takes-over',
@@ -205,7 +205,7 @@ export const leadership = mutantsIn('libs/raft/dist', { source, breaks: 'Making 
     edits: [
       [
         'state/takeover-patience.js',
-        'this.stableMs * 2 ** Math.min(doublingsMax, this.refusalsOf(peer, now))',
+        'this.stableMs * 2 ** Math.min(doublingsMax, this.failuresOf(peer, now))',
         'this.stableMs',
       ],
     ],

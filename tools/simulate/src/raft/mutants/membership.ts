@@ -91,7 +91,7 @@ export const membership = mutantsIn('libs/raft/dist', { source, breaks: 'Electio
     edits: [
       [
         'state.js',
-        "return member?.kind === 'voter' && member.storeId === (answer.storeId ?? 0);",
+        "return member?.kind === 'voter' && member.storeId === (response.storeId ?? 0);",
         "return member?.kind === 'voter';",
       ],
     ],

@@ -95,7 +95,7 @@ export const replication = mutantsIn('libs/raft/dist', { source, breaks: 'Durabl
       [
         request,
         'raft.send(from, response, matchIndex === undefined ? 0 : raft.durability.sequenceFor(matchIndex));',
-        'raft.sendAtOnce(from, response);',
+        'raft.sendImmediately(from, response);',
       ],
     ],
   },
@@ -162,7 +162,7 @@ export const replication = mutantsIn('libs/raft/dist', { source, breaks: 'Durabl
     edits: [
       [
         request,
-        'else\n        raft.sendAtOnce(from, response);',
+        'else\n        raft.sendImmediately(from, response);',
         'else\n        raft.send(from, response, raft.durability.nextSequence - 1);',
       ],
     ],
@@ -200,7 +200,7 @@ export const replication = mutantsIn('libs/raft/dist', { source, breaks: 'Durabl
     edits: [
       [
         'state/follower.js',
-        'const patienceMs = Math.max(afterMs, 2 * this.answerTookMs) * 2 ** Math.min(this.timesGivenUp, doublingsMax);',
+        'const patienceMs = Math.max(afterMs, 2 * this.responseTookMs) * 2 ** Math.min(this.timesGivenUp, doublingsMax);',
         'const patienceMs = afterMs;',
       ],
     ],
@@ -210,7 +210,7 @@ export const replication = mutantsIn('libs/raft/dist', { source, breaks: 'Durabl
     sentence: 'An idle leader never notices that a follower has lost entries.',
     rule: 'When a follower returns, the leader checks that it still has the entries that it acknowledged.',
     breaks: 'Liveness',
-    edits: [['state/follower.js', 'this.isBackUnasked = this.answeredOnce;', '']],
+    edits: [['state/follower.js', 'this.needsCheckAfterReconnect = this.hasResponded;', '']],
   },
   {
     name: 'lost-append-never-repeated',
@@ -218,7 +218,7 @@ export const replication = mutantsIn('libs/raft/dist', { source, breaks: 'Durabl
     rule: 'A leader retries an AppendEntries request that receives no response.',
     source: 'Raft §5.5',
     breaks: 'Liveness',
-    edits: [['replication/replicate.js', 'follower.doubtWhatIsUnderWay();', ';']],
+    edits: [['replication/replicate.js', 'follower.timeOutInflight();', ';']],
   },
   {
     name: 'no-first-entry-of-the-term',

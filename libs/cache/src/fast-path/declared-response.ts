@@ -4,7 +4,7 @@ import { declaredCacheControl, declaredHeaders } from '../interceptor/declared-h
 import { headersOfHits } from './hit.js';
 
 /** The status and headers that a handler declares with `@HttpCode` and `@Header`. */
-export interface DeclaredAnswer {
+export interface DeclaredResponse {
   readonly status: number;
   readonly contentType: string | undefined;
   /** Evaluated for each response, because the header's value may be a function. */
@@ -15,7 +15,7 @@ export interface DeclaredAnswer {
   readonly headers: readonly (readonly [name: string, value: string | (() => string)])[];
 }
 
-export function declaredAnswer(handler: object): DeclaredAnswer {
+export function declaredResponse(handler: object): DeclaredResponse {
   const status = Reflect.getMetadata(HTTP_CODE_METADATA, handler) as number | undefined;
   const headers = declaredHeaders(handler);
   const [, contentType] = headers.findLast(([name]) => name === 'content-type') ?? [];
@@ -31,7 +31,7 @@ export function declaredAnswer(handler: object): DeclaredAnswer {
  * Returns whether the framework serializes an object as JSON under the declared content type. Fastify rejects an object
  * under any other type.
  */
-export function isForJson({ contentType }: DeclaredAnswer): boolean {
+export function isForJson({ contentType }: DeclaredResponse): boolean {
   return contentType === undefined || contentType.includes('json');
 }
 

@@ -1,7 +1,7 @@
 import { copyOf, measuredCopyOf, UncopyableError } from './copy.js';
-import type { KeptResponse } from './kept-response.js';
+import type { CachedResponse } from './cached-response.js';
 import { jsonOf, type Representation } from './representation.js';
-import { KeptStream } from './streamed-body.js';
+import { BufferedStream } from './streamed-body.js';
 
 /**
  * The content of an entry: a private copy of the value, and its serialized form once it has been requested over HTTP.
@@ -24,21 +24,21 @@ export class Payload {
    */
   constructor(
     value: unknown,
-    readonly response?: KeptResponse,
+    readonly response?: CachedResponse,
     { mayBeJson = false } = {},
   ) {
-    const { copy, bytes } = value instanceof KeptStream ? measured(value) : snapshotOf(value, mayBeJson);
+    const { copy, bytes } = value instanceof BufferedStream ? measured(value) : snapshotOf(value, mayBeJson);
     this.held = copy;
     this.bytes = bytes;
   }
 
   /** Returns a new copy of the value on each access. */
   get value(): unknown {
-    return this.held instanceof KeptStream ? this.held.again() : copyOf(this.held);
+    return this.held instanceof BufferedStream ? this.held.again() : copyOf(this.held);
   }
 }
 
-function measured(stream: KeptStream): { readonly copy: unknown; readonly bytes: number } {
+function measured(stream: BufferedStream): { readonly copy: unknown; readonly bytes: number } {
   return { copy: stream, bytes: stream.contents.reduce((sum, part) => sum + part.length, 0) };
 }
 

@@ -8,9 +8,9 @@ import type { Follower, FromStore } from '../state/follower.js';
  * @returns Whether the response comes from the previously known store. If it does not, the acknowledgements of the
  * previous store no longer count.
  */
-export function hearFromStore(raft: RaftState, follower: Follower, answer: FromStore): boolean {
+export function recordStore(raft: RaftState, follower: Follower, response: FromStore): boolean {
   const known = follower.storeId;
-  follower.heardFromStore(answer, raft.lastRequestId);
+  follower.respondedFromStore(response, raft.lastRequestId);
   const { peer, storeId } = follower;
   if (storeId === known) return true;
   if (storeId !== undefined && follower.hasLostStore) raft.trace({ kind: 'memberLostStore', peer, storeId });

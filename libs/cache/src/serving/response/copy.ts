@@ -117,7 +117,7 @@ function copiedInstance(value: object, prototype: object, walk: Walk): object {
   const outer = walk.within;
   const within = outer ?? `an instance of ${(prototype as { constructor?: { name?: string } }).constructor?.name}`;
   if (value instanceof EventEmitter) throw new UncopyableError(`${within} is or holds an event emitter`);
-  if (keepsSomethingPrivate(prototype)) throw new UncopyableError(`${within} has private state`);
+  if (hasPrivateState(prototype)) throw new UncopyableError(`${within} has private state`);
   const copy = Object.create(prototype) as Record<PropertyKey, unknown>;
   walk.known.set(value, copy);
   walk.within = within;
@@ -143,14 +143,14 @@ const privateStateByPrototype = new WeakMap<object, boolean>();
  */
 const privateNames = /\.#[\p{ID_Start}$_]|_classPrivate|_class_private|__private[GS]et|\.get\(this\)|\[native code\]/u;
 
-function keepsSomethingPrivate(prototype: object): boolean {
+function hasPrivateState(prototype: object): boolean {
   const known = privateStateByPrototype.get(prototype);
   if (known !== undefined) return known;
   const constructor: unknown = Object.getOwnPropertyDescriptor(prototype, 'constructor')?.value;
   const parent = Object.getPrototypeOf(prototype) as object | null;
   const found =
     (typeof constructor === 'function' && privateNames.test(Function.prototype.toString.call(constructor))) ||
-    (parent !== null && !isRoot(parent) && keepsSomethingPrivate(parent));
+    (parent !== null && !isRoot(parent) && hasPrivateState(parent));
   privateStateByPrototype.set(prototype, found);
   return found;
 }

@@ -1,25 +1,25 @@
 import type { CacheKey } from '../core/cache-key.js';
 import type { CacheRuntime } from '../serving/cache-runtime.js';
-import type { KeptResponse } from '../serving/kept/kept-response.js';
-import { cacheControlFor, jsonContentType, matchesEtag, representationOf } from '../serving/kept/representation.js';
+import type { CachedResponse } from '../serving/response/cached-response.js';
+import { cacheControlFor, jsonContentType, matchesEtag, representationOf } from '../serving/response/representation.js';
 import type { Served } from '../serving/read-through.js';
 import type { ServedAs } from '../serving/served-as.js';
 import { cacheStatus } from './cache-status.js';
 import type { CachedOptions } from './cached.decorator.js';
 
 /** A complete response to send, independent of the HTTP framework. */
-export interface HttpCacheAnswer {
+export interface HttpCacheResponse {
   /** 200 means that the response keeps the handler's status, whatever that is. */
   readonly status: 200 | 304;
   readonly headers: readonly Header[];
   /** The status and headers that the handler set. They must be applied before `headers`. */
-  readonly response: KeptResponse | undefined;
+  readonly response: CachedResponse | undefined;
   /** The body, or undefined for a 304. It is serialized only with `acceptsJson`. */
   readonly body: unknown;
 }
 
 /** The properties of a request and its route that determine the response. */
-export interface AskedFor {
+export interface RequestFacts {
   readonly key: CacheKey;
   readonly options: CachedOptions;
   readonly ifNoneMatch: string | undefined;
@@ -40,17 +40,17 @@ export function routeHeaders(options: CachedOptions, declaredCacheControl?: stri
 }
 
 /** Returns the headers of the response for an absence, which means that the owner has no value for the key. */
-export function absenceHeaders(runtime: CacheRuntime, { entry, as }: Served, { options }: AskedFor): readonly Header[] {
+export function absenceHeaders(runtime: CacheRuntime, { entry, as }: Served, { options }: RequestFacts): readonly Header[] {
   const headers: readonly Header[] = [...routeHeaders(options), ['cache-status', cacheStatus(runtime.config.name, as)]];
   return isStored(as) ? [...headers, ['age', ageOf(runtime, entry.readAt)]] : headers;
 }
 
 /** Builds the response for a served entry. Returns undefined if the entry is an absence. */
-export function answerOf(
+export function responseOf(
   runtime: CacheRuntime,
   served: Served,
-  { key, options, ifNoneMatch, declaredCacheControl, acceptsJson }: AskedFor,
-): HttpCacheAnswer | undefined {
+  { key, options, ifNoneMatch, declaredCacheControl, acceptsJson }: RequestFacts,
+): HttpCacheResponse | undefined {
   const { entry, as } = served;
   if (entry.kind === 'absence') return undefined;
   const representation = representationOf(key, entry);

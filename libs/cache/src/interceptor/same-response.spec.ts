@@ -61,7 +61,7 @@ const runs = new Map<string, number>();
 
 /** Typical handlers of an application. Each one counts its calls in `runs`. */
 @Controller('kept')
-class KeptController {
+class CacheableController {
   @Get('object') @Cached() object() {
     return { a: 1, at: new Date(0), none: null, left: undefined };
   }
@@ -171,7 +171,7 @@ class KeptController {
 
 /** Responses that are meant for one client, and errors. They are never cached. */
 @Controller('for-one')
-class ForOneController {
+class UnshareableController {
   private count(name: string) {
     runs.set(name, (runs.get(name) ?? 0) + 1);
     return { run: runs.get(name) };
@@ -228,7 +228,7 @@ describe.each(adapters)('on $platform, the response of', ({ createAdapter }) => 
   async function start(isCached: boolean): Promise<string> {
     @Module({
       imports: [CoherentCacheModule.forRoot({ metrics: false, streamBytesMax: 400 })],
-      controllers: [KeptController, ForOneController],
+      controllers: [CacheableController, UnshareableController],
     })
     class AppModule {}
 
@@ -251,13 +251,13 @@ describe.each(adapters)('on $platform, the response of', ({ createAdapter }) => 
   afterAll(() => Promise.all(apps.map((app) => app.close())));
 
   /** Returns the response without the headers that belong to the cache or to the connection. */
-  async function ask(origin: string, path: string) {
-    const answer = await fetch(origin + path, { redirect: 'manual' });
+  async function request(origin: string, path: string) {
+    const reply = await fetch(origin + path, { redirect: 'manual' });
     const of = new Set(['date', 'connection', 'keep-alive', 'etag', 'age', 'cache-status', 'transfer-encoding']);
-    const headers = Object.fromEntries([...answer.headers].filter(([name]) => !of.has(name)));
+    const headers = Object.fromEntries([...reply.headers].filter(([name]) => !of.has(name)));
     if (headers['cache-control'] === 'no-cache') delete headers['cache-control'];
-    const body = Buffer.from(await answer.arrayBuffer()).toString('latin1');
-    return { answer: { status: answer.status, headers, body }, how: answer.headers.get('cache-status') };
+    const body = Buffer.from(await reply.arrayBuffer()).toString('latin1');
+    return { observed: { status: reply.status, headers, body }, how: reply.headers.get('cache-status') };
   }
 
   const pathsOf = (prefix: string, controller: { prototype: object }) =>
@@ -267,15 +267,15 @@ describe.each(adapters)('on $platform, the response of', ({ createAdapter }) => 
       .filter((path): path is string => typeof path === 'string')
       .map((path) => `/${prefix}/${path}`);
 
-  it.each(pathsOf('kept', KeptController))(
+  it.each(pathsOf('kept', CacheableController))(
     '%s is the same without the cache, on a miss, for a joined load, and on a hit',
     async (path) => {
-      const expected = await ask(plain, path);
+      const expected = await request(plain, path);
 
-      const together = await Promise.all([ask(cached, path), ask(cached, path), ask(cached, path)]);
-      const hits = [await ask(cached, path), await ask(cached, path)];
+      const together = await Promise.all([request(cached, path), request(cached, path), request(cached, path)]);
+      const hits = [await request(cached, path), await request(cached, path)];
 
-      for (const { answer } of [...together, ...hits]) expect(answer).toEqual(expected.answer);
+      for (const { observed } of [...together, ...hits]) expect(observed).toEqual(expected.observed);
       expect(hits.map(({ how }) => how)).toEqual([
         expect.stringContaining('; hit;'),
         expect.stringContaining('; hit;'),
@@ -283,18 +283,18 @@ describe.each(adapters)('on $platform, the response of', ({ createAdapter }) => 
     },
   );
 
-  it.each(pathsOf('for-one', ForOneController))('%s is produced again for each request', async (path) => {
+  it.each(pathsOf('for-one', UnshareableController))('%s is produced again for each request', async (path) => {
     const name = path.split('/').at(-1) as string;
-    const expected = await ask(plain, path);
+    const expected = await request(plain, path);
     runs.delete(name);
 
-    const answers = await Promise.all([ask(cached, path), ask(cached, path), ask(cached, path)]);
-    answers.push(await ask(cached, path));
+    const responses = await Promise.all([request(cached, path), request(cached, path), request(cached, path)]);
+    responses.push(await request(cached, path));
 
-    expect(answers.map(({ answer }) => answer.status)).toEqual(answers.map(() => expected.answer.status));
-    expect(answers.some(({ how }) => how?.includes('; hit;'))).toBe(false);
+    expect(responses.map(({ observed }) => observed.status)).toEqual(responses.map(() => expected.observed.status));
+    expect(responses.some(({ how }) => how?.includes('; hit;'))).toBe(false);
     expect(runs.get(name)).toBe(4);
-    if (!expected.answer.body.includes('"run"'))
-      expect(answers.map(({ answer }) => answer.body)).toEqual(answers.map(() => expected.answer.body));
+    if (!expected.observed.body.includes('"run"'))
+      expect(responses.map(({ observed }) => observed.body)).toEqual(responses.map(() => expected.observed.body));
   });
 });

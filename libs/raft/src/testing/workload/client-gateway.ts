@@ -5,7 +5,7 @@ import type { SimulatedCluster } from '../simulated-cluster.js';
 import type { Observation, SimulatedReplica } from '../simulated-replica.js';
 
 /** The outcome of a request, as reported by the process that received it. A process that crashes sends no response. */
-export type Answer =
+export type ClientResponse =
   /** This replica definitely did not execute the request. */
   | { readonly kind: 'refused'; readonly leader: ReplicaId | undefined }
   /** The proposal was accepted, but another entry was committed at its index. This request definitely had no effect. */
@@ -14,7 +14,7 @@ export type Answer =
   /** The read can now be served from this replica. */
   | { readonly kind: 'readable'; readonly replica: SimulatedReplica };
 
-type Listener = (answer: Answer) => void;
+type Listener = (response: ClientResponse) => void;
 
 interface Waiting {
   readonly incarnation: number;
@@ -28,7 +28,7 @@ interface Waiting {
  * The client-facing part of every process, which receives requests and sends responses. It batches proposals that
  * arrive within `gatherMs`.
  */
-export class FrontDoor implements Checker {
+export class ClientGateway implements Checker {
   private readonly waiting = new Map<ReplicaId, Waiting>();
   private readonly gathered = new Map<ReplicaId, Proposal[]>();
   private lastId = 0;
@@ -75,7 +75,7 @@ export class FrontDoor implements Checker {
       const listener = this.take(waiting, id);
       if (listener !== undefined) waiting.accepted.set(index, { term, listener });
     }
-    for (const { id, index } of effects.reads) this.readAnswered(waiting, replica, { id, index });
+    for (const { id, index } of effects.reads) this.readResolved(waiting, replica, { id, index });
     for (let offset = 0; offset < effects.committed.length; offset += 1) {
       const entry = effects.committed[offset];
       const accepted = entry === undefined ? undefined : waiting.accepted.get(entry.index);
@@ -114,7 +114,7 @@ export class FrontDoor implements Checker {
     return listener;
   }
 
-  private readAnswered(
+  private readResolved(
     waiting: Waiting,
     replica: SimulatedReplica,
     { id, index }: { readonly id: number; readonly index: LogIndex | undefined },

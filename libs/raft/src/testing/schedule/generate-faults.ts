@@ -52,12 +52,12 @@ export interface FaultLimits {
 }
 
 /** Generates all faults of a schedule, ordered by time. */
-export function drawFaults(prng: Prng, limits: FaultLimits): readonly TimedFault[] {
-  const drawing = new FaultDrawing(prng, limits);
-  return drawing.draw();
+export function generateFaults(prng: Prng, limits: FaultLimits): readonly TimedFault[] {
+  const generator = new FaultGenerator(prng, limits);
+  return generator.draw();
 }
 
-class FaultDrawing {
+class FaultGenerator {
   private readonly faults: TimedFault[] = [];
   private at = 0;
 

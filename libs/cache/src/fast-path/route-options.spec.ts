@@ -171,9 +171,9 @@ describe('a route with its own TTL and stale windows', () => {
     await scheduler.advance(35_000);
     owner.fails = new HttpException('the owner is away', 502);
 
-    const answer = await get('/brief/tux');
+    const response = await get('/brief/tux');
 
-    expect([answer.statusCode, answer.headers['cache-status'], answer.headers['age']]).toEqual([
+    expect([response.statusCode, response.headers['cache-status'], response.headers['age']]).toEqual([
       200,
       'frontend; fwd=stale; ttl=-25; detail=error',
       '35',
@@ -293,9 +293,9 @@ describe('a route that varies by a header', () => {
   it('sends Vary with 304 as well', async () => {
     const { headers } = await get('/worded/tux', { 'accept-language': 'de' });
 
-    const answer = await get('/worded/tux', { 'accept-language': 'de', 'if-none-match': String(headers['etag']) });
+    const response = await get('/worded/tux', { 'accept-language': 'de', 'if-none-match': String(headers['etag']) });
 
-    expect([answer.statusCode, answer.headers['vary'], answer.headers['content-type']]).toEqual([
+    expect([response.statusCode, response.headers['vary'], response.headers['content-type']]).toEqual([
       304,
       'accept-language',
       undefined,
@@ -316,9 +316,9 @@ describe('a route that varies by a header', () => {
       [new NotFoundException(), 404],
     ] as const) {
       owner.fails = fails;
-      const answer = await get(status === 200 ? '/worded/tux' : '/worded/owl', headers);
+      const response = await get(status === 200 ? '/worded/tux' : '/worded/owl', headers);
 
-      expect([answer.statusCode, answer.headers['vary'], answer.headers['cache-control']]).toEqual([
+      expect([response.statusCode, response.headers['vary'], response.headers['cache-control']]).toEqual([
         status,
         'accept-language',
         'no-cache',
@@ -364,8 +364,8 @@ describe('a request with a minimum version', () => {
     Object.assign(owner, { sequence: 5 });
 
     expect(await statusOf('/grouped/tux', seen(1))).toContain('; hit;');
-    const anew = await get('/grouped/tux', seen(5));
-    expect([anew.headers['cache-status'], anew.json().at]).toEqual(['frontend; fwd=request; stored', 5]);
+    const reloaded = await get('/grouped/tux', seen(5));
+    expect([reloaded.headers['cache-status'], reloaded.json().at]).toEqual(['frontend; fwd=request; stored', 5]);
     expect(await statusOf('/grouped/tux', seen(5))).toContain('; hit;');
     expect(cache.stats().belowMinimum).toBe(1);
   });
@@ -386,12 +386,12 @@ describe('a request with a minimum version', () => {
   it('accepts the result of a load in flight that is new enough', async () => {
     owner.sequence = 5;
     owner.gate = createGate();
-    const answers = [get('/grouped/tux'), get('/grouped/tux', seen(5))];
+    const responses = [get('/grouped/tux'), get('/grouped/tux', seen(5))];
     while (cache.stats().collapsed < 1) await settled();
 
     owner.gate.open();
 
-    expect((await Promise.all(answers)).map((answer) => answer.json().at)).toEqual([5, 5]);
+    expect((await Promise.all(responses)).map((response) => response.json().at)).toEqual([5, 5]);
     expect(owner.reads).toBe(1);
   });
 
@@ -414,20 +414,20 @@ describe('a request with a minimum version', () => {
 
     owner.gate.open();
 
-    expect((await Promise.all([early, ...own])).map((answer) => answer.json().at)).toEqual([1, 1, 1]);
+    expect((await Promise.all([early, ...own])).map((response) => response.json().at)).toEqual([1, 1, 1]);
     expect(owner.reads).toBe(2);
   });
 
   it('is left to the framework by the raw fast path, unless the entry is new enough', async () => {
     await get('/grouped/tux');
     const fast = createRawFastPath(cache, { prefix: '/grouped/', key: (name) => `grouped/${name}`, before: app });
-    const ask = (headers: Record<string, string>) =>
+    const request = (headers: Record<string, string>) =>
       fast(
         { method: 'GET', url: '/grouped/tux', headers: { host: 'localhost:80', ...headers } } as never,
         { writeHead: () => undefined, end: () => undefined } as never,
       );
 
-    expect([ask({}), ask(seen(1)), ask(seen(2)), ask({ 'min-version': '?' })]).toEqual([true, true, false, false]);
+    expect([request({}), request(seen(1)), request(seen(2)), request({ 'min-version': '?' })]).toEqual([true, true, false, false]);
   });
 });
 
@@ -452,8 +452,8 @@ describe('RFC 9110, 9111 and 9211', () => {
 
     expect(both.map(({ statusCode }) => statusCode)).toEqual([status, status]);
     expect(both[1]?.rawPayload.length).toBe(0);
-    for (const answer of both)
-      expect(answer.headers).toMatchObject({ etag: '"3.1-KcADKEWtkoLn"', 'cache-control': 'no-cache', age: '0' });
+    for (const response of both)
+      expect(response.headers).toMatchObject({ etag: '"3.1-KcADKEWtkoLn"', 'cache-control': 'no-cache', age: '0' });
   });
 
   it('does not match If-None-Match: * against an absence (§13.1.2 applies to 2xx only)', async () => {
@@ -463,9 +463,9 @@ describe('RFC 9110, 9111 and 9211', () => {
   });
 
   it('sends 304 without a body, Content-Length or Content-Type, even on a miss (§15.4.5)', async () => {
-    const answer = await get('/grouped/tux', { 'if-none-match': '"3.1-KcADKEWtkoLn"' });
+    const response = await get('/grouped/tux', { 'if-none-match': '"3.1-KcADKEWtkoLn"' });
 
-    expect([answer.statusCode, answer.body, answer.headers['content-type'], answer.headers['cache-status']]).toEqual([
+    expect([response.statusCode, response.body, response.headers['content-type'], response.headers['cache-status']]).toEqual([
       304,
       '',
       undefined,
@@ -488,9 +488,9 @@ describe('RFC 9110, 9111 and 9211', () => {
   });
 
   it('reports fwd=method for another method (RFC 9211 §2.2), and caches nothing', async () => {
-    const answer = await app.inject({ method: 'POST', url: '/grouped/tux' });
+    const response = await app.inject({ method: 'POST', url: '/grouped/tux' });
 
-    expect([answer.statusCode, answer.headers['cache-status']]).toEqual([201, 'frontend; fwd=method']);
+    expect([response.statusCode, response.headers['cache-status']]).toEqual([201, 'frontend; fwd=method']);
     expect(cache.stats().keys).toEqual([]);
   });
 });
@@ -504,8 +504,8 @@ describe('cache decisions', () => {
     owner.sequence = 2;
     await get('/grouped/tux');
 
-    const said = logger.lines.filter((line) => /^"|bypass/.test(line));
-    expect(said).toEqual([
+    const logged = logger.lines.filter((line) => /^"|bypass/.test(line));
+    expect(logged).toEqual([
       expect.stringMatching(/^"grouped\/tux" load: Nothing is cached: the key was not requested recently/),
       '"grouped/tux" hit: The entry of version 3.1 is fresh and the lease is valid.',
       'GET /mine/cart bypass: the route is private and its user function did not identify a user.',

@@ -6,7 +6,7 @@ import {
   acknowledge,
   adoptWaiting,
   announce,
-  answeredAs,
+  recordResponder,
   heartbeat,
   lastLeaseEnd,
   retryDelivery,
@@ -17,7 +17,7 @@ import {
   type Delivery,
 } from '../../core/subscriber-ledger.js';
 import type { Prng } from '../simulation/prng.js';
-import { answers, asks, type Witness, witnessed } from '../simulation/witness.js';
+import { responseLabel, requestLabel, type Witness, witnessed } from '../simulation/witness.js';
 import { ModelledCache } from './modelled-cache.js';
 
 export const keys: readonly CacheKey[] = ['p/1', 'p/2', 'p/3', 'p/4'];
@@ -49,7 +49,7 @@ export class LedgerViolation extends Error {
  * lost, and several processes may use the same subscriber ID. After every step, each guarantee is checked against the
  * model.
  */
-export class LedgerTrial {
+export class LedgerModelCheck {
   private ledger: SubscriberLedger;
   private epoch = 1;
   private now = 0;
@@ -117,7 +117,7 @@ export class LedgerTrial {
     cache.beginSession();
     const { session, id } = cache;
     const name = formatSession(session);
-    this.send([id, 'owner', asks('Register me')], () => {
+    this.send([id, 'owner', requestLabel('Register me')], () => {
       const decision = subscribe(
         this.ledger,
         { id, session, callbackUrl: `http://${id}`, capability: undefined },
@@ -126,7 +126,7 @@ export class LedgerTrial {
       if (decision.kind !== 'superseded') this.checkEarlierGone(session);
       if (decision.kind !== 'granted') return;
       const { epoch } = this;
-      this.send(['owner', id, answers('Registered')], () => {
+      this.send(['owner', id, responseLabel('Registered')], () => {
         if (formatSession(cache.session) === name) cache.granted ??= { epoch, grant: decision.grant };
       });
     });
@@ -138,10 +138,10 @@ export class LedgerTrial {
     const session = formatSession(cache.session);
     const request = { subscriberId: cache.id, session, ...granted, acknowledged: cache.acknowledge };
     const sentAt = this.now;
-    this.send([cache.id, 'owner', asks('A lease?', 'heartbeat')], () => {
+    this.send([cache.id, 'owner', requestLabel('A lease?', 'heartbeat')], () => {
       const decision = heartbeat(this.ledger, request, this.now);
       const { epoch } = this;
-      this.send(['owner', cache.id, answers(decision.kind, 'heartbeat')], () => {
+      this.send(['owner', cache.id, responseLabel(decision.kind, 'heartbeat')], () => {
         if (formatSession(cache.session) !== session) return;
         if (decision.kind === 'void' || epoch !== granted.epoch) this.register(cache);
         else cache.take({ ...decision, session, epoch, sentAt });
@@ -166,7 +166,7 @@ export class LedgerTrial {
   private stop(cache: ModelledCache): void {
     const session = formatSession(cache.session);
     cache.beginSession();
-    this.send([cache.id, 'owner', asks('Farewell')], () => unsubscribe(this.ledger, session));
+    this.send([cache.id, 'owner', requestLabel('Farewell')], () => unsubscribe(this.ledger, session));
   }
 
   private restartOwner(): void {
@@ -192,19 +192,19 @@ export class LedgerTrial {
   }
 
   private deliver(ledger: SubscriberLedger, delivery: Delivery): void {
-    this.send(['owner', delivery.subscriber.id, asks(`DELETE ${delivery.key} of ${delivery.sequence}`)], () => {
+    this.send(['owner', delivery.subscriber.id, requestLabel(`DELETE ${delivery.key} of ${delivery.sequence}`)], () => {
       const cache = this.addresses.get(delivery.subscriber.id) as ModelledCache;
       cache.invalidate(delivery.key, delivery.sequence);
       const { session } = cache;
-      const answered = formatSession(session);
-      this.send([cache.id, 'owner', answers('Dropped')], () => {
+      const responder = formatSession(session);
+      this.send([cache.id, 'owner', responseLabel('Dropped')], () => {
         if (ledger !== this.ledger) return;
-        if (answered === delivery.session) return acknowledge(ledger, delivery);
-        answeredAs(ledger, delivery.session, answered);
-        const meant = delivery.subscriber.session;
-        const hasEnded = session.instance === meant.instance && session.ordinal > meant.ordinal;
+        if (responder === delivery.session) return acknowledge(ledger, delivery);
+        recordResponder(ledger, delivery.session, responder);
+        const addressee = delivery.subscriber.session;
+        const hasEnded = session.instance === addressee.instance && session.ordinal > addressee.ordinal;
         if (hasEnded && ledger.sessions.has(delivery.session))
-          throw new LedgerViolation('sessions', `${delivery.session} is known after ${answered} answered for it`);
+          throw new LedgerViolation('sessions', `${delivery.session} is known after ${responder} responded for it`);
       });
     });
     this.later(() => {
@@ -260,7 +260,7 @@ export class LedgerTrial {
     for (const { name, facts, pending } of sessions.values()) {
       if (pending.size > limits.pendingKeysMax) throw new LedgerViolation('bounds', `${pending.size} keys outstanding`);
       if (instances.has(facts.session.instance))
-        throw new LedgerViolation('sessions', `${name} is known beside another session of its instance`);
+        throw new LedgerViolation('sessions', `${name} is known alongside another session of its instance`);
       instances.add(facts.session.instance);
     }
   }

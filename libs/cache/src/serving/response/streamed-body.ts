@@ -25,12 +25,12 @@ function isWebResponse(value: object): value is Response {
 }
 
 /** Destroys the source stream of a body that will never be read. */
-export function letGo(body: unknown): void {
+export function destroyBody(body: unknown): void {
   if (isStreamedBody(body)) sourceOf(body).destroy();
 }
 
 /** A streamed body that has been buffered completely, so that it can be sent any number of times. */
-export class KeptStream {
+export class BufferedStream {
   constructor(
     private readonly chunks: readonly (string | Uint8Array)[],
     private readonly like: StreamedBody,
@@ -49,11 +49,11 @@ export class KeptStream {
 }
 
 /**
- * Buffers the body and returns a `KeptStream`, if it is no longer than `bytesMax`. Otherwise, this function returns a
- * body to send uncached, which starts with the chunks that were already read. If the stream fails, it returns the
+ * Buffers the body and returns a `BufferedStream`, if it is no longer than `bytesMax`. Otherwise, this function returns
+ * a body to send uncached, which starts with the chunks that were already read. If the stream fails, it returns the
  * original body.
  */
-export async function keepStream(body: StreamedBody, bytesMax: number): Promise<KeptStream | StreamedBody> {
+export async function bufferStream(body: StreamedBody, bytesMax: number): Promise<BufferedStream | StreamedBody> {
   const stream = sourceOf(body);
   const announced = body instanceof StreamableFile ? (body.getHeaders().length ?? 0) : 0;
   if (announced > bytesMax || stream.destroyed) return body;
@@ -64,7 +64,7 @@ export async function keepStream(body: StreamedBody, bytesMax: number): Promise<
     if (chunk === null) {
       if (stream.errored !== null) return body;
       if (stream.readableEnded || !(await hasMore(stream)))
-        return stream.errored === null ? new KeptStream(chunks, body) : body;
+        return stream.errored === null ? new BufferedStream(chunks, body) : body;
       continue;
     }
     const isText = typeof chunk === 'string';

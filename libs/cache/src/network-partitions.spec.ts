@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { Logger } from '@nestjs/common';
 
-import type { HttpAnswer, HttpCall, HttpCaller } from './calls/http-caller.js';
+import type { HttpResponse, HttpCall, HttpCaller } from './calls/http-caller.js';
 import type { Scheduler } from './calls/scheduler.js';
 import type { CachePublisher } from './publishing/cache-publisher.js';
 import { createPublisherInMemory, createSubscriberInMemory, type Endpoint } from './testing/callers-in-memory.js';
@@ -19,16 +19,16 @@ class Link implements HttpCaller {
 
   constructor(
     private readonly scheduler: Scheduler,
-    private readonly serve: (call: HttpCall) => HttpAnswer,
+    private readonly serve: (call: HttpCall) => HttpResponse,
   ) {}
 
-  async call(call: HttpCall): Promise<HttpAnswer> {
+  async call(call: HttpCall): Promise<HttpResponse> {
     await Promise.resolve();
     if (this.requests === 'lost') return this.timeOut(call);
     this.arrived.push(`${call.method} ${call.path}`);
     this.copies.push(call);
-    const answer = this.serve(JSON.parse(JSON.stringify(call)) as HttpCall);
-    return this.answers === 'lost' ? this.timeOut(call) : answer;
+    const response = this.serve(JSON.parse(JSON.stringify(call)) as HttpCall);
+    return this.answers === 'lost' ? this.timeOut(call) : response;
   }
 
   /** Delivers a duplicate of the first request with this method, and discards the response. */

@@ -5,7 +5,7 @@ export type HeaderValue = string | number | readonly string[];
 /**
  * The status and headers that a handler set on its response. They are stored with the body and replayed on each hit.
  */
-export interface KeptResponse {
+export interface CachedResponse {
   /** Undefined if the handler did not change the route's status. */
   readonly status: number | undefined;
   /** The headers by their lower-case names. The value is undefined for a header that the handler removed. */
@@ -22,7 +22,7 @@ interface AnyResponse {
 /** Sets a header through the application's HTTP adapter. */
 export type SetHeader = (name: string, value: HeaderValue) => void;
 
-interface Picture {
+interface ResponseSnapshot {
   readonly status: number;
   readonly headers: Readonly<Record<string, HeaderValue | undefined>>;
 }
@@ -32,7 +32,7 @@ interface Picture {
  * were already there, such as CORS headers and session cookies, which each request gets independently of the cache.
  */
 export class ResponseRecord {
-  private before: Picture | undefined;
+  private before: ResponseSnapshot | undefined;
   /** True if the handler has finished without setting a status or a header. */
   private isUntouched = false;
 
@@ -64,7 +64,7 @@ export class ResponseRecord {
    */
   begin(): void {
     this.isUntouched = false;
-    if (this.before === undefined) this.before = this.picture();
+    if (this.before === undefined) this.before = this.snapshot();
     else this.restore();
   }
 
@@ -83,9 +83,9 @@ export class ResponseRecord {
   }
 
   /** Returns the status and headers that have changed since `begin`, or undefined if none have. */
-  changes(): KeptResponse | undefined {
+  changes(): CachedResponse | undefined {
     const { before } = this;
-    const now = before === undefined ? undefined : this.picture();
+    const now = before === undefined ? undefined : this.snapshot();
     if (before === undefined || now === undefined) return undefined;
     const headers = new Map<string, HeaderValue | undefined>();
     for (const name of Object.keys({ ...before.headers, ...now.headers }))
@@ -96,7 +96,7 @@ export class ResponseRecord {
   }
 
   /** Applies a cached entry's status and headers to this response. */
-  replay({ status, headers }: KeptResponse): void {
+  replay({ status, headers }: CachedResponse): void {
     const { response } = this;
     if (response === undefined) return;
     if (status !== undefined) response.statusCode = status;
@@ -107,7 +107,7 @@ export class ResponseRecord {
     }
   }
 
-  private picture(): Picture | undefined {
+  private snapshot(): ResponseSnapshot | undefined {
     const { response } = this;
     if (response === undefined) return undefined;
     const headers = { ...response.getHeaders() };

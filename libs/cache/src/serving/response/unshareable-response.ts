@@ -1,39 +1,39 @@
-import type { KeptResponse } from './kept-response.js';
+import type { CachedResponse } from './cached-response.js';
 
 /** The reason why a response must not be shared with other clients. */
-export type ForOneBecause = 'set-cookie' | 'cache-control' | 'vary' | 'status' | 'body' | 'uncopyable';
+export type UnshareableReason = 'set-cookie' | 'cache-control' | 'vary' | 'status' | 'body' | 'uncopyable';
 
 /** A description of each reason, for logs and error messages. */
-export const forOneReasons = {
+export const unshareableReasons = {
   'set-cookie': 'the handler sets a cookie, which is meant for one client',
   'cache-control': 'the handler marks the response as private or no-store',
   vary: 'the handler sets Vary to a header that the `vary` option of @Cached does not list',
   status: 'its status code is not cacheable',
   body: 'its body is a stream that failed, is longer than streamBytesMax, or cannot be read twice',
   uncopyable: 'it contains an object that cannot be copied',
-} as const satisfies Record<ForOneBecause, string>;
+} as const satisfies Record<UnshareableReason, string>;
 
 /**
  * Carries a response that must not be shared. It is thrown like an error so that the cache stores nothing. The request
  * that ran the load receives the response, and each request that waited for the same load runs the handler itself.
  */
-export class AnswerForOne extends Error {
-  override readonly name = 'AnswerForOne';
+export class UnshareableResponse extends Error {
+  override readonly name = 'UnshareableResponse';
 
   constructor(
-    readonly because: ForOneBecause,
+    readonly because: UnshareableReason,
     /** The request that the response belongs to. */
     readonly request: object,
     readonly result: unknown,
   ) {
-    super(`The response cannot be shared: ${forOneReasons[because]}.`);
+    super(`The response cannot be shared: ${unshareableReasons[because]}.`);
   }
 }
 
 /** The properties of a response that determine whether it can be shared. */
-export interface AnswerFacts {
+export interface ResponseFacts {
   /** The status and headers that the handler set while it ran. */
-  readonly set: KeptResponse | undefined;
+  readonly set: CachedResponse | undefined;
   /** The current status of the response. */
   readonly status: number;
   /** The `Cache-Control` value from the handler or from the route's `@Header`. */
@@ -49,19 +49,19 @@ export interface AnswerFacts {
 /**
  * Returns the reason why the response must not be shared, or undefined if it may be stored and served to other clients.
  */
-export function isForOne({
+export function whyUnshareable({
   set,
   status,
   cacheControl,
   isPrivateEntry,
   variesBy,
-}: AnswerFacts): ForOneBecause | undefined {
+}: ResponseFacts): UnshareableReason | undefined {
   if (set?.headers.get('set-cookie') !== undefined) return 'set-cookie';
   if (directive(cacheControl, 'no-store') || (!isPrivateEntry && directive(cacheControl, 'private')))
     return 'cache-control';
   const vary = set?.headers.get('vary');
   if (vary !== undefined && !namesIn(String(vary)).every((name) => variesBy.includes(name))) return 'vary';
-  return isKept(status) ? undefined : 'status';
+  return isCacheableStatus(status) ? undefined : 'status';
 }
 
 /**
@@ -83,7 +83,7 @@ export function namesIn(list: string): readonly string[] {
  * Whether a response with this status is cacheable. A 206 depends on the range of one request, and a 304 on its
  * precondition. An error other than 404 and 410 may be gone by the next request.
  */
-function isKept(status: number): boolean {
+function isCacheableStatus(status: number): boolean {
   if (status === 206 || status === 304) return false;
   return (status >= 200 && status < 400) || status === 404 || status === 410;
 }

@@ -3,9 +3,9 @@ import { createHash } from 'node:crypto';
 import { nameOf, variantIn, type CacheKey } from '../../core/cache-key.js';
 import type { Entry, EntryScope } from '../../core/cache-state.js';
 import { formatVersion, type Version } from '../../core/version.js';
-import type { KeptResponse } from './kept-response.js';
+import type { CachedResponse } from './cached-response.js';
 import type { Payload } from './payload.js';
-import { KeptStream } from './streamed-body.js';
+import { BufferedStream } from './streamed-body.js';
 
 /** The serialized body and the headers of a cached response. */
 export interface Representation {
@@ -68,7 +68,7 @@ function represent(
  * Whether the body can still be sent as plain JSON: the handler has not set 204 or a content type, and has not removed
  * a header.
  */
-function isPlain({ status, headers }: KeptResponse): boolean {
+function isPlain({ status, headers }: CachedResponse): boolean {
   return status !== 204 && !headers.has('content-type') && [...headers.values()].every((value) => value !== undefined);
 }
 
@@ -95,7 +95,7 @@ export function jsonOf(value: unknown): string | undefined {
 }
 
 function contentsOf(held: unknown): string | readonly (string | Uint8Array)[] | undefined {
-  if (held instanceof KeptStream) return held.contents;
+  if (held instanceof BufferedStream) return held.contents;
   if (ArrayBuffer.isView(held)) return [new Uint8Array(held.buffer, held.byteOffset, held.byteLength)];
   return typeof held === 'object' && held !== null ? undefined : String(held);
 }
@@ -118,7 +118,7 @@ export function cacheControlOf(scope: EntryScope): string {
 }
 
 function isSentAsJson(value: unknown): boolean {
-  return typeof value === 'object' && value !== null && !ArrayBuffer.isView(value) && !(value instanceof KeptStream);
+  return typeof value === 'object' && value !== null && !ArrayBuffer.isView(value) && !(value instanceof BufferedStream);
 }
 
 /**

@@ -33,7 +33,7 @@ function handOverTo(followers: readonly Follower[], reason: HandOverReason): Han
  * Runs at each heartbeat, and starts a leadership transfer if one is due. With `driverHandsOver`, the driver instead
  * queries the same decision, and stops its own work before it starts the transfer.
  */
-export function considerMakingWay(raft: RaftState, leadership: Leadership): void {
+export function considerLeadershipTransfer(raft: RaftState, leadership: Leadership): void {
   noteSlowWrites(raft, leadership);
   if (raft.options.driverHandsOver === true) return;
   const due = decideHandOver(raft, { isFit: true });
