@@ -319,7 +319,9 @@ describe('the examples in the cache manual', () => {
       'takes the answer of another process for the end of a session',
     ];
 
-    const table = mutantTable(mutants.filter(({ name }) => shown.includes(name)).map((mutant) => testMutant(mutant, 20)));
+    const table = mutantTable(
+      mutants.filter(({ name }) => shown.includes(name)).map((mutant) => testMutant(mutant, 20)),
+    );
 
     expect(await outputIn('cache-internals.md', 'mutants')).toBe(`${table}\n`);
   });

@@ -300,7 +300,9 @@ describe('owner and frontends over HTTP', () => {
 
     gate.open();
 
-    expect((await Promise.all(responses)).every(({ status, quantity }) => status === 200 && quantity === 10)).toBe(true);
+    expect((await Promise.all(responses)).every(({ status, quantity }) => status === 200 && quantity === 10)).toBe(
+      true,
+    );
     expect(owner.stock.reads).toBe(1);
   });
 

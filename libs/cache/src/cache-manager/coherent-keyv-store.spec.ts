@@ -153,7 +153,9 @@ describe('CACHE_MANAGER over a cache of the process’s own data', () => {
     await manager.set('products/tux', { name: 'tux' }, 5_000);
     await manager.set('products/fox', { name: 'fox' });
 
-    const lifetimeMs = ['products/tux', 'products/fox'].map((key) => cache.explain(key as 'products/tux').freshForMs ?? 0);
+    const lifetimeMs = ['products/tux', 'products/fox'].map(
+      (key) => cache.explain(key as 'products/tux').freshForMs ?? 0,
+    );
     expect(lifetimeMs.map((ms) => Math.ceil(ms / 5_000) * 5_000)).toEqual([5_000, 60_000]);
     cache.invalidate('products/tux');
     expect(await manager.mget(['products/tux', 'products/fox'])).toEqual([undefined, { name: 'fox' }]);

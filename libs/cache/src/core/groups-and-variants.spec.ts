@@ -29,8 +29,12 @@ const load = (key: CacheKey): FillTicket => {
   if (decision.kind !== 'load') throw new Error(`expected a load, got ${decision.kind}`);
   return decision.ticket;
 };
-const complete = (ticket: FillTicket, sequence: number, groups: readonly CacheKey[] = [], keep: RetentionOptions = {}) =>
-  fill(cache, ticket, { kind: 'value', value: ticket.key, version: at(sequence), groups, keep }, 0);
+const complete = (
+  ticket: FillTicket,
+  sequence: number,
+  groups: readonly CacheKey[] = [],
+  keep: RetentionOptions = {},
+) => fill(cache, ticket, { kind: 'value', value: ticket.key, version: at(sequence), groups, keep }, 0);
 const put = (key: CacheKey, sequence: number, groups: readonly CacheKey[] = [], keep: RetentionOptions = {}) =>
   complete(load(key), sequence, groups, keep);
 const isHit = (key: CacheKey) => forecast(cache, key, 0).wouldServe === 'hit';

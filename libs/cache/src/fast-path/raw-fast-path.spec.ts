@@ -57,7 +57,9 @@ describe('the fast path in front of the framework', () => {
   });
 
   it('responds with 304 to a matching If-None-Match', async () => {
-    const serveRaw = await fetch(`${url}/products/tux%20e%CC%81`, { headers: { 'if-none-match': '"1.4-nW3o9muUm0Yj"' } });
+    const serveRaw = await fetch(`${url}/products/tux%20e%CC%81`, {
+      headers: { 'if-none-match': '"1.4-nW3o9muUm0Yj"' },
+    });
 
     expect([serveRaw.status, await serveRaw.text()]).toEqual([304, '']);
   });

@@ -427,7 +427,12 @@ describe('a request with a minimum version', () => {
         { writeHead: () => undefined, end: () => undefined } as never,
       );
 
-    expect([request({}), request(seen(1)), request(seen(2)), request({ 'min-version': '?' })]).toEqual([true, true, false, false]);
+    expect([request({}), request(seen(1)), request(seen(2)), request({ 'min-version': '?' })]).toEqual([
+      true,
+      true,
+      false,
+      false,
+    ]);
   });
 });
 
@@ -465,12 +470,12 @@ describe('RFC 9110, 9111 and 9211', () => {
   it('sends 304 without a body, Content-Length or Content-Type, even on a miss (§15.4.5)', async () => {
     const response = await get('/grouped/tux', { 'if-none-match': '"3.1-KcADKEWtkoLn"' });
 
-    expect([response.statusCode, response.body, response.headers['content-type'], response.headers['cache-status']]).toEqual([
-      304,
-      '',
-      undefined,
-      'frontend; fwd=uri-miss; stored',
-    ]);
+    expect([
+      response.statusCode,
+      response.body,
+      response.headers['content-type'],
+      response.headers['cache-status'],
+    ]).toEqual([304, '', undefined, 'frontend; fwd=uri-miss; stored']);
   });
 
   it('sends Age only with a response that comes from the cache (RFC 9111 §5.1)', async () => {

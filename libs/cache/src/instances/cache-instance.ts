@@ -141,7 +141,8 @@ export class CacheInstance implements OtherInstances {
     // Report the notes that have ended. Otherwise the leader would treat this instance's silence as a crash, and
     // invalidate the keys of all its notes.
     const updates = this.overlaps.updates(this.changes.open);
-    if (updates.ended?.length) await this.leader.send({ kind: 'heartbeat', holder: undefined, ...updates }, heartbeatMs);
+    if (updates.ended?.length)
+      await this.leader.send({ kind: 'heartbeat', holder: undefined, ...updates }, heartbeatMs);
   }
 
   stop(): void {

@@ -51,7 +51,11 @@ export class ChangeReports {
    * Invalidates the keys on the other instances, through the leader. Call it after this cache has removed the keys. The
    * leader skips `peers`, which the caller must notify itself.
    */
-  async invalidate(keys: readonly CacheKey[], ended: readonly string[], peers: readonly string[] = []): Promise<Failure> {
+  async invalidate(
+    keys: readonly CacheKey[],
+    ended: readonly string[],
+    peers: readonly string[] = [],
+  ): Promise<Failure> {
     const session = sessionOf(this.runtime.state.lease);
     const failure = await this.sendWithRetries({ kind: 'tell', keys, ended, session, peers });
     if (failure !== undefined) this.addPending(keys);

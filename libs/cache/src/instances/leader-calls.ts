@@ -38,7 +38,8 @@ export class LeaderCalls {
       const leader = this.group.leader();
       if (leader === undefined) return end(noResponse('no leader is known'));
       const { term, isSelf } = leader;
-      const onResponse = (response: CallResponse): void => end(response.kind === 'not-leader' ? unproven(term) : response);
+      const onResponse = (response: CallResponse): void =>
+        end(response.kind === 'not-leader' ? unproven(term) : response);
       const failed = (cause: unknown): void => end({ kind: 'no-response', cause: cause as Error });
       try {
         (isSelf ? this.handleLocally(term, call) : this.group.call(term, call)).then(onResponse, failed);

@@ -17,7 +17,15 @@ import {
 import { everything } from '../serving/other-instances.js';
 import { HoldOffs } from './hold-offs.js';
 import { quietMs, type LeadershipProof } from './leadership-proof.js';
-import { bounded, heartbeatMs, holdersWithPeersMax, leaseMs, type CallResponse, type Call, type Peer } from './messages.js';
+import {
+  bounded,
+  heartbeatMs,
+  holdersWithPeersMax,
+  leaseMs,
+  type CallResponse,
+  type Call,
+  type Peer,
+} from './messages.js';
 import { NotedChanges } from './noted-changes.js';
 
 type CallOf<Kind extends Call['kind']> = Extract<Call, { readonly kind: Kind }>;

@@ -79,7 +79,10 @@ export class LeaseHolder {
     const session = formatSession({ instance, ordinal: this.ordinal });
     beginSession(state, session);
 
-    const outcome = await this.leader.send({ kind: 'register', session, keepsHoldOffs: true, url: this.url() }, leaseMs);
+    const outcome = await this.leader.send(
+      { kind: 'register', session, keepsHoldOffs: true, url: this.url() },
+      leaseMs,
+    );
 
     if (outcome.kind === 'granted' && takeGrant(state, session, { epoch: ownVersion.epoch, number: outcome.grant })) {
       counters[counters.flushesAtStart === 0 ? 'flushesAtStart' : 'flushesForSession'] += 1;

@@ -33,7 +33,8 @@ async function afterOneChange({
       network.connections += 1;
       const { instance } = started.find((_, other) => urlOf(other) === url)!;
       return {
-        call: (call, onResponse) => network.state !== 'silent' && onResponse(network.state === 'open' && instance.answerPeer(call)),
+        call: (call, onResponse) =>
+          network.state !== 'silent' && onResponse(network.state === 'open' && instance.answerPeer(call)),
         close: () => (network.connections -= 1),
       };
     },

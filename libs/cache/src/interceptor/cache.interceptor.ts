@@ -14,7 +14,11 @@ import type { CacheKey } from '../core/cache-key.js';
 import type { RetentionOptions } from '../core/coherent-cache.js';
 import { arrivalOf } from '../serving/arrival.js';
 import { CoherentCache } from '../serving/coherent-cache.service.js';
-import { UnshareableResponse, unshareableReasons, type UnshareableReason } from '../serving/response/unshareable-response.js';
+import {
+  UnshareableResponse,
+  unshareableReasons,
+  type UnshareableReason,
+} from '../serving/response/unshareable-response.js';
 import { ResponseRecord, type HeaderValue } from '../serving/response/cached-response.js';
 import { mergedVary } from '../serving/response/merged-vary.js';
 import { cacheControlOf, isConditional } from '../serving/response/representation.js';
@@ -172,7 +176,8 @@ export class CacheInterceptor implements NestInterceptor {
     if (!isOwn) record.restore();
     const others = routeHeaders(exchange.options).filter(([name]) => name !== 'cache-control');
     this.setHeaders(exchange, [this.statusHeader(because), ...others]);
-    const hasCacheControl = declaredCacheControl !== undefined || (isOwn && record.changes()?.headers.has('cache-control'));
+    const hasCacheControl =
+      declaredCacheControl !== undefined || (isOwn && record.changes()?.headers.has('cache-control'));
     if (!hasCacheControl) this.setHeaders(exchange, [['cache-control', cacheControlOf('private')]]);
     return isOwn
       ? bodyOf(exchange, result)

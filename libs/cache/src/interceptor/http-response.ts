@@ -40,7 +40,11 @@ export function routeHeaders(options: CachedOptions, declaredCacheControl?: stri
 }
 
 /** Returns the headers of the response for an absence, which means that the owner has no value for the key. */
-export function absenceHeaders(runtime: CacheRuntime, { entry, as }: Served, { options }: RequestFacts): readonly Header[] {
+export function absenceHeaders(
+  runtime: CacheRuntime,
+  { entry, as }: Served,
+  { options }: RequestFacts,
+): readonly Header[] {
   const headers: readonly Header[] = [...routeHeaders(options), ['cache-status', cacheStatus(runtime.config.name, as)]];
   return isStored(as) ? [...headers, ['age', ageOf(runtime, entry.readAt)]] : headers;
 }

@@ -5,7 +5,13 @@ import type { IncomingRequest } from '../calls/call-auth.guard.js';
 import type { CacheRuntime } from '../serving/cache-runtime.js';
 import { UnshareableResponse, whyUnshareable, namesIn } from '../serving/response/unshareable-response.js';
 import type { ResponseRecord } from '../serving/response/cached-response.js';
-import { isReadOnce, isStreamedBody, bufferStream, BufferedStream, destroyBody } from '../serving/response/streamed-body.js';
+import {
+  isReadOnce,
+  isStreamedBody,
+  bufferStream,
+  BufferedStream,
+  destroyBody,
+} from '../serving/response/streamed-body.js';
 import type { LoadedResponse } from '../serving/load-result.js';
 import { loadedFrom } from '../serving/loaded.js';
 import type { CachedOptions } from './cached.decorator.js';

@@ -77,7 +77,10 @@ export function dependenciesOf(load: FinishedLoad, catalog: Catalog, followed: S
 
   if (load.declared !== undefined) {
     const declared = catalog.resolveNames(load.declared, load.ignored);
-    add({ ...declared, blockers: declared.blockers.filter((blocker) => !load.hasTtl || !isClock(blocker)) }, load.since);
+    add(
+      { ...declared, blockers: declared.blockers.filter((blocker) => !load.hasTtl || !isClock(blocker)) },
+      load.since,
+    );
   }
   const unread = [...load.tablesOfRoute].filter((table) => !tables.has(table));
   const ofRoute = catalog.resolveNames(unread, load.ignored);

@@ -147,8 +147,7 @@ export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstra
     const report = this.reports.loaded(key, name, [...tables.keys()].sort(), blocker);
     this.learn({ route, report }, { terms, ownTables, readAt, blocker });
     if (blocker === undefined)
-      own.onRead = (read) =>
-        this.stop({ route, report }, lateStatementBlocker(read, finished, follower.feed.catalog));
+      own.onRead = (read) => this.stop({ route, report }, lateStatementBlocker(read, finished, follower.feed.catalog));
     return {
       ...{ loaded, readAt, isUncacheable: blocker !== undefined },
       storedAs: (groups) => routes.loaded(key, groups, { route, report, hasTtl }),

@@ -31,7 +31,9 @@ export class CacheProblem extends HttpException {
 }
 
 export function invalidMessage(errors: readonly ShapeProblem[]): CacheProblem {
-  const detail = errors.map(({ pointer, detail: requirement }) => `${pointer || 'The message'} ${requirement}`).join('; ');
+  const detail = errors
+    .map(({ pointer, detail: requirement }) => `${pointer || 'The message'} ${requirement}`)
+    .join('; ');
   return new CacheProblem(400, 'Bad Request', `${detail}. Nothing was changed.`, { errors });
 }
 

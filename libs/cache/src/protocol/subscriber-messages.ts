@@ -51,7 +51,10 @@ const leaseRange = { min: 0, max: 600_000 };
 const subscriberId = { pattern: /^[\x21-\x7e]{1,128}$/, requirement: 'must be 1 to 128 visible ASCII characters' };
 const session = { pattern: sessionPattern, requirement: 'must be <32 lower-case hexadecimal digits>.<ordinal>' };
 const capability = { pattern: /^[0-9a-f]{64}$/, requirement: 'must be 64 lower-case hexadecimal digits' };
-const url = { pattern: /^https?:\/\/[\x21-\x7e]{1,512}$/, requirement: 'must be an http(s) URL of at most 512 characters' };
+const url = {
+  pattern: /^https?:\/\/[\x21-\x7e]{1,512}$/,
+  requirement: 'must be an http(s) URL of at most 512 characters',
+};
 
 export function isSubscriberId(text: string): boolean {
   return subscriberId.pattern.test(text);

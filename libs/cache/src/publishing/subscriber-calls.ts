@@ -41,7 +41,10 @@ export class SubscriberCalls {
       });
       if (response.status !== 204) {
         const excerpt = response.body.toString('utf8', 0, responseCharactersMax);
-        return { kind: 'failed', why: `it responded with ${response.status} instead of 204${excerpt && `: ${excerpt}`}` };
+        return {
+          kind: 'failed',
+          why: `it responded with ${response.status} instead of 204${excerpt && `: ${excerpt}`}`,
+        };
       }
       const session = response.headers[invalidationHeaders.session];
       if (session === delivery.session) return { kind: 'acknowledged' };

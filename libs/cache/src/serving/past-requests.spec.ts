@@ -217,7 +217,8 @@ describe('the history of HTTP requests', () => {
 
   const send = (url: string, headers: Record<string, string> = {}, method: 'GET' | 'POST' = 'GET') =>
     app.inject({ method, url, headers });
-  const counts = (key: CacheKey) => Object.fromEntries(historyOf(cache, key).map(([, reason, count]) => [reason, count]));
+  const counts = (key: CacheKey) =>
+    Object.fromEntries(historyOf(cache, key).map(([, reason, count]) => [reason, count]));
 
   it.each<{ where: string; path: `${string}/tux` }>([
     { where: 'behind the guards', path: 'products/tux' },

@@ -137,7 +137,8 @@ export class ReadThrough {
     const outer = currentLoad();
     const terms = outer === undefined ? how : { ...how, minimum: outer.minimumFor(runtime, how.minimum) };
     const request: ReadRequest = { key, load, how: terms, round: 1, since, staleJoins: 0 };
-    const served = runtime.database === undefined ? this.respond(request) : this.afterBarrier(runtime.database, request);
+    const served =
+      runtime.database === undefined ? this.respond(request) : this.afterBarrier(runtime.database, request);
     if (served instanceof Promise) return this.noted(key, served, outer);
     this.note(key, reasonOf(served.as));
     outer?.read(runtime, served.entry);
@@ -241,7 +242,11 @@ export class ReadThrough {
    * Compares a hit with a fresh load, for the followed database or else for the `verify` option. If the database finds
    * a difference, the request is served by a load.
    */
-  private async verified(served: Served, request: ReadRequest, database: FollowedDatabase | undefined): Promise<Served> {
+  private async verified(
+    served: Served,
+    request: ReadRequest,
+    database: FollowedDatabase | undefined,
+  ): Promise<Served> {
     const { runtime } = this;
     const load = (): Promise<PerformedLoad> =>
       performLoad(runtime, request, AbortSignal.timeout(runtime.config.fillTimeoutMs));
@@ -252,17 +257,24 @@ export class ReadThrough {
   }
 
   /** Decides how to serve the request. If the decision is `pass`, `detail` gives the reason. */
-  private decide(request: ReadRequest, now: number): { decision: ServeDecision<Payload>; detail: Forwarding['detail'] } {
+  private decide(
+    request: ReadRequest,
+    now: number,
+  ): { decision: ServeDecision<Payload>; detail: Forwarding['detail'] } {
     const { key, how, since } = request;
     const { state, instances, database } = this.runtime;
     if (currentWrite(this.runtime) !== undefined || database?.isInWrite === true)
       return { decision: loadAlone(state, key, now, 'miss'), detail: 'write' };
     if (request.isUnconfirmed === true)
-      return { decision: loadAlone(state, key, now, 'miss'), detail: request.isPaused === true ? 'paused' : 'database' };
+      return {
+        decision: loadAlone(state, key, now, 'miss'),
+        detail: request.isPaused === true ? 'paused' : 'database',
+      };
     // The caller holds a database connection, and the load in flight may be waiting for one. Joining it could deadlock.
     if (database?.isInTransaction === true && state.flights.has(key))
       return { decision: loadAlone(state, key, now, 'miss'), detail: undefined };
-    if (request.staleJoins >= staleJoinsMax) return { decision: loadAlone(state, key, now, 'miss'), detail: 'overtaken' };
+    if (request.staleJoins >= staleJoinsMax)
+      return { decision: loadAlone(state, key, now, 'miss'), detail: 'overtaken' };
     if (instances?.holdOffs.covers(key) === true)
       return { decision: passThrough(state, key, now, 'miss'), detail: 'changing' };
     const arrival = { since, groups: () => groupKeys(key, how.groups) };
@@ -280,7 +292,8 @@ export class ReadThrough {
       { because, collapsed: true, joinedSince: ticket.since },
       request,
     );
-    if (request.round === 2 || joinSuffices(this.runtime.state, served.entry.version, request.how.minimum)) return served;
+    if (request.round === 2 || joinSuffices(this.runtime.state, served.entry.version, request.how.minimum))
+      return served;
     return await this.respond({ ...request, round: 2 });
   }
 
@@ -294,13 +307,18 @@ export class ReadThrough {
     });
   }
 
-  private async forwarded(pending: Promise<LoadOutcome>, forwarding: Forwarding, request: ReadRequest): Promise<Served> {
+  private async forwarded(
+    pending: Promise<LoadOutcome>,
+    forwarding: Forwarding,
+    request: ReadRequest,
+  ): Promise<Served> {
     const { key, how, since } = request;
     const { changes, rules } = this.runtime.state;
     const { anyGroupAt } = changes;
     try {
       const { entry, verdict, overtaken, ...load } = await pending;
-      if (load.isUncacheable && load.since !== since) return await this.respond({ ...request, staleJoins: staleJoinsMax });
+      if (load.isUncacheable && load.since !== since)
+        return await this.respond({ ...request, staleJoins: staleJoinsMax });
       // The groups of a load are known only now. One of them may have been invalidated before this caller arrived.
       const isLate = load.isInChangedGroup && anyGroupAt > load.firstReadAt && rules.lateJoinerAsksAgain();
       if (load.since < since && (isLate || load.isBehind))
@@ -308,12 +326,16 @@ export class ReadThrough {
       if (forwarding.collapsed) this.runtime.database?.hit(entry);
       const isUncacheable = load.isUncacheable && forwarding.detail !== 'write' && request.isUnconfirmed !== true;
       const detail = isUncacheable ? 'uncacheable' : (forwarding.detail ?? (overtaken ? 'overtaken' : undefined));
-      return { entry, as: { kind: 'forward', because: forwarding.because, verdict, collapsed: forwarding.collapsed, detail } };
+      return {
+        entry,
+        as: { kind: 'forward', because: forwarding.because, verdict, collapsed: forwarding.collapsed, detail },
+      };
     } catch (error) {
       const { state, scheduler, counters, database } = this.runtime;
       // A failed load reports no groups, so they cannot be checked for invalidations. Its error, such as a 404, may
       // predate the caller's arrival.
-      const mayBeStale = forwarding.joinedSince !== undefined && (database !== undefined || anyGroupAt > forwarding.joinedSince);
+      const mayBeStale =
+        forwarding.joinedSince !== undefined && (database !== undefined || anyGroupAt > forwarding.joinedSince);
       if (mayBeStale && !(error instanceof UnshareableResponse || error instanceof FillTimeoutError))
         return await this.respond({ ...request, staleJoins: staleJoinsMax });
       const now = scheduler.now();
@@ -408,7 +430,11 @@ export class ReadThrough {
     });
     let loading: Promise<unknown> | undefined;
     try {
-      const loaded = performLoad(this.runtime, request, request.how.ignoresSignal === true ? neverAborted : abort.signal);
+      const loaded = performLoad(
+        this.runtime,
+        request,
+        request.how.ignoresSignal === true ? neverAborted : abort.signal,
+      );
       loading = loaded;
       return await Promise.race([loaded, timeout]);
     } catch (error) {

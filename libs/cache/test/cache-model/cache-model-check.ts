@@ -171,7 +171,10 @@ export class CacheModelCheck {
 
   private show(key: CacheKey, entry: Entry<number>, { required }: Reader): void {
     const change = this.shows.get(entry) ?? -1;
-    must(change >= required, `${key} was shown from the cache with change ${change} to a client that requires ${required}`);
+    must(
+      change >= required,
+      `${key} was shown from the cache with change ${change} to a client that requires ${required}`,
+    );
     if (entry.kind === 'value') this.use(key);
   }
 
@@ -246,7 +249,11 @@ export class CacheModelCheck {
     for (const reader of load.waiting) {
       if (reader.joined && !joinSuffices(this.cache, decision.entry.version, reader.minimum))
         this.requestKey(key, { ...reader, joined: false });
-      else must(change >= reader.required, `a load of ${key} gave change ${change} to a client that requires ${reader.required}`);
+      else
+        must(
+          change >= reader.required,
+          `a load of ${key} gave change ${change} to a client that requires ${reader.required}`,
+        );
     }
   }
 

@@ -140,7 +140,8 @@ export function receiveVote(raft: RaftState, from: ReplicaId, response: VoteResp
     concludeElection(raft);
     return;
   }
-  if (campaign.rejectedBy.size === 0) campaign.waitUntil = raft.now + heartbeatsAfterRejection * raft.options.heartbeatIntervalMs;
+  if (campaign.rejectedBy.size === 0)
+    campaign.waitUntil = raft.now + heartbeatsAfterRejection * raft.options.heartbeatIntervalMs;
   const couldStillWin = canStillWin(raft, campaign);
   campaign.rejectedBy.add(from);
   if (couldStillWin && !canStillWin(raft, campaign)) giveUp(raft, campaign);

@@ -57,14 +57,17 @@ describe('replicas with priorityWaitMs', () => {
     expect(cluster.runUntil(() => cluster.leader?.id === 'r2', { withinMs: waitMs })).toBeLessThan(1500);
   });
 
-  it.each(seeds.slice(0, 10))('soon transfer leadership to a highest-priority replica that started without some entries (seed %i)', (seed) => {
-    const cluster = clusterOf(seed);
-    cluster.elect();
-    settleAndKill(cluster, 'r1');
-    settleAndKill(cluster, 'r2', 'r3');
+  it.each(seeds.slice(0, 10))(
+    'soon transfer leadership to a highest-priority replica that started without some entries (seed %i)',
+    (seed) => {
+      const cluster = clusterOf(seed);
+      cluster.elect();
+      settleAndKill(cluster, 'r1');
+      settleAndKill(cluster, 'r2', 'r3');
 
-    cluster.startAll();
+      cluster.startAll();
 
-    expect(cluster.runUntil(() => cluster.leader?.id === 'r1', { withinMs: 20_000 })).toBeLessThan(1500);
-  });
+      expect(cluster.runUntil(() => cluster.leader?.id === 'r1', { withinMs: 20_000 })).toBeLessThan(1500);
+    },
+  );
 });

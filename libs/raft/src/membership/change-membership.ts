@@ -102,11 +102,7 @@ function configurationAfter(raft: RaftState, id: Member['id'], member: Member | 
  * Rejects a change if a majority of the new voters is not reachable. The new voters must commit the change, so the
  * group would become unavailable, and could not even revert the change.
  */
-function resultRejection(
-  raft: RaftState,
-  leadership: Leadership,
-  configuration: Configuration,
-): Rejection | undefined {
+function resultRejection(raft: RaftState, leadership: Leadership, configuration: Configuration): Rejection | undefined {
   const voters = votersOf(configuration);
   const present = voters.filter(({ id }) => id === raft.id || isPresent(raft, leadership.followerOf(id)));
   if (present.length >= majorityOf(voters.length)) return undefined;

@@ -27,6 +27,8 @@ function commit(raft: RaftState, leadership: Leadership, index: LogIndex): void 
 
 function armCommitNotice(raft: RaftState, leadership: Leadership): void {
   if (leadership.commitNoticeAt !== Number.POSITIVE_INFINITY) return;
-  const hasLaggingFollower = leadership.followers.some((follower) => follower.commitSent < commitKnownTo(raft, follower));
+  const hasLaggingFollower = leadership.followers.some(
+    (follower) => follower.commitSent < commitKnownTo(raft, follower),
+  );
   if (hasLaggingFollower) leadership.commitNoticeAt = raft.now + raft.options.commitNoticeDelayMs;
 }

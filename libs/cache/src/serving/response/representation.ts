@@ -118,7 +118,9 @@ export function cacheControlOf(scope: EntryScope): string {
 }
 
 function isSentAsJson(value: unknown): boolean {
-  return typeof value === 'object' && value !== null && !ArrayBuffer.isView(value) && !(value instanceof BufferedStream);
+  return (
+    typeof value === 'object' && value !== null && !ArrayBuffer.isView(value) && !(value instanceof BufferedStream)
+  );
 }
 
 /**

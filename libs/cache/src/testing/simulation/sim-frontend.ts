@@ -150,7 +150,11 @@ export class SimFrontend {
   private resultOf(key: CacheKey, { revision, present, version, groups }: ReadResponse): LoadResult<number> {
     const { staleWhileRevalidateMs, staleIfErrorMs } = this.world.scenario;
     const scope = isVariant(key) ? 'private' : 'shared';
-    const facts = { version, groups, keep: { staleWhileRevalidateMs, staleIfErrorMs, scope } satisfies RetentionOptions };
+    const facts = {
+      version,
+      groups,
+      keep: { staleWhileRevalidateMs, staleIfErrorMs, scope } satisfies RetentionOptions,
+    };
     return present ? { kind: 'value', value: revision, ...facts } : { kind: 'absence', ...facts };
   }
 

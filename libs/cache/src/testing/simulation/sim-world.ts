@@ -103,7 +103,9 @@ export class SimWorld {
   readAtOwner(from: NodeName, key: CacheKey, onResponse: (response: ReadResponse) => void): void {
     this.network.send(from, 'owner', requestLabel(`GET ${key}`), () => {
       this.owner?.read(key, (response) =>
-        this.network.send('owner', from, responseLabel(`${key} of revision ${response.revision}`), () => onResponse(response)),
+        this.network.send('owner', from, responseLabel(`${key} of revision ${response.revision}`), () =>
+          onResponse(response),
+        ),
       );
     });
   }
@@ -167,7 +169,7 @@ export class SimWorld {
     const product = this.random.chance(0.6) ? (this.keys[0] as CacheKey) : this.random.pick(this.keys);
     const isForVariant = this.random.chance(this.scenario.variants);
     const key = isForVariant ? variantOf(product, `user-${this.random.integer(1, 3)}`) : product;
-    this.ask(frontend, this.checker.readSent(frontend.name, key));
+    this.sendRead(frontend, this.checker.readSent(frontend.name, key));
   }
 
   private offer(): void {
@@ -186,7 +188,7 @@ export class SimWorld {
       const frontends = [...this.frontends.values()];
       if (frontends.length === 0) return;
       const frontend = this.random.pick(frontends);
-      this.ask(frontend, this.checker.readSent(frontend.name, this.random.pick(keys), own));
+      this.sendRead(frontend, this.checker.readSent(frontend.name, this.random.pick(keys), own));
     });
   }
 
@@ -199,7 +201,7 @@ export class SimWorld {
     return this.keys.filter((key) => this.groupsOf(key).includes(group));
   }
 
-  private ask(frontend: SimFrontend, read: PendingRead): void {
+  private sendRead(frontend: SimFrontend, read: PendingRead): void {
     this.network.runAt(frontend.name, this.now(), () => {
       if (!frontend.dead) frontend.read(read);
     });

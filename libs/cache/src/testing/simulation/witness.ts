@@ -19,8 +19,16 @@ export interface Witness {
   note(text: string, node?: string): void;
 }
 
-export const requestLabel = (text: string, topic: MessageLabel['topic'] = 'cache'): MessageLabel => ({ topic, isAnswer: false, text });
-export const responseLabel = (text: string, topic: MessageLabel['topic'] = 'cache'): MessageLabel => ({ topic, isAnswer: true, text });
+export const requestLabel = (text: string, topic: MessageLabel['topic'] = 'cache'): MessageLabel => ({
+  topic,
+  isAnswer: false,
+  text,
+});
+export const responseLabel = (text: string, topic: MessageLabel['topic'] = 'cache'): MessageLabel => ({
+  topic,
+  isAnswer: true,
+  text,
+});
 
 /** Reports a sent message to the witness, and returns a version of `arrive` that also reports the message's arrival. */
 export function witnessed(

@@ -10,7 +10,8 @@ export class OneResponse implements Checker {
   observe({ replica, input, effects }: Observation): void {
     if (input.kind !== 'message' || !isRequest(input.message.kind)) return;
     const { from, message } = input;
-    const responses = countResponses(effects.send, from, message) + countResponses(effects.sendAfterPersist, from, message);
+    const responses =
+      countResponses(effects.send, from, message) + countResponses(effects.sendAfterPersist, from, message);
     let drops = 0;
     for (const event of effects.trace) if (event.kind === 'messageDropped') drops += 1;
     if (responses + drops !== 1) {

@@ -241,7 +241,10 @@ export const elections: readonly Scenario[] = [
       a.heartbeat('b', { term: 1 });
       a.wait(500);
       for (let requestCount = 0; requestCount < 20 && a.status.role === 'follower'; requestCount += 1) {
-        expectThat(a.preVote('c', { term: 2, last: [0, 0] }) === true, `c is encouraged, also for the ${requestCount}th time`);
+        expectThat(
+          a.preVote('c', { term: 2, last: [0, 0] }) === true,
+          `c is encouraged, also for the ${requestCount}th time`,
+        );
         a.wait(30);
         a.give({ kind: 'tick' });
       }

@@ -78,7 +78,10 @@ const aroundElections: readonly Recipe[] = [
  * Chooses the recipes and their frequency. A quarter of the schedules have a fault every few milliseconds, so that many
  * faults occur during an election.
  */
-function generateMix(prng: Prng, group: GroupPlan): { readonly recipes: readonly Recipe[]; readonly meanPauseMs: number } {
+function generateMix(
+  prng: Prng,
+  group: GroupPlan,
+): { readonly recipes: readonly Recipe[]; readonly meanPauseMs: number } {
   const meanPauseMs = prng.chance(0.25) ? prng.between(5, 60) : prng.between(60, 500);
   if (prng.chance(0.2)) {
     return { recipes: ['electionStorm', ...aroundElections.filter(() => prng.chance(0.5))], meanPauseMs };

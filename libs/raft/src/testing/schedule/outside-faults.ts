@@ -100,7 +100,11 @@ export class OutsideFaults<P extends Process, E extends Addressed> {
     this.later(forMs, () => victim.resume());
   }
 
-  private blockLink(from: Victim, to: Victim, { oneWay, forMs }: { readonly oneWay: boolean; readonly forMs: number }): void {
+  private blockLink(
+    from: Victim,
+    to: Victim,
+    { oneWay, forMs }: { readonly oneWay: boolean; readonly forMs: number },
+  ): void {
     const [left, right] = [this.find(from).id, this.find(to).id];
     if (oneWay) this.cluster.network.cutOneWay(left, right, forMs);
     else this.cluster.network.cut(left, right, forMs);

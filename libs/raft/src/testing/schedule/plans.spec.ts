@@ -90,7 +90,10 @@ describe('a plan with a lasting outage', () => {
   };
 
   it.each(outages)('requires progress after %j', (outage) => {
-    const failures = [runPlan({ ...plan, outage }), runPlan({ ...plan, outage }, undefined, { watch: requireAllReplicas })];
+    const failures = [
+      runPlan({ ...plan, outage }),
+      runPlan({ ...plan, outage }, undefined, { watch: requireAllReplicas }),
+    ];
 
     expect(failures.map(({ failure }) => failure?.property)).toEqual([undefined, 'Liveness']);
   });

@@ -91,7 +91,14 @@ class PlanRun {
     this.injector.schedule(plan.faults);
     const gateway = new ClientGateway(cluster, plan.clients.gatherMs);
     this.newClient = (id, behavior) =>
-      new SimulatedClient(id, { cluster, door: gateway, history: this.history, workload, habits: behavior, prng: source.fork() });
+      new SimulatedClient(id, {
+        cluster,
+        door: gateway,
+        history: this.history,
+        workload,
+        habits: behavior,
+        prng: source.fork(),
+      });
     this.clients = Array.from({ length: plan.clients.count }, (_unused, offset) =>
       this.newClient(offset + 1, plan.clients),
     );

@@ -199,7 +199,11 @@ export const elections = mutantsIn('libs/raft/dist', { source, breaks: 'Stable L
     rule: 'Followers do not wait for the lease of a leader whose process has exited.',
     breaks: 'Liveness',
     edits: [
-      ['election/nomination.js', 'if (raft.election.wasLastLeaderContact(peer))\n        raft.election.releaseLeader();', ''],
+      [
+        'election/nomination.js',
+        'if (raft.election.wasLastLeaderContact(peer))\n        raft.election.releaseLeader();',
+        '',
+      ],
     ],
   },
   {
