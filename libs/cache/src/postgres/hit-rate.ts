@@ -1,4 +1,4 @@
-/** A route is judged after this many lost loads and this time. After a pause, fewer loads are enough. */
+/** A route is evaluated after this many lost loads and this time. After a pause, fewer loads are enough. */
 const lostLoadsMin = 200;
 const observationMsMin = 5000;
 const lostLoadsMinAfterPause = 50;
@@ -19,7 +19,7 @@ export interface Loss {
   readonly isUncacheable: boolean;
 }
 
-/** What has happened since a route was last judged. */
+/** What has happened since a route was last evaluated. */
 class Observation {
   hits = 0;
   loads = 0;
@@ -40,7 +40,7 @@ class Observation {
  */
 export class HitRate {
   private observation: Observation | undefined;
-  private judgeAtLoads = lostLoadsMin;
+  private evaluateAtLoads = lostLoadsMin;
   private pausedUntil = -Infinity;
   /** The length of the last pause, or 0 if the route has paid off since. */
   private pauseMs = 0;
@@ -71,28 +71,28 @@ export class HitRate {
   loaded(now: number, isUncacheable: boolean, headers: () => Iterable<readonly [string, string]>): Loss | undefined {
     if (this.isPaused(now)) return undefined;
     const observation = (this.observation ??= new Observation(now, 0));
-    const loss = observation.loads >= this.judgeAtLoads ? this.judge(observation, now) : undefined;
+    const loss = observation.loads >= this.evaluateAtLoads ? this.evaluate(observation, now) : undefined;
     if (loss === undefined) record(this.observation, isUncacheable, headers);
     return loss;
   }
 
-  private judge(observation: Observation, now: number): Loss | undefined {
+  private evaluate(observation: Observation, now: number): Loss | undefined {
     const entries = this.countEntries(now);
     const { hits, loads, entriesAtStart, startedAt } = observation;
     const lost = loads - (entries - entriesAtStart);
     // The interval grows with the number of entries, so that counting them takes constant time per load.
     const lostMin = this.pauseMs === 0 ? lostLoadsMin : lostLoadsMinAfterPause;
     const interval = Math.max(lostMin, entries);
-    this.judgeAtLoads = loads + interval;
+    this.evaluateAtLoads = loads + interval;
     if (lost < lostMin) return undefined;
     const hitRate = hits / (hits + lost);
     if (hitRate >= hitRateMin) {
-      [this.observation, this.judgeAtLoads, this.pauseMs] = [new Observation(now, entries), interval, 0];
+      [this.observation, this.evaluateAtLoads, this.pauseMs] = [new Observation(now, entries), interval, 0];
       return undefined;
     }
     if (this.pauseMs === 0 && now - startedAt < observationMsMin) return undefined;
     this.pauseMs = Math.min(Math.max(2 * this.pauseMs, pauseMsMin), pauseMsMax);
-    [this.observation, this.judgeAtLoads, this.pausedUntil] = [undefined, lostLoadsMinAfterPause, now + this.pauseMs];
+    [this.observation, this.evaluateAtLoads, this.pausedUntil] = [undefined, lostLoadsMinAfterPause, now + this.pauseMs];
     return { hitRate: hits / (hits + loads), ...causeOf(observation, lost) };
   }
 }

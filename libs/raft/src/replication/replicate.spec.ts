@@ -71,8 +71,8 @@ describe('the pipeline to a follower', () => {
     const a = new DrivenReplica({ raft: { electionTimeoutMinMs: 60_000, electionTimeoutMaxMs: 90_000 } });
     a.becomeLeader();
     const first = a.latest('appendRequest', 'b');
-    const asked = (): number => a.messages('appendRequest', 'b').length;
-    while (asked() < 2) a.tick();
+    const requestCount = (): number => a.messages('appendRequest', 'b').length;
+    while (requestCount() < 2) a.tick();
     a.receive('b', {
       kind: 'appendResponse',
       requestId: first.requestId,
@@ -81,8 +81,8 @@ describe('the pipeline to a follower', () => {
       conflict: undefined,
     });
 
-    for (let ticks = 0; asked() < 3 && ticks < 100; ticks += 1) a.tick();
-    expect(asked()).toBe(3);
+    for (let ticks = 0; requestCount() < 3 && ticks < 100; ticks += 1) a.tick();
+    expect(requestCount()).toBe(3);
     a.confirmAppend('b');
 
     expect(progressOf(a.raft)[0]).toMatchObject({ peer: 'b', matchIndex: 1, state: 'replicate' });
@@ -135,17 +135,17 @@ describe('the pipeline to a follower', () => {
     const a = leader();
     a.propose('p');
     const { requestId } = a.latest('appendRequest', 'b');
-    const answer = {
+    const reply = {
       kind: 'appendResponse',
       requestId,
       term: toTerm(1),
       matchIndex: toLogIndex(2),
       conflict: undefined,
     } as const;
-    a.receive('b', answer);
+    a.receive('b', reply);
     const sent = a.sent.length;
 
-    a.receive('b', answer);
+    a.receive('b', reply);
 
     expect(a.sent).toHaveLength(sent);
     expect(a.status.commitIndex).toBe(2);
@@ -193,7 +193,7 @@ describe('the pipeline to a follower', () => {
     a.give({ kind: 'peerGone', peer: toReplicaId('b') });
     const sent = a.sent.length;
 
-    for (let refusals = 0; refusals < 5; refusals++) a.give({ kind: 'peerGone', peer: toReplicaId('b') });
+    for (let hints = 0; hints < 5; hints++) a.give({ kind: 'peerGone', peer: toReplicaId('b') });
 
     expect(a.sent).toHaveLength(sent);
     a.wait(50);
@@ -214,23 +214,23 @@ describe('the pipeline to a follower', () => {
   });
 
   it.each([
-    ['it still has what it had confirmed: nothing more is asked', undefined],
-    ['its disk was rolled back: that is noticed although nothing is written, and it is sent everything again', 1],
+    ['no further request is sent if it still has the entries that it acknowledged', undefined],
+    ['the leader detects a rolled-back disk even without new writes, and resends the log', 1],
   ])('when the follower reconnects, %s', (_name, conflictIndex) => {
     const a = leader();
     a.give({ kind: 'peerGone', peer: toReplicaId('b') });
     a.wait(50);
     a.confirmHeartbeat('b');
-    const asked = a.latest('appendRequest', 'b');
-    expect(asked).toMatchObject({ prevLogIndex: 1, entries: [] });
+    const requestCount = a.latest('appendRequest', 'b');
+    expect(requestCount).toMatchObject({ prevLogIndex: 1, entries: [] });
 
     if (conflictIndex === undefined) a.confirmAppend('b');
-    else conflictFrom(a, 'b', asked.requestId, { index: conflictIndex });
+    else conflictFrom(a, 'b', requestCount.requestId, { index: conflictIndex });
 
     const regressed = a.trace.filter(({ kind }) => kind === 'followerRegressed');
     expect(regressed).toHaveLength(conflictIndex === undefined ? 0 : 1);
     const again = a.latest('appendRequest', 'b');
-    expect(again.requestId === asked.requestId).toBe(conflictIndex === undefined);
+    expect(again.requestId === requestCount.requestId).toBe(conflictIndex === undefined);
     expect(again.prevLogIndex).toBe(conflictIndex === undefined ? 1 : 0);
   });
 });
@@ -239,10 +239,10 @@ describe('the conflict hint', () => {
   const leaderLog = [1, 1, 1, 4, 4, 5, 5, 6, 6, 6];
 
   it.each([
-    ['a log that is too short: its end', { index: 5 }, 5],
-    ['a term that the leader has too: behind the last entry of it', { index: 4, term: 4 }, 6],
-    ['a term that the leader has not, older than its own there: the first entry of it', { index: 4, term: 2 }, 4],
-    ['a term that the leader has not, newer than its own there: the first entry of it', { index: 8, term: 7 }, 8],
+    ['points to the end of a log that is too short', { index: 5 }, 5],
+    ['skips to the end of a term that the leader also has', { index: 4, term: 4 }, 6],
+    ['points to the first entry of an older term that the leader lacks', { index: 4, term: 2 }, 4],
+    ['points to the first entry of a newer term that the leader lacks', { index: 8, term: 7 }, 8],
   ])('%s', (_name, conflict, nextIndex) => {
     const a = new DrivenReplica({ term: 7, log: leaderLog });
     a.becomeLeader();
