@@ -339,7 +339,7 @@ describe('parseMemberStatus', () => {
     ['a string', 'status'],
     ['nothing', null],
   ];
-  it.each(unusable)('refuses %s', (_, json) => {
+  it.each(unusable)('rejects %s', (_, json) => {
     expect(parseMemberStatus('r1', json)).toBeUndefined();
   });
 });

@@ -65,7 +65,7 @@ function watch(promise: Promise<void>): { settled: boolean } {
 }
 
 describe('a disk that is full', () => {
-  it('delays what is appended until there is space, and tells when it begins and ends', async () => {
+  it('delays appends until there is space, and reports when the condition begins and ends', async () => {
     const { files, store, conditions, failures, recovered, tryAgain } = await setUp();
     await store.append(batch({ entries: run(1, 1, 1) }));
     files.plan = full;

@@ -423,7 +423,7 @@ describe('members that join, leave and lose their disks, over HTTP', () => {
     60_000,
   );
 
-  it('a group of one does not start with a damaged log, and says what to do', async () => {
+  it('a group of one does not start with a damaged log, and explains what to do', async () => {
     const members = await membersOf(1);
     const folder = await newFolder();
     const node = await startNode(members, 'n1', folder);
@@ -489,7 +489,7 @@ describe('the routes of LeaderModule', () => {
     return { url: (members[0] as MemberOptions).url, node };
   }
 
-  it('refuse calls that the authenticator does not accept', async () => {
+  it('reject calls that the authenticator does not accept', async () => {
     const { url } = await startOne(refusing);
 
     const unsigned = await Promise.all(
@@ -545,7 +545,7 @@ describe('the routes of LeaderModule', () => {
     ]);
   });
 
-  it('answer peer messages for unknown groups with 404 and garbage with 400', async () => {
+  it('respond to peer messages for unknown groups with 404, and to malformed ones with 400', async () => {
     const { url } = await startOne();
     const post = (path: string, body: Buffer): Promise<Response> =>
       fetch(url + path, {
@@ -563,7 +563,7 @@ describe('the routes of LeaderModule', () => {
     expect(statuses.map(({ status }) => status)).toEqual([404, 400, 400]);
   });
 
-  it('fence: admits rising terms, refuses lower ones with 412 and missing ones with 400', async () => {
+  it('fence: accepts rising terms, rejects lower ones with 412 and missing ones with 400', async () => {
     const { url } = await startOne();
     const call = async (fence?: string): Promise<number> =>
       (await fetch(`${url}/fenced`, { method: 'POST', headers: fence === undefined ? {} : { 'x-fence': fence } }))

@@ -12,7 +12,7 @@ import { LeaderTestingModule } from './leader-testing.module.js';
 class Reports {
   @OnElected()
   begin(): void {
-    /* stands for work that a test replaces */
+    /* represents work that a test replaces */
   }
 }
 

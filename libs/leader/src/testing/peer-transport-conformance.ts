@@ -50,7 +50,7 @@ export function describePeerTransport(
 }
 
 const behaviours: Record<string, (network: TransportsUnderTest) => Promise<void>> = {
-  'carries a request and its answer unchanged': async ({ transports }) => {
+  'delivers a request and its response unchanged': async ({ transports }) => {
     const [a, b] = [open(transports, 'a'), open(transports, 'b')];
     const request = append(1, 3, [Buffer.from('one'), Buffer.alloc(0), Buffer.from([0, 255])]);
     const response: Message = {
@@ -64,7 +64,7 @@ const behaviours: Record<string, (network: TransportsUnderTest) => Promise<void>
     transport(transports, 'a').send(envelope('a', 'b', request));
     await until(() => b.received.length === 1, 'the request to arrive');
     transport(transports, 'b').send(envelope('b', 'a', response));
-    await until(() => a.received.length === 1, 'the answer to arrive');
+    await until(() => a.received.length === 1, 'the response to arrive');
 
     assert.deepEqual(plain(b.received), plain([{ from: 'a', message: request }]));
     assert.deepEqual(plain(a.received), plain([{ from: 'b', message: response }]));
@@ -84,7 +84,7 @@ const behaviours: Record<string, (network: TransportsUnderTest) => Promise<void>
     );
   },
 
-  'lets heartbeats pass while appends are unanswered': async ({ transports }) => {
+  'delivers heartbeats while appends await their responses': async ({ transports }) => {
     open(transports, 'a');
     const b = open(transports, 'b');
     for (const requestId of [1, 2])
@@ -95,7 +95,7 @@ const behaviours: Record<string, (network: TransportsUnderTest) => Promise<void>
     await until(() => b.received.some(({ message }) => message.requestId === 3), 'the heartbeat to arrive');
   },
 
-  'delivers the newest of many unanswered heartbeats': async ({ transports }) => {
+  'delivers the newest of many heartbeats that get no response': async ({ transports }) => {
     open(transports, 'a');
     const b = open(transports, 'b');
 
@@ -114,7 +114,7 @@ const behaviours: Record<string, (network: TransportsUnderTest) => Promise<void>
     }, 'the newest to arrive');
   },
 
-  'loses what cannot be delivered, without throwing': async ({ transports, kill }) => {
+  'drops undeliverable messages without throwing': async ({ transports, kill }) => {
     open(transports, 'a');
     open(transports, 'b');
     await kill('b');
@@ -126,20 +126,20 @@ const behaviours: Record<string, (network: TransportsUnderTest) => Promise<void>
     }
   },
 
-  'tells of a peer whose process has ended': async ({ transports, kill }) => {
+  'reports a peer whose process has ended': async ({ transports, kill }) => {
     const a = open(transports, 'a');
     const b = open(transports, 'b');
     transport(transports, 'b').send(envelope('b', 'a', heartbeat(1)));
     await until(() => a.received.length === 1, 'a first message');
     transport(transports, 'a').send(envelope('a', 'b', { kind: 'heartbeatResponse', requestId: 1, term: 7 as Term }));
-    await until(() => b.received.length === 1, 'its answer');
+    await until(() => b.received.length === 1, 'its response');
 
     await kill('b');
 
     await until(() => a.gone.includes('b'), 'the end of b to be noticed');
   },
 
-  'says nothing after it was closed': async ({ transports }) => {
+  'does not call its receiver after it was closed': async ({ transports }) => {
     open(transports, 'a');
     const b = open(transports, 'b');
 

@@ -60,7 +60,7 @@ const behaviours: Readonly<Record<string, (logs: SharedLogsUnderTest) => Promise
     assert.deepEqual(await idsFrom(first, 0), ['0 genesis']);
   },
 
-  'gives back what was appended, to whoever reads, unchanged to the byte': async ({ first, second }) => {
+  'returns appended records to every reader, byte for byte': async ({ first, second }) => {
     const record = Uint8Array.from({ length: 256 }, (_, value) => value);
 
     assert.equal(await first.append(1, genesis.id, 'all-bytes', record), 'appended');
@@ -69,7 +69,7 @@ const behaviours: Readonly<Record<string, (logs: SharedLogsUnderTest) => Promise
     assert.deepEqual({ ...slot, record: [...(slot?.record ?? [])] }, { slot: 1, id: 'all-bytes', record: [...record] });
   },
 
-  'lets one of two writes into a slot': async ({ first, second }) => {
+  'accepts only one of two writes to the same slot': async ({ first, second }) => {
     const writes = Array.from({ length: 8 }, (_, writer) =>
       (writer % 2 === 0 ? first : second).append(1, genesis.id, `writer-${writer}`, bytes('x')),
     );
@@ -80,7 +80,7 @@ const behaviours: Readonly<Record<string, (logs: SharedLogsUnderTest) => Promise
     assert.deepEqual(await idsFrom(first, 1), [`1 writer-${outcomes.indexOf('appended')}`]);
   },
 
-  'refuses a write that does not follow what is there': async ({ first, second }) => {
+  'rejects a write whose predecessor is not the last slot': async ({ first, second }) => {
     await fill(first, 2);
 
     assert.equal(await second.append(3, 's1', 'wrong', bytes('x')), 'refused');
@@ -88,7 +88,7 @@ const behaviours: Readonly<Record<string, (logs: SharedLogsUnderTest) => Promise
     assert.equal(await second.append(3, 's2', 'right', bytes('x')), 'appended');
   },
 
-  'takes a repeat for the same write, also behind others': async ({ first, second }) => {
+  'recognizes a retried write, even after later writes': async ({ first, second }) => {
     await fill(first, 3);
 
     assert.equal(await first.append(2, 's1', 's2', bytes('record 2')), 'appended');
@@ -96,14 +96,14 @@ const behaviours: Readonly<Record<string, (logs: SharedLogsUnderTest) => Promise
     assert.deepEqual(await idsFrom(first, 0), ['0 genesis', '1 s1', '2 s2', '3 s3']);
   },
 
-  'reads on from anywhere, as many as asked for': async ({ first, second }) => {
+  'reads the requested number of slots from any position': async ({ first, second }) => {
     await fill(first, 12);
 
     assert.deepEqual(await idsFrom(second, 9, 2), ['9 s9', '10 s10']);
     assert.deepEqual(await idsFrom(second, 13), []);
   },
 
-  'keeps the snapshot that stands for more, and gives it back whole': async ({ first, second }) => {
+  'keeps the snapshot that covers more slots, and returns it intact': async ({ first, second }) => {
     assert.equal(await second.loadSnapshot(), undefined);
     const state = Buffer.alloc(3_000_001, 'state');
 
@@ -117,7 +117,7 @@ const behaviours: Readonly<Record<string, (logs: SharedLogsUnderTest) => Promise
     assert.deepEqual(await second.newestSnapshot?.(), second.newestSnapshot && markAt(5));
   },
 
-  'keeps one of two states that are saved at once, unmixed': async ({ first, second }) => {
+  'keeps one of two concurrently saved snapshots, without mixing them': async ({ first, second }) => {
     const states = [Buffer.alloc(2_000_000, 'a'), Buffer.alloc(2_100_000, 'b')] as const;
 
     const outcomes = await Promise.allSettled([
@@ -130,7 +130,7 @@ const behaviours: Readonly<Record<string, (logs: SharedLogsUnderTest) => Promise
     assert.ok(states[found?.mark.index === 51 ? 1 : 0].equals(found?.state ?? bytes('')));
   },
 
-  'keeps the highest of small states that are saved at once, and refuses nobody': async ({ first, second }) => {
+  'keeps the latest of several small, concurrently saved snapshots, and rejects no caller': async ({ first, second }) => {
     const slots = [5, 9, 7, 8, 6, 4];
 
     await Promise.all(
@@ -140,7 +140,7 @@ const behaviours: Readonly<Record<string, (logs: SharedLogsUnderTest) => Promise
     assert.deepEqual(await first.loadSnapshot(), { mark: markAt(9), state: Buffer.from('9') });
   },
 
-  'takes appends while a large state is on its way': async ({ first, second }) => {
+  'accepts appends while a large snapshot is being saved': async ({ first, second }) => {
     const order: string[] = [];
     const saving = first.saveSnapshot(markAt(3), Buffer.alloc(30_000_000, 'state')).then(() => order.push('saved'));
 
@@ -161,14 +161,14 @@ const behaviours: Readonly<Record<string, (logs: SharedLogsUnderTest) => Promise
     assert.equal(await second.append(7, 's6', 's7', bytes('x')), 'appended');
   },
 
-  'never says refused of a slot that was removed': async ({ first, second }) => {
+  'never reports a write to a removed slot as definitely rejected': async ({ first, second }) => {
     await fill(first, 6);
     await first.trim(5);
 
     await assert.rejects(second.append(3, 's2', 's3', bytes('record 3')));
   },
 
-  'does not begin anew when everything but a snapshot is gone': async ({ first, second }) => {
+  'does not start a new log when only a snapshot is left': async ({ first, second }) => {
     await fill(first, 3);
     await first.saveSnapshot(markAt(3), bytes('state'));
     await first.trim(3);
@@ -178,7 +178,7 @@ const behaviours: Readonly<Record<string, (logs: SharedLogsUnderTest) => Promise
     assert.deepEqual(await idsFrom(first, 0), ['3 s3']);
   },
 
-  'takes a record of a megabyte': async ({ first, second }) => {
+  'accepts a record of a megabyte': async ({ first, second }) => {
     const record = Buffer.alloc(1024 * 1024, 7);
 
     assert.equal(await first.append(1, genesis.id, 'large', record), 'appended');
@@ -186,7 +186,7 @@ const behaviours: Readonly<Record<string, (logs: SharedLogsUnderTest) => Promise
     assert.ok(record.equals((await second.read(1, 1))[0]?.record ?? bytes('')));
   },
 
-  'wakes those who follow': async ({ first, second }) => {
+  'notifies its followers of new slots': async ({ first, second }) => {
     let unfollow = (): void => undefined;
     const woken = new Promise<void>((resolve) => (unfollow = second.follow(resolve)));
     // The first notifications may be sent before the subscription is active, so keep appending until one arrives.

@@ -59,7 +59,7 @@ it.each<[ListOptions, string]>([
   expect(listJobs(groups, options).map(titleOf).join(', ')).toBe(titles);
 });
 
-it('returns the same schedules and rows page by page as all at once', () => {
+it('returns the same schedules and rows with and without paging', () => {
   const ids = Array.from({ length: 101 }, (_, offset) => (offset * 37) % 101);
   const records = Object.fromEntries(ids.map((id) => [`a/${id}`, { history: [{ ...done, dueAt: id % 20 }] }]));
   const lists = listsWith({ a: { isHandler: true }, ...records }, now);

@@ -117,7 +117,7 @@ describe('a leader whose disk hangs while its followers commit', () => {
 });
 
 describe('a follower that is slow to apply', () => {
-  it('takes no more entries than it may keep in memory, is sent the rest later, and applies everything', async () => {
+  it('accepts no more entries than its memory limit allows, receives the rest later, and applies everything', async () => {
     const maxBatchBytes = 50 * commandBytes;
     const { clock, dropped, leader } = await setUp({ tuning: { maxBatchBytes } });
     running.network.delayMs = 0;
@@ -160,7 +160,7 @@ describe('a leader that is slow to apply', () => {
 });
 
 describe('callers', () => {
-  it('that read are refused by name when too many wait', async () => {
+  it('that read are rejected with the name of the limit when too many reads are waiting', async () => {
     const { clock, leader } = await setUp({ limits: { readsMax: 2 } });
     const read = (): Promise<number> => leader.log.read(() => 1, { consistency: 'linearizable' });
     const waiting = Promise.allSettled([read(), leader.election.verifyLeader()]);

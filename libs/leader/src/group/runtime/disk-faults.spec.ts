@@ -185,7 +185,7 @@ describe('a disk that fills up', () => {
     expect(new Set(counts(cluster)).size).toBe(1);
   });
 
-  it('refuses proposals on the leader at once, for certain', async () => {
+  it('makes the leader reject proposals immediately, with a definite error', async () => {
     const { clock, cluster, disk } = await onFiles();
     const leader = cluster.leader as Member;
     disk(leader.id).fill();
@@ -198,7 +198,7 @@ describe('a disk that fills up', () => {
     await expect(refused).rejects.toMatchObject({ definite: true });
   });
 
-  it('keeps a replica from campaigning, and from being nominated, until there is space', async () => {
+  it('keeps a replica from campaigning and from being nominated until there is free space', async () => {
     const { clock, cluster, disk } = await onFiles();
     const { id } = cluster.leader as Member;
     disk(id).fill();
@@ -280,7 +280,7 @@ describe('a slow disk', () => {
     expect(elections).toEqual(['r2: leader r3 transfers leadership']);
   });
 
-  it('of the leader that is slow again and again: leadership is handed over, and does not come back while it is', async () => {
+  it('that stalls repeatedly makes the leader transfer leadership, which does not return while the stalls continue', async () => {
     const { cluster, syncMs, elections, load } = await onSlowDisks({ tuning: { priorityTakeoverStableMs: 2000 } });
     syncMs.set('r3', 700);
 
@@ -301,7 +301,7 @@ describe('a slow disk', () => {
     expect([cluster.leader?.id, elections, transfers]).toEqual(['r3', [], []]);
   });
 
-  it('of a leader whose successor cannot take over: it leads on, and tries again less and less often', async () => {
+  it('on a leader whose successor cannot take over: the leader stays, and retries the transfer with backoff', async () => {
     const { cluster, syncMs, transfers, load } = await onSlowDisks();
     syncMs.set('r3', 700);
     await load(1000);

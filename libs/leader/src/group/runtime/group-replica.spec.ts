@@ -376,7 +376,7 @@ describe('rejections', () => {
     ['a command above the limit', { note: 'x'.repeat(300) }, {}, 'tooLarge'],
     ['a deadline in the past', { note: 'a' }, { deadline: 1 }, 'deadlinePassed'],
   ];
-  it.each(unusable)('refuses %s', async (_, command, options, reason) => {
+  it.each(unusable)('rejects %s', async (_, command, options, reason) => {
     const { leader } = await setUp({ limits: { commandBytesMax: 200 } });
 
     await expect(leader.log.propose(command, options)).rejects.toMatchObject({ code: 'PROPOSAL_REJECTED', reason });

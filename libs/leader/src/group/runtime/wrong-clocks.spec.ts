@@ -92,7 +92,7 @@ describe('a wall clock that is wrong', () => {
     expect(second - first).toBeLessThanOrEqual(61_000);
   });
 
-  it('ends a leader’s lease only until it hears its group again, as sleep of the machine does, and lengthens none', async () => {
+  it('suspends a leader’s lease until the next contact with its group, as system sleep does, and never extends it', async () => {
     const { clock, leader } = await setUp();
     const { term } = leader.election.state();
     const believed: [atOnce: boolean, soon: boolean][] = [];

@@ -102,7 +102,7 @@ describe('takeFolderLock', () => {
     expect(machine.lockFiles()).toEqual([join('/data/log.lock-2'), join('/data/log.lock-2.released')]);
   });
 
-  it('refuses a folder that another host holds, because nobody here can ask it', async () => {
+  it('rejects a folder that another host holds, because the holder cannot be checked from here', async () => {
     const machine = new Machine();
     await machine.take(11, machine.disk, machine.table(11, 'other-host', 'other-boot'));
     machine.dead.add(11);
@@ -194,7 +194,7 @@ describe('takeFolderLock', () => {
     await machine.take(12);
   });
 
-  it('is not taken by who judged a dead holder and then slept while others took it and released it', async () => {
+  it('is not acquired by a process that found the holder dead and then slept while others acquired and released it', async () => {
     const machine = new Machine();
     await machine.take(11);
     machine.dead.add(11);

@@ -226,7 +226,7 @@ describe('recovery of a damaged folder', () => {
     await expect(refusal).rejects.toThrow(/Nothing was changed.*it may have voted/);
   });
 
-  it('refuses damage before an intact frame also when the note was lost', async () => {
+  it('rejects damage before an intact frame, even if the record of acknowledged bytes was lost', async () => {
     const { disk } = await closedLog();
     const bytes = bytesOf(disk, second);
     const { end } = readSegmentHeader(bytes) as { end: number };
@@ -237,7 +237,7 @@ describe('recovery of a damaged folder', () => {
     await expect(recovered(disk)).rejects.toThrow(/not a valid frame, but a valid frame follows/);
   });
 
-  it('refuses damage in the very last frame when the note says that it was acknowledged', async () => {
+  it('rejects damage in the very last frame if that frame is recorded as acknowledged', async () => {
     const { disk } = await closedLog();
     const bytes = bytesOf(disk, second);
     const last = bytes.lastIndexOf('command 7');
@@ -250,7 +250,7 @@ describe('recovery of a damaged folder', () => {
     await expect(refusal).rejects.toThrow(/was acknowledged/);
   });
 
-  it('refuses an earlier segment whose last frame is gone, also when the next one cannot tell by its indexes', async () => {
+  it('rejects an earlier segment whose last frame is gone, even if the indexes of the next segment show no gap', async () => {
     const disk = new SimulatedDisk();
     const store = storeOn(disk);
     await store.open();

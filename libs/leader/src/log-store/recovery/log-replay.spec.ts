@@ -40,7 +40,7 @@ describe('LogReplay', () => {
     ['a gap', (replay) => run(4, 4, 3).forEach((entry) => replay.entry(entry)), /entry 4 follows entry 2/],
     ['a term that goes back', (replay) => replay.hardState({ ...begin.hardState, term: 2 as Term }), /from 3 to 2/],
     ['a cut behind the end', (replay) => replay.truncate(4 as LogIndex), /truncates the log from entry 4/],
-  ])('refuses %s', (_, replayed, why) => {
+  ])('rejects %s', (_, replayed, why) => {
     expect(() => replayed(twoEntries())).toThrow(why);
   });
 });

@@ -279,7 +279,7 @@ export class LeaderGroups
       storage: (condition) => {
         if (condition === 'full')
           this.logger.error(
-            `[${name}] the disk is full: this replica takes nothing and does not lead until there is space in ${group.config.dataDir}`,
+            `[${name}] the disk is full: this replica accepts no entries and does not lead until there is space in ${group.config.dataDir}`,
           );
         else this.logger.log(`[${name}] the disk has free space again`);
       },
@@ -312,14 +312,14 @@ export class LeaderGroups
         ),
       secondProcess: ({ peer, boots }) =>
         this.logger.error(
-          `[${name}] TWO PROCESSES ARE MEMBER ${peer}: boots ${boots.join(' and ')} speak in turns. Two votes under one name can elect two leaders. Stop one of them at once (GET /leader/status tells the boot id of each).`,
+          `[${name}] TWO PROCESSES ARE MEMBER ${peer}: boots ${boots.join(' and ')} send messages alternately. Two votes under one id can elect two leaders. Stop one of them immediately (GET /leader/status shows the boot id of each).`,
         ),
       otherGroup: (found) => this.logger.error(`[${name}] ${describeOtherGroup(found, group.config.nodeId)}`),
       serverAnswers: (problem) => {
         const server = group.config.sharedLog?.server ?? 'the server';
         if (problem === undefined) this.logger.log(`[${name}] ${server} is available to this group again`);
         else
-          this.logger.warn(`[${name}] ${server} does not take part (${problem}); until it does nobody leads for long`);
+          this.logger.warn(`[${name}] ${server} does not take part (${problem}); until it does, the group has no stable leader`);
       },
       serverAdvice: (sentence) =>
         this.logger.warn(`[${name}] ${group.config.sharedLog?.server ?? 'the server'}: ${sentence}`),
@@ -334,7 +334,7 @@ export class LeaderGroups
       return;
     }
     this.logger.fatal?.(
-      `[${group}] this replica cannot keep its promises any more and ends its process: ${error.stack ?? error.message}`,
+      `[${group}] this replica can no longer meet its guarantees, and exits: ${error.stack ?? error.message}`,
     );
     process.exit(1);
   }
@@ -349,9 +349,9 @@ function adviceAbout(status: number, auth: CallAuthenticator | 'none'): string {
     );
   if (![401, 403, 429].includes(status)) return 'Nothing was taken from it.';
   if (auth === 'none')
-    return 'This group has no secret that tells its members from strangers, so a guard or a limit of that application applies to them too: set LEADER_SECRET on all members.';
+    return 'This group has no secret that distinguishes its members from other clients, so a guard or a limit of that application applies to them too: set LEADER_SECRET on all members.';
   return auth.verify === undefined
-    ? 'Do all members have the same auth, and does no other guard refuse them?'
+    ? 'Do all members have the same auth, and does no other guard reject them?'
     : 'Do all members have the same auth?';
 }
 

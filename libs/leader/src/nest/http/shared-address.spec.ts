@@ -140,7 +140,7 @@ describe.each([
     expect(response).toMatchObject({ status: 503, body: { detail: expect.stringContaining("the group's secret") } });
   });
 
-  it('closes a connection that asks for a foreign protocol', async () => {
+  it('closes a connection that requests an unknown protocol', async () => {
     const response = post({ socketPath, headers: { connection: 'Upgrade', upgrade: 'h2c' } });
 
     await expect(response).rejects.toMatchObject({ code: 'ECONNRESET' });

@@ -10,7 +10,7 @@ const here = location.origin + location.pathname;
 const times = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium', timeStyle: 'medium' });
 const random = () => crypto.getRandomValues(new BigUint64Array(1))[0].toString(36);
 const results = { run: 'A run is recorded for ', pause: 'Paused ', resume: 'Resumed ', cancel: 'Cancelled the run of ', remove: 'Removed ' };
-// A key stays until its run is confirmed: pressing again after a lost answer adds no second run.
+// A key stays until its run is confirmed: pressing again after a lost response adds no second run.
 const keys = new Map();
 const pressed = new Set();
 const token = random();

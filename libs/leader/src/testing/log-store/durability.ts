@@ -13,7 +13,7 @@ export const durability: LogStoreBehaviours = {
     assertState(state, { term: 0, votedFor: undefined, entries: [] });
   },
 
-  'keeps what was acknowledged when the process is killed': async (storage) => {
+  'preserves acknowledged batches when the process is killed': async (storage) => {
     const store = storage.newStore();
     await store.open();
     await store.append(batch({ hardState: vote(3, 'replica-b'), entries: run(1, 3, 3) }));
@@ -23,7 +23,7 @@ export const durability: LogStoreBehaviours = {
     assertState(await storage.newStore().open(), { term: 3, votedFor: 'replica-b', entries: run(1, 3, 3) });
   },
 
-  'keeps every kind of entry, empty and large data, and names in any script': async (storage) => {
+  'stores every kind of entry, empty and large data, and non-ASCII names': async (storage) => {
     const entries: Entry[] = [
       { index: 1 as LogIndex, term: 1 as Term, kind: 'noop', data: new Uint8Array() },
       { index: 2 as LogIndex, term: 1 as Term, kind: 'membership', data: Uint8Array.of(0, 255, 0, 255) },
@@ -38,7 +38,7 @@ export const durability: LogStoreBehaviours = {
     assertState(await storage.newStore().open(), { term: 2, votedFor: 'réplica-日本', entries });
   },
 
-  'keeps a batch that was not acknowledged wholly or not at all': async (storage) => {
+  'preserves an unacknowledged batch either completely or not at all': async (storage) => {
     const store = storage.newStore();
     await store.open();
     await store.append(batch({ hardState: vote(1, 'a'), entries: run(1, 2, 1) }));
@@ -53,7 +53,7 @@ export const durability: LogStoreBehaviours = {
     else assertState(state, { term: 2, votedFor: 'b', entries: [...run(1, 1, 1), ...run(2, 4, 2)] });
   },
 
-  'acknowledges in call order, and one sync for all that was appended while the last one ran': async (storage) => {
+  'acknowledges in call order, and uses one sync for all batches appended during the previous sync': async (storage) => {
     const store = storage.newStore();
     await store.open();
     const before = storage.commits();

@@ -5,7 +5,7 @@ import { assertState, batch, plain, range, run, vote } from './stored-state.js';
 
 /** Tests that a store rejects invalid batches, and how it behaves when the disk fails. */
 export const failures: LogStoreBehaviours = {
-  'refuses for good after a failed sync, tells once, and keeps what was acknowledged before': async (storage) => {
+  'rejects all appends after a failed sync, reports the failure once, and preserves earlier acknowledged batches': async (storage) => {
     const failures: StorageFailedError[] = [];
     const store = storage.newStore((error) => failures.push(error));
     await store.open();
@@ -28,7 +28,7 @@ export const failures: LogStoreBehaviours = {
     assert(state.entries.length <= 2);
   },
 
-  'rejects everything that waits behind a failed sync': async (storage) => {
+  'rejects all batches that are queued behind a failed sync': async (storage) => {
     const store = storage.newStore();
     await store.open();
     storage.failNextSync('EIO');
@@ -42,7 +42,7 @@ export const failures: LogStoreBehaviours = {
     for (const { status } of await settled) assert.equal(status, 'rejected');
   },
 
-  'tells a full disk from a broken one': async (storage) => {
+  'distinguishes a full disk from a broken one': async (storage) => {
     const store = storage.newStore();
     await store.open();
     storage.failNextSync('ENOSPC');
@@ -50,7 +50,7 @@ export const failures: LogStoreBehaviours = {
     await assert.rejects(store.append(batch({ entries: run(1, 1, 1) })), { reason: 'diskFull' });
   },
 
-  'refuses a batch that leaves a gap, a second vote in a term, and a term that goes back': async (storage) => {
+  'rejects a batch that leaves a gap, a second vote in a term, and a decreasing term': async (storage) => {
     const store = storage.newStore();
     await store.open();
     await store.append(batch({ hardState: vote(5, 'a'), entries: run(1, 2, 5) }));

@@ -4,7 +4,7 @@ import { assertState, batch, members, range, run, snapshot, vote } from './store
 
 /** Tests the truncation of log suffixes, and the replacement of log prefixes by snapshots. */
 export const logChanges: LogStoreBehaviours = {
-  'cuts a conflicting suffix and appends in its place': async (storage) => {
+  'truncates a conflicting suffix and appends in its place': async (storage) => {
     const store = storage.newStore();
     await store.open();
     await store.append(batch({ entries: run(1, 5, 1) }));
@@ -19,7 +19,7 @@ export const logChanges: LogStoreBehaviours = {
     });
   },
 
-  'cuts a suffix that an earlier process wrote': async (storage) => {
+  'truncates a suffix that an earlier process wrote': async (storage) => {
     const first = storage.newStore();
     await first.open();
     await first.append(batch({ entries: run(1, 5, 1) }));
@@ -34,7 +34,7 @@ export const logChanges: LogStoreBehaviours = {
     assertState(await storage.newStore().open(), { entries: [...run(1, 1, 1), ...run(2, 2, 4)] });
   },
 
-  'takes a truncation behind the end of the log for nothing to do': async (storage) => {
+  'ignores a truncation beyond the end of the log': async (storage) => {
     const store = storage.newStore();
     await store.open();
     await store.append(batch({ entries: run(1, 2, 1) }));
@@ -45,7 +45,7 @@ export const logChanges: LogStoreBehaviours = {
     assertState(await storage.newStore().open(), { entries: run(1, 3, 1) });
   },
 
-  'replaces the log through a snapshot and keeps what follows it': async (storage) => {
+  'replaces a log prefix with a snapshot and keeps the later entries': async (storage) => {
     const store = storage.newStore();
     await store.open();
     await store.append(batch({ hardState: vote(2, 'a'), entries: [...run(1, 4, 1), ...run(5, 8, 2)] }));
@@ -73,7 +73,7 @@ export const logChanges: LogStoreBehaviours = {
     assertState(await storage.newStore().open(), { term: 3, snapshot: snapshot(5, 3), entries: run(6, 6, 3) });
   },
 
-  'takes a snapshot from beyond the end of its log': async (storage) => {
+  'accepts a snapshot whose index is beyond the end of its log': async (storage) => {
     const store = storage.newStore();
     await store.open();
     await store.append(batch({ entries: run(1, 2, 1) }));
@@ -98,7 +98,7 @@ export const logChanges: LogStoreBehaviours = {
     assertState(await storage.newStore().open(), { snapshot: snapshot(45, 1), entries: run(46, 50, 1) });
   },
 
-  'keeps who belonged to the group with a snapshot': async (storage) => {
+  'stores the membership with a snapshot': async (storage) => {
     const configuration = members('a', 'réplica-日本');
     const store = storage.newStore();
     await store.open();

@@ -5,7 +5,7 @@ import { assertState, batch, run, snapshot, vote } from './stored-state.js';
 
 /** Tests the store's id, its exclusive use of the storage, and that it accepts batches only while it is open. */
 export const opening: LogStoreBehaviours = {
-  'keeps which store of its member it is, through restarts and snapshots': async (storage) => {
+  'keeps its store id across restarts and snapshots': async (storage) => {
     const store = storage.newStore();
     assert.equal((await store.open()).storeId, undefined);
     const given = await store.identify();
@@ -23,7 +23,7 @@ export const opening: LogStoreBehaviours = {
     assert.deepEqual([storeId, entries.length], [given, 30]);
   },
 
-  'is given no other id once something was appended': async (storage) => {
+  'cannot get another store id after the first append': async (storage) => {
     const store = storage.newStore();
     await store.open();
     await store.append(batch({ hardState: vote(1, 'a') }));
@@ -31,7 +31,7 @@ export const opening: LogStoreBehaviours = {
     await assert.rejects(store.identify(), { name: 'InvariantViolation' });
   },
 
-  'waits for what was appended when it is closed': async (storage) => {
+  'waits for pending appends when it is closed': async (storage) => {
     const store = storage.newStore();
     await store.open();
     const appended = store.append(batch({ entries: run(1, 3, 1) }));
@@ -42,7 +42,7 @@ export const opening: LogStoreBehaviours = {
     assertState(await storage.newStore().open(), { entries: run(1, 3, 1) });
   },
 
-  'refuses a second store while the first one is open, and not after it was closed': async (storage) => {
+  'rejects a second store while the first one is open, but not after it was closed': async (storage) => {
     const first = storage.newStore();
     await first.open();
     await first.append(batch({ entries: run(1, 1, 1) }));
@@ -58,7 +58,7 @@ export const opening: LogStoreBehaviours = {
     assertState(await storage.newStore().open(), { entries: run(1, 2, 1) });
   },
 
-  'accepts nothing before it is opened nor after it was closed': async (storage) => {
+  'rejects appends before it is opened and after it is closed': async (storage) => {
     const store = storage.newStore();
     await assert.rejects(store.append(batch({ entries: run(1, 1, 1) })), /not open/);
     await store.open();

@@ -2,7 +2,7 @@ import { mutantsIn } from '../../mutants/mutant.js';
 
 const source = 'docs/leader-reference.md#guarantees';
 
-/** What callers are told, and how many may wait. */
+/** Rules for the results that callers receive, and for the number of waiting callers. */
 export const callers = mutantsIn('libs/leader/src', { source, breaks: 'Bounds' }, [
   {
     name: 'open-outcome-called-refused',
@@ -108,7 +108,7 @@ export const callers = mutantsIn('libs/leader/src', { source, breaks: 'Bounds' }
     name: 'follower-without-bound',
     sentence: 'Unwritten entries pile up at a follower.',
     rule: 'A follower accepts no more entries than its memory limit allows.',
-    where: 'group/runtime/backlog › takes no more entries than it may keep',
+    where: 'group/runtime/backlog › accepts no more entries than its memory limit',
     edits: [
       [
         'group/runtime/group-replica.ts',
@@ -121,7 +121,7 @@ export const callers = mutantsIn('libs/leader/src', { source, breaks: 'Bounds' }
     name: 'reads-without-bound',
     sentence: 'The number of pending reads is unlimited.',
     rule: 'The number of reads that wait for a quorum is limited.',
-    where: 'group/runtime/backlog › that read are refused by name',
+    where: 'group/runtime/backlog › that read are rejected',
     edits: [['group/replicated-log/read-rounds.ts', 'if (this.waiting >= this.readersMax)', 'if (false)']],
   },
   {
@@ -185,7 +185,7 @@ export const callers = mutantsIn('libs/leader/src', { source, breaks: 'Bounds' }
     sentence: 'A leader serves reads without checking that it is still the leader.',
     rule: 'A linearizable read needs a quorum check.',
     breaks: 'True Answers',
-    where: 'group/runtime/backlog › that read are refused by name',
+    where: 'group/runtime/backlog › that read are rejected',
     edits: [
       [
         'group/replicated-log/group-log.ts',

@@ -2,7 +2,7 @@ import { mutantsIn } from '../../mutants/mutant.js';
 
 const source = 'docs/leader-requests.md#call-the-leader-from-another-service';
 
-/** Callers outside the group: whom they take for its leader and its members. */
+/** Rules for how callers outside the group find its leader and its members. */
 export const directory = mutantsIn('libs/leader/src', { source, breaks: 'Liveness' }, [
   {
     name: 'leader-without-majority',

@@ -2,7 +2,7 @@ import { mutantsIn } from '../../mutants/mutant.js';
 
 const source = 'docs/decisions.md#the-log-store-is-an-append-only-file-with-group-commit';
 
-/** When something counts as durable, and what a disk that refuses does. */
+/** Rules for durability and for disk errors. */
 export const disk = mutantsIn('libs/leader/src', { source, breaks: 'Durability' }, [
   {
     name: 'acknowledged-before-sync',
@@ -96,7 +96,7 @@ export const disk = mutantsIn('libs/leader/src', { source, breaks: 'Durability' 
     sentence: 'A full disk stops the log store permanently.',
     rule: 'A write that fails because the disk is full is retried after a delay.',
     breaks: 'Liveness',
-    where: 'log-store/full-disk › delays what is appended until there is space',
+    where: 'log-store/full-disk › delays appends until there is space',
     edits: [
       [
         'log-store/file-log-store.ts',
@@ -140,7 +140,7 @@ export const disk = mutantsIn('libs/leader/src', { source, breaks: 'Durability' 
     sentence: 'A leader with a full disk accepts proposals.',
     rule: 'A leader with a full disk rejects proposals.',
     breaks: 'Liveness',
-    where: 'group/runtime/disk-faults › refuses proposals on the leader at once',
+    where: 'group/runtime/disk-faults › makes the leader reject proposals immediately',
     edits: [
       [
         'group/replicated-log/group-log.ts',
@@ -154,7 +154,7 @@ export const disk = mutantsIn('libs/leader/src', { source, breaks: 'Durability' 
     sentence: 'The sync latency limit is not passed to the Raft core.',
     rule: 'The Raft core uses the group’s sync latency limit to detect slow disks.',
     breaks: 'Liveness',
-    where: 'group/runtime/disk-faults › slow again and again',
+    where: 'group/runtime/disk-faults › that stalls repeatedly',
     edits: [['group/runtime/raft-member.ts', ', slowFsyncMs: config.limits.slowFsyncMs', '']],
   },
   {

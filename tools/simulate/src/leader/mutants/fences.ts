@@ -2,7 +2,7 @@ import { mutantsIn } from '../../mutants/mutant.js';
 
 const source = 'docs/leader-hooks.md#fencing-tokens';
 
-/** What the called service remembers. */
+/** Rules for the fencing tokens that a called service stores. */
 export const fences = mutantsIn('libs/leader/src', { source, breaks: 'Fencing' }, [
   {
     name: 'older-fence-admitted',

@@ -9,7 +9,7 @@ import { recovery } from './recovery.js';
 import { replicatedState } from './replicated-state.js';
 import { starts } from './starts.js';
 
-/** Every rule of @quorumkit/leader that is taken away. */
+/** All mutants of @quorumkit/leader. */
 export const leaderMutants: readonly Mutant[] = [
   ...disk,
   ...recovery,

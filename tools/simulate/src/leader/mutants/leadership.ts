@@ -2,7 +2,7 @@ import { mutantsIn } from '../../mutants/mutant.js';
 
 const source = 'docs/leader-hooks.md#leadership-hooks-and-fencing';
 
-/** When a leader may act as one, and how it makes way. */
+/** Rules for the leader's lease and for leadership transfers. */
 export const leadership = mutantsIn('libs/leader/src', { source, breaks: 'One Leader' }, [
   {
     name: 'leads-by-its-own-word',
@@ -17,7 +17,7 @@ export const leadership = mutantsIn('libs/leader/src', { source, breaks: 'One Le
     name: 'lease-by-wall-clock',
     sentence: 'A clock that is set back extends the lease.',
     rule: 'The lease is measured with a monotonic clock.',
-    where: 'group/runtime/wrong-clocks › lengthens none',
+    where: 'group/runtime/wrong-clocks › never extends it',
     edits: [
       [
         'group/election/group-election.ts',
@@ -30,7 +30,7 @@ export const leadership = mutantsIn('libs/leader/src', { source, breaks: 'One Le
     name: 'sleep-not-counted',
     sentence: 'A lease is still valid after the machine wakes from sleep.',
     rule: 'The time that the machine sleeps counts against the lease.',
-    where: 'group/runtime/wrong-clocks › lengthens none',
+    where: 'group/runtime/wrong-clocks › never extends it',
     edits: [
       [
         'group/election/group-election.ts',

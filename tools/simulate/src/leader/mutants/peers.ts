@@ -2,13 +2,13 @@ import { mutantsIn } from '../../mutants/mutant.js';
 
 const source = 'docs/leader-operations.md#security';
 
-/** Rules about which processes are believed. */
+/** Rules for authenticating and identifying peers. */
 export const peers = mutantsIn('libs/leader/src', { source, breaks: 'Identity' }, [
   {
     name: 'unsigned-calls-taken',
     sentence: 'A member accepts unauthenticated calls.',
     rule: 'Calls that the authenticator rejects change nothing.',
-    where: 'nest/leader.module › refuse calls that the authenticator',
+    where: 'nest/leader.module › reject calls that the authenticator',
     edits: [['nest/http/call-verification.ts', 'return refusal as HttpException;', "return 'verified';"]],
   },
   {

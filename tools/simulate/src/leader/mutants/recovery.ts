@@ -2,7 +2,7 @@ import { mutantsIn } from '../../mutants/mutant.js';
 
 const source = 'docs/decisions.md#the-log-store-is-an-append-only-file-with-group-commit';
 
-/** What a folder is taken for, and by whom. */
+/** Rules for locking a data directory and recovering its log. */
 export const recovery = mutantsIn('libs/leader/src', { source, breaks: 'Durability' }, [
   {
     name: 'frame-checksum-ignored',

@@ -2,7 +2,7 @@ import { mutantsIn } from '../../mutants/mutant.js';
 
 const source = 'docs/leader-state.md#replicated-state';
 
-/** What all members have in common: state, results of keys, log time. */
+/** Rules for the replicated state, the results of idempotency keys and the log time. */
 export const replicatedState = mutantsIn('libs/leader/src', { source, breaks: 'Same State' }, [
   {
     name: 'results-not-in-snapshot',

@@ -384,9 +384,9 @@ export class SimulatedGroup {
       const texts = new Set(applied.map(({ text }) => text));
       for (const text of this.acknowledged.keys())
         if (!texts.has(text)) this.violate(`"${text}" was acknowledged, and ${name} does not have it`);
-      for (const text of texts) if (this.refused.has(text)) this.violate(`"${text}" was refused, and ${name} has it`);
+      for (const text of texts) if (this.refused.has(text)) this.violate(`"${text}" was rejected, but ${name} has it`);
     }
-    if (!alive.some(({ member }) => member.status().role === 'leader')) this.violate('nobody leads at the end');
+    if (!alive.some(({ member }) => member.status().role === 'leader')) this.violate('there is no leader at the end');
   }
 
   private violate(what: string): void {

@@ -215,7 +215,7 @@ function checkOutcome({ job, calls }: Truth, row: StoredRow): void {
   const must = demandsOn(job.name, row);
   const through = row.lastDueAt ?? row.dueAt;
   const last = calls.findLast(({ run }) => run.key === row.key && run.dueAt >= row.dueAt && run.dueAt <= through);
-  must((last?.run.attempt ?? 0) <= row.attempt, 'True Outcome', 'was called more often than its row says');
+  must((last?.run.attempt ?? 0) <= row.attempt, 'True Outcome', 'was called more often than its row records');
   if (row.outcome === 'done')
     must(last?.run.attempt === row.attempt && last.hasReturned, 'True Outcome', 'is done, and no such call returned');
 }
