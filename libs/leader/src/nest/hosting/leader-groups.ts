@@ -334,7 +334,7 @@ export class LeaderGroups
       return;
     }
     this.logger.fatal?.(
-      `[${group}] this replica can no longer meet its guarantees, and exits: ${error.stack ?? error.message}`,
+      `[${group}] this replica cannot keep its promises any more and ends its process: ${error.stack ?? error.message}`,
     );
     process.exit(1);
   }
