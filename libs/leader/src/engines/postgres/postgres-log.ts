@@ -30,8 +30,6 @@ export interface PostgresLogOptions extends OpeningOptions {
   readonly maxSnapshotBytes: number;
 }
 
-/** The channel whose payload is the name of a group with new slots. Older releases listen only on this channel. */
-const newsChannel = 'quorumkit_log';
 /** The channel whose payload identifies a group, followed by its last durable slot. */
 const keptChannel = 'quorumkit_kept';
 /** Appends within this period are announced in a single notification, in ms. */
@@ -215,13 +213,12 @@ export class PostgresLog implements SharedLog {
   }
 
   private async listen(client: Client): Promise<void> {
-    client.on('notification', ({ channel, payload = '' }) => {
-      const isOurs = channel === keptChannel ? payload.startsWith(this.keptPrefix) : payload === this.options.group;
-      if (!isOurs) return;
-      if (channel === keptChannel) this.kept.note(Number(payload.slice(this.keptPrefix.length)));
+    client.on('notification', ({ payload = '' }) => {
+      if (!payload.startsWith(this.keptPrefix)) return;
+      this.kept.note(Number(payload.slice(this.keptPrefix.length)));
       for (const wake of this.wakes) wake();
     });
-    await client.query(`LISTEN ${newsChannel}; LISTEN ${keptChannel}`);
+    await client.query(`LISTEN ${keptChannel}`);
   }
 
   /** The prefix includes the table's qualified name, because other schemas may have groups with the same name. */
@@ -235,10 +232,10 @@ export class PostgresLog implements SharedLog {
     setTimeout(() => {
       this.telling = false;
       if (this.closed) return;
-      const news = [keptChannel, `${this.keptPrefix}${this.kept.newest}`, newsChannel, this.options.group];
+      const payload = `${this.keptPrefix}${this.kept.newest}`;
       // A notification is only a hint. A member that misses it polls the log soon afterwards.
       this.reader
-        .use((client) => client.query('SELECT pg_notify($1, $2), pg_notify($3, $4)', news))
+        .use((client) => client.query('SELECT pg_notify($1, $2)', [keptChannel, payload]))
         .catch(() => undefined);
     }, tellEveryMs).unref();
   }

@@ -5,8 +5,7 @@ import { StreamHost } from '../../wire/stream/stream-host.js';
 import { peerStreamPath, peerStreamSecret, peerStreamService } from '../../wire/transport/peer-stream.js';
 import type { HostedGroup } from './hosted-group.js';
 import { PostedCalls } from './service-calls/posted-calls.js';
-import type { CalledLeader } from './service-calls/previous-release.js';
-import { ServiceCaller } from './service-calls/service-caller.js';
+import { type CalledLeader, ServiceCaller } from './service-calls/service-caller.js';
 
 /**
  * How long, in ms, a shutdown waits for the pending calls of other members to complete before it closes their streams.

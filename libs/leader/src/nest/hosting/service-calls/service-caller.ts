@@ -1,8 +1,11 @@
 import type { GroupConfig } from '../../../group/options/parse-group-options.js';
 import { newNonce } from '../../../wire/stream/handshake.js';
-import { MemberRequests } from './member-requests.js';
-import { type CalledLeader, rejectedStreamItself } from './previous-release.js';
+import { type MemberAddress, MemberRequests } from './member-requests.js';
 import { type ServiceResponse, seal, serviceCallKeys, serviceCallPath, unseal } from './service-call.js';
+
+export interface CalledLeader extends MemberAddress {
+  readonly term: number;
+}
 
 export type ServiceOutcome =
   | { readonly kind: 'answered'; readonly head: string; readonly body: Buffer }
@@ -33,15 +36,6 @@ export class ServiceCaller {
     if (response.kind === 'answered') return { ...response, body: Buffer.from(response.body, 'base64') };
     if (response.leadsIn === this.leader.term) return { kind: 'absent' };
     throw new Error(`the process that responded does not lead in term ${this.leader.term}`);
-  }
-
-  /**
-   * Returns whether the leader runs the previous release, which has no route for `call`, and lacks the service.
-   *
-   * @param streamStatus - The HTTP status with which the service's stream was rejected.
-   */
-  isAbsentInPreviousRelease(streamStatus: number): Promise<boolean> {
-    return rejectedStreamItself(this.config, this.leader, this.requests, streamStatus);
   }
 
   close(): void {
