@@ -82,8 +82,8 @@ export {
 } from './nest/fencing/durable-fences.js';
 export type {
   /** @deprecated Internal, and not part of the supported API. */
-  FenceKeeper,
-} from './nest/fencing/fence-keeper.js';
+  FenceStore as FenceKeeper,
+} from './nest/fencing/fence-store.js';
 export {
   /** @deprecated Use `FencesModule`. */
   FenceMemory,
@@ -178,7 +178,7 @@ export type {
   /** @deprecated Internal, and not part of the supported API. */
   FileOps,
   /** @deprecated Internal, and not part of the supported API. */
-  OpeningWish,
+  OpenFileOptions as OpeningWish,
   /** @deprecated Internal, and not part of the supported API. */
   WritableFile,
 } from './log-store/file-ops.js';

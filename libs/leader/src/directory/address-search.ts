@@ -1,8 +1,8 @@
 import type { Clock } from '../primitives/clock.js';
 import type { DirectoryEvent, Leader } from './directory-options.js';
 import type { MemberCalls } from '../wire/calls/member-calls.js';
-import type { MemberQuestions } from './member-questions.js';
-import { anybody, type MemberStatus } from '../wire/calls/member-status.js';
+import type { StatusProbes } from './status-probes.js';
+import { anyMember, type MemberStatus } from '../wire/calls/member-status.js';
 import type { Search } from './search.js';
 
 export interface AddressSearchSettings {
@@ -32,7 +32,7 @@ export class AddressSearch implements Search {
 
   constructor(
     private readonly settings: AddressSearchSettings,
-    private readonly questions: MemberQuestions,
+    private readonly probes: StatusProbes,
     private readonly calls: MemberCalls,
     private readonly clock: Clock,
     private readonly trace: (event: DirectoryEvent) => void,
@@ -49,7 +49,7 @@ export class AddressSearch implements Search {
         .filter((each) => each.term >= newestTerm() && isAcceptable(each))
         .sort((left, right) => right.term - left.term);
       if (leader !== undefined) {
-        this.questions.found(leader);
+        this.probes.found(leader);
         this.trace({ kind: 'adopted', leader, searchedMs: this.clock.now() - startedAt });
         return leader;
       }
@@ -66,7 +66,7 @@ export class AddressSearch implements Search {
   private async ask(): Promise<readonly Leader[]> {
     const leaders: Leader[] = [];
     const asked = new Set<string>();
-    let urls = new Set([...this.settings.addresses, ...this.questions.known.members.map(({ url }) => url)]);
+    let urls = new Set([...this.settings.addresses, ...this.probes.known.members.map(({ url }) => url)]);
     for (let hop = 0; hop < hopsMax && urls.size > 0; hop++) {
       const named = new Set<string>();
       await Promise.all(
@@ -84,7 +84,7 @@ export class AddressSearch implements Search {
   }
 
   private async statusAt(url: string): Promise<MemberStatus | undefined> {
-    const reply = await this.calls.status({ id: anybody, url, priority: 1 }, this.settings.probeTimeoutMs);
+    const reply = await this.calls.status({ id: anyMember, url, priority: 1 }, this.settings.probeTimeoutMs);
     if (reply.kind === 'status') return reply.status;
     this.trace({ kind: 'memberFailed', member: url, what: 'status', why: reply.why });
     return undefined;

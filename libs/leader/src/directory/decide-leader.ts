@@ -54,14 +54,14 @@ export function decideLeader(view: ElectionView): LeaderDecision {
     .sort((left, right) => right.term - left.term)[0];
   if (claimant !== undefined) {
     const following = statuses.filter(({ term, leader }) => term === claimant.term && leader === claimant.id);
-    const quorumHeard = claimant.leaderContactAgeMs < view.believedMs;
-    if (following.length >= majority && quorumHeard && claimant.inOffice) {
+    const hasQuorumContact = claimant.leaderContactAgeMs < view.believedMs;
+    if (following.length >= majority && hasQuorumContact && claimant.inOffice) {
       const unaware = statuses.filter((status) => !following.includes(status)).map(({ id }) => id);
       return { kind: 'adopt', leader: claimant.id, term: claimant.term, unaware };
     }
-    if (quorumHeard && following.length >= majority)
+    if (hasQuorumContact && following.length >= majority)
       return { kind: 'wait', why: `${claimant.id} leads in term ${claimant.term} but is not serving yet` };
-    if (quorumHeard)
+    if (hasQuorumContact)
       return {
         kind: 'wait',
         why: `${claimant.id} leads in term ${claimant.term}, but only ${following.length} of the ${majority} required members follow it so far`,
@@ -70,7 +70,7 @@ export function decideLeader(view: ElectionView): LeaderDecision {
   if (statuses.length < majority)
     return { kind: 'wait', why: `only ${statuses.length} of the ${majority} required members respond` };
 
-  const willing = statuses.filter((status) => !hearsLeader(status, view.believedMs));
+  const willing = statuses.filter((status) => !hasLeaderContact(status, view.believedMs));
   if (willing.length < majority)
     return {
       kind: 'wait',
@@ -107,7 +107,7 @@ function statusIn(reply: MemberReply | undefined): readonly MemberStatus[] {
  * Whether the member has had recent contact with a leader. This is false for a leader that has lost contact with its
  * quorum, because that leader would vote for a successor.
  */
-function hearsLeader({ leader, leaderContactAgeMs }: MemberStatus, believedMs: number): boolean {
+function hasLeaderContact({ leader, leaderContactAgeMs }: MemberStatus, believedMs: number): boolean {
   return leader !== undefined && leaderContactAgeMs < believedMs;
 }
 

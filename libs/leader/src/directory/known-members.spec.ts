@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import type { GroupMember } from '../primitives/member.js';
-import { everybodyIn, type KnownMembers, learnMembers, membersAtFirst, votersIn } from './known-members.js';
+import { allMembersOf, type KnownMembers, learnMembers, membersAtFirst, votersIn } from './known-members.js';
 
 const configured = [1, 2, 3].map((number) => ({ id: `r${number}`, url: `http://proxy:${number}`, priority: number }));
 
@@ -89,15 +89,15 @@ describe('the members that a directory knows', () => {
   it('are each queried once, along with the configured ones, which may know more if all others are gone', () => {
     const known = learn(first, 20, 'r3 r4:learner r5');
 
-    expect(idsOf(everybodyIn(known))).toBe('r3 r4 r5 r1 r2');
-    expect(everybodyIn(known).find(({ id }) => id === 'r1')).toEqual(configured[0]);
+    expect(idsOf(allMembersOf(known))).toBe('r3 r4 r5 r1 r2');
+    expect(allMembersOf(known).find(({ id }) => id === 'r1')).toEqual(configured[0]);
   });
 
   it('do not accumulate: a member that is neither in the group nor configured is dropped', () => {
     let known = first;
     for (let round = 1; round <= 100; round++) known = learn(known, round, `r${round + 3} r${round + 4}`);
 
-    expect(idsOf(everybodyIn(known))).toBe('r103 r104 r1 r2 r3');
+    expect(idsOf(allMembersOf(known))).toBe('r103 r104 r1 r2 r3');
   });
 });
 

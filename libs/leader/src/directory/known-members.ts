@@ -50,7 +50,7 @@ export function votersIn({ members }: KnownMembers): readonly GroupMember[] {
  * Those do not count towards a majority. However, if all other members have been replaced, one of them may know the
  * replacements.
  */
-export function everybodyIn({ configured, members }: KnownMembers): readonly MemberOptions[] {
+export function allMembersOf({ configured, members }: KnownMembers): readonly MemberOptions[] {
   return [...members, ...configured.filter(({ id }) => !members.some((member) => member.id === id))];
 }
 

@@ -9,7 +9,7 @@ import type { Attempt, CallOptions, Leader, LeaderDirectoryOptions } from './dir
 import { LeaderSearch, type Random } from './leader-search.js';
 import { LeaderWaiters } from './leader-waiters.js';
 import { HttpMemberCalls, type MemberCalls } from '../wire/calls/member-calls.js';
-import { MemberQuestions } from './member-questions.js';
+import { StatusProbes } from './status-probes.js';
 import type { MemberReport } from '../wire/calls/member-status.js';
 import { type DirectorySettings, parseDirectoryOptions } from './parse-directory-options.js';
 import type { Search } from './search.js';
@@ -59,7 +59,7 @@ export class LeaderDirectory {
   private readonly settings: DirectorySettings;
   private readonly clock: Clock;
   private readonly calls: MemberCalls;
-  private readonly questions: MemberQuestions;
+  private readonly probes: StatusProbes;
   private readonly search: Search;
   private readonly waiters: LeaderWaiters;
   private readonly known = new BehaviorSubject<Leader | undefined>(undefined);
@@ -85,13 +85,13 @@ export class LeaderDirectory {
     this.settings = parseDirectoryOptions(options);
     this.clock = ports.clock ?? new SystemClock();
     this.calls =
-      ports.calls ?? new HttpMemberCalls(this.settings.group, this.settings.auth, () => this.questions.groupId);
-    this.questions = new MemberQuestions(this.settings, this.calls, this.settings.trace);
-    const { settings, questions, calls, clock } = this;
+      ports.calls ?? new HttpMemberCalls(this.settings.group, this.settings.auth, () => this.probes.groupId);
+    this.probes = new StatusProbes(this.settings, this.calls, this.settings.trace);
+    const { settings, probes, calls, clock } = this;
     this.search =
       settings.addresses.length > 0
-        ? new AddressSearch(settings, questions, calls, clock, settings.trace)
-        : new LeaderSearch(settings, questions, calls, clock, ports.random ?? Math.random, settings.trace);
+        ? new AddressSearch(settings, probes, calls, clock, settings.trace)
+        : new LeaderSearch(settings, probes, calls, clock, ports.random ?? Math.random, settings.trace);
     this.waiters = new LeaderWaiters(this.settings.group, this.clock);
   }
 
@@ -129,7 +129,7 @@ export class LeaderDirectory {
    * may be outdated.
    */
   members(): readonly GroupMember[] {
-    return this.questions.known.members;
+    return this.probes.known.members;
   }
 
   /**
@@ -146,7 +146,7 @@ export class LeaderDirectory {
     this.surveying ??= Promise.all(
       // These requests are not shared with the search, because a request that was sent before the leader became
       // suspected must not clear that suspicion.
-      this.members().map(async (member) => ({ member, reply: await this.questions.askApart(member) })),
+      this.members().map(async (member) => ({ member, reply: await this.probes.probeSeparately(member) })),
     ).finally(() => (this.surveying = undefined));
     return this.surveying;
   }
@@ -206,7 +206,7 @@ export class LeaderDirectory {
       this.reportFailure(leader, new Error('it is no longer a member'));
       return;
     }
-    const reply = await this.questions.ask(member);
+    const reply = await this.probes.ask(member);
     if (reply.kind !== 'status') this.reportFailure(leader, new Error(`the heartbeat failed: ${reply.why}`));
     else if (reply.status.role !== 'leader' || reply.status.term !== leader.term)
       this.reportFailure(leader, new Error(`it is ${reply.status.role} in term ${reply.status.term}`));

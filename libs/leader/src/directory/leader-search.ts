@@ -2,9 +2,9 @@ import type { MemberOptions } from '../primitives/member.js';
 import type { Clock } from '../primitives/clock.js';
 import { type LeaderDecision, decideLeader } from './decide-leader.js';
 import type { DirectoryEvent, Leader } from './directory-options.js';
-import { everybodyIn, votersIn } from './known-members.js';
+import { allMembersOf, votersIn } from './known-members.js';
 import type { MemberCalls } from '../wire/calls/member-calls.js';
-import type { MemberQuestions } from './member-questions.js';
+import type { StatusProbes } from './status-probes.js';
 import type { MemberReply } from '../wire/calls/member-status.js';
 import type { Search } from './search.js';
 
@@ -53,14 +53,14 @@ export class LeaderSearch implements Search {
   private readonly passedOver = new Map<string, number>();
   /** The ids of the members for which the last request failed with "connection refused". */
   private readonly gone = new Set<string>();
-  private roundsWithoutNews = 0;
+  private unchangedRounds = 0;
   private nominatedAt = -Infinity;
   private leaderlessSince: number | undefined;
   private cancelled = false;
 
   constructor(
     private readonly settings: SearchSettings,
-    private readonly questions: MemberQuestions,
+    private readonly probes: StatusProbes,
     private readonly calls: MemberCalls,
     private readonly clock: Clock,
     private readonly random: Random,
@@ -83,7 +83,7 @@ export class LeaderSearch implements Search {
       const decision = await this.ask(newestTerm(), (late) => (lateRounds[0] = { isAcceptable, decision: late }));
       return { isAcceptable, decision };
     };
-    for (this.roundsWithoutNews = 0; !this.cancelled; this.roundsWithoutNews++) {
+    for (this.unchangedRounds = 0; !this.cancelled; this.unchangedRounds++) {
       const { isAcceptable, decision } = lateRounds.pop() ?? (await nextRound());
       if (this.cancelled) return undefined;
       if (decision.kind === 'adopt') {
@@ -100,7 +100,7 @@ export class LeaderSearch implements Search {
       }
       await this.sleep(
         this.settings.pollIntervalMs *
-          Math.min(pollGrowth ** Math.max(0, this.roundsWithoutNews - quickRounds), pollGrowthMax),
+          Math.min(pollGrowth ** Math.max(0, this.unchangedRounds - quickRounds), pollGrowthMax),
       );
     }
     return undefined;
@@ -120,7 +120,7 @@ export class LeaderSearch implements Search {
     const replies = new Map<string, MemberReply>();
     return new Promise((resolve) => {
       const decide = (): LeaderDecision =>
-        decideLeader({ voters: votersIn(this.questions.known), replies, newestTerm, believedMs });
+        decideLeader({ voters: votersIn(this.probes.known), replies, newestTerm, believedMs });
       const conclude = (decision: LeaderDecision): void => {
         isConcluded = true;
         timer.cancel();
@@ -130,28 +130,28 @@ export class LeaderSearch implements Search {
         if (reply.kind !== 'status')
           this.trace({ kind: 'memberFailed', member: member.id, what: 'status', why: reply.why });
         if (reply.kind === 'gone') this.gone.add(member.id);
-        else if (this.gone.delete(member.id)) this.roundsWithoutNews = 0;
+        else if (this.gone.delete(member.id)) this.unchangedRounds = 0;
         replies.set(member.id, reply);
         if (isConcluded) {
           const late = decide();
           if (late.kind === 'adopt') onLateLeader(late);
           return;
         }
-        askEverybody();
+        probeAll();
         const early = decide();
-        if (early.kind === 'adopt' || votersIn(this.questions.known).every(({ id }) => replies.has(id)))
+        if (early.kind === 'adopt' || votersIn(this.probes.known).every(({ id }) => replies.has(id)))
           conclude(early);
       };
-      const askEverybody = (): void => {
-        for (const member of everybodyIn(this.questions.known)) {
+      const probeAll = (): void => {
+        for (const member of allMembersOf(this.probes.known)) {
           if (asked.has(member.id)) continue;
           asked.add(member.id);
-          void this.questions.ask(member).then((reply) => replied(member, reply));
+          void this.probes.ask(member).then((reply) => replied(member, reply));
         }
       };
       let isConcluded = false;
       const timer = this.clock.setTimer(this.clock.now() + settleMs, () => conclude(decide()));
-      askEverybody();
+      probeAll();
     });
   }
 
@@ -180,7 +180,7 @@ export class LeaderSearch implements Search {
   ): Promise<boolean> {
     const { probeTimeoutMs } = this.settings;
     const nomination = { observedTerm, nominee, ...(suspect !== undefined && { suspect }) };
-    const others = votersIn(this.questions.known).filter(({ id }) => id !== nominee && reachable.includes(id));
+    const others = votersIn(this.probes.known).filter(({ id }) => id !== nominee && reachable.includes(id));
     await Promise.all(others.map((member) => this.calls.nominate(member, nomination, probeTimeoutMs)));
     const member = this.voter(nominee);
     if (member === undefined || this.cancelled) return false;
@@ -211,7 +211,7 @@ export class LeaderSearch implements Search {
 
   /** Returns the voter with this id, or undefined if a later reply has shown that the member is no longer a voter. */
   private voter(id: string): MemberOptions | undefined {
-    return votersIn(this.questions.known).find((member) => member.id === id);
+    return votersIn(this.probes.known).find((member) => member.id === id);
   }
 
   private sleep(ms: number): Promise<void> {

@@ -6,8 +6,8 @@ import { type INestApplicationContext, Module } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { Election } from '../group/election/election.js';
 import { GroupExistsError, StaleFenceError } from '../primitives/errors/leader-errors.js';
-import { groupFenceKeeperToken } from '../nest/fencing/fence-keeper-token.js';
-import type { FenceKeeper } from '../nest/fencing/fence-keeper.js';
+import { groupFenceStoreToken } from '../nest/fencing/fence-store-token.js';
+import type { FenceStore } from '../nest/fencing/fence-store.js';
 import type { GroupOptions } from '../group/options/group-options.js';
 import { LeaderGroups } from '../nest/hosting/leader-groups.js';
 import { LeaderModule } from '../nest/leader.module.js';
@@ -124,15 +124,15 @@ async function alone(engine?: GroupOptions['engine']): Promise<GroupOptions> {
     ['etcd', () => etcd(onEtcd.url)],
   ])('a service that stores its log on %s rejects a stale leader after a restart', async (_, engine) => {
     const options = { ...(await alone(engine())), name: 'toys', dataDir: '/dev/null/unused' };
-    const keeperOf = (app: INestApplicationContext): FenceKeeper => app.get<FenceKeeper>(groupFenceKeeperToken);
+    const fenceStoreOf = (app: INestApplicationContext): FenceStore => app.get<FenceStore>(groupFenceStoreToken);
 
     await inApplication(options, async (app) => {
-      const keeper = keeperOf(app);
+      const keeper = fenceStoreOf(app);
       await Promise.all([7, 7, 7].map((term) => keeper.admit({ group: 'orders', term })));
     });
 
     await inApplication(options, async (app) => {
-      const keeper = keeperOf(app);
+      const keeper = fenceStoreOf(app);
       await expect(keeper.admit({ group: 'orders', term: 6 })).rejects.toThrow(StaleFenceError);
       await keeper.admit({ group: 'orders', term: 7 });
       await keeper.admit({ group: 'others', term: 1 });

@@ -35,7 +35,7 @@ const emptyMark: LogMark = {
  * The size of the largest buffer that is reused. A buffer that grew for one large commit is not retained for the small
  * commits after it.
  */
-const keptBufferBytesMax = 1024 * 1024;
+const retainedBufferBytesMax = 1024 * 1024;
 
 /** The first and the longest pause between write attempts on a full disk. The pause doubles after each attempt. */
 const spacePauseMs = { first: 100, longest: 5000 };
@@ -292,7 +292,7 @@ export class FileLogStore implements LogStore {
         durationMs: performance.now() - startedAt,
       });
       if (group.snapshot !== undefined) await this.#dropReplaced(log);
-      if (group.writer.buffer.length <= keptBufferBytesMax) this.#spareWriter = group.writer;
+      if (group.writer.buffer.length <= retainedBufferBytesMax) this.#spareWriter = group.writer;
       // Wait for one turn of the event loop between commits, so that the callers that were just acknowledged, and any
       // other ready work, can join the next group. Continuing immediately would produce two half-full groups that
       // alternate, each waiting for the other's sync.

@@ -16,7 +16,7 @@ export interface FileOps {
    * Opens an existing file for writing. The returned file's `writesThrough` shows whether the requested mode was
    * granted.
    */
-  open(path: string, wish?: OpeningWish): Promise<WritableFile>;
+  open(path: string, wish?: OpenFileOptions): Promise<WritableFile>;
   /** Creates an empty file. Rejects with EEXIST if the file exists. */
   create(path: string): Promise<WritableFile>;
   /** Creates a hard link atomically. Rejects with EEXIST if `newPath` exists. */
@@ -28,7 +28,7 @@ export interface FileOps {
   syncFolder(path: string): Promise<void>;
 }
 
-export interface OpeningWish {
+export interface OpenFileOptions {
   /** Requests write-through mode, in which a durable write needs one disk operation instead of a write and a sync. */
   readonly writesThrough?: boolean;
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { FileLogStore } from './file-log-store.js';
-import type { OpeningWish, WritableFile } from './file-ops.js';
+import type { OpenFileOptions, WritableFile } from './file-ops.js';
 import { diskError, SimulatedDisk } from './testing/simulated-disk.js';
 
 /** Like Windows, this disk does not let a rename replace a file that is open. */
@@ -8,7 +8,7 @@ class ExclusiveDisk extends SimulatedDisk {
   readonly openPaths = new Set<string>();
   failsToRename = false;
 
-  override async open(path: string, wish?: OpeningWish): Promise<WritableFile> {
+  override async open(path: string, wish?: OpenFileOptions): Promise<WritableFile> {
     const file = await super.open(path, wish);
     this.openPaths.add(path);
     const close = () => (this.openPaths.delete(path) ? file.close() : Promise.reject(diskError('EBADF', path)));

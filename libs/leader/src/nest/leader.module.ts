@@ -4,8 +4,8 @@ import { APP_FILTER, DiscoveryModule, DiscoveryService, MetadataScanner, Modules
 import { InvalidOptionsError } from '../primitives/errors/leader-errors.js';
 import { continueTrace } from '../primitives/tracing.js';
 import { DurableFences } from './fencing/durable-fences.js';
-import { groupFenceKeeperToken } from './fencing/fence-keeper-token.js';
-import type { FenceKeeper } from './fencing/fence-keeper.js';
+import { groupFenceStoreToken } from './fencing/fence-store-token.js';
+import type { FenceStore } from './fencing/fence-store.js';
 import { FenceMemory } from './fencing/fence-memory.js';
 import { SharedFences } from './fencing/shared-fences.js';
 import { LeaderHealthIndicator } from './monitoring/leader-health.js';
@@ -24,7 +24,7 @@ import { OwnListener } from './http/own-listener.js';
 import { PeerMessagesController } from './http/peer-messages.controller.js';
 import { ProcessSockets } from './http/process-sockets.js';
 import { VerifiedCalls } from './http/verified-calls.js';
-import type { ForwardingMember } from './http/way-to-leader.js';
+import type { ForwardingMember } from './http/route-to-leader.js';
 import {
   type LeaderModuleAsyncOptions,
   type LeaderModuleOptions,
@@ -136,7 +136,7 @@ export class LeaderModule implements NestModule {
         ProcessSockets,
         VerifiedCalls,
         { provide: APP_FILTER, useClass: ApplicationLeaderErrorFilter },
-        { provide: groupFenceKeeperToken, useFactory: fenceKeeperOf, inject: [LeaderGroups] },
+        { provide: groupFenceStoreToken, useFactory: fenceStoreOf, inject: [LeaderGroups] },
         ...injectables,
       ],
       exports: [LeaderGroups, LeaderHealthIndicator, LeaderJobs, ...injectables.map(({ provide }) => provide)],
@@ -148,7 +148,7 @@ export class LeaderModule implements NestModule {
  * Creates the store for the fencing terms that other groups' leaders send to this service. It uses the data directory
  * of the first group that has one, otherwise the server of the first group with a shared log, and otherwise memory.
  */
-function fenceKeeperOf({ all }: LeaderGroups): Promise<FenceKeeper> | FenceKeeper {
+function fenceStoreOf({ all }: LeaderGroups): Promise<FenceStore> | FenceStore {
   const onDisk = all.find(({ config }) => config.ports.logStore === undefined && config.sharedLog === undefined);
   if (onDisk !== undefined) return DurableFences.open(onDisk.config.dataDir);
   const [config] = all.flatMap(({ config: { name, sharedLog } }) => (sharedLog ? [{ name, sharedLog }] : []));

@@ -6,7 +6,7 @@ import { CronTime } from 'cron';
 import { Client } from 'pg';
 import { requirePgInternals } from '../engines/postgres/pg-internals.js';
 import { cronFieldsOf } from '../group/jobs/calendar/cron-fields.js';
-import { standInFront } from './http/in-front-of-application.js';
+import { interceptRequests } from './http/intercept-requests.js';
 import { memoryEngine } from './http/testing/memory-engine.js';
 import { FirstDestroyedModule } from './hosting/first-destroyed.module.js';
 import { LeaderModule } from './leader.module.js';
@@ -27,7 +27,7 @@ describe('a missing private API', () => {
   it('of Express leaves the application unchanged', () => {
     const express = {};
 
-    standInFront(adapterOf('express', express), () => undefined);
+    interceptRequests(adapterOf('express', express), () => undefined);
 
     expect(express).toEqual({});
   });
@@ -39,7 +39,7 @@ describe('a missing private API', () => {
     const fastify = new FastifyAdapter().getInstance();
     const visible = { ...internals, addHook: fastify.addHook.bind(fastify) };
 
-    standInFront(adapterOf('fastify', visible), (_request, response, ways) => {
+    interceptRequests(adapterOf('fastify', visible), (_request, response, ways) => {
       ways.take();
       response.end('in front');
     });

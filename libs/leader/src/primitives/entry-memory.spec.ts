@@ -4,7 +4,7 @@ import { encodeCommand } from '../group/replicated-log/command-envelope.js';
 import { genesis } from '../log-store/shared-log.js';
 import { decodeRecord, encodeRecord } from '../engines/shared-log/log-record.js';
 import { decodeEnvelope, encodeEnvelope } from '../wire/transport/message-codec.js';
-import { entryMemory, keptEntryData } from './entry-memory.js';
+import { entryMemory, retainedEntryData } from './entry-memory.js';
 
 const term = 1 as Term;
 const command = () =>
@@ -54,7 +54,7 @@ describe('the memory of a log', () => {
     const sizes = [0, 1, 4096, 4097, 300, 100_000, 7];
     const kept = Array.from({ length: 700 }, (_, turn) => {
       const data = new Uint8Array(sizes[turn % sizes.length] as number).fill(turn);
-      return { turn, kept: keptEntryData(data), size: data.length };
+      return { turn, kept: retainedEntryData(data), size: data.length };
     });
     for (const { turn, kept: data, size } of kept) {
       expect(data).toHaveLength(size);

@@ -25,7 +25,7 @@ export function entryMemory(bytes: number): Buffer {
 }
 
 /** Copies `data` into memory allocated by `entryMemory`. */
-export function keptEntryData(data: Uint8Array): Buffer {
+export function retainedEntryData(data: Uint8Array): Buffer {
   const kept = entryMemory(data.length);
   kept.set(data);
   return kept;

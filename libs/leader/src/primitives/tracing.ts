@@ -14,7 +14,7 @@ import {
 } from './open-telemetry.js';
 
 /** The maximum length, in characters, of the trace headers that are stored in the log. */
-const keptLengthMax = 1024;
+const storedLengthMax = 1024;
 /** The baggage headers of W3C, OpenTracing, Brave and Jaeger. */
 const baggageName = /baggage|^uberctx-/i;
 const suppressedContext = rootContext.setValue(suppressionKey, true);
@@ -64,7 +64,7 @@ export function inSpan<T>(name: string, options: SpanOptions<T>, work: () => Pro
  * Returns the trace headers of the active span for storage in the log. They are limited in size and exclude baggage,
  * which may contain personal data.
  */
-export function traceToKeep(): Record<string, string> | undefined {
+export function currentStorableTrace(): Record<string, string> | undefined {
   const span = activeContext().getValue(spanKey);
   // The context contains only the span, so a propagator has no baggage to write, regardless of its header names.
   return span === undefined ? undefined : storableTrace(headersOf(rootContext.setValue(spanKey, span)));
@@ -76,7 +76,7 @@ export function traceToKeep(): Record<string, string> | undefined {
  */
 export function storableTrace(headers: object): Record<string, string> | undefined {
   const kept = Object.entries(headers).filter(([name, value]) => typeof value === 'string' && !baggageName.test(name));
-  return kept.length > 0 && JSON.stringify(kept).length <= keptLengthMax ? Object.fromEntries(kept) : undefined;
+  return kept.length > 0 && JSON.stringify(kept).length <= storedLengthMax ? Object.fromEntries(kept) : undefined;
 }
 
 /**

@@ -52,7 +52,7 @@ export {
   /** @deprecated Internal, and not part of the supported API. */
   SimulatedDisk,
   /** @deprecated Internal, and not part of the supported API. */
-  type CrashLottery,
+  type CrashRandom as CrashLottery,
 } from '../log-store/testing/simulated-disk.js';
 export {
   /** @deprecated Internal, and not part of the supported API. */

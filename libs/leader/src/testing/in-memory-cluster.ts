@@ -14,7 +14,7 @@ import { GroupLog } from '../group/replicated-log/group-log.js';
 import type { ReplicatedLog } from '../group/replicated-log/replicated-log.js';
 import type { StateMachine } from '../group/replicated-log/state-machine.js';
 import type { Clock } from '../primitives/clock.js';
-import type { PeerStanding } from '../group/runtime/first-start.js';
+import type { PeerHistory } from '../group/runtime/first-start.js';
 import { GroupReplica } from '../group/runtime/group-replica.js';
 import type { ReplicaObserver } from '../group/runtime/replica-observer.js';
 import { InMemoryNetwork } from './in-memory-network.js';
@@ -178,8 +178,8 @@ export class InMemoryCluster<M extends StateMachine = StateMachine> {
         transport: this.network.transport(id, peerIdentities),
         bootId: bootIdOf(part),
         ...(peerIdentities && { peerIdentities }),
-        ask: (member) => this.standingOf(id, member.id),
-        askFitness: (member) => this.isFit(id, member.id),
+        ask: (member) => this.peerHistoryOf(id, member.id),
+        queryFitness: (member) => this.isFit(id, member.id),
       },
       {
         stateMachine: part.stateMachine,
@@ -217,7 +217,7 @@ export class InMemoryCluster<M extends StateMachine = StateMachine> {
   }
 
   /** Queries a peer's state. As on a real network, the request fails if the peer is down or partitioned. */
-  private standingOf(from: string, to: string): Promise<PeerStanding> {
+  private peerHistoryOf(from: string, to: string): Promise<PeerHistory> {
     const part = this.part(to);
     const { replica } = part;
     if (replica?.isOpen !== true || this.network.isCut(from, to))
@@ -229,7 +229,7 @@ export class InMemoryCluster<M extends StateMachine = StateMachine> {
   private async isFit(from: string, to: string): Promise<boolean> {
     const { replica } = this.part(to);
     if (replica?.isOpen !== true || this.network.isCut(from, to)) throw new Error(`${to} does not respond`);
-    return (await replica.objectionToLeading()) === undefined;
+    return (await replica.unfitReason()) === undefined;
   }
 
   /**

@@ -294,7 +294,7 @@ const runMutants = mutantsIn('libs/leader/dist/group/jobs', shared, [
     sentence: 'A due time is recorded as missed because of a running attempt before the state of its owner is known.',
     rule: 'Due times stay pending until the owner reports or is known to have crashed.',
     breaks: 'Progress',
-    edits: [['ownership/other-owners.js', 'runningAt: heardAt', 'runningAt: now']],
+    edits: [['ownership/other-owners.js', 'runningAt: contactAt', 'runningAt: now']],
   },
   {
     name: 'concurrency-per-leader',

@@ -1,6 +1,6 @@
 import { EtcdError } from './etcd-error.js';
 import type { EtcdMember } from './etcd-member.js';
-import { judgeRelease } from './etcd-releases.js';
+import { classifyRelease } from './etcd-releases.js';
 
 /** The problems found in the status of a cluster's members, as one sentence per problem. */
 export interface EtcdCondition {
@@ -10,12 +10,12 @@ export interface EtcdCondition {
   readonly advice: readonly string[];
 }
 
-interface StatusAnswer {
+interface StatusResponse {
   readonly version?: string;
   readonly errors?: readonly string[];
 }
 
-interface AlarmAnswer {
+interface AlarmResponse {
   readonly alarms?: readonly { readonly alarm?: string }[];
 }
 
@@ -25,7 +25,7 @@ interface AlarmAnswer {
  */
 export async function conditionOf(members: readonly EtcdMember[]): Promise<EtcdCondition> {
   const found = await Promise.all(members.map(statusOf));
-  const verdicts = found.map(({ version = '' }) => judgeRelease(version));
+  const verdicts = found.map(({ version = '' }) => classifyRelease(version));
   // The errors also include a missing leader. That condition resolves itself, so only alarms count.
   const alarms = found.flatMap(({ errors = [] }) => errors.filter((error) => error.includes('alarm:')));
   return {
@@ -34,15 +34,15 @@ export async function conditionOf(members: readonly EtcdMember[]): Promise<EtcdC
   };
 }
 
-async function statusOf(member: EtcdMember): Promise<StatusAnswer> {
+async function statusOf(member: EtcdMember): Promise<StatusResponse> {
   try {
-    return await member.call<StatusAnswer>('/v3/maintenance/status', {});
+    return await member.call<StatusResponse>('/v3/maintenance/status', {});
   } catch (error) {
     if (!(error instanceof EtcdError) || error.code === undefined) return {};
   }
   const [release, alarms] = await Promise.allSettled([
     member.get<{ readonly etcdserver?: string }>('/version'),
-    member.call<AlarmAnswer>('/v3/maintenance/alarm', { action: 'GET' }),
+    member.call<AlarmResponse>('/v3/maintenance/alarm', { action: 'GET' }),
   ]);
   return {
     ...(release.status === 'fulfilled' && release.value.etcdserver && { version: release.value.etcdserver }),

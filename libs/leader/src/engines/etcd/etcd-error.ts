@@ -10,7 +10,7 @@ export const grpcCodes = {
 } as const;
 
 /** The context that determines which advice an error message gives. */
-export interface EtcdCircumstances {
+export interface EtcdErrorContext {
   readonly endpoint: EtcdEndpoint;
   /** The username in the credentials, if there are any. */
   readonly username: string | undefined;
@@ -43,7 +43,7 @@ export class EtcdError extends Error {
 }
 
 /** Creates the error for a response with an unsuccessful HTTP status. */
-export function refusedCall(status: number, text: string, circumstances: EtcdCircumstances): EtcdError {
+export function rejectedCallError(status: number, text: string, circumstances: EtcdErrorContext): EtcdError {
   const { problem, code } = problemIn(text);
   const advice = code === undefined && status === 404 ? noJsonInterface : adviceOn(problem, circumstances);
   return new EtcdError(circumstances.endpoint, `responded with ${status}: ${problem}${advice && `. ${advice}`}`, code);
@@ -60,7 +60,7 @@ export function failureOfAll(failures: readonly EtcdError[]): Error {
 }
 
 /** Whether etcd rejected a call because of its token. Such a call had no effect, and may succeed with a new token. */
-export function isTokenRefusal(problem: string): boolean {
+export function isTokenRejection(problem: string): boolean {
   return /invalid auth token|revision of auth store is old|user name is empty/.test(problem);
 }
 
@@ -80,7 +80,7 @@ function problemIn(text: string): { readonly problem: string; readonly code?: nu
   }
 }
 
-function adviceOn(problem: string, { username, keys }: EtcdCircumstances): string {
+function adviceOn(problem: string, { username, keys }: EtcdErrorContext): string {
   if (isStorageFull(problem))
     return 'Its storage is full: compact and defragment it, or raise its quota, then disarm the alarm';
   if (problem.includes('invalid user ID or password'))
@@ -112,13 +112,13 @@ export function whileConnecting(error: Error): Error {
  */
 export function failedConnection(
   cause: unknown,
-  circumstances: EtcdCircumstances & { readonly wasReached: boolean; readonly callMs: number },
+  circumstances: EtcdErrorContext & { readonly wasReached: boolean; readonly callMs: number },
 ): EtcdError {
-  const problem = `does not respond: ${whyNoAnswer(cause, circumstances)}`;
+  const problem = `does not respond: ${whyNoResponse(cause, circumstances)}`;
   return new EtcdError(circumstances.endpoint, problem, undefined, { cause });
 }
 
-function whyNoAnswer(
+function whyNoResponse(
   cause: unknown,
   { endpoint, hasCertificate, wasReached, callMs }: Parameters<typeof failedConnection>[1],
 ): string {

@@ -71,9 +71,9 @@ export class EtcdGateway {
    * @throws EtcdError if a member returns an error that applies to the whole cluster.
    * @throws Error if no member responded successfully in time. The call may still have taken effect.
    */
-  async call<Answer>(path: string, body: object): Promise<Answer> {
+  async call<Body>(path: string, body: object): Promise<Body> {
     const signal = AbortSignal.timeout(this.options.callMs);
-    return this.firstOf((member) => member.call<Answer>(path, body, signal));
+    return this.firstOf((member) => member.call<Body>(path, body, signal));
   }
 
   async close(): Promise<void> {
@@ -84,10 +84,10 @@ export class EtcdGateway {
     return this.members[(this.turn + offset) % this.members.length] as EtcdMember;
   }
 
-  private firstOf<Answer>(ask: (member: EtcdMember) => Promise<Answer>): Promise<Answer> {
+  private firstOf<Body>(ask: (member: EtcdMember) => Promise<Body>): Promise<Body> {
     const order = this.members.map((_, offset) => this.memberAt(offset));
     const failures: EtcdError[] = [];
-    return new Promise<Answer>((resolve, reject) => {
+    return new Promise<Body>((resolve, reject) => {
       let patience: NodeJS.Timeout | undefined;
       let isSettled = false;
       const settle = (how: () => void): void => {
@@ -96,11 +96,11 @@ export class EtcdGateway {
         clearTimeout(patience);
         how();
       };
-      const askNext = (): void => {
+      const tryNext = (): void => {
         clearTimeout(patience);
         const member = order.shift();
         if (member === undefined || isSettled) return;
-        if (order.length > 0) patience = setTimeout(askNext, this.options.patienceMs);
+        if (order.length > 0) patience = setTimeout(tryNext, this.options.patienceMs);
         ask(member).then(
           (answer) =>
             settle(() => {
@@ -111,11 +111,11 @@ export class EtcdGateway {
             failures.push(error);
             if (error.isOfCluster) settle(() => reject(error));
             else if (failures.length === this.members.length) settle(() => reject(failureOfAll(failures)));
-            else askNext();
+            else tryNext();
           },
         );
       };
-      askNext();
+      tryNext();
     });
   }
 }

@@ -7,11 +7,11 @@ import {
   type SlotId,
   type StoredSnapshot,
 } from '../../log-store/shared-log.js';
-import { refuseTooLarge } from '../shared-log/snapshot-too-large-error.js';
+import { rejectTooLarge } from '../shared-log/snapshot-too-large-error.js';
 import { conditionOf } from './etcd-condition.js';
 import { EtcdError, isStorageFull } from './etcd-error.js';
 import { EtcdGateway, type EtcdGatewayOptions } from './etcd-gateway.js';
-import { base64, type KeyValue, put, type RangeAnswer, type TxnAnswer } from './etcd-messages.js';
+import { base64, type KeyValue, put, type RangeResponse, type TxnResponse } from './etcd-messages.js';
 import { EtcdSnapshots } from './etcd-snapshots.js';
 import { watchKey } from './etcd-watch.js';
 
@@ -62,7 +62,7 @@ export class EtcdLog implements SharedLog {
   async append(slot: number, after: SlotId, id: SlotId, record: Uint8Array): Promise<'appended' | 'refused'> {
     const key = this.keyOf(slot);
     const before = this.keyOf(slot - 1);
-    const answer = await this.gateway.call<TxnAnswer>('/v3/kv/txn', {
+    const answer = await this.gateway.call<TxnResponse>('/v3/kv/txn', {
       compare: [
         { key, target: 'CREATE', create_revision: '0' },
         // A value lies between these two bounds if it starts with the id and a line feed. Comparing revisions would be
@@ -93,14 +93,14 @@ export class EtcdLog implements SharedLog {
     let bytes = 0;
     for (let limit = 1; slots.length < slotsMax && bytes < readBytes; limit *= 2) {
       const next = slots.length === 0 ? from : (slots.at(-1) as Slot).slot + 1;
-      const answer = this.gateway.call<RangeAnswer>('/v3/kv/range', {
+      const answer = this.gateway.call<RangeResponse>('/v3/kv/range', {
         key: this.keyOf(next),
         range_end: this.logEnd,
         limit: String(Math.min(limit, slotsMax - slots.length)),
       });
       // If a later page times out, return the slots read so far. The next read requests the rest, starting with a small
       // page.
-      const { kvs = [], more } = await (slots.length === 0 ? answer : answer.catch((): RangeAnswer => ({})));
+      const { kvs = [], more } = await (slots.length === 0 ? answer : answer.catch((): RangeResponse => ({})));
       const found = kvs.map(slotIn);
       // The log was trimmed between two pages. The caller detects the gap when it continues reading from here.
       if (slots.length > 0 && found[0]?.slot !== next) break;
@@ -117,7 +117,7 @@ export class EtcdLog implements SharedLog {
   }
 
   async saveSnapshot(mark: Mark, state: Uint8Array): Promise<void> {
-    refuseTooLarge(state, this.options.maxSnapshotBytes);
+    rejectTooLarge(state, this.options.maxSnapshotBytes);
     await this.snapshots.save(mark, state);
   }
 
@@ -130,7 +130,7 @@ export class EtcdLog implements SharedLog {
   }
 
   async trim(before: number): Promise<void> {
-    const last = await this.gateway.call<RangeAnswer>('/v3/kv/range', { key: base64(`${this.root}tail`) });
+    const last = await this.gateway.call<RangeResponse>('/v3/kv/range', { key: base64(`${this.root}tail`) });
     const lastSlot = Number(Buffer.from(last.kvs?.[0]?.value ?? '', 'base64').toString() || genesis.slot);
     await this.gateway.call('/v3/kv/deleterange', {
       key: this.keyOf(genesis.slot),

@@ -1,7 +1,7 @@
 import type { Dispatcher } from 'undici/index.js';
 import type { EtcdEndpoint } from './etcd-address.js';
 import { type EtcdCredentials, type EtcdPasswordFile, passwordOf } from './etcd-credentials.js';
-import { EtcdError, failedConnection, grpcCodes, isTokenRefusal, refusedCall } from './etcd-error.js';
+import { EtcdError, failedConnection, grpcCodes, isTokenRejection, rejectedCallError } from './etcd-error.js';
 import { EtcdToken } from './etcd-token.js';
 
 export interface EtcdMemberOptions {
@@ -32,13 +32,13 @@ export class EtcdMember {
   }
 
   /** @throws EtcdError if the call fails. */
-  call<Answer>(path: string, body: object, signal = AbortSignal.timeout(this.options.callMs)): Promise<Answer> {
-    return this.withToken((token) => this.answerTo<Answer>(path, { body, token, signal }));
+  call<Body>(path: string, body: object, signal = AbortSignal.timeout(this.options.callMs)): Promise<Body> {
+    return this.withToken((token) => this.responseTo<Body>(path, { body, token, signal }));
   }
 
   /** Sends a GET request to a path that requires no authentication. */
-  get<Answer>(path: string): Promise<Answer> {
-    return this.answerTo(path, { signal: AbortSignal.timeout(this.options.callMs) });
+  get<Body>(path: string): Promise<Body> {
+    return this.responseTo(path, { signal: AbortSignal.timeout(this.options.callMs) });
   }
 
   /**
@@ -75,7 +75,7 @@ export class EtcdMember {
       return await ask(await used);
     } catch (error) {
       const mayHelp = this.options.credentials !== undefined && error instanceof EtcdError;
-      if (!mayHelp || !isTokenRefusal(error.message)) throw error;
+      if (!mayHelp || !isTokenRejection(error.message)) throw error;
       this.token.drop(used);
       return await ask(await this.token.get());
     }
@@ -87,7 +87,7 @@ export class EtcdMember {
     const body = { name: credentials.username, password: this.passwordOf(credentials) };
     try {
       const signal = AbortSignal.timeout(callMs);
-      return (await this.answerTo<{ readonly token: string }>('/v3/auth/authenticate', { body, signal })).token;
+      return (await this.responseTo<{ readonly token: string }>('/v3/auth/authenticate', { body, signal })).token;
     } catch (error) {
       // Authentication is disabled on the server. Some etcd releases then reject every token, so none is sent.
       if (error instanceof EtcdError && error.code === grpcCodes.failedPrecondition) return undefined;
@@ -103,12 +103,12 @@ export class EtcdMember {
     }
   }
 
-  private async answerTo<Answer>(path: string, call: EtcdCall): Promise<Answer> {
+  private async responseTo<Body>(path: string, call: EtcdCall): Promise<Body> {
     const { statusCode, body } = await this.request(path, call);
     const text = await body.text().catch((error: unknown) => this.fail(error));
-    if (statusCode !== 200) throw refusedCall(statusCode, text, this.circumstances);
+    if (statusCode !== 200) throw rejectedCallError(statusCode, text, this.circumstances);
     try {
-      return JSON.parse(text) as Answer;
+      return JSON.parse(text) as Body;
     } catch (cause) {
       const problem = `sent a response that is not an etcd response (${text.trim().slice(0, 100)}): is another service listening at this address?`;
       throw new EtcdError(this.endpoint, problem, undefined, { cause });
@@ -137,7 +137,7 @@ export class EtcdMember {
     throw failedConnection(cause, { ...this.circumstances, wasReached, callMs: this.options.callMs });
   }
 
-  private get circumstances(): Parameters<typeof refusedCall>[2] {
+  private get circumstances(): Parameters<typeof rejectedCallError>[2] {
     const { credentials, hasCertificate, keys } = this.options;
     return { endpoint: this.endpoint, username: credentials?.username, hasCertificate, keys };
   }

@@ -5,16 +5,16 @@ export interface KeyValue {
   readonly mod_revision: string;
 }
 
-export interface RangeAnswer {
+export interface RangeResponse {
   readonly kvs?: readonly KeyValue[];
   /** Whether the range contains more keys than the request's `limit`. */
   readonly more?: boolean;
 }
 
-export interface TxnAnswer {
+export interface TxnResponse {
   readonly header: { readonly revision: string };
   readonly succeeded?: boolean;
-  readonly responses?: readonly { readonly response_range?: RangeAnswer }[];
+  readonly responses?: readonly { readonly response_range?: RangeResponse }[];
 }
 
 export function base64(value: string | Uint8Array): string {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { judgeRelease } from './etcd-releases.js';
+import { classifyRelease } from './etcd-releases.js';
 
 describe('an etcd release', () => {
   it.each([
@@ -7,7 +7,7 @@ describe('an etcd release', () => {
     ['3.4.21', '3.4.38'],
     ['3.5.5', '3.5.23'],
   ])('that loses committed writes is rejected: %s', (version, better) => {
-    expect(judgeRelease(version).refusal).toContain(`use ${better} or later`);
+    expect(classifyRelease(version).refusal).toContain(`use ${better} or later`);
   });
 
   it.each([
@@ -18,13 +18,13 @@ describe('an etcd release', () => {
     ['3.6.0', '3.6.5'],
     ['3.6.0-rc.5', '3.6.5'],
   ])('that may corrupt its data is accepted, with advice to upgrade: %s', (version, better) => {
-    expect(judgeRelease(version)).toEqual({ advice: expect.stringContaining(`upgrade to ${better} or later`) });
+    expect(classifyRelease(version)).toEqual({ advice: expect.stringContaining(`upgrade to ${better} or later`) });
   });
 
   it.each(['3.4.38', '3.5.23', '3.6.5', '3.7.0', '3.10.1', '4.0.0', '', 'unknown'])(
     'has no known problems: %j',
     (version) => {
-      expect(judgeRelease(version)).toEqual({});
+      expect(classifyRelease(version)).toEqual({});
     },
   );
 });

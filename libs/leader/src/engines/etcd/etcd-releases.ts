@@ -21,7 +21,7 @@ const patches: Readonly<Record<string, { readonly safe: number; readonly sound: 
 };
 
 /** Returns the known problems of an etcd version. A version that is newer than all those in `patches` has none. */
-export function judgeRelease(version: string): ReleaseVerdict {
+export function classifyRelease(version: string): ReleaseVerdict {
   const match = /^(\d+)\.(\d+)\.(\d+)/.exec(version);
   if (match === null) return {};
   const [major, minor, patch] = match.slice(1).map(Number) as [number, number, number];

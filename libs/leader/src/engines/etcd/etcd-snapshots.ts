@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { Mark, StoredSnapshot } from '../../log-store/shared-log.js';
 import type { EtcdGateway } from './etcd-gateway.js';
-import { base64, type KeyValue, put, type RangeAnswer, type TxnAnswer } from './etcd-messages.js';
+import { base64, type KeyValue, put, type RangeResponse, type TxnResponse } from './etcd-messages.js';
 
 interface SnapshotHead extends Mark {
   readonly parts: number;
@@ -89,7 +89,7 @@ export class EtcdSnapshots {
   /** Writes all entries in one transaction if the conditions hold, and returns whether they were written. */
   private async write(entries: readonly Entry[], compare: readonly object[]): Promise<boolean> {
     const [key, value] = entries.at(-1) as Entry;
-    const { succeeded, responses } = await this.gateway.call<TxnAnswer>('/v3/kv/txn', {
+    const { succeeded, responses } = await this.gateway.call<TxnResponse>('/v3/kv/txn', {
       compare,
       success: entries.map(([name, bytes]) => put(base64(name), bytes)),
       failure: [{ request_range: { key: base64(key) } }],
@@ -113,7 +113,7 @@ export class EtcdSnapshots {
   }
 
   private async find(key: string): Promise<KeyValue | undefined> {
-    return (await this.gateway.call<RangeAnswer>('/v3/kv/range', { key: base64(key) })).kvs?.[0];
+    return (await this.gateway.call<RangeResponse>('/v3/kv/range', { key: base64(key) })).kvs?.[0];
   }
 
   private get headKey(): string {

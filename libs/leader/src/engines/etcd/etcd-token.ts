@@ -4,7 +4,7 @@ import { EtcdError } from './etcd-error.js';
  * How long to wait before a rejected password is sent again, in ms. Checking a password is deliberately expensive for
  * etcd.
  */
-const refusedAgainMs = 1000;
+const rejectedAgainMs = 1000;
 
 /**
  * Caches the authentication token that one etcd member has issued to this process. Each member issues its own tokens. A
@@ -22,7 +22,7 @@ export class EtcdToken {
     const taken = this.take();
     this.current = taken;
     taken.catch((error: unknown) => {
-      if (error instanceof EtcdError && error.isOfCluster) setTimeout(() => this.drop(taken), refusedAgainMs).unref();
+      if (error instanceof EtcdError && error.isOfCluster) setTimeout(() => this.drop(taken), rejectedAgainMs).unref();
       else this.drop(taken);
     });
     return taken;

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { isTokenRefusal } from './etcd-error.js';
+import { isTokenRejection } from './etcd-error.js';
 import type { EtcdGateway } from './etcd-gateway.js';
 
 /** The delay before an ended watch is restarted, in ms. It doubles after each watch that delivered no event. */
@@ -10,7 +10,7 @@ const restMs = { first: 100, longest: 5000 } as const;
  */
 const silenceMs = 30_000;
 
-interface WatchAnswer {
+interface WatchResponse {
   readonly result?: {
     readonly events?: readonly object[];
     readonly canceled?: boolean;
@@ -34,11 +34,11 @@ export async function watchKey(
     const { member } = gateway;
     try {
       for await (const line of member.lines('/v3/watch', { create_request: { key } }, { signal, silenceMs })) {
-        const { result, error } = JSON.parse(line) as WatchAnswer;
+        const { result, error } = JSON.parse(line) as WatchResponse;
         const end = error?.message ?? (result?.canceled === true ? (result.cancel_reason ?? 'canceled') : undefined);
         // After an error or a cancellation, etcd keeps the response open but sends nothing more.
         if (end !== undefined) {
-          if (isTokenRefusal(end)) member.renewToken();
+          if (isTokenRejection(end)) member.renewToken();
           break;
         }
         if (result?.events === undefined) continue;

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { Client, Pool, type PoolConfig } from 'pg';
 import { parseConnectionOptions, type PostgresConnectionOptions } from './connection-options.js';
 import { postgres } from './index.js';
-import { waysToTalk } from './postgres-tls.js';
+import { tlsCandidates } from './postgres-tls.js';
 
 describe('the connection options of pg', () => {
   it('are accepted in place of a URL, without a connection being made', () => {
@@ -45,14 +45,14 @@ describe('the connection options of pg', () => {
     [{ connectionString: 'postgres://db?sslmode=require', ssl: { ca: 'pem' } }, { ca: 'pem' }],
     [{ connectionString: 'postgres://db?sslmode=verify-full', ssl: false }, { rejectUnauthorized: true }],
   ])('%j allow one kind of connection', (options, way) => {
-    expect(waysToTalk(parseConnectionOptions(options, { PGSSLMODE: 'prefer' }).tls, 'db')).toEqual([way]);
+    expect(tlsCandidates(parseConnectionOptions(options, { PGSSLMODE: 'prefer' }).tls, 'db')).toEqual([way]);
   });
 
   it('keep the private key of an ssl object that pg has used before', () => {
     const config = { ssl: { key: 'pem' } };
     new Client(config);
 
-    expect(waysToTalk(parseConnectionOptions(config, {}).tls, 'db')).toEqual([{ key: 'pem' }]);
+    expect(tlsCandidates(parseConnectionOptions(config, {}).tls, 'db')).toEqual([{ key: 'pem' }]);
   });
 
   it.each<[object, RegExp]>([

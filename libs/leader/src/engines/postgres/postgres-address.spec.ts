@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { parsePostgresAddress } from './postgres-address.js';
-import { waysToTalk } from './postgres-tls.js';
+import { tlsCandidates } from './postgres-tls.js';
 
 const hostsOf = (url: string): readonly string[] =>
   parsePostgresAddress(url).hosts.map(({ host, port }) => `${host} ${port}`);
@@ -88,7 +88,7 @@ describe('encryption', () => {
   ])('is configured as in psql for ?%s', (query, ways) => {
     const { tls } = parsePostgresAddress(`postgres://db/shop?${query.replace('ROOT', process.execPath)}`);
 
-    const found = waysToTalk({ ...tls, rootCertificate: undefined }, 'db');
+    const found = tlsCandidates({ ...tls, rootCertificate: undefined }, 'db');
 
     expect(found).toEqual(ways);
   });
@@ -96,6 +96,6 @@ describe('encryption', () => {
   it('is not needed on a Unix socket', () => {
     const { tls } = parsePostgresAddress('postgres://%2Frun/shop?sslmode=require');
 
-    expect(waysToTalk(tls, '/run')).toEqual([false]);
+    expect(tlsCandidates(tls, '/run')).toEqual([false]);
   });
 });

@@ -2,7 +2,7 @@ import type { ConnectionOptions } from 'node:tls';
 import type { Client } from 'pg';
 import { isDatabaseError, newClient } from './installed-pg.js';
 import { passwordEncoding, type PostgresAddress, type PostgresHost } from './postgres-address.js';
-import { waysToTalk } from './postgres-tls.js';
+import { tlsCandidates } from './postgres-tls.js';
 import { requirePgInternals } from './pg-internals.js';
 
 export interface ClientOptions {
@@ -30,12 +30,12 @@ class PasswordFunctionError extends Error {
 export async function connectTo(options: ClientOptions, host: PostgresHost): Promise<PostgresClient> {
   const deadline = performance.now() + options.callMs;
   const failures: unknown[] = [];
-  for (const ssl of waysToTalk(options.address.tls, host.host)) {
+  for (const ssl of tlsCandidates(options.address.tls, host.host)) {
     try {
       return await connectBy(options, host, ssl);
     } catch (error) {
       failures.push(error);
-      if (!mayTakeAnotherWay(error) || performance.now() >= deadline) break;
+      if (!mayTryOtherTlsMode(error) || performance.now() >= deadline) break;
     }
   }
   // Omit a failed TLS attempt from the message if another attempt followed, because TLS was optional in that case.
@@ -57,7 +57,7 @@ async function connectBy(
 ): Promise<PostgresClient> {
   const mustProve = ssl !== false && tls.channelBinding === 'require';
   let proves = false;
-  const demandProof = (): void => {
+  const requireProof = (): void => {
     if (mustProve && !proves)
       throw new Error('it did not authenticate itself with SCRAM-SHA-256-PLUS, which channel_binding=require demands');
   };
@@ -70,7 +70,7 @@ async function connectBy(
     // server that does not offer it therefore never receives the password.
     password:
       mustProve || typeof password === 'function'
-        ? (...context) => (demandProof(), currentPassword(password, context))
+        ? (...context) => (requireProof(), currentPassword(password, context))
         : password,
     // Pass the host explicitly, because early releases of pg check the certificate against localhost when the host is
     // an IP address.
@@ -91,7 +91,7 @@ async function connectBy(
   client.on('error', () => undefined);
   try {
     await client.connect();
-    demandProof();
+    requireProof();
     return client;
   } catch (error) {
     cut(client);
@@ -115,7 +115,7 @@ async function currentPassword(password: PostgresAddress['password'], context: [
  * Whether to retry with the other TLS setting. That can help if the server has no TLS, or accepts this user only with
  * the other setting. It cannot help if the server is unreachable.
  */
-function mayTakeAnotherWay(error: unknown): boolean {
+function mayTryOtherTlsMode(error: unknown): boolean {
   if (isDatabaseError(error)) return error.code === '28000';
   // The next attempt would send the password unencrypted, although the server offers TLS.
   if (error instanceof PasswordFunctionError) return false;

@@ -10,8 +10,8 @@ import type {
   StoredSnapshot,
 } from '../../log-store/shared-log.js';
 import { Barriers } from './barriers.js';
-import { KeptSlots } from './kept-slots.js';
-import { refuseTooLarge } from '../shared-log/snapshot-too-large-error.js';
+import { DurableSlots } from './durable-slots.js';
+import { rejectTooLarge } from '../shared-log/snapshot-too-large-error.js';
 import { awaitedStandby } from './awaited-standby.js';
 import { adviceOn, type OpeningOptions, openLog, splitLogOf } from './log-opening.js';
 import { PostgresConnection, PrimaryServer } from './postgres-connection.js';
@@ -31,11 +31,11 @@ export interface PostgresLogOptions extends OpeningOptions {
 }
 
 /** The channel whose payload identifies a group, followed by its last durable slot. */
-const keptChannel = 'quorumkit_kept';
+const durableChannel = 'quorumkit_kept';
 /** Appends within this period are announced in a single notification, in ms. */
-const tellEveryMs = 5;
+const notifyEveryMs = 5;
 /** How long after its last append a side log keeps its writer's connection open, in ms. */
-const writerKeptMs = 60_000;
+const writerIdleMs = 60_000;
 
 /**
  * Stores a group's log in three PostgreSQL tables, using two connections. The writer appends and waits for durable
@@ -50,7 +50,7 @@ export class PostgresLog implements SharedLog {
   private readonly tables: PostgresTables;
   private readonly barriers: Barriers;
   private readonly primary = new PrimaryServer();
-  private readonly kept = new KeptSlots();
+  private readonly kept = new DurableSlots();
   private readonly temporary: TemporaryConnections;
   private readonly slots: PostgresSlots;
   private readonly snapshots: PostgresSnapshots;
@@ -71,7 +71,7 @@ export class PostgresLog implements SharedLog {
       primary,
       settings: 'SET synchronous_commit = on',
       // A member must always be ready to claim its group's log. A side log, whose name has a dot, is often only read.
-      staysOpen: () => !group.includes('.') || performance.now() < this.appendedAt + writerKeptMs,
+      staysOpen: () => !group.includes('.') || performance.now() < this.appendedAt + writerIdleMs,
     });
     this.reader = new PostgresConnection({
       ...options,
@@ -134,7 +134,7 @@ export class PostgresLog implements SharedLog {
       const { started } = this.primary;
       const slots = await this.reportingLoss(this.slots.read(from, slotsMax));
       if (started !== this.primary.started) continue;
-      if (!this.kept.cover(slots)) await this.vouchFor(slots).catch((error: unknown) => this.explain(error));
+      if (!this.kept.cover(slots)) await this.ensureDurable(slots).catch((error: unknown) => this.explain(error));
       // If another server has taken over, its durable slots prove nothing about those read from the old one, so read
       // again.
       if (started === this.primary.started && this.kept.cover(slots)) return slots;
@@ -156,7 +156,7 @@ export class PostgresLog implements SharedLog {
   }
 
   async saveSnapshot(mark: Mark, state: Uint8Array): Promise<void> {
-    refuseTooLarge(state, this.options.maxSnapshotBytes);
+    rejectTooLarge(state, this.options.maxSnapshotBytes);
     await this.reportingLoss(this.snapshots.save(mark, state));
   }
 
@@ -205,24 +205,24 @@ export class PostgresLog implements SharedLog {
     return found.id === id;
   }
 
-  private async vouchFor(slots: readonly Slot[]): Promise<void> {
+  private async ensureDurable(slots: readonly Slot[]): Promise<void> {
     this.kept.note((await this.reader.use((client) => this.barriers.passAlone(client))) ?? 0);
-    await this.kept.tidings(slots);
+    await this.kept.awaitNotification(slots);
     if (!this.kept.cover(slots))
       this.kept.note(await this.reader.use((client) => this.barriers.pass(this.reader, client)));
   }
 
   private async listen(client: Client): Promise<void> {
     client.on('notification', ({ payload = '' }) => {
-      if (!payload.startsWith(this.keptPrefix)) return;
-      this.kept.note(Number(payload.slice(this.keptPrefix.length)));
+      if (!payload.startsWith(this.payloadPrefix)) return;
+      this.kept.note(Number(payload.slice(this.payloadPrefix.length)));
       for (const wake of this.wakes) wake();
     });
-    await client.query(`LISTEN ${keptChannel}`);
+    await client.query(`LISTEN ${durableChannel}`);
   }
 
   /** The prefix includes the table's qualified name, because other schemas may have groups with the same name. */
-  private get keptPrefix(): string {
+  private get payloadPrefix(): string {
     return `${this.tables.log} ${this.options.group} `;
   }
 
@@ -232,11 +232,11 @@ export class PostgresLog implements SharedLog {
     setTimeout(() => {
       this.telling = false;
       if (this.closed) return;
-      const payload = `${this.keptPrefix}${this.kept.newest}`;
+      const payload = `${this.payloadPrefix}${this.kept.newest}`;
       // A notification is only a hint. A member that misses it polls the log soon afterwards.
       this.reader
-        .use((client) => client.query('SELECT pg_notify($1, $2)', [keptChannel, payload]))
+        .use((client) => client.query('SELECT pg_notify($1, $2)', [durableChannel, payload]))
         .catch(() => undefined);
-    }, tellEveryMs).unref();
+    }, notifyEveryMs).unref();
   }
 }

@@ -5,7 +5,7 @@ import { serviceOf } from './managed-service.js';
 import { poolerBefore } from './pooler.js';
 import type { PostgresAddress, PostgresHost } from './postgres-address.js';
 import { type ClientOptions, connectTo, cut, type PostgresClient } from './postgres-client.js';
-import { refusedSettings, type ServerState, stateOf } from './server-settings.js';
+import { unsafeSettings, type ServerState, stateOf } from './server-settings.js';
 
 export interface SessionOptions extends ClientOptions {
   /** The `SET` statements for this connection, which run after the common ones. */
@@ -40,12 +40,12 @@ export async function openSession(
   try {
     await client.query(`${sessionSettings}; ${settings}`);
     const state = await stateOf(client);
-    if (state.recovering) await refuseStandby(client, state, address);
+    if (state.recovering) await rejectStandby(client, state, address);
     // Operators make an old primary read-only to send clients to the new one, so try the next host.
     if (state.read_only === 'on' && address.hosts.length > 1) throw new Error('default_transaction_read_only is on');
     // Check on every connection, because a failover may have led to a server with a different configuration.
     const pooler = await poolerBefore(client, state, host);
-    const problems = [...(pooler === undefined ? [] : [pooler]), ...refusedSettings(state)];
+    const problems = [...(pooler === undefined ? [] : [pooler]), ...unsafeSettings(state)];
     if (problems.length > 0) throw new SharedLogRefusedError(`PostgreSQL at ${address.name}`, problems);
     await opened?.(client);
     return { client, state };
@@ -59,7 +59,7 @@ export async function openSession(
  * Always throws. A standby that follows a primary and is the only host is a configuration error. Any other standby may
  * be about to be promoted, so its error is temporary.
  */
-async function refuseStandby(client: Client, state: ServerState, { hosts, name }: PostgresAddress): Promise<never> {
+async function rejectStandby(client: Client, state: ServerState, { hosts, name }: PostgresAddress): Promise<never> {
   // After a failover, the address of a managed service points to the previous primary for a while.
   const isOnlyOne = hosts.length === 1 && serviceOf(state)?.isStorageReplicated !== true;
   if (isOnlyOne && (await isFollowing(client))) {

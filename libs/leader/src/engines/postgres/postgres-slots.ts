@@ -1,7 +1,7 @@
 import type { Slot } from '../../log-store/shared-log.js';
 import type { PostgresConnection } from './postgres-connection.js';
 import type { PostgresTables } from './postgres-tables.js';
-import { type TemporaryConnections, unhurriedMs } from './temporary-connections.js';
+import { type TemporaryConnections, longTimeoutMs } from './temporary-connections.js';
 
 interface SlotRow {
   readonly slot: string;
@@ -14,7 +14,7 @@ interface SlotRow {
  * The approximate size limit of one response. In Base64, that much data can cross a 3 Mbit/s link within the default
  * `callMs`.
  */
-const answerBytes = 256 * 1024;
+const responseBytes = 256 * 1024;
 const removedAtOnce = 1024;
 
 /** Reads the committed slots of a group in order, and removes those that a snapshot covers. */
@@ -46,18 +46,18 @@ export class PostgresSlots {
   async trim(before: number): Promise<void> {
     await this.connections.during(async (connection) => {
       for (let removed = removedAtOnce; removed === removedAtOnce;) removed = await this.removeSome(connection, before);
-    }, unhurriedMs);
+    }, longTimeoutMs);
   }
 
   private rowsFrom(from: number, slotsMax: number): Promise<readonly SlotRow[]> {
     return this.reader.use(async (client) => {
       const { rows } = await client.query<SlotRow>({
         name: 'read',
-        text: `SELECT slot, id, length, encode(substring(record FOR ${answerBytes}), 'base64') AS record
+        text: `SELECT slot, id, length, encode(substring(record FOR ${responseBytes}), 'base64') AS record
           FROM (SELECT slot, id, record, octet_length(record) AS length,
               sum(octet_length(record)) OVER (ORDER BY slot) - octet_length(record) AS before
             FROM (SELECT * FROM ${this.tables.log} WHERE name = $1 AND slot >= $2 ORDER BY slot LIMIT $3) AS next) AS measured
-          WHERE before < ${answerBytes} ORDER BY slot`,
+          WHERE before < ${responseBytes} ORDER BY slot`,
         values: [this.group, from, slotsMax],
       });
       return rows;
@@ -70,7 +70,7 @@ export class PostgresSlots {
       const stretch = await this.reader.use(async (client) => {
         const { rows } = await client.query<{ stretch: string }>({
           name: 'read-on',
-          text: `SELECT encode(substring(record FROM $3 FOR ${answerBytes}), 'base64') AS stretch
+          text: `SELECT encode(substring(record FROM $3 FOR ${responseBytes}), 'base64') AS stretch
             FROM ${this.tables.log} WHERE name = $1 AND slot = $2`,
           values: [this.group, slot, at + 1],
         });

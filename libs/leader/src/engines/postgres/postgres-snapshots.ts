@@ -4,7 +4,7 @@ import type { Mark, StoredSnapshot } from '../../log-store/shared-log.js';
 import type { PostgresConnection } from './postgres-connection.js';
 import { encodeOutline, outlineIn } from './snapshot-outline.js';
 import type { PostgresTables } from './postgres-tables.js';
-import { type TemporaryConnections, unhurriedMs } from './temporary-connections.js';
+import { type TemporaryConnections, longTimeoutMs } from './temporary-connections.js';
 
 interface SnapshotConnections {
   readonly writer: PostgresConnection;
@@ -48,7 +48,7 @@ export class PostgresSnapshots {
   async save(mark: Mark, state: Uint8Array): Promise<void> {
     const { writer, temporary } = this.connections;
     if (state.length <= pieceBytes) await writer.use((client) => this.publish(client, mark, '$6', state));
-    else await temporary.during((connection) => this.saveInPieces(connection, mark, state), unhurriedMs);
+    else await temporary.during((connection) => this.saveInPieces(connection, mark, state), longTimeoutMs);
   }
 
   async load(): Promise<StoredSnapshot | undefined> {

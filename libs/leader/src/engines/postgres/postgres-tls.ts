@@ -49,7 +49,7 @@ export function parsePostgresTls(
  * Returns the TLS settings to try for a host, where `false` means no encryption. If there are two, the second is the
  * fallback for a server that rejects the first.
  */
-export function waysToTalk(tls: PostgresTls, host: string): readonly (ConnectionOptions | false)[] {
+export function tlsCandidates(tls: PostgresTls, host: string): readonly (ConnectionOptions | false)[] {
   // Traffic on a Unix socket never leaves the machine, so it needs no encryption.
   if (host.startsWith('/')) return [false];
   if (tls.given !== undefined) return [tls.given];

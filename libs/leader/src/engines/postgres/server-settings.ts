@@ -44,7 +44,7 @@ export async function stateOf(client: Client): Promise<ServerState> {
  * Returns the settings that make the server unsuitable, such as those that could lose acknowledged writes, as one
  * sentence each.
  */
-export function refusedSettings(state: ServerState): readonly string[] {
+export function unsafeSettings(state: ServerState): readonly string[] {
   const service = serviceOf(state);
   const problems: string[] = [];
   if (state.fsync !== 'on' && service?.isStorageReplicated !== true)

@@ -35,9 +35,9 @@ export function riskOfFailover(
   );
   if (synchronous !== '') return riskOfImpostors(clients, standbys, synchronous);
   if (standbys.length > 0)
-    return `it has ${countOf(standbys.length, 'standby', 'standbys')}, none of them synchronous, so a failover loses the newest writes: ${wayOut(service)}`;
+    return `it has ${countOf(standbys.length, 'standby', 'standbys')}, none of them synchronous, so a failover loses the newest writes: ${remedyFor(service)}`;
   if (unknown.length > 0)
-    return `it has ${countOf(unknown.length, 'replication connection', 'replication connections')}, and the role "${role}" lacks the privilege to check whether a failover to them would lose the newest writes: GRANT pg_read_all_stats (or pg_monitor) TO "${role}", or ${wayOut(service)}`;
+    return `it has ${countOf(unknown.length, 'replication connection', 'replication connections')}, and the role "${role}" lacks the privilege to check whether a failover to them would lose the newest writes: GRANT pg_read_all_stats (or pg_monitor) TO "${role}", or ${remedyFor(service)}`;
   return undefined;
 }
 
@@ -62,7 +62,7 @@ function riskOfImpostors(
   return `its commits may wait only for ${impostors.map(({ name }) => name).join(' and ')}, which is not a standby, so a failover loses the newest writes: list the standbys in synchronous_standby_names, or ${accept}`;
 }
 
-function wayOut(service: ManagedService | undefined): string {
+function remedyFor(service: ManagedService | undefined): string {
   if (service === undefined) return `set synchronous_standby_names, or ${accept}`;
   return `${accept} and do not promote a read replica (${service.name} has no synchronous read replicas, and ${service.failover} loses nothing)`;
 }

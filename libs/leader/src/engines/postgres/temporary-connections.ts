@@ -1,7 +1,7 @@
 import { PostgresConnection, type ConnectionSettings } from './postgres-connection.js';
 
 /** The timeout of a background call that no caller is waiting for, in ms. */
-export const unhurriedMs = 60_000;
+export const longTimeoutMs = 60_000;
 
 /**
  * Runs slow work on a dedicated connection, so that it does not delay commands, and closes the connection afterwards.

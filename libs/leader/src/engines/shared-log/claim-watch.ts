@@ -12,7 +12,7 @@ const presencePollMs = 600;
 /** The time that a running leader has to notice that its presence has ended, in ms. */
 const presenceGraceMs = 300;
 /** The successor in a release that names no member. The first member to claim the log becomes the leader. */
-export const anybody = '*';
+export const anyMember = '*';
 
 /**
  * Decides when a follower may claim the log. Normally that is when no slot has been appended for the duration of a
@@ -22,12 +22,12 @@ export const anybody = '*';
 export class ClaimWatch {
   private movedAt = 0;
   private patienceMs = 0;
-  /** The member to which the last leader transferred leadership. For a new log, it is `anybody`. */
-  private successor: string | undefined = anybody;
+  /** The member to which the last leader transferred leadership. For a new log, it is `anyMember`. */
+  private successor: string | undefined = anyMember;
   /** The boot id of the process that made the last claim in the log, unless that process has released the log. */
   private claimedBy: string | undefined;
   /** Whether an outside caller has reported the leader as missing, and no record has been read since. */
-  private isWished = false;
+  private isClaimRequested = false;
   private hasLeaderEnded = false;
   private notBefore = 0;
   /** Until this time, this member leaves the log to members with a higher priority that may still be starting. */
@@ -45,7 +45,7 @@ export class ClaimWatch {
   ownPresence: Presence | undefined;
   /** The time since which the log is known to have no leader. */
   private vacantAt: number | undefined = -Infinity;
-  aside = false;
+  isUnfit = false;
   isReluctant = false;
 
   constructor(
@@ -99,15 +99,15 @@ export class ClaimWatch {
   }
 
   /** Returns the reason why this member declines a nomination, or undefined if it would claim the log. */
-  objectionToClaim(now: number, { hasLeader }: { readonly hasLeader: boolean }): string | undefined {
+  claimBlocker(now: number, { hasLeader }: { readonly hasLeader: boolean }): string | undefined {
     const silentMs = now - this.movedAt;
     if (hasLeader && silentMs < (2 * this.leaseMs) / 3) return `the leader wrote ${Math.round(silentMs)} ms ago`;
     if (now < this.startWaitUntil) return 'it is waiting for a member with a higher priority to start';
-    return this.aside ? 'it is currently not suitable as leader' : undefined;
+    return this.isUnfit ? 'it is currently not suitable as leader' : undefined;
   }
 
   /** Returns the next time at which a claim may become due, after a read that found no new slots. */
-  nextLookAfter(askedAt: number, now: number): number {
+  nextPollAfter(askedAt: number, now: number): number {
     const instants = [this.dueAt, this.notBefore, this.startWaitUntil, (this.vacantAt ?? Infinity) + reluctanceMs];
     return Math.max(now + 1, Math.min(...instants.filter((instant) => instant > askedAt)));
   }
@@ -119,13 +119,13 @@ export class ClaimWatch {
    * delayed.
    */
   isOpen(askedAt: number): boolean {
-    if (this.aside || askedAt < this.notBefore) return false;
+    if (this.isUnfit || askedAt < this.notBefore) return false;
     if (askedAt < this.startWaitUntil) return false;
     const { self } = this.options;
     // If the last claim is this process's own, there is no need to wait, because it knows that it no longer leads.
-    const isOwnTurn = this.isWished || this.successor === self.id || this.claimedBy === self.bootId;
+    const isOwnTurn = this.isClaimRequested || this.successor === self.id || this.claimedBy === self.bootId;
     if (isOwnTurn) return true;
-    if (!(this.hasLeaderEnded || this.successor === anybody || askedAt >= this.dueAt)) return false;
+    if (!(this.hasLeaderEnded || this.successor === anyMember || askedAt >= this.dueAt)) return false;
     this.vacantAt ??= askedAt;
     return !this.isReluctant || askedAt >= this.vacantAt + reluctanceMs;
   }
@@ -167,9 +167,9 @@ export class ClaimWatch {
   follow(record: LogRecord): void {
     if (this.hasCaughtUp) this.startWaitUntil = -Infinity;
     const isRelease = record.kind === 'release';
-    this.successor = isRelease ? (record.to ?? anybody) : undefined;
+    this.successor = isRelease ? (record.to ?? anyMember) : undefined;
     this.claimedBy = isRelease ? undefined : record.by.bootId;
-    this.isWished = false;
+    this.isClaimRequested = false;
     this.vacantAt = undefined;
     // No lease runs after a release. The wait only gives the named successor time to claim the log.
     this.statedLeaseMs = isRelease ? Math.min(record.by.leaseMs ?? Infinity, defaultLeaseMs) : record.by.leaseMs;
@@ -189,7 +189,7 @@ export class ClaimWatch {
 
   /** Called when an outside caller believes that the leader is gone. */
   wish(): void {
-    this.isWished = true;
+    this.isClaimRequested = true;
   }
 
   /** Called when the leader's process is known to have ended. */
@@ -202,7 +202,7 @@ export class ClaimWatch {
    * same claim is retried repeatedly.
    */
   claimed(term: number): boolean {
-    this.isWished = false;
+    this.isClaimRequested = false;
     this.hasLeaderEnded = false;
     const isNews = term !== this.claimedTerm;
     this.claimedTerm = term;

@@ -8,7 +8,7 @@ export class Claimants {
   private list: readonly Member[] = [];
 
   constructor(self: Claimant) {
-    this.meet(self);
+    this.register(self);
   }
 
   /** Returns the same array instance until a new process is seen. */
@@ -16,7 +16,7 @@ export class Claimants {
     return this.list;
   }
 
-  meet(claimant: Claimant): void {
+  register(claimant: Claimant): void {
     if (this.known.get(claimant.id)?.bootId === claimant.bootId) return;
     this.known.set(claimant.id, claimant);
     this.list = [...this.known.values()]

@@ -19,8 +19,8 @@ export interface LeaderContactOptions {
  * The interval between status requests. It is shorter than the usual five seconds after which servers close idle
  * connections.
  */
-const askEveryMs = 2000;
-const answerWithinMs = 1000;
+const probeEveryMs = 2000;
+const responseTimeoutMs = 1000;
 
 /**
  * Keeps a connection to the leader's process, to detect a crash long before the lease expires. The connection closes
@@ -34,7 +34,7 @@ export class LeaderContact {
   private readonly calls: HttpMemberCalls;
   /** The leader that was last passed to `follow`. */
   leader: Claimant | undefined;
-  private hasAnswered = false;
+  private hasResponded = false;
   private timer: Timer | undefined;
 
   constructor(private readonly options: LeaderContactOptions) {
@@ -46,7 +46,7 @@ export class LeaderContact {
     if (leader?.bootId === this.leader?.bootId) return;
     this.timer?.cancel();
     this.leader = leader;
-    this.hasAnswered = false;
+    this.hasResponded = false;
     if (leader !== undefined) void this.ask(leader);
   }
 
@@ -56,21 +56,21 @@ export class LeaderContact {
   }
 
   private async ask(leader: Claimant): Promise<void> {
-    const reply = await this.calls.status(leader, answerWithinMs);
+    const reply = await this.calls.status(leader, responseTimeoutMs);
     if (leader !== this.leader) return;
     // Behind a shared address, another process may respond. The end of that process would not mean that the leader is
     // gone.
     if (reply.kind === 'status' && reply.status.bootId === leader.bootId) {
-      this.hasAnswered = true;
+      this.hasResponded = true;
       this.options.sighted?.(leader.bootId, { isGone: false });
     } else if (reply.kind === 'gone') void this.suspect();
     const { clock } = this.options;
-    this.timer = clock.setTimer(clock.now() + askEveryMs, () => void this.ask(leader));
+    this.timer = clock.setTimer(clock.now() + probeEveryMs, () => void this.ask(leader));
   }
 
   private async suspect(): Promise<void> {
     const { leader } = this;
-    if (leader === undefined || !this.hasAnswered) return;
+    if (leader === undefined || !this.hasResponded) return;
     const found = await (this.options.probe ?? probeProcess)(leader.url);
     if (found === 'gone') this.options.sighted?.(leader.bootId, { isGone: true });
     if (found === 'gone' && leader === this.leader) this.options.gone(leader.id);

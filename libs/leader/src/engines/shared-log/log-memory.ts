@@ -5,14 +5,14 @@ import type { LogCall, LogInput } from './member-effects.js';
 import { genesis, type Mark, type SlotId, type StoredSnapshot } from '../../log-store/shared-log.js';
 
 /** The minimum number of slots after the last snapshot before another one is requested, however small the state is. */
-const slotsKeptMin = 1024;
+const retainedSlotsMin = 1024;
 /**
  * The approximate size of a slot without entries. A snapshot is worthwhile once the slots that it replaces are as large
  * as the snapshot itself.
  */
 const idleSlotBytes = 256;
 
-type SnapshotNews = Extract<LogInput, { readonly kind: 'snapshotSaved' | 'snapshotNotSaved' | 'snapshotFound' }>;
+type SnapshotEvent = Extract<LogInput, { readonly kind: 'snapshotSaved' | 'snapshotNotSaved' | 'snapshotFound' }>;
 
 /** A member's in-memory view of the log: the last slot that it has read, and the entries that no snapshot covers. */
 export class LogMemory {
@@ -21,8 +21,8 @@ export class LogMemory {
   lastTerm = 0;
   private entries: readonly Entry[] = [];
   private readonly places = new LogPlaces();
-  private keptSlot = 0;
-  private keptBytes = 0;
+  private retainedSlot = 0;
+  private retainedBytes = 0;
 
   get firstIndex(): number {
     return this.lastIndex - this.entries.length + 1;
@@ -111,16 +111,16 @@ export class LogMemory {
    * Records the server's latest snapshot or a failed upload, so that a state that the server already has is not stored
    * again.
    */
-  serverSaid(news: SnapshotNews): void {
+  serverSaid(news: SnapshotEvent): void {
     switch (news.kind) {
       case 'snapshotSaved':
         return this.saved(news.mark, news.bytes);
       case 'snapshotFound':
         this.compact(news.through);
-        return this.saved(news.mark, this.keptBytes);
+        return this.saved(news.mark, this.retainedBytes);
       case 'snapshotNotSaved':
         // The next attempt will be just as expensive, so it is delayed according to this size.
-        this.keptBytes = Math.max(this.keptBytes, news.bytes);
+        this.retainedBytes = Math.max(this.retainedBytes, news.bytes);
     }
   }
 
@@ -131,14 +131,14 @@ export class LogMemory {
    * @param patience - A factor by which the required number of slots is multiplied.
    */
   isCrowded(patience: number): boolean {
-    const allowed = patience * Math.max(slotsKeptMin, this.keptBytes / idleSlotBytes);
-    if (this.tail.slot - this.keptSlot < allowed) return false;
-    this.keptSlot = this.tail.slot;
+    const allowed = patience * Math.max(retainedSlotsMin, this.retainedBytes / idleSlotBytes);
+    if (this.tail.slot - this.retainedSlot < allowed) return false;
+    this.retainedSlot = this.tail.slot;
     return true;
   }
 
   private saved(mark: Mark, bytes: number): void {
-    this.keptSlot = Math.max(this.keptSlot, mark.slot);
-    this.keptBytes = bytes;
+    this.retainedSlot = Math.max(this.retainedSlot, mark.slot);
+    this.retainedBytes = bytes;
   }
 }

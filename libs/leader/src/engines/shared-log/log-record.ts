@@ -1,5 +1,5 @@
 import type { Entry, LogIndex, Term } from '@quorumkit/raft';
-import { keptEntryData } from '../../primitives/entry-memory.js';
+import { retainedEntryData } from '../../primitives/entry-memory.js';
 import type { Presence, SlotId } from '../../log-store/shared-log.js';
 
 /** The description that a member gives of itself when it claims the log. */
@@ -83,7 +83,7 @@ export function decodeRecord(bytes: Uint8Array): LogRecord {
     throw new Error(`The log has records of version ${String(head.v)}, but this release can only read version 1.`);
   let at = start;
   const entries = head.bytes.map((length, offset): Entry => {
-    const data = keptEntryData(buffer.subarray(at, (at += length)));
+    const data = retainedEntryData(buffer.subarray(at, (at += length)));
     const kind = head.kinds[offset] ?? 'command';
     return { index: (head.first + offset) as LogIndex, term: head.term as Term, kind, data };
   });

@@ -10,7 +10,7 @@ export type LogInput =
   | { readonly kind: 'slotsRead'; readonly slots: readonly Slot[]; readonly presence?: Exclude<PresencePoll, 'slots'> }
   | { readonly kind: 'readFailed' }
   | { readonly kind: 'snapshotLoaded'; readonly snapshot: StoredSnapshot | undefined }
-  | { readonly kind: 'appendAnswered'; readonly id: SlotId; readonly outcome: 'appended' | 'refused' | 'unknown' }
+  | { readonly kind: 'appendCompleted'; readonly id: SlotId; readonly outcome: 'appended' | 'refused' | 'unknown' }
   | { readonly kind: 'snapshotSaved'; readonly mark: Mark; readonly bytes: number }
   /** The snapshot was not stored on the server. The next attempt is likely to take just as long. */
   | { readonly kind: 'snapshotNotSaved'; readonly bytes: number }
@@ -24,7 +24,7 @@ export type LogInput =
   /** A hint that another member may have appended a slot. */
   | { readonly kind: 'woken' }
   /** Whether this member is currently unsuitable as leader. If so, it does not claim the log. */
-  | { readonly kind: 'standAside'; readonly aside: boolean }
+  | { readonly kind: 'setUnfit'; readonly isUnfit: boolean }
   /** Whether this member currently cannot serve. If so, it lets other members claim the log first. */
   | { readonly kind: 'reluctant'; readonly isReluctant: boolean };
 

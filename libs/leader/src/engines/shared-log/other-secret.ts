@@ -9,7 +9,7 @@ import { decodeRecord } from './log-record.js';
  *
  * @throws InvalidOptionsError if the last leader had a secret that this process does not accept
  */
-export async function refuseOtherSecret(
+export async function rejectOtherSecret(
   log: SharedLog,
   snapshot: Mark | undefined,
   {

@@ -28,7 +28,7 @@ describe('a member whose server serves reads but rejects writes', () => {
           });
         if (call.kind !== 'append') continue;
         claims.add(call.id);
-        inputs.push({ kind: 'appendAnswered', id: call.id, outcome: 'unknown' });
+        inputs.push({ kind: 'appendCompleted', id: call.id, outcome: 'unknown' });
       }
     }
 

@@ -1,5 +1,5 @@
 /** The minimum time before a different problem is reported while the server is still failing, in ms. */
-const tellAgainMs = 10_000;
+const reportAgainMs = 10_000;
 
 /**
  * Derives the server's current problem from the results of calls to the log, and reports each change once. Reads and
@@ -9,7 +9,7 @@ const tellAgainMs = 10_000;
 export class ServerHealth {
   private readonly problems = new Map<'read' | 'write', string>();
   private told: string | undefined;
-  private toldAt = -Infinity;
+  private reportedAt = -Infinity;
   private newestSlot = 0;
 
   /** @param tell - Called with the new problem, or with undefined when the server has recovered. */
@@ -27,9 +27,9 @@ export class ServerHealth {
     const current = this.problem;
     if (current === this.told) return;
     const isOtherProblem = current !== undefined && this.told !== undefined;
-    if (isOtherProblem && now - this.toldAt < tellAgainMs) return;
+    if (isOtherProblem && now - this.reportedAt < reportAgainMs) return;
     this.told = current;
-    this.toldAt = now;
+    this.reportedAt = now;
     this.tell(current);
   }
 

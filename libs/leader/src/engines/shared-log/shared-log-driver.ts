@@ -26,7 +26,7 @@ export interface SharedLogDriverPorts {
 }
 
 /** A reason why this member should not lead. Each reason is set and cleared independently. */
-type Objection = 'quiesced' | 'unfit' | 'full';
+type Blocker = 'quiesced' | 'unfit' | 'full';
 
 /**
  * Runs a `SharedLogMember` against its log. It feeds inputs to the member, performs the resulting effects, and submits
@@ -36,7 +36,7 @@ export class SharedLogDriver implements GroupDriver, SharedSnapshots {
   private readonly member: SharedLogMember;
   private readonly presence: OwnPresence | undefined;
   private readonly inputs: (GroupInput | LogInput)[] = [];
-  private readonly objections = new Set<Objection>();
+  private readonly objections = new Set<Blocker>();
   private running = false;
   private stopped = false;
   private timer: Timer | undefined;
@@ -128,8 +128,8 @@ export class SharedLogDriver implements GroupDriver, SharedSnapshots {
     this.objectTo('quiesced', true);
   }
 
-  standAside(aside: boolean): void {
-    this.objectTo('unfit', aside);
+  setUnfit(isUnfit: boolean): void {
+    this.objectTo('unfit', isUnfit);
   }
 
   setReluctant(isReluctant: boolean): void {
@@ -160,11 +160,11 @@ export class SharedLogDriver implements GroupDriver, SharedSnapshots {
     this.stopFollowing?.();
   }
 
-  private objectTo(reason: Objection, holds: boolean): void {
+  private objectTo(reason: Blocker, holds: boolean): void {
     if (holds === this.objections.has(reason)) return;
     if (holds) this.objections.add(reason);
     else this.objections.delete(reason);
-    this.submit({ kind: 'standAside', aside: this.objections.size > 0 });
+    this.submit({ kind: 'setUnfit', isUnfit: this.objections.size > 0 });
   }
 
   private runLoop(): void {
@@ -218,7 +218,7 @@ export class SharedLogDriver implements GroupDriver, SharedSnapshots {
       (error: unknown) => {
         if (this.stopped) return;
         health.answered(kind, error instanceof Error ? error.message : String(error), clock.now());
-        if (call.kind === 'append') this.submit({ kind: 'appendAnswered', id: call.id, outcome: 'unknown' });
+        if (call.kind === 'append') this.submit({ kind: 'appendCompleted', id: call.id, outcome: 'unknown' });
         else this.submit({ kind: 'readFailed' });
       },
     );
@@ -229,7 +229,7 @@ export class SharedLogDriver implements GroupDriver, SharedSnapshots {
     switch (call.kind) {
       case 'append': {
         const { slot, after, id, record } = call;
-        return { kind: 'appendAnswered', id, outcome: await log.append(slot, after, id, record) };
+        return { kind: 'appendCompleted', id, outcome: await log.append(slot, after, id, record) };
       }
       case 'read': {
         const presence = call.presence === undefined ? undefined : await log.pollPresence?.(call.presence, call.from);

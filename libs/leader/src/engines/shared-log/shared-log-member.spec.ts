@@ -29,7 +29,7 @@ describe('a group on a shared log', () => {
   it.each<[string, GroupFlaws]>([
     ['repeats a write under another id', { newIds: true }],
     ['has a server that lets one write take the place of another', { overwrites: true }],
-    ['has a server that shows what a failover may lose', { showsUnkept: true }],
+    ['has a server that shows what a failover may lose', { showsUndurable: true }],
     ['has followers that do not wait for the end of a lease', { impatient: true }],
     ['has a leader that keeps its lease after its presence has ended', { outlivesPresence: true }],
     ['has a server that reports a presence as ended after a restart', { hidesRestarts: true }],

@@ -1,6 +1,6 @@
 import type { Entry, LogIndex, RaftStatus, ReplicaId, Term } from '@quorumkit/raft';
 import { type Proposal, type RejectedProposal, type Role, unreachable } from '@quorumkit/raft/internal';
-import { anybody, ClaimWatch } from './claim-watch.js';
+import { anyMember, ClaimWatch } from './claim-watch.js';
 import { Claimants } from './claimants.js';
 import { LogMemory } from './log-memory.js';
 import { type Claimant, type LogRecord, decodeRecord } from './log-record.js';
@@ -46,7 +46,7 @@ export class SharedLogMember {
 
   private open = false;
   private readFrom: number | undefined;
-  private readAskedAt = 0;
+  private readRequestedAt = 0;
   private readAt = 0;
   private wokenAt = -Infinity;
   private checksTail = false;
@@ -79,7 +79,7 @@ export class SharedLogMember {
       // Give up the lease as soon as a release is sent. Other members may act on it before this member gets the
       // acknowledgement.
       leaseUntil: role === 'leader' && this.write?.record.kind !== 'release' ? this.leaseUntil : 0,
-      transferringTo: release && ((release.to ?? anybody) as ReplicaId),
+      transferringTo: release && ((release.to ?? anyMember) as ReplicaId),
       members,
       voters: members.map(({ id }) => id),
       learners: [],
@@ -141,7 +141,7 @@ export class SharedLogMember {
         this.lastSlotAtOpen = input.lastSlot ?? 0;
         this.watch.started(now + (this.options.startWaitMs ?? 0));
         this.restore(input.snapshot);
-        return this.sawNews(now);
+        return this.sawNewSlots(now);
       case 'slotsRead':
         return this.slotsRead(input.slots, input.presence, now);
       case 'readFailed':
@@ -153,8 +153,8 @@ export class SharedLogMember {
         return this.presenceChanged(input.presence, now);
       case 'snapshotLoaded':
         return this.snapshotLoaded(input.snapshot, now);
-      case 'appendAnswered':
-        return this.appendAnswered(input.id, input.outcome, now);
+      case 'appendCompleted':
+        return this.appendCompleted(input.id, input.outcome, now);
       case 'snapshotSaved':
       case 'snapshotNotSaved':
       case 'snapshotFound':
@@ -163,9 +163,9 @@ export class SharedLogMember {
         this.wokenAt = now;
         this.readAt = now;
         return;
-      case 'standAside':
-        this.watch.aside = input.aside;
-        if (input.aside && this.role === 'leader') this.release ??= { to: undefined };
+      case 'setUnfit':
+        this.watch.isUnfit = input.isUnfit;
+        if (input.isUnfit && this.role === 'leader') this.release ??= { to: undefined };
         return;
       case 'reluctant':
         this.watch.isReluctant = input.isReluctant;
@@ -175,7 +175,7 @@ export class SharedLogMember {
         return this.propose(input.proposals);
       case 'readIndex':
         if (this.role === 'leader') this.reads.push(input.id);
-        else this.refuseReads([input.id]);
+        else this.rejectReads([input.id]);
         return;
       case 'nominate':
       case 'forgetLeader':
@@ -186,11 +186,11 @@ export class SharedLogMember {
         return;
       case 'transferLeadership':
       case 'stepDown':
-        if (this.role === 'leader') this.makeWay(input.kind === 'stepDown' ? undefined : input.target);
+        if (this.role === 'leader') this.beginTransfer(input.kind === 'stepDown' ? undefined : input.target);
         return;
       case 'changeMembership':
         this.effects.rejected.push({
-          ...this.refusalOf(input.id),
+          ...this.rejectionOf(input.id),
           reason: 'impossible',
           why: 'This group has no member list: every process that connects to its log is a member. Start or stop a process instead.',
         });
@@ -215,7 +215,7 @@ export class SharedLogMember {
 
   private read(now: number): void {
     this.readFrom = this.checksTail ? this.log.tail.slot : this.log.tail.slot + 1;
-    this.readAskedAt = now;
+    this.readRequestedAt = now;
     const presence = this.watch.presenceToCheck(now, { isLeaderLive: this.isLeaderLive });
     this.effects.calls.push({ kind: 'read', from: this.readFrom, ...(presence !== undefined && { presence }) });
   }
@@ -241,23 +241,23 @@ export class SharedLogMember {
     for (const slot of news) if (!this.follow(slot)) return;
     // Followers request a snapshot sooner than the leader, which has more work to do.
     this.effects.crowded = this.log.isCrowded(1);
-    this.sawNews(now);
+    this.sawNewSlots(now);
     if (before.term !== this.term || before.leader !== this.status().leader) this.changed();
   }
 
   private foundNothing(presence: PresencePoll | undefined, now: number): void {
     this.watch.caughtUp();
     this.watch.sawPresence(presence, now);
-    this.vacantSince = this.watch.isVacant(this.readAskedAt) ? (this.vacantSince ?? now) : undefined;
+    this.vacantSince = this.watch.isVacant(this.readRequestedAt) ? (this.vacantSince ?? now) : undefined;
     // Like a write, a presence proves that the leader uses this database and not the original of a copy.
-    const isLive = (this.isLeaderLive || presence === 'held') && !this.watch.hasLeaseExpired(this.readAskedAt);
+    const isLive = (this.isLeaderLive || presence === 'held') && !this.watch.hasLeaseExpired(this.readRequestedAt);
     if (isLive !== this.isLeaderLive) {
       this.isLeaderLive = isLive;
       this.changed();
     }
-    if (this.watch.isOpen(this.readAskedAt)) this.claim(now);
-    else if (this.wokenAt >= this.readAskedAt) this.readAt = now;
-    else this.readAt = Math.min(now + this.watch.pollMs, this.watch.nextLookAfter(this.readAskedAt, now));
+    if (this.watch.isOpen(this.readRequestedAt)) this.claim(now);
+    else if (this.wokenAt >= this.readRequestedAt) this.readAt = now;
+    else this.readAt = Math.min(now + this.watch.pollMs, this.watch.nextPollAfter(this.readRequestedAt, now));
   }
 
   private follow({ slot, id, record: bytes }: Slot): boolean {
@@ -269,7 +269,7 @@ export class SharedLogMember {
     this.effects.committed.push(...this.log.append(record, { slot, id }));
     this.term = record.term;
     this.vacantSince = undefined;
-    this.claimants.meet(record.by);
+    this.claimants.register(record.by);
     const isOver = record.kind === 'release' || record.by.bootId === this.options.self.bootId;
     this.leader = isOver ? undefined : record.by;
     this.isLeaderLive = slot > this.lastSlotAtOpen;
@@ -288,7 +288,7 @@ export class SharedLogMember {
       return;
     }
     this.restore(snapshot);
-    this.sawNews(now);
+    this.sawNewSlots(now);
   }
 
   private restore(snapshot: StoredSnapshot | undefined): void {
@@ -302,7 +302,7 @@ export class SharedLogMember {
     this.effects.trace.push({ kind: 'snapshotInstalled', index, term });
   }
 
-  private sawNews(now: number): void {
+  private sawNewSlots(now: number): void {
     this.readAt = now;
     this.watch.moved(now);
   }
@@ -319,7 +319,7 @@ export class SharedLogMember {
   private whyNotNominated(observedTerm: number, now: number): string | undefined {
     if (this.role === 'leader') return 'it is already the leader';
     if (observedTerm < this.term) return `term ${this.term} has already begun`;
-    return this.watch.objectionToClaim(now, { hasLeader: this.leader !== undefined });
+    return this.watch.claimBlocker(now, { hasLeader: this.leader !== undefined });
   }
 
   // --- Leading ---
@@ -396,7 +396,7 @@ export class SharedLogMember {
     this.effects.calls.push(this.write.call);
   }
 
-  private appendAnswered(id: SlotId, outcome: 'appended' | 'refused' | 'unknown', now: number): void {
+  private appendCompleted(id: SlotId, outcome: 'appended' | 'refused' | 'unknown', now: number): void {
     const { write } = this;
     // This write has been abandoned. If it succeeded, it will be read from the log like any other member's write.
     if (write === undefined || write.id !== id) return;
@@ -435,8 +435,8 @@ export class SharedLogMember {
   }
 
   private refused({ proposals, reads, record }: OutstandingWrite, now: number): void {
-    for (const id of proposals) this.effects.rejected.push(this.refusalOf(id));
-    this.refuseReads(reads);
+    for (const id of proposals) this.effects.rejected.push(this.rejectionOf(id));
+    this.rejectReads(reads);
     if (record.kind !== 'claim') return this.end('another member has claimed the log', now);
     this.sawNothingOfClaim(now);
   }
@@ -444,7 +444,7 @@ export class SharedLogMember {
   private depose(why: string, now: number): void {
     // The write in flight may be in the log, so its proposals are not rejected. Their callers get an indeterminate
     // outcome.
-    if (this.write !== undefined) this.refuseReads(this.write.reads);
+    if (this.write !== undefined) this.rejectReads(this.write.reads);
     this.write = undefined;
     this.end(why, now);
   }
@@ -454,32 +454,32 @@ export class SharedLogMember {
     this.leader = undefined;
     this.release = undefined;
     this.leaseUntil = 0;
-    for (const { id } of this.queue.clear()) this.effects.rejected.push(this.refusalOf(id));
-    this.refuseReads(this.reads);
+    for (const { id } of this.queue.clear()) this.effects.rejected.push(this.rejectionOf(id));
+    this.rejectReads(this.reads);
     this.reads = [];
-    this.sawNews(now);
+    this.sawNewSlots(now);
     this.effects.trace.push({ kind: 'becameFollower', term: this.term as Term, leader: undefined, why });
     this.changed();
   }
 
-  private makeWay(to: string | undefined): void {
+  private beginTransfer(to: string | undefined): void {
     this.release = { to };
     this.changed();
   }
 
   private propose(proposals: readonly Proposal[]): void {
     for (const proposal of proposals) {
-      if (this.role !== 'leader' || this.release !== undefined) this.effects.rejected.push(this.refusalOf(proposal.id));
+      if (this.role !== 'leader' || this.release !== undefined) this.effects.rejected.push(this.rejectionOf(proposal.id));
       else if (!this.queue.offer(proposal))
-        this.effects.rejected.push({ ...this.refusalOf(proposal.id), reason: 'backpressure' });
+        this.effects.rejected.push({ ...this.rejectionOf(proposal.id), reason: 'backpressure' });
     }
   }
 
-  private refusalOf(id: number): RejectedProposal {
+  private rejectionOf(id: number): RejectedProposal {
     return { id, reason: 'notLeader', leader: this.status().leader, term: this.term as Term };
   }
 
-  private refuseReads(ids: readonly number[]): void {
+  private rejectReads(ids: readonly number[]): void {
     for (const id of ids) this.effects.reads.push({ id, index: undefined, term: this.term as Term });
   }
 

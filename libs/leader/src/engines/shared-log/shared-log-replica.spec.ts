@@ -19,7 +19,7 @@ function replicaOn(log: Partial<SharedLog>) {
   let isStopped = false;
   const host = {
     observer: {
-      serverAnswers: (problem: string | undefined) => told.push(problem),
+      serverHealth: (problem: string | undefined) => told.push(problem),
       serverAdvice: (sentence: string) => told.push(`advice: ${sentence}`),
     },
     opened: () => undefined,

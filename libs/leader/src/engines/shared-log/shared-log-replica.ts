@@ -7,7 +7,7 @@ import { lastSlotOf } from '../../log-store/last-slot.js';
 import { LeaderContact, type LeaderContactOptions } from './leader-contact.js';
 import { InvalidOptionsError } from '../../primitives/errors/leader-errors.js';
 import { type Claimant, type LogRecord, decodeRecord } from './log-record.js';
-import { refuseOtherSecret } from './other-secret.js';
+import { rejectOtherSecret } from './other-secret.js';
 import { ServerHealth } from './server-health.js';
 import { ServerWatch } from './server-watch.js';
 import { type SharedLogEngine, type SharedLog, SharedLogRefusedError, genesis } from '../../log-store/shared-log.js';
@@ -43,7 +43,7 @@ export class SharedLogReplica implements GroupEngine {
   private prompts: GroupCalls | undefined;
   /** The last slot that `readEnd` has found. */
   private end: { readonly slot: number; readonly record?: LogRecord } = genesis;
-  private readonly health = new ServerHealth((problem) => this.host?.observer.serverAnswers?.(problem));
+  private readonly health = new ServerHealth((problem) => this.host?.observer.serverHealth?.(problem));
 
   constructor(
     private readonly settings: SharedLogMemberSettings,
@@ -142,7 +142,7 @@ export class SharedLogReplica implements GroupEngine {
       await this.readEnd();
       const { acceptedSecrets: accepted, engine } = settings;
       if (accepted !== undefined)
-        await refuseOtherSecret(this.log, snapshot?.mark, { accepted, group: this.group, server: engine.server });
+        await rejectOtherSecret(this.log, snapshot?.mark, { accepted, group: this.group, server: engine.server });
       health.answered('read', undefined, clock.now());
       for (const sentence of this.log.advice ?? []) host.observer.serverAdvice?.(sentence);
       if (!host.isStopped()) this.takePart(host, snapshot);

@@ -17,6 +17,6 @@ export class SnapshotTooLargeError extends Error {
 }
 
 /** @throws SnapshotTooLargeError if the state is larger than `maxSnapshotBytes`. */
-export function refuseTooLarge({ length }: Uint8Array, maxSnapshotBytes: number): void {
+export function rejectTooLarge({ length }: Uint8Array, maxSnapshotBytes: number): void {
   if (length > maxSnapshotBytes) throw new SnapshotTooLargeError(length, maxSnapshotBytes);
 }

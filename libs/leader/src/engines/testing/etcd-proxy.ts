@@ -26,9 +26,9 @@ export class EtcdProxy {
       if (own === 'silence') return;
       if (own !== undefined) {
         const { status, body } = own;
-        return void answerWith(outgoing, status, typeof body === 'string' ? body : JSON.stringify(body));
+        return void respondWith(outgoing, status, typeof body === 'string' ? body : JSON.stringify(body));
       }
-      if (!target.startsWith(`${path}/`)) return void answerWith(outgoing, 404, 'no such page');
+      if (!target.startsWith(`${path}/`)) return void respondWith(outgoing, 404, 'no such page');
       const { authorization } = headers;
       request(`${origin}${target.slice(path.length)}`, {
         method: method as 'GET' | 'POST',
@@ -36,7 +36,7 @@ export class EtcdProxy {
         ...(method === 'POST' && { body: incoming }),
       }).then(
         ({ statusCode, body }) => body.pipe(outgoing.writeHead(statusCode)),
-        (error: unknown) => answerWith(outgoing, 502, String(error)),
+        (error: unknown) => respondWith(outgoing, 502, String(error)),
       );
     });
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
@@ -50,6 +50,6 @@ export class EtcdProxy {
   }
 }
 
-function answerWith(outgoing: ServerResponse, status: number, text: string): void {
+function respondWith(outgoing: ServerResponse, status: number, text: string): void {
   outgoing.writeHead(status).end(text);
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { ManualClock } from '../../testing/manual-clock.js';
-import { runsUnderWayMax } from './asked-check.js';
+import { callsInFlightMax } from './fitness-check-runner.js';
 import { Fitness } from './fitness.js';
 
 const timeoutMs = 1000;
@@ -89,7 +89,7 @@ describe('Fitness', () => {
       await clock.advance(timeoutMs);
       for (const objection of await Promise.all(asked)) expect(objection).toMatch(/did not return|is not called again/);
     }
-    expect(check.ends).toHaveLength(runsUnderWayMax);
+    expect(check.ends).toHaveLength(callsInFlightMax);
     expect(await fitness.objection()).toBe(
       'Database.isReachable is not called again until one of its 8 pending calls ends: add a timeout to the operations that it waits for',
     );
@@ -100,7 +100,7 @@ describe('Fitness', () => {
     await clock.settle();
     check.ends.at(-1)?.(true);
 
-    expect([check.ends.length, await asked]).toEqual([runsUnderWayMax + 1, undefined]);
+    expect([check.ends.length, await asked]).toEqual([callsInFlightMax + 1, undefined]);
   });
 
   it('does not mistake the late result of a timed-out call for the result of the next call', async () => {

@@ -1,5 +1,5 @@
 import type { Clock } from '../../primitives/clock.js';
-import { AskedCheck } from './asked-check.js';
+import { FitnessCheckRunner } from './fitness-check-runner.js';
 
 /** One method that is decorated with `@FitToLead`. */
 export interface FitnessCheck {
@@ -10,7 +10,7 @@ export interface FitnessCheck {
 
 /** Calls the application's `@FitToLead` methods to find out whether this replica should lead at present. */
 export class Fitness {
-  private readonly asked = new Map<FitnessCheck, AskedCheck>();
+  private readonly asked = new Map<FitnessCheck, FitnessCheckRunner>();
 
   /** @param checks - The array may grow later, because an application can load modules while it runs. */
   constructor(
@@ -19,7 +19,7 @@ export class Fitness {
   ) {}
 
   /** Whether the application has at least one `@FitToLead` method. */
-  get isAsked(): boolean {
+  get hasChecks(): boolean {
     return this.checks.length > 0;
   }
 
@@ -29,11 +29,11 @@ export class Fitness {
    * With `fresh`, the methods are called again instead of sharing the results of calls that are already running.
    */
   async objection({ fresh = false } = {}): Promise<string | undefined> {
-    const objections = await Promise.all(this.checks.map((check) => this.askedCheck(check).objection({ fresh })));
+    const objections = await Promise.all(this.checks.map((check) => this.runnerOf(check).objection({ fresh })));
     return objections.find((objection) => objection !== undefined);
   }
-  private askedCheck(check: FitnessCheck): AskedCheck {
-    const asked = this.asked.get(check) ?? new AskedCheck(check, this.settings);
+  private runnerOf(check: FitnessCheck): FitnessCheckRunner {
+    const asked = this.asked.get(check) ?? new FitnessCheckRunner(check, this.settings);
     this.asked.set(check, asked);
     return asked;
   }

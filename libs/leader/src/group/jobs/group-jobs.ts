@@ -7,7 +7,7 @@ import type { MemberReport, ReportChannel } from '../reports/report-channel.js';
 import type { GroupReplica } from '../runtime/group-replica.js';
 import { JobLedger } from './core/job-ledger.js';
 import type { AttemptOwner, JobsEntry, StoredRow } from './core/job-record.js';
-import type { JobAnswer, JobCaller, JobReceipt, JobRequest } from './core/job-request.js';
+import type { JobResponse, JobCaller, JobReceipt, JobRequest } from './core/job-request.js';
 import { type JobTarget, recordName, targetOf } from './core/record-name.js';
 import { JobCalls } from './job-calls.js';
 import { JobLists } from './job-lists.js';
@@ -26,7 +26,7 @@ import { showRow } from './show-job.js';
 import { InitialPause } from './scheduling/initial-pause.js';
 
 const defaultSchedulesMax = 20_000;
-const lookAgainMs = 10;
+const pollMs = 10;
 
 /** The connections through which this process's jobs communicate with other processes. */
 export interface JobLinks {
@@ -169,7 +169,7 @@ export class GroupJobs {
       if (reports === undefined) throw replica.notLeader();
       await reports.send(report);
     };
-    const inquire = async (owner: AttemptOwner, instance: string): Promise<OwnerState> => {
+    const probeOwner = async (owner: AttemptOwner, instance: string): Promise<OwnerState> => {
       const hasEnded = reports === undefined || (await probe.hasEnded(owner, instance));
       // Read the reports after the probe, because a process may have reported its outcome just before it ended.
       await reports?.sync();
@@ -207,7 +207,7 @@ export class GroupJobs {
           () => sent(true),
           () => sent(false),
         ),
-      inquire: (owner, instance, answer) => void inquire(owner, instance).then(answer, () => answer('unknown')),
+      probeOwner: (owner, instance, answer) => void probeOwner(owner, instance).then(answer, () => answer('unknown')),
       lost: (name, instance, why) =>
         this.warn(`an attempt of ${describe(name)} on ${instance} was interrupted. ${why}`),
       warn: (text) => this.warn(text),
@@ -274,7 +274,7 @@ export class GroupJobs {
     runtime.own.abandon();
     const deadline = clock.now() + replica.config.limits.deadlineMs;
     while (runtime.own.hasOpen && !isStored() && canRecord() && clock.now() < deadline)
-      await new Promise<void>((resolve) => clock.setTimer(clock.now() + lookAgainMs, resolve));
+      await new Promise<void>((resolve) => clock.setTimer(clock.now() + pollMs, resolve));
     for (const { name, outcome } of isStored() ? [] : runtime.own.ends)
       if (outcome === 'done' || outcome === 'failed')
         this.warn(
@@ -314,7 +314,7 @@ export class GroupJobs {
     if (scheduler === undefined && replica.leadership.isServing) throw new UnknownJobError(request.job);
     if (scheduler === undefined || replica.storeCondition === 'full') throw replica.notLeader();
     const { clock } = replica.ports;
-    const answer = await new Promise<JobAnswer>((resolve) => {
+    const answer = await new Promise<JobResponse>((resolve) => {
       const timer = clock.setTimer(clock.now() + timeoutMs, () => resolve({ kind: 'indeterminate' }));
       runtime.request(request, (given) => {
         timer.cancel();

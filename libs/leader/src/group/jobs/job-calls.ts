@@ -10,7 +10,7 @@ import { type ServerLog, StoredRequests } from './requests/stored-requests.js';
 /**
  * How long a read waits for a leader. It is short, because the job records are needed most when a group is in trouble.
  */
-const readPatienceMs = 1000;
+const readTimeoutMs = 1000;
 
 interface JobCallPorts {
   readonly replica: GroupReplica;
@@ -49,7 +49,7 @@ export class JobCalls {
   }
 
   /** Waits until this replica has applied every job change that a leader recorded before the call. Rejects if it cannot. */
-  async catchUp(patienceMs = readPatienceMs): Promise<void> {
+  async catchUp(patienceMs = readTimeoutMs): Promise<void> {
     const { replica, server } = this.ports;
     const { clock } = replica.ports;
     const deadline = clock.now() + patienceMs;

@@ -1,7 +1,7 @@
 import type { RecordedJob } from './core/job-ledger.js';
 import { type JobState, runningRowOf } from './core/job-record.js';
 import type { JobCondition, WaitReason } from './job-views.js';
-import { wentWrong } from './went-wrong.js';
+import { needsAttention } from './needs-attention.js';
 
 /**
  * How long a finished one-off run counts as failing. It has no next run that could end the failure, and its record is
@@ -28,7 +28,7 @@ export function conditionsOf({ state, history }: RecordedJob, handler: JobState 
   // The last attempt of a removed schedule still occupies a slot.
   const exists = state.isUnscheduled !== true;
   const hasProblem = exists && state.problem !== undefined;
-  const hasFailed = exists && wentWrong(history.at(-1));
+  const hasFailed = exists && needsAttention(history.at(-1));
   const failedEarlier = hasFailed && !hasProblem && now - (state.retiredAt ?? now) > finishedFailingMs;
   const wait = running || !exists || hasProblem ? undefined : waitOf(state, handler, now);
   return {

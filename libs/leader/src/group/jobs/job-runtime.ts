@@ -11,7 +11,7 @@ export interface JobRuntimePorts extends SchedulerPorts, RequestFeedPorts {
   readonly requests: RequestSource | undefined;
   /** Sends a report to whichever process leads. */
   send(report: AttemptReport, sent: (isDelivered: boolean) => void): void;
-  inquire(owner: SchedulerPorts['owner'], instance: string, answer: (state: OwnerState) => void): void;
+  probeOwner(owner: SchedulerPorts['owner'], instance: string, answer: (state: OwnerState) => void): void;
   lost(name: string, instance: string, why: string): void;
   cameLate(row: StoredRow, end: ReportedEnd): void;
 }

@@ -8,11 +8,11 @@ import type { ProposalRequest } from '../../wire/calls/observer-requests.js';
 import { encodeIntroduction } from '../../wire/group-id/introduction.js';
 import type { MemberReport } from '../reports/report-channel.js';
 import type { Outcome } from '../replicated-log/replicated-log.js';
-import { type LogAnswer, parseLogAnswer } from './log-answer.js';
+import { type LogResponse, parseLogResponse } from './log-response.js';
 
 /** The maximum size of a response. It must fit a snapshot of the whole state, encoded as Base64 in JSON. */
 const answerBytesMax = 512 * 1024 * 1024;
-const askTimeoutMs = 2000;
+const requestTimeoutMs = 2000;
 const stateTimeoutMs = 60_000;
 
 /**
@@ -43,10 +43,10 @@ export class GroupCalls extends HttpMemberCalls {
     );
   }
 
-  async log(member: MemberOptions, after: number): Promise<LogAnswer> {
+  async log(member: MemberOptions, after: number): Promise<LogResponse> {
     const path = `/leader/log?group=${this.name}&after=${after}`;
     // A request from the start of the log may return a snapshot of the whole state, so it gets a longer timeout.
-    const answer = parseLogAnswer(await this.ask(member, 'GET', path, after === 0 ? stateTimeoutMs : askTimeoutMs));
+    const answer = parseLogResponse(await this.ask(member, 'GET', path, after === 0 ? stateTimeoutMs : requestTimeoutMs));
     if (answer === undefined)
       throw new Error(`${member.url} sent a response that is not the log of group ${this.name}`);
     const groupId = answer.status.groupId ?? this.groupId;

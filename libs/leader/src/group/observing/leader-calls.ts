@@ -15,7 +15,7 @@ import type { GroupCalls } from './group-calls.js';
  * The timeout of one attempt of a repeatable call. The leader may hang, and the next attempt can reach its successor.
  */
 const attemptMs = 2000;
-const askAgainMs = 50;
+const retryMs = 50;
 
 interface LeaderCall<T> {
   readonly ask: (leader: MemberOptions, timeoutMs: number) => Promise<T>;
@@ -87,7 +87,7 @@ export async function atLeader<T>(replica: GroupReplica, deadline: number, call:
       if (kind === 'indeterminate') unanswered = call.unanswered(leader as LeaderRef, error);
       if (unanswered !== undefined && !call.isRepeatable) throw unanswered;
     }
-    await new Promise<void>((resolve) => clock.setTimer(Math.min(clock.now() + askAgainMs, deadline), resolve));
+    await new Promise<void>((resolve) => clock.setTimer(Math.min(clock.now() + retryMs, deadline), resolve));
   }
   throw unanswered ?? new NoLeaderError(replica.config.name, clock.now() - began, { cause: refusal });
 }

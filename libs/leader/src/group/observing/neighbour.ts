@@ -1,10 +1,10 @@
-import { anybody } from '../../wire/calls/member-status.js';
+import { anyMember } from '../../wire/calls/member-status.js';
 import type { FitnessCheck } from '../election/fitness.js';
 import { splitMemberUrl } from '../../primitives/member-rules.js';
 import type { GroupReplica } from '../runtime/group-replica.js';
 import type { GroupCalls } from './group-calls.js';
 
-const askTimeoutMs = 2000;
+const requestTimeoutMs = 2000;
 /** How long to wait until the leader is known from the log. */
 const leaderKnownMs = 5000;
 /** How long the application must be absent to count as gone. A restart during a deployment takes less time. */
@@ -46,17 +46,17 @@ export class Neighbour implements FitnessCheck {
 
   private async wouldLead(replica: GroupReplica): Promise<boolean> {
     const { self } = replica.config;
-    const somebody = { ...self, id: anybody };
-    if (!(await this.calls.isAnswered(somebody, askTimeoutMs))) return false;
+    const somebody = { ...self, id: anyMember };
+    if (!(await this.calls.isAnswered(somebody, requestTimeoutMs))) return false;
     const deadline = replica.ports.clock.now() + leaderKnownMs;
     await Promise.allSettled([replica.changes.until(() => replica.leaderRef() !== undefined, deadline, 'a leader')]);
     const leader = replica.leaderRef();
     if (leader === undefined) return false;
     // The leader runs the same application, so its URL provides the route prefix.
     const url = splitMemberUrl(self.url).path === '' ? self.url + splitMemberUrl(leader.url).path : self.url;
-    const reply = await this.calls.status({ ...somebody, url }, askTimeoutMs);
+    const reply = await this.calls.status({ ...somebody, url }, requestTimeoutMs);
     // Comparing the leaders rules out a group of the same name on another server.
     if (reply.kind !== 'status' || reply.status.standalone !== false || reply.status.leader !== leader.id) return false;
-    return this.calls.isFit({ ...self, url, id: reply.status.id }, askTimeoutMs).catch(() => false);
+    return this.calls.isFit({ ...self, url, id: reply.status.id }, requestTimeoutMs).catch(() => false);
   }
 }

@@ -3,17 +3,17 @@ import type { Member } from '@quorumkit/raft/internal';
 import type { MemberStatus } from '../../wire/calls/member-status.js';
 import type { Clock, Timer } from '../../primitives/clock.js';
 import type { DriverListener, GroupDriver, GroupInput } from '../runtime/group-driver.js';
-import type { LogAnswer } from './log-answer.js';
+import type { LogResponse } from './log-response.js';
 
 /** The poll interval in ms, with and without a waiting caller. */
 const pollMs = { awaited: 10, idle: 250 };
 /** The number of entries that stay in memory for `committed$`. */
-const entriesKeptMax = 4096;
+const retainedEntriesMax = 4096;
 
 export interface ObserverDriverPorts {
   readonly clock: Clock;
   /** Fetches the entries that a member has applied after this index. Rejects within seconds if no member responds. */
-  readonly read: (after: number) => Promise<LogAnswer>;
+  readonly read: (after: number) => Promise<LogResponse>;
   /** Called with the error when the members stop responding, and with undefined when one responds again. */
   readonly answers: (problem: unknown) => void;
 }
@@ -23,7 +23,7 @@ export class ObserverDriver implements GroupDriver {
   private entries: readonly Entry[] = [];
   private lastIndex = 0;
   private lastTerm = 0;
-  private heardAt: number;
+  private contactAt: number;
   private members: readonly Member[] = [];
   private isReading = false;
   private isSilent = false;
@@ -33,11 +33,11 @@ export class ObserverDriver implements GroupDriver {
 
   constructor(
     private readonly id: string,
-    private readonly first: LogAnswer,
+    private readonly first: LogResponse,
     private readonly ports: ObserverDriverPorts,
     private readonly listener: DriverListener,
   ) {
-    this.heardAt = ports.clock.now();
+    this.contactAt = ports.clock.now();
     this.seen = first.status;
     this.members = membersIn(first.status) ?? [];
   }
@@ -79,7 +79,7 @@ export class ObserverDriver implements GroupDriver {
   }
 
   leaderContactAgeMs(): number {
-    return this.ports.clock.now() - this.heardAt + this.seen.leaderContactAgeMs;
+    return this.ports.clock.now() - this.contactAt + this.seen.leaderContactAgeMs;
   }
 
   get unwrittenBytes(): number {
@@ -149,9 +149,9 @@ export class ObserverDriver implements GroupDriver {
     this.listener.status(this.status());
   }
 
-  private take({ status, snapshot, entries }: LogAnswer): void {
+  private take({ status, snapshot, entries }: LogResponse): void {
     const isNews = status.term !== this.seen.term || status.leader !== this.seen.leader;
-    this.heardAt = this.ports.clock.now();
+    this.contactAt = this.ports.clock.now();
     this.seen = status;
     const members = membersIn(status);
     const hasChanged = members !== undefined && JSON.stringify(members) !== JSON.stringify(this.members);

@@ -3,10 +3,10 @@ import type { MemberOptions } from '../../primitives/member.js';
 import type { Clock } from '../../primitives/clock.js';
 import type { EngineHost, GroupEngine } from '../runtime/group-engine.js';
 import type { GroupCalls } from './group-calls.js';
-import type { LogAnswer } from './log-answer.js';
+import type { LogResponse } from './log-response.js';
 import { ObserverDriver } from './observer-driver.js';
 
-const askAgainMs = 100;
+const retryMs = 100;
 
 /**
  * The engine of an observer, which is not a member. Its replica copies what a member has applied, with a short delay.
@@ -24,8 +24,8 @@ export class ObserverEngine implements GroupEngine {
 
   /** @throws NoLeaderError if no member responds. */
   async open(host: EngineHost): Promise<void> {
-    const read = (after: number): Promise<LogAnswer> => this.read(host.members(), after);
-    const first = await this.firstAnswer(host, read);
+    const read = (after: number): Promise<LogResponse> => this.read(host.members(), after);
+    const first = await this.firstResponse(host, read);
     host.opened();
     const answers = (problem: unknown): void => {
       if (problem !== undefined) host.observer.problem?.('no member currently responds to this observer', problem);
@@ -38,10 +38,10 @@ export class ObserverEngine implements GroupEngine {
   async close(): Promise<void> {}
 
   /** Retries the first read for `limits.deadlineMs`, because the group may also be starting. */
-  private async firstAnswer(
+  private async firstResponse(
     { config: { name, limits } }: EngineHost,
-    read: (after: number) => Promise<LogAnswer>,
-  ): Promise<LogAnswer> {
+    read: (after: number) => Promise<LogResponse>,
+  ): Promise<LogResponse> {
     const { clock } = this;
     const began = clock.now();
     for (;;) {
@@ -49,12 +49,12 @@ export class ObserverEngine implements GroupEngine {
         return await read(0);
       } catch (cause) {
         if (clock.now() - began >= limits.deadlineMs) throw new NoLeaderError(name, clock.now() - began, { cause });
-        await new Promise<void>((resolve) => clock.setTimer(clock.now() + askAgainMs, resolve));
+        await new Promise<void>((resolve) => clock.setTimer(clock.now() + retryMs, resolve));
       }
     }
   }
 
-  private async read(members: readonly MemberOptions[], after: number): Promise<LogAnswer> {
+  private async read(members: readonly MemberOptions[], after: number): Promise<LogResponse> {
     const { source } = this;
     const others = members.filter(({ id }) => id !== source.id);
     const failures: unknown[] = [];

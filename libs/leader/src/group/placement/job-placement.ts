@@ -5,7 +5,7 @@ import type { GroupReplica } from '../runtime/group-replica.js';
 import { handOverLeadership } from '../runtime/hand-over.js';
 import { type LeadershipOffer, offerEveryMs } from './leadership-offer.js';
 
-const offerLifeMs = 3 * offerEveryMs;
+const offerTtlMs = 3 * offerEveryMs;
 const afterFailureMs = 30_000;
 
 interface PlacementPorts {
@@ -40,7 +40,7 @@ export class JobPlacement {
   review(): void {
     const { replica, jobs } = this.ports;
     const { clock } = replica.ports;
-    for (const [instance, { at }] of this.offers) if (clock.now() - at > offerLifeMs) this.offers.delete(instance);
+    for (const [instance, { at }] of this.offers) if (clock.now() - at > offerTtlMs) this.offers.delete(instance);
     const offered = new Set([...this.offers.values()].flatMap((offer) => offer.jobs));
     const coverage = { has: [...jobs], lacks: [...offered].filter((name) => !jobs.has(name)).sort() };
     const isKnown = isDeepStrictEqual(coverage, this.published ?? { has: [], lacks: [] });

@@ -63,7 +63,7 @@ export class Offering {
     this.reconsider(offerEveryMs);
     const isRested = replica.ports.clock.now() - this.ledAt >= restMs;
     const isVoter = status.voters.includes(status.id);
-    const canLead = isRested && isVoter && (await replica.objectionToLeading()) === undefined;
+    const canLead = isRested && isVoter && (await replica.unfitReason()) === undefined;
     const offer = { kind: 'offer', term: status.term, instance: config.nodeId, jobs: [...jobs], canLead } as const;
     // A failure is ignored, because the next offer replaces a lost one.
     await Promise.allSettled([this.ports.send(offer)]);

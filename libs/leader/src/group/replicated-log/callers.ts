@@ -45,7 +45,7 @@ export class Callers {
   }
 
   /** Settles the read rounds for which the Raft core has confirmed leadership, or has failed to confirm it. */
-  readsAnswered(answers: readonly ReadAnswer[]): void {
+  readsResolved(answers: readonly ReadAnswer[]): void {
     for (const { id, index, term } of answers) {
       if (index === undefined) this.reads.refused(id, this.settings.notLeader());
       else this.reads.confirmed(id, { index, term });

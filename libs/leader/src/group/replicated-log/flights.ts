@@ -203,7 +203,7 @@ function unknownOutcome(flight: Flight, why: IndeterminateError['why'], leader: 
 }
 
 /** Returns the stored outcome for an idempotency key whose command has already been applied. */
-export function recordedAnswer(recorded: {
+export function recordedResult(recorded: {
   readonly index: number;
   readonly term: number;
   readonly outcome: RecordedOutcome;

@@ -4,7 +4,7 @@ import { inSpan, isTracing } from '../../primitives/tracing.js';
 import type { LeaderCalls } from '../observing/leader-calls.js';
 import type { GroupReplica } from '../runtime/group-replica.js';
 import { encodeCommand, isIdempotencyKey } from './command-envelope.js';
-import { recordedAnswer } from './flights.js';
+import { recordedResult } from './flights.js';
 import { commandsOf } from './later-command.js';
 import { NoStateMachine } from './no-state-machine.js';
 import { type Outcome, type ProposeOptions, type ReadConsistency, ReplicatedLog } from './replicated-log.js';
@@ -143,7 +143,7 @@ function describeOutcome({ index, term, replayed }: Outcome<unknown>): Record<st
 
 function recordedOutcome(replica: GroupReplica, key: string): Promise<Outcome<unknown>> | undefined {
   const recorded = replica.state.results.get(key);
-  return recorded === undefined ? undefined : recordedAnswer(recorded);
+  return recorded === undefined ? undefined : recordedResult(recorded);
 }
 
 function toJson(command: unknown): string {

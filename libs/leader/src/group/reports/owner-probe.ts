@@ -1,10 +1,10 @@
-import { judgeHolder } from '../../log-store/lock/judge-holder.js';
+import { classifyHolder } from '../../log-store/lock/classify-holder.js';
 import { type ProcessIdentity, systemProcessTable } from '../../log-store/lock/process-table.js';
 import type { MemberCalls } from '../../wire/calls/member-calls.js';
 import type { AttemptOwner } from '../jobs/core/job-record.js';
 
 const timeoutMs = 1000;
-const answeredMax = 64;
+const respondersMax = 64;
 
 /** Looks for proof that the process which owns an attempt has ended. A process that does not respond may be alive. */
 export class OwnerProbe {
@@ -20,12 +20,12 @@ export class OwnerProbe {
 
   sighted(bootId: string, { isGone }: { readonly isGone: boolean }): void {
     this.answered.set(bootId, { isGone });
-    if (this.answered.size > answeredMax) this.answered.delete(this.answered.keys().next().value as string);
+    if (this.answered.size > respondersMax) this.answered.delete(this.answered.keys().next().value as string);
   }
 
   async hasEnded({ bootId, url, process }: AttemptOwner, instance: string): Promise<boolean> {
     const { id, ownsUrl } = this.self;
-    if (process !== undefined && this.canSee(process)) return judgeHolder(process, systemProcessTable) === 'dead';
+    if (process !== undefined && this.canSee(process)) return classifyHolder(process, systemProcessTable) === 'dead';
     if ((ownsUrl && instance === id) || this.answered.get(bootId)?.isGone === true) return true;
     const reply = await this.calls.status({ id: instance, url, priority: 1 }, timeoutMs);
     if (reply.kind === 'gone') return ownsUrl || this.answered.has(bootId);

@@ -4,7 +4,7 @@ import { type Slot, genesis } from '../../log-store/shared-log.js';
 import { type MemberReport, type ReportChannel, parseMemberReport } from './report-channel.js';
 import { SideLog, type SideLogPlace } from './side-log.js';
 
-const slotsKept = 1000;
+const retainedSlots = 1000;
 const trimEverySlots = 100;
 const slotsPerRead = 64;
 const conflictsMax = 10;
@@ -38,7 +38,7 @@ export class StoredReports implements ReportChannel {
         this.tail = tail;
         if ((await log.append(own.slot, tail.id, own.id, record)) === 'refused') continue;
         this.tail = own;
-        if (own.slot > slotsKept && own.slot % trimEverySlots === 0) await log.trim(own.slot - slotsKept);
+        if (own.slot > retainedSlots && own.slot % trimEverySlots === 0) await log.trim(own.slot - retainedSlots);
         return;
       }
       throw new Error(`Appending a report conflicted with other instances ${conflictsMax} times in a row.`);

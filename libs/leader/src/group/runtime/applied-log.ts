@@ -7,7 +7,7 @@ import type { Callers } from '../replicated-log/callers.js';
 import { CommittedFeed } from '../replicated-log/committed-feed.js';
 import { SnapshotSchedule } from '../snapshots/snapshot-schedule.js';
 import { HeldParts } from '../snapshots/held-parts.js';
-import { PartKeeping } from '../snapshots/part-keeping.js';
+import { PartPersistence } from '../snapshots/part-persistence.js';
 import type { GroupDriver } from './group-driver.js';
 import type { SnapshotPartsOfReplica } from './group-engine.js';
 import type { ReplicaPorts, ReplicaUser } from './replica-ports.js';
@@ -43,7 +43,7 @@ export class AppliedLog {
   constructor(private readonly owner: AppliedLogOwner) {
     const { config, ports, user } = owner;
     const held = new HeldParts();
-    this.parts = { held, keeping: new PartKeeping(held, () => (ports.fetchPart ? ports.store.parts : undefined)) };
+    this.parts = { held, persistence: new PartPersistence(held, () => (ports.fetchPart ? ports.store.parts : undefined)) };
     this.state = new AppliedState(user.stateMachine, config.limits, held);
     this.applier = new Applier(this.state, ports.clock, config.limits.applySliceMs, {
       applied: (entry, applied) => this.applied(entry, applied),
@@ -87,7 +87,7 @@ export class AppliedLog {
   /** Called when a snapshot has become durable, whether it was taken here or sent by the leader. */
   snapshotPersisted(): void {
     // Some file systems need free space to delete a file. Parts that remain are deleted at the next start.
-    this.parts.keeping.tidy().catch((error: unknown) => isOutOfSpace(error) || this.snapshotFailed(error));
+    this.parts.persistence.tidy().catch((error: unknown) => isOutOfSpace(error) || this.snapshotFailed(error));
   }
 
   /** Ignores the failure if the replica has stopped, because it no longer needs snapshots. */

@@ -4,7 +4,7 @@ import type { LogStore } from '../../log-store/log-store.js';
 import type { Clock } from '../../primitives/clock.js';
 
 /** What another member reports about its own log. */
-export interface PeerStanding {
+export interface PeerHistory {
   /**
    * - `some`: the member has a log, or knows that the group has one.
    * - `none`: the member has no log and knows of none.
@@ -21,7 +21,7 @@ export interface PeerStanding {
 }
 
 /** Queries a member about its log. Rejects if there is no usable response. */
-export type AskStanding = (member: GroupMember) => Promise<PeerStanding>;
+export type QueryPeerHistory = (member: GroupMember) => Promise<PeerHistory>;
 
 export interface FirstStartSettings {
   /** All other members that this member knows of. */
@@ -29,7 +29,7 @@ export interface FirstStartSettings {
   /** The boot id of this process. */
   readonly bootId: string;
   readonly clock: Clock;
-  readonly ask: AskStanding;
+  readonly ask: QueryPeerHistory;
   /** Returns true if the replica has been stopped, so that the decision is no longer needed. */
   readonly isStopped: () => boolean;
   /** Called when the decision has to wait for members that do not respond, and again whenever that set changes. */
@@ -80,7 +80,7 @@ export async function decideFirstStart(settings: FirstStartSettings): Promise<Fi
   let told = '';
   for (let pauseMs = roundPauseMs.first; ; pauseMs = Math.min(pauseMs * 2, roundPauseMs.longest)) {
     const standings = await Promise.all(
-      others.map((member) => ask(member).catch((): PeerStanding => ({ history: 'unknown', term: 0 }))),
+      others.map((member) => ask(member).catch((): PeerHistory => ({ history: 'unknown', term: 0 }))),
     );
     if (isStopped()) return { kind: 'stopped' };
     const term = Math.max(0, ...standings.map((standing) => standing.term)) as Term;

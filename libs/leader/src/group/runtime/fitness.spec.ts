@@ -116,7 +116,7 @@ describe('a leader whose application is not fit to lead', () => {
 
 describe('while fitness checks are pending', () => {
   /** r3 leads and is unfit. The fitness checks of the other members stay pending until `answer` is called. */
-  async function askedSuccessors() {
+  async function checkedSuccessors() {
     const setting = await setUp();
     const open = new Set<(isFit: boolean) => void>();
     const held = (): Promise<boolean> => new Promise((resolve) => open.add(resolve));
@@ -131,7 +131,7 @@ describe('while fitness checks are pending', () => {
   }
 
   it('the leader may stop, and then transfers nothing', async () => {
-    const { cluster, clock, answer, objections, problems } = await askedSuccessors();
+    const { cluster, clock, answer, objections, problems } = await checkedSuccessors();
 
     await cluster.stopMember('r3');
     await answer(true);
@@ -141,7 +141,7 @@ describe('while fitness checks are pending', () => {
   });
 
   it('the leader may be deposed, and then transfers nothing, even in its next term', async () => {
-    const { cluster, clock, says, answer, problems } = await askedSuccessors();
+    const { cluster, clock, says, answer, problems } = await checkedSuccessors();
     await cluster.member('r3').election.resign();
     says.set('r3', true);
     await clock.until(() => cluster.leader !== undefined, 'a leader');
@@ -155,7 +155,7 @@ describe('while fitness checks are pending', () => {
   });
 
   it('a successor may leave the group: leadership goes to another one', async () => {
-    const { cluster, clock, answer, handOvers, problems, leaderIs } = await askedSuccessors();
+    const { cluster, clock, answer, handOvers, problems, leaderIs } = await checkedSuccessors();
     let isRemoved = false;
     const removed = cluster.member('r3').membership.remove('r2');
     void removed.then(() => (isRemoved = true));

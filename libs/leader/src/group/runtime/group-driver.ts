@@ -43,7 +43,7 @@ export interface GroupDriver {
    * Keeps this member from seeking leadership while its application is not fit to lead. Only engines whose members do
    * not know each other implement this method. With the other engines, the leader looks for a fit successor.
    */
-  standAside?(aside: boolean): void;
+  setUnfit?(isUnfit: boolean): void;
   /**
    * Sets whether this member lets others claim leadership first. Only for engines whose members do not know each other.
    */

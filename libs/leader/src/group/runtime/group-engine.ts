@@ -2,13 +2,13 @@ import type { Snapshot } from '@quorumkit/raft';
 import type { GroupConfig } from '../options/parse-group-options.js';
 import type { GroupMember } from '../../primitives/member.js';
 import type { HeldParts } from '../snapshots/held-parts.js';
-import type { PartKeeping } from '../snapshots/part-keeping.js';
+import type { PartPersistence } from '../snapshots/part-persistence.js';
 import type { DriverListener, GroupDriver } from './group-driver.js';
 import type { ReplicaObserver } from './replica-observer.js';
 
 export interface SnapshotPartsOfReplica {
   readonly held: HeldParts;
-  readonly keeping: PartKeeping;
+  readonly persistence: PartPersistence;
 }
 
 /** The interface through which an engine uses its replica. */

@@ -18,13 +18,13 @@ import { TimeStamps } from '../replicated-log/time-stamps.js';
 import { AppliedLog } from './applied-log.js';
 import type { DriverListener, GroupDriver } from './group-driver.js';
 import type { GroupEngine } from './group-engine.js';
-import { MakingWay } from './making-way.js';
+import { LeadershipTransfer } from './leadership-transfer.js';
 import { MemberList } from './member-list.js';
 import { obstacleOf } from './obstacle.js';
 import type { Obstacle } from '../../wire/calls/member-status.js';
 import { RaftMember } from './raft-member.js';
 import type { ReplicaPorts, ReplicaUser } from './replica-ports.js';
-import { StandingAside } from './standing-aside.js';
+import { UnfitStepDown } from './unfit-step-down.js';
 import { StatusWatch } from './status-watch.js';
 import { TurnBatch } from './turn-batch.js';
 
@@ -43,8 +43,8 @@ export class GroupReplica {
   readonly timeStamps: TimeStamps;
   private readonly callers: Callers;
   private readonly appliedLog: AppliedLog;
-  private readonly makingWay: MakingWay;
-  private readonly standingAside: StandingAside;
+  private readonly leadershipTransfer: LeadershipTransfer;
+  private readonly unfitStepDown: UnfitStepDown;
   private readonly candidacy: Candidacy;
   private readonly turn: TurnBatch;
   private readonly memberList: MemberList;
@@ -99,8 +99,8 @@ export class GroupReplica {
       },
     });
     this.candidacy = new Candidacy(this.leadership, () => this.state.appliedIndex);
-    this.makingWay = new MakingWay(this);
-    this.standingAside = new StandingAside(this, this.makingWay.fitness);
+    this.leadershipTransfer = new LeadershipTransfer(this);
+    this.unfitStepDown = new UnfitStepDown(this, this.leadershipTransfer.fitness);
     this.memberList = new MemberList(config.members);
     this.founding = ports.peerIdentities && new Founding(ports.peerIdentities);
   }
@@ -169,9 +169,9 @@ export class GroupReplica {
    * Resolves to the reason why this process should not lead at present, or to undefined if there is none. Never
    * rejects.
    */
-  objectionToLeading(options?: { readonly fresh: boolean }): Promise<string | undefined> {
+  unfitReason(options?: { readonly fresh: boolean }): Promise<string | undefined> {
     if (this.reluctant !== undefined) return Promise.resolve(reluctanceTexts[this.reluctant]);
-    return this.makingWay.fitness.objection(options);
+    return this.leadershipTransfer.fitness.objection(options);
   }
 
   get reluctance(): Reluctance | undefined {
@@ -184,7 +184,7 @@ export class GroupReplica {
   }
 
   get storeCondition(): StoreCondition {
-    return this.makingWay.storeCondition;
+    return this.leadershipTransfer.storeCondition;
   }
 
   /** Returns the reason why this member cannot accept writes, or undefined if there is none. */
@@ -200,7 +200,7 @@ export class GroupReplica {
     if (condition === this.storeCondition) return;
     this.driver?.holdAppends(condition === 'full');
     this.user.observer.storage?.(condition);
-    this.makingWay.conditionChanged(condition);
+    this.leadershipTransfer.conditionChanged(condition);
     this.changes.announce();
   }
 
@@ -228,7 +228,7 @@ export class GroupReplica {
     this.raftStatus = driver.status();
     this.membersChanged(this.raftStatus);
     if (this.storeCondition === 'full') driver.holdAppends(true);
-    this.standingAside.begin();
+    this.unfitStepDown.begin();
     this.setReluctance(this.reluctant);
     this.changes.announce();
   }
@@ -251,7 +251,7 @@ export class GroupReplica {
     driver?.setReluctant?.(reluctance !== undefined);
     // With Raft, the replica must keep starting elections, because it may be the only member whose log allows it to
     // win.
-    if (reluctance === 'configured' && driver?.standAside !== undefined) driver.quiesce();
+    if (reluctance === 'configured' && driver?.setUnfit !== undefined) driver.quiesce();
   }
 
   /** @deprecated Use `allowServing`. */
@@ -350,8 +350,8 @@ export class GroupReplica {
   /** Resolves when no proposal is waiting for its outcome, or at the deadline. */
   async idle(deadline: number): Promise<void> {
     while (this.flights.size > 0 && this.ports.clock.now() < deadline) {
-      const nextLook = Math.min(deadline, this.ports.clock.now() + 5);
-      await new Promise<void>((resolve) => this.ports.clock.setTimer(nextLook, resolve));
+      const nextCheck = Math.min(deadline, this.ports.clock.now() + 5);
+      await new Promise<void>((resolve) => this.ports.clock.setTimer(nextCheck, resolve));
     }
   }
 
@@ -360,7 +360,7 @@ export class GroupReplica {
     return {
       accepted: (proposals) => this.callers.accepted(proposals),
       rejected: (proposals) => this.callers.rejected(proposals),
-      reads: (answers) => this.callers.readsAnswered(answers),
+      reads: (answers) => this.callers.readsResolved(answers),
       restore: (snapshot) => this.appliedLog.restore(snapshot),
       committed: (entries) => this.applier.enqueue(entries),
       status: (status) => this.statusChanged(status),
@@ -402,7 +402,7 @@ export class GroupReplica {
     this.membersChanged(status);
     if (led && (status.role !== 'leader' || status.term !== before.term))
       this.leadershipLost(before.transferringTo, status);
-    this.makingWay.statusChanged(before, status);
+    this.leadershipTransfer.statusChanged(before, status);
     this.user.observer.status?.(status);
     this.candidacy.statusChanged(status);
     this.changes.announce();
@@ -424,8 +424,8 @@ export class GroupReplica {
   private settled(): void {
     const now = this.ports.clock.now();
     this.callers.expire(now);
-    this.makingWay.consider();
-    this.standingAside.consider();
+    this.leadershipTransfer.consider();
+    this.unfitStepDown.consider();
     const founding = this.status && this.founding?.consider(this.status, now);
     // No caller waits for this proposal. The group id takes effect when its entry is applied.
     if (founding !== undefined)

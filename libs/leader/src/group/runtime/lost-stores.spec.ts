@@ -7,7 +7,7 @@ import type { GroupMember } from '../../primitives/member.js';
 import { Notes } from '../replicated-log/testing/notes.js';
 import { type ClusterMember, InMemoryCluster, type MemberStorage } from '../../testing/in-memory-cluster.js';
 import { ManualClock } from '../../testing/manual-clock.js';
-import { type PeerStanding, decideFirstStart, isEmptyStore, prepareEmptyStore } from './first-start.js';
+import { type PeerHistory, decideFirstStart, isEmptyStore, prepareEmptyStore } from './first-start.js';
 
 const running: InMemoryCluster<Notes>[] = [];
 
@@ -263,17 +263,17 @@ describe('a member whose log is damaged in the middle', () => {
 
 describe('decideFirstStart', () => {
   const others: GroupMember[] = ['b', 'c'].map((id) => ({ id, url: `http://${id}`, priority: 1, kind: 'voter' }));
-  const none = (term = 0, bootId?: string): PeerStanding => ({ history: 'none', term, bootId });
-  const some: PeerStanding = { history: 'some', term: 4 };
-  const someSince = (...beganWith: string[]): PeerStanding => ({ ...some, beganWith });
+  const none = (term = 0, bootId?: string): PeerHistory => ({ history: 'none', term, bootId });
+  const some: PeerHistory = { history: 'some', term: 4 };
+  const someSince = (...beganWith: string[]): PeerHistory => ({ ...some, beganWith });
   const newGroup = (term = 0, ...beganWith: string[]) => ({ kind: 'newGroup', term, beganWith });
-  const unknown: PeerStanding = { history: 'unknown', term: 0 };
+  const unknown: PeerHistory = { history: 'unknown', term: 0 };
 
   /** Each round uses the next list of responses, and the last list is repeated. `undefined` means no response. */
-  async function decide(...rounds: (PeerStanding | undefined)[][]) {
+  async function decide(...rounds: (PeerHistory | undefined)[][]) {
     const clock = new ManualClock();
     let asked = 0;
-    const ask = (member: GroupMember): Promise<PeerStanding> => {
+    const ask = (member: GroupMember): Promise<PeerHistory> => {
       const round = rounds[Math.min(Math.floor(asked++ / others.length), rounds.length - 1)];
       const standing = round?.[others.indexOf(member)];
       return standing === undefined ? Promise.reject(new Error('silent')) : Promise.resolve(standing);
@@ -291,7 +291,7 @@ describe('decideFirstStart', () => {
     return found;
   }
 
-  const cases: [string, (PeerStanding | undefined)[][], unknown][] = [
+  const cases: [string, (PeerHistory | undefined)[][], unknown][] = [
     ['all others are empty', [[none(), none()]], newGroup()],
     ['all others are empty and say who they are', [[none(0, 'b1'), none(0, 'c1')]], newGroup(0, 'b1', 'c1')],
     ['all others are empty and one has begun to campaign', [[none(), none(3)]], newGroup(3)],

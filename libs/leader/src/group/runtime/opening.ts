@@ -37,10 +37,10 @@ export async function openingOf(stored: StoredState, member: OpeningMember): Pro
     return { kind: 'ready', stored: await prepared(stored, { kind: 'lostStore', witness: 'its group' }, member) };
   }
   if (ports.ask === undefined || config.firstStart === 'assumeNew') return { kind: 'ready', stored };
-  return { kind: 'asking', prepared: askFirst(stored, { ...member, ask: ports.ask }) };
+  return { kind: 'asking', prepared: queryPeersFirst(stored, { ...member, ask: ports.ask }) };
 }
 
-async function askFirst(
+async function queryPeersFirst(
   stored: StoredState,
   member: OpeningMember & { readonly ask: NonNullable<RaftPorts['ask']> },
 ): Promise<StoredState | undefined> {

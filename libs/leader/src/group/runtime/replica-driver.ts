@@ -51,7 +51,7 @@ export class ReplicaDriver implements GroupDriver {
   private durableSequence = 0;
   /** Messages that may be sent only after a certain batch is durable. */
   private withheld: DeferredEnvelope[] = [];
-  private leaderHeardAt = -Infinity;
+  private leaderContactAt = -Infinity;
   private unwrittenSum = 0;
   private appendsHeld = false;
 
@@ -92,7 +92,7 @@ export class ReplicaDriver implements GroupDriver {
   leaderContactAgeMs(): number {
     const now = this.ports.clock.now();
     const { role, leaseUntil } = this.status();
-    return role === 'leader' ? Math.max(0, now - leaseUntil) : now - this.leaderHeardAt;
+    return role === 'leader' ? Math.max(0, now - leaseUntil) : now - this.leaderContactAt;
   }
 
   /** The size in bytes of the entries that were passed to the store and are not durable yet. */
@@ -120,7 +120,7 @@ export class ReplicaDriver implements GroupDriver {
       return;
     }
     if (kind === 'heartbeatRequest' || kind === 'appendRequest' || kind === 'snapshotRequest') {
-      if (message.term >= this.status().term) this.leaderHeardAt = this.ports.clock.now();
+      if (message.term >= this.status().term) this.leaderContactAt = this.ports.clock.now();
     }
     this.submit({ kind: 'message', from, message });
   }

@@ -2,7 +2,7 @@ import type { PersistBatch, RaftStatus, TraceEvent } from '@quorumkit/raft';
 import type { StoreCondition } from '../../log-store/log-store.js';
 import type { OtherGroup } from '../../wire/group-id/peer-identities.js';
 import type { ProposalEnd } from '../replicated-log/flights.js';
-import type { MemberRefusal } from '../../wire/transport/member-refusals.js';
+import type { MemberRejection } from '../../wire/transport/member-rejections.js';
 import type { SecondProcess } from '../../wire/transport/peer-processes.js';
 
 /** Receives a replica's events. Metrics and logging are both built on it. Correctness never depends on it. */
@@ -28,12 +28,12 @@ export interface ReplicaObserver {
    */
   otherGroup?(found: OtherGroup): void;
   /** A server responds at a member's URL, but it is not a functioning member. */
-  memberRefuses?(refusal: MemberRefusal): void;
+  memberRejects?(refusal: MemberRejection): void;
   /**
    * The server of a shared log does not respond or rejects writes, for the given reason. Undefined means that it works
    * again.
    */
-  serverAnswers?(problem: string | undefined): void;
+  serverHealth?(problem: string | undefined): void;
   /**
    * The server of a shared log works, but its operator should change something. Each piece of advice is reported once.
    */

@@ -7,7 +7,7 @@ import type { GroupMember } from '../../primitives/member.js';
 import type { StateMachine } from '../replicated-log/state-machine.js';
 import type { PeerTransport } from '../../wire/transport/peer-transport.js';
 import type { Clock } from '../../primitives/clock.js';
-import type { AskStanding } from './first-start.js';
+import type { QueryPeerHistory } from './first-start.js';
 import type { GroupEngine } from './group-engine.js';
 import type { ReplicaObserver } from './replica-observer.js';
 
@@ -22,7 +22,7 @@ interface CommonPorts {
   /**
    * Queries whether a member's application is fit to lead. It may reject. If it is omitted, every member counts as fit.
    */
-  readonly askFitness?: (member: GroupMember, needs: { readonly jobs: boolean }) => Promise<boolean>;
+  readonly queryFitness?: (member: GroupMember, needs: { readonly jobs: boolean }) => Promise<boolean>;
 }
 
 export interface EnginePorts extends CommonPorts {
@@ -44,7 +44,7 @@ export interface RaftPorts extends CommonPorts {
   /** Tracks the group's id and which peers share it. If it is omitted, the group has no id. */
   readonly peerIdentities?: PeerIdentities;
   /** Queries whether a member has a log. If it is omitted, an empty store is assumed to belong to a new group. */
-  readonly ask?: AskStanding;
+  readonly ask?: QueryPeerHistory;
   /** Fetches a snapshot part from a member. If it is omitted, snapshots contain all their data and have no parts. */
   readonly fetchPart?: (member: GroupMember, name: string) => Promise<Uint8Array>;
   /** Called whenever the membership changes, with the members that the transport must be able to reach. */

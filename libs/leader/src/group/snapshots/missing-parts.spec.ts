@@ -5,7 +5,7 @@ import type { SnapshotRequest } from '@quorumkit/raft/internal';
 import { DrivenReplica } from '@quorumkit/raft/testing';
 import { HeldParts } from './held-parts.js';
 import { MissingParts } from './missing-parts.js';
-import { PartKeeping } from './part-keeping.js';
+import { PartPersistence } from './part-persistence.js';
 import { partNameOf } from '../../log-store/part-name.js';
 
 const page = Buffer.from('a page that is full');
@@ -22,7 +22,7 @@ function follower(answers: readonly (Buffer | Error)[]) {
     retain: async () => undefined,
   };
   const held = new HeldParts();
-  const missing = new MissingParts(held, new PartKeeping(held, () => store), {
+  const missing = new MissingParts(held, new PartPersistence(held, () => store), {
     maxSnapshotBytes: 1_000_000,
     fetch: async () => {
       const answer = rest.shift() ?? new Error('nobody asks so often');

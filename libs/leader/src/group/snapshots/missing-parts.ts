@@ -3,7 +3,7 @@ import type { ReplicaId } from '@quorumkit/raft';
 import type { SnapshotRequest } from '@quorumkit/raft/internal';
 import { partsOf } from '../replicated-log/applied-state.js';
 import type { HeldParts } from './held-parts.js';
-import type { PartKeeping } from './part-keeping.js';
+import type { PartPersistence } from './part-persistence.js';
 import { partNameOf } from '../../log-store/part-name.js';
 import type { Parts } from '../../log-store/part-store.js';
 
@@ -43,7 +43,7 @@ export class MissingParts {
 
   constructor(
     private readonly held: HeldParts,
-    private readonly keeping: PartKeeping,
+    private readonly persistence: PartPersistence,
     private readonly owner: MissingPartsOwner,
   ) {}
 
@@ -115,10 +115,10 @@ export class MissingParts {
       parts.set(name, bytes);
       // Each part is stored immediately, so that an interrupted transfer resumes where it stopped.
       this.held.offer(parts);
-      await this.keeping.save(new Map([[name, bytes]]));
+      await this.persistence.save(new Map([[name, bytes]]));
     }
     // Write again any parts that were deleted in the meantime because another snapshot replaced this one.
-    await this.keeping.save(parts);
+    await this.persistence.save(parts);
     return parts;
   }
 }

@@ -20,7 +20,7 @@ export interface SharedSnapshotTakingOwner {
 /** The longest time in ms spent encoding a snapshot before yielding to the event loop. */
 const sliceMs = 8;
 /** The delay in ms before the next attempt, after a query for the server's newest snapshot has failed. */
-const lookAgainMs = 1000;
+const pollMs = 1000;
 
 /**
  * Takes snapshots when a server stores them for all members. Only one member takes each snapshot, preferably a
@@ -74,7 +74,7 @@ export class SharedSnapshotTaking implements SnapshotTaker {
     } catch {
       // The server would not accept a snapshot either. The code that appends to the log and reads it reports the
       // failure.
-      this.notBefore = this.clock.now() + lookAgainMs;
+      this.notBefore = this.clock.now() + pollMs;
       return;
     }
     if (found === undefined) return this.write();

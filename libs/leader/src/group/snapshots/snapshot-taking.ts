@@ -50,8 +50,8 @@ export class SnapshotTaking implements SnapshotTaker {
 
   /** The stored snapshot may have no parts, because it was imported or written by a release that does not use them. */
   recovered(snapshot: Snapshot): void {
-    const { keeping, held } = this.parts;
-    this.schedule.restored(snapshot, { isWhole: keeping.isPossible && held.of(snapshot.data).size === 0 });
+    const { persistence, held } = this.parts;
+    this.schedule.restored(snapshot, { isWhole: persistence.isPossible && held.of(snapshot.data).size === 0 });
   }
 
   takeIfDue(): void {
@@ -63,7 +63,7 @@ export class SnapshotTaking implements SnapshotTaker {
   take(): void {
     const index = this.state.appliedIndex;
     const started = this.clock.now();
-    const data = this.state.snapshot({ keepsParts: this.parts.keeping.isPossible });
+    const data = this.state.snapshot({ keepsParts: this.parts.persistence.isPossible });
     this.schedule.taken(index, data.length);
     this.owner.observer.snapshotTaken?.(this.clock.now() - started, data.length);
     this.hand({ index: index as LogIndex, data });
@@ -80,7 +80,7 @@ export class SnapshotTaking implements SnapshotTaker {
       return;
     }
     this.saving = true;
-    this.parts.keeping.save(parts).then(
+    this.parts.persistence.save(parts).then(
       () => {
         this.saving = false;
         this.owner.taken(taken);

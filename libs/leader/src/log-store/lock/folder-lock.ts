@@ -5,8 +5,8 @@ import { StoreInUseError } from '../errors.js';
 import type { LockHolder } from '../errors.js';
 import { writeFully } from '../file-ops.js';
 import type { FileOps } from '../file-ops.js';
-import { judgeHolder } from './judge-holder.js';
-import type { LockEvidence } from './judge-holder.js';
+import { classifyHolder } from './classify-holder.js';
+import type { LockEvidence } from './classify-holder.js';
 import type { KernelLock } from './kernel-lock.js';
 import type { ProcessIdentity, ProcessTable } from './process-table.js';
 
@@ -136,7 +136,7 @@ async function isFree(options: FolderLockOptions, number: number): Promise<boole
     );
   }
   if (record.released) return true;
-  const verdict = judgeHolder(record, options.processes, await evidenceOf(options, record, path));
+  const verdict = classifyHolder(record, options.processes, await evidenceOf(options, record, path));
   if (verdict === 'dead') {
     options.onTakeover?.(record);
     return true;

@@ -29,7 +29,7 @@ export async function takeKernelLock(path: string): Promise<KernelLock | undefin
 
 /** Checks whether a running process holds the lock on this file. Resolves to undefined if that cannot be determined. */
 export async function askKernelLock(path: string): Promise<'held' | 'free' | undefined> {
-  if (process.platform === 'darwin') return askOnMac(path);
+  if (process.platform === 'darwin') return queryOnMac(path);
   const descriptor = await openFile(path);
   if (descriptor === undefined) return undefined;
   try {
@@ -50,12 +50,12 @@ async function takeOnMac(path: string): Promise<KernelLock | undefined> {
   const release = (): Promise<void> => closeFile(descriptor);
   // Verify that the lock took effect. On a file system that ignores the flags, the holder would otherwise appear to be
   // dead.
-  if ((await askOnMac(path)) === 'held') return { release };
+  if ((await queryOnMac(path)) === 'held') return { release };
   await release();
   return undefined;
 }
 
-async function askOnMac(path: string): Promise<'held' | 'free' | undefined> {
+async function queryOnMac(path: string): Promise<'held' | 'free' | undefined> {
   try {
     const descriptor = await openFile(path, macFlags.shared);
     if (descriptor === undefined) return undefined;

@@ -1,14 +1,14 @@
 import { describe, expect, it } from '@jest/globals';
 import { parseProcStat, systemProcessTable } from './process-table.js';
-import type { Sighting } from './process-table.js';
+import type { ProcessLookup } from './process-table.js';
 
-const running = (started: string | undefined): Sighting => ({ kind: 'running', started });
-const gone: Sighting = { kind: 'gone' };
+const running = (started: string | undefined): ProcessLookup => ({ kind: 'running', started });
+const gone: ProcessLookup = { kind: 'gone' };
 
 describe('parseProcStat', () => {
   const stat = (state: string) => `42 (a (strange) name) ${state} 1 42 42 0 -1 0 0 0 0 0 0 0 0 0 20 0 11 0 123456 0 0`;
 
-  it.each<[string, string, number, Sighting]>([
+  it.each<[string, string, number, ProcessLookup]>([
     ['a sleeping process runs', 'S', 1, running('123456')],
     ['a stopped process runs', 'T', 1, running('123456')],
     ['a zombie is gone', 'Z', 1, gone],

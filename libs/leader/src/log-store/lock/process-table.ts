@@ -28,17 +28,17 @@ export interface ProcessIdentity {
  * The current state of a pid. A paused process counts as running. A zombie counts as gone, because it no longer holds
  * any resources.
  */
-export type Sighting = { readonly kind: 'gone' } | { readonly kind: 'running'; readonly started: string | undefined };
+export type ProcessLookup = { readonly kind: 'gone' } | { readonly kind: 'running'; readonly started: string | undefined };
 
 /** Reports which processes are running on this machine. It is an interface so that tests can control the results. */
 export interface ProcessTable {
   self(): ProcessIdentity;
-  look(pid: number): Sighting;
+  look(pid: number): ProcessLookup;
   /**
    * Searches for a process that may be in a container, where it has a different pid. Returns undefined if this process
    * cannot see all processes of the machine.
    */
-  search?(run: ProcessIdentity): Sighting | undefined;
+  search?(run: ProcessIdentity): ProcessLookup | undefined;
   /**
    * Acquires a lock on a file that is released when this process exits. Resolves to undefined if no such lock is
    * available.
@@ -120,7 +120,7 @@ function bootId(): string | undefined {
  * already be a zombie while another thread is still in an uninterruptible write. Such a process can still change files,
  * so it counts as running.
  */
-export function parseProcStat(text: string, countThreads: () => number): Sighting {
+export function parseProcStat(text: string, countThreads: () => number): ProcessLookup {
   const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
   const [state] = fields;
   const isZombie = state === 'Z' || state === 'X' || state === 'x';

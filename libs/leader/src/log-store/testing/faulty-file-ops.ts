@@ -1,4 +1,4 @@
-import type { FileOps, OpeningWish, WritableFile } from '../file-ops.js';
+import type { FileOps, OpenFileOptions, WritableFile } from '../file-ops.js';
 import { diskError } from './simulated-disk.js';
 
 export type FileOperation =
@@ -79,7 +79,7 @@ export class FaultyFileOps implements FileOps {
     return this.#call('read', path, () => this.#inner.read(path));
   }
 
-  open(path: string, wish?: OpeningWish): Promise<WritableFile> {
+  open(path: string, wish?: OpenFileOptions): Promise<WritableFile> {
     const granted = this.#canWriteThrough ? wish : undefined;
     return this.#call('open', path, async () => this.#fileOf(path, await this.#inner.open(path, granted)));
   }

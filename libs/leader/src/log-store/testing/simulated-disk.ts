@@ -1,6 +1,6 @@
 import { basename, dirname, sep } from 'node:path';
 import type { ProcessIdentity, ProcessTable } from '../lock/process-table.js';
-import type { FileOps, OpeningWish, WritableFile } from '../file-ops.js';
+import type { FileOps, OpenFileOptions, WritableFile } from '../file-ops.js';
 
 /** The content of one file, both in the page cache (`cached`) and on the physical disk (`synced`). */
 interface Inode {
@@ -35,14 +35,14 @@ class PathMap<T> extends Map<string, T> {
  * Decides which unsynced changes survive a power failure. It returns a number in [0, 1) for each change, and the change
  * survives if the number is below 0.5.
  */
-export type CrashLottery = () => number;
+export type CrashRandom = () => number;
 
 /** The worst case, in which no unsynced change survives. */
-export const keepNothing: CrashLottery = () => 1;
+export const keepNothing: CrashRandom = () => 1;
 
 /**
  * An in-memory disk that loses unsynced changes in a crash. File contents are durable only after `syncData`, and file
- * names only after `syncFolder`. A `CrashLottery` can let any subset of the unsynced blocks survive, regardless of the
+ * names only after `syncFolder`. A `CrashRandom` can let any subset of the unsynced blocks survive, regardless of the
  * order in which they were written.
  *
  * The disk does not model nested folders. It compares paths literally, except for the platform's separator.
@@ -109,7 +109,7 @@ export class SimulatedDisk implements FileOps {
   }
 
   /** Simulates a power failure. `lottery` decides which unsynced changes survive. */
-  crash(lottery: CrashLottery = keepNothing): void {
+  crash(lottery: CrashRandom = keepNothing): void {
     this.kill();
     const survives = (): boolean => lottery() < 0.5;
     for (const path of new Set([...this.#cachedNames.keys(), ...this.#syncedNames.keys()])) {
@@ -149,7 +149,7 @@ export class SimulatedDisk implements FileOps {
     return Buffer.from(this.#find(path).cached);
   }
 
-  async open(path: string, wish?: OpeningWish): Promise<WritableFile> {
+  async open(path: string, wish?: OpenFileOptions): Promise<WritableFile> {
     return this.#fileOf(this.#find(path), this.#canWriteThrough && wish?.writesThrough === true);
   }
 

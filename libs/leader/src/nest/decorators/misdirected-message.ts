@@ -1,5 +1,5 @@
 import { type ArgumentsHost, Catch, type ExceptionFilter } from '@nestjs/common';
-import { answerMessage } from '../http/leader-error-message.js';
+import { respondToMessage } from '../http/leader-error-message.js';
 import { NotLeaderError } from '../../primitives/errors/leader-errors.js';
 
 /** Thrown when `@LeaderOnly` rejects a message that did not arrive over HTTP. */
@@ -12,6 +12,6 @@ export class MisdirectedMessageError extends NotLeaderError {}
 @Catch(MisdirectedMessageError)
 export class MisdirectedMessageFilter implements ExceptionFilter<MisdirectedMessageError> {
   catch(error: MisdirectedMessageError, host: ArgumentsHost): unknown {
-    return answerMessage(error, host);
+    return respondToMessage(error, host);
   }
 }

@@ -7,8 +7,8 @@ import type { FileOps } from '../../log-store/file-ops.js';
 import { nodeFileOps } from '../../log-store/node-file-ops.js';
 import { replaceFileAgain } from '../../log-store/replace-file.js';
 import { systemCodeOf, withStorageErrors } from '../../log-store/storage-errors.js';
-import type { FenceKeeper } from './fence-keeper.js';
-import { refuseFence, termJumpMaxDefault } from './refuse-fence.js';
+import type { FenceStore } from './fence-store.js';
+import { rejectFence, termJumpMaxDefault } from './reject-fence.js';
 
 /** The content of the file: the highest term of each group, and a CRC-32 of those terms. */
 interface FencesFile {
@@ -37,7 +37,7 @@ export interface DurableFencesOptions {
  * If a write fails, the call is rejected with `StorageFailedError`. The next call retries with a new file, so that
  * nothing relies on a failed fsync. Lower terms are still rejected in the meantime.
  */
-export class DurableFences implements FenceKeeper {
+export class DurableFences implements FenceStore {
   private durable: ReadonlyMap<string, number>;
   private readonly seen: Map<string, number>;
   private writing: Promise<void> | undefined;
@@ -86,7 +86,7 @@ export class DurableFences implements FenceKeeper {
   }
 
   private refuse(fence: Fence): void {
-    refuseFence(fence, { highest: this.highest(fence.group), termJumpMax: this.termJumpMax });
+    rejectFence(fence, { highest: this.highest(fence.group), termJumpMax: this.termJumpMax });
   }
 
   private async write(): Promise<void> {

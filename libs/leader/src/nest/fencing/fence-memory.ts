@@ -1,13 +1,13 @@
 import type { Fence } from '../../group/election/election.js';
-import type { FenceKeeper } from './fence-keeper.js';
-import { refuseFence, termJumpMaxDefault } from './refuse-fence.js';
+import type { FenceStore } from './fence-store.js';
+import { rejectFence, termJumpMaxDefault } from './reject-fence.js';
 
 /**
  * Remembers the highest term seen for each group in memory only, so the first call after a restart sets it again. It is
  * meant for tests and for services whose calls are idempotent anyway. Use `DurableFences` if the terms must survive a
  * restart.
  */
-export class FenceMemory implements FenceKeeper {
+export class FenceMemory implements FenceStore {
   private readonly seen = new Map<string, number>();
   private readonly termJumpMax: number;
 
@@ -16,9 +16,9 @@ export class FenceMemory implements FenceKeeper {
     this.termJumpMax = termJumpMax;
   }
 
-  /** @throws `StaleFenceError` or `ImplausibleFenceError`, as described in `FenceKeeper`. */
+  /** @throws `StaleFenceError` or `ImplausibleFenceError`, as described in `FenceStore`. */
   admit(fence: Fence): void {
-    refuseFence(fence, { highest: this.highest(fence.group), termJumpMax: this.termJumpMax });
+    rejectFence(fence, { highest: this.highest(fence.group), termJumpMax: this.termJumpMax });
     this.seen.set(fence.group, fence.term);
   }
 

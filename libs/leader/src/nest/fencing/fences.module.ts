@@ -1,7 +1,7 @@
 import { type DynamicModule, Module } from '@nestjs/common';
 import { DurableFences } from './durable-fences.js';
 import { FenceMemory } from './fence-memory.js';
-import { fenceKeeperToken } from './fence-keeper-token.js';
+import { fenceStoreToken } from './fence-store-token.js';
 
 export interface FencesModuleOptions {
   /**
@@ -29,6 +29,6 @@ export class FencesModule {
   static forRoot({ dataDir, ...limits }: FencesModuleOptions): DynamicModule {
     const useFactory = (): Promise<DurableFences> | FenceMemory =>
       dataDir === 'memory' ? new FenceMemory(limits) : DurableFences.open(dataDir, limits);
-    return { module: FencesModule, global: true, providers: [{ provide: fenceKeeperToken, useFactory }] };
+    return { module: FencesModule, global: true, providers: [{ provide: fenceStoreToken, useFactory }] };
   }
 }

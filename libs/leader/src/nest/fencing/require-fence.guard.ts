@@ -11,14 +11,14 @@ import { ModuleRef, ModulesContainer, Reflector } from '@nestjs/core';
 import { ImplausibleFenceError, StaleFenceError } from '../../primitives/errors/leader-errors.js';
 import { StorageFailedError } from '../../log-store/errors.js';
 import { fenceHeader, parseFence } from './fence-header.js';
-import { fenceKeeperToken, groupFenceKeeperToken } from './fence-keeper-token.js';
-import type { FenceKeeper } from './fence-keeper.js';
+import { fenceStoreToken, groupFenceStoreToken } from './fence-store-token.js';
+import type { FenceStore } from './fence-store.js';
 import { FenceMemory } from './fence-memory.js';
 
 const requireFenceMetadata = Symbol.for('@quorumkit/leader:require-fence');
 
 // Each application has one keeper, regardless of how many modules use the guard. Those modules need no imports.
-const keepers = new WeakMap<ModulesContainer, FenceKeeper>();
+const keepers = new WeakMap<ModulesContainer, FenceStore>();
 
 /** The guard that `@RequireFence` applies. */
 @Injectable()
@@ -96,17 +96,17 @@ export class FenceGuard implements CanActivate {
     return true;
   }
 
-  private get keeper(): FenceKeeper {
+  private get keeper(): FenceStore {
     const known = keepers.get(this.application);
     if (known !== undefined) return known;
-    const keeper = this.provided(fenceKeeperToken) ?? this.provided(groupFenceKeeperToken) ?? new FenceMemory();
+    const keeper = this.provided(fenceStoreToken) ?? this.provided(groupFenceStoreToken) ?? new FenceMemory();
     keepers.set(this.application, keeper);
     return keeper;
   }
 
-  private provided(token: symbol): FenceKeeper | undefined {
+  private provided(token: symbol): FenceStore | undefined {
     const isProvided = [...this.application.values()].some(({ providers }) => providers.has(token));
-    return isProvided ? this.modules.get<FenceKeeper>(token, { strict: false }) : undefined;
+    return isProvided ? this.modules.get<FenceStore>(token, { strict: false }) : undefined;
   }
 }
 

@@ -1,8 +1,8 @@
 import type { Fence } from '../../group/election/election.js';
 import type { SharedLogEngine } from '../../log-store/shared-log.js';
 import { StorageFailedError } from '../../log-store/errors.js';
-import type { FenceKeeper } from './fence-keeper.js';
-import { refuseFence, termJumpMaxDefault } from './refuse-fence.js';
+import type { FenceStore } from './fence-store.js';
+import { rejectFence, termJumpMaxDefault } from './reject-fence.js';
 
 /**
  * Stores the highest term seen for each group on the server that stores this service's own log, for processes that have
@@ -13,7 +13,7 @@ import { refuseFence, termJumpMaxDefault } from './refuse-fence.js';
  * the snapshot with the highest slot. Two instances can therefore write concurrently without one lowering the other's
  * term.
  */
-export class SharedFences implements FenceKeeper {
+export class SharedFences implements FenceStore {
   /** For each group, the highest term that this process has seen. Lower terms are rejected. */
   private readonly seen = new Map<string, number>();
   /** For each group, the term that is known to be stored on the server. */
@@ -28,7 +28,7 @@ export class SharedFences implements FenceKeeper {
   ) {}
 
   /**
-   * @throws `StaleFenceError` or `ImplausibleFenceError`, as described in `FenceKeeper`.
+   * @throws `StaleFenceError` or `ImplausibleFenceError`, as described in `FenceStore`.
    * @throws `StorageFailedError` while the server is unavailable. The call must not be served in that case.
    */
   async admit(fence: Fence): Promise<void> {
@@ -46,13 +46,13 @@ export class SharedFences implements FenceKeeper {
   }
 
   private refuse(fence: Fence): void {
-    refuseFence(fence, { highest: this.highest(fence.group), termJumpMax: this.termJumpMax });
+    rejectFence(fence, { highest: this.highest(fence.group), termJumpMax: this.termJumpMax });
   }
 
   /** Synchronizes the group's term with the server. Concurrent callers share the exchange that is already in flight. */
   private exchange(group: string): Promise<void> {
-    const underWay = this.exchanges.get(group);
-    if (underWay !== undefined) return underWay;
+    const inFlight = this.exchanges.get(group);
+    if (inFlight !== undefined) return inFlight;
     const exchange = this.exchangeOnce(group).finally(() => this.exchanges.delete(group));
     this.exchanges.set(group, exchange);
     return exchange;

@@ -4,7 +4,7 @@ import type { GroupReplica } from '../../group/runtime/group-replica.js';
 
 /** The time limit for a starting script to apply all the entries that were already committed. */
 const catchUpMs = 60_000;
-const lookAgainMs = 10;
+const pollMs = 10;
 
 /**
  * Waits until this process has caught up with the log. An application without HTTP begins its work as soon as startup
@@ -21,7 +21,7 @@ export async function catchUpAtStart(
   if (replica.status === undefined || replica.storeCondition === 'full') return;
   const deadline = clock.now() + replica.config.limits.deadlineMs;
   while (replica.status !== undefined && replica.leaderRef() === undefined && clock.now() < deadline)
-    await new Promise<void>((resolve) => clock.setTimer(clock.now() + lookAgainMs, resolve));
+    await new Promise<void>((resolve) => clock.setTimer(clock.now() + pollMs, resolve));
   const applied = (index: number): Promise<void> => replica.applied(index, clock.now() + catchUpMs);
   // The server knows the end of the log, so this process does not have to reach the leader.
   const caughtUp =

@@ -19,7 +19,7 @@ import { GroupMembership } from '../../group/membership/group-membership.js';
 import { settledConfigurationOf } from '../../wire/calls/settled-configuration.js';
 import { GroupCalls } from '../../group/observing/group-calls.js';
 import { LeaderCalls } from '../../group/observing/leader-calls.js';
-import { memberBeside } from '../../group/observing/member-beside.js';
+import { colocatedMember } from '../../group/observing/colocated-member.js';
 import { Neighbour } from '../../group/observing/neighbour.js';
 import { ObserverEngine } from '../../group/observing/observer-engine.js';
 import { partsOf } from '../../group/replicated-log/applied-state.js';
@@ -37,14 +37,14 @@ import type { ReplicaObserver } from '../../group/runtime/replica-observer.js';
 import type { ReplicaUser } from '../../group/runtime/replica-ports.js';
 import { SharedLogReplica } from '../../engines/shared-log/shared-log-replica.js';
 import { HttpPeerTransport } from '../../wire/transport/http-peer-transport.js';
-import { MemberRefusals } from '../../wire/transport/member-refusals.js';
+import { MemberRejections } from '../../wire/transport/member-rejections.js';
 import { encodeExport } from '../../engines/moving/exported-state.js';
 import { peerStreamSecret } from '../../wire/transport/peer-stream.js';
-import { isBesideThis, processSocketOf } from '../http/process-socket.js';
+import { isColocated, processSocketOf } from '../http/process-socket.js';
 import { catchUpAtStart } from './catch-up-at-start.js';
 import { GroupShutdown } from './group-shutdown.js';
-import { MemberStandings } from './member-standings.js';
-import { refusalOfWorker } from './one-of-a-cluster.js';
+import { MemberQueries } from './member-queries.js';
+import { clusterWorkerProblem } from './cluster-worker.js';
 import type { ReplicaFitness, ReplicaStatus } from './replica-status.js';
 import { withRestoreAdvice } from './restore-advice.js';
 
@@ -76,9 +76,9 @@ export class HostedGroup {
   private sharedLog: SharedLogReplica | undefined;
   private folder: IdentityFile | undefined;
   /** Tracks the members at whose URL something other than that member responds. */
-  readonly refusals: MemberRefusals;
+  readonly refusals: MemberRejections;
   private readonly seed = randomInt(2 ** 47);
-  private readonly standings: MemberStandings;
+  private readonly standings: MemberQueries;
   private parsed: GroupConfig;
   private observer: ReplicaObserver | undefined;
   private current: GroupReplica | undefined;
@@ -106,11 +106,11 @@ export class HostedGroup {
     );
     this.membership = new GroupMembership(() => this.current, name);
     this.jobs = new GroupJobs(() => this.current, name, this.election);
-    this.refusals = new MemberRefusals(
+    this.refusals = new MemberRejections(
       () => this.clock.now(),
-      (refusal) => this.observer?.memberRefuses?.(refusal),
+      (refusal) => this.observer?.memberRejects?.(refusal),
     );
-    this.standings = new MemberStandings(name, this.config.auth, () => this.peerIdentities, this.refusals);
+    this.standings = new MemberQueries(name, this.config.auth, () => this.peerIdentities, this.refusals);
   }
 
   /** @deprecated Use `peerIdentities`. */
@@ -162,7 +162,7 @@ export class HostedGroup {
   async leaderSocket(): Promise<string | undefined> {
     const bootId = this.leaderBehindOwnUrl;
     if (bootId === undefined || bootId === this.bootId) return undefined;
-    return (await isBesideThis(bootId)) ? processSocketOf(bootId) : undefined;
+    return (await isColocated(bootId)) ? processSocketOf(bootId) : undefined;
   }
 
   /** Whether a failover of the log's server could lose acknowledged writes; undefined if that is not known. */
@@ -217,11 +217,11 @@ export class HostedGroup {
       await this.neighbour?.run();
     } else {
       const mayBeCommand = this.isStandalone && config.ports.logStore === undefined;
-      const beside = mayBeCommand ? await memberBeside(config, this.calls) : undefined;
+      const beside = mayBeCommand ? await colocatedMember(config, this.calls) : undefined;
       if (beside !== undefined) this.servedBelow(splitMemberUrl(beside).path);
       this.isCommand ||= beside !== undefined;
       await (this.isCommand ? this.observe(user) : this.startOnRaft(user)).catch((error: unknown) => {
-        const refusal = refusalOfWorker(error);
+        const refusal = clusterWorkerProblem(error);
         if (refusal !== undefined) user.observer.problem?.(refusal, error);
         throw error;
       });
@@ -267,7 +267,7 @@ export class HostedGroup {
     const kept = await this.folder?.read(nodeId);
     const identity = new GroupIdentity(kept?.groupId, (groupId) => {
       observer.groupFounded?.(groupId);
-      this.keepIdentity(observer, groupId);
+      this.storeIdentity(observer, groupId);
     });
     const peerIdentities = new PeerIdentities(
       identity,
@@ -292,7 +292,7 @@ export class HostedGroup {
             controlTimeoutMs: config.raft.electionTimeoutMaxMs,
           })
         : undefined;
-    if (this.http !== undefined) await this.refuseSecondProcess();
+    if (this.http !== undefined) await this.rejectSecondProcess();
     const transport = ports.transport ?? (this.http as HttpPeerTransport);
     const { decorate } = ports;
     const files = decorate?.files?.(nodeFileOps);
@@ -325,7 +325,7 @@ export class HostedGroup {
         ...(http && {
           peerIdentities,
           ask: (member) => this.standings.ask(member),
-          askFitness: (member, needs) => this.standings.isFit(member, 2 * config.limits.fitnessTimeoutMs, needs),
+          queryFitness: (member, needs) => this.standings.isFit(member, 2 * config.limits.fitnessTimeoutMs, needs),
           reach: (members) => http.reach(members),
           fetchPart: (member, name) => this.standings.snapshotPart(member, name),
         }),
@@ -333,7 +333,7 @@ export class HostedGroup {
       user,
     );
     await this.run(replica);
-    this.keepIdentity(observer, identity.isSettled ? identity.id : undefined);
+    this.storeIdentity(observer, identity.isSettled ? identity.id : undefined);
   }
 
   private async run(replica: GroupReplica): Promise<void> {
@@ -356,7 +356,7 @@ export class HostedGroup {
   }
 
   // The write is not awaited. If the disk rejects writes, the log store reports the same failure.
-  private keepIdentity(observer: ReplicaObserver, groupId: string | undefined): void {
+  private storeIdentity(observer: ReplicaObserver, groupId: string | undefined): void {
     this.folder
       ?.write({ member: this.config.nodeId, groupId, bootId: this.bootId, url: this.config.self.url })
       .catch((error: unknown) =>
@@ -504,7 +504,7 @@ export class HostedGroup {
   async fitness(): Promise<ReplicaFitness> {
     const { current } = this;
     if (current?.isOpen !== true) throw new GroupStoppedError(this.config.name);
-    const objection = await current.objectionToLeading();
+    const objection = await current.unfitReason();
     const { name: group, nodeId: id } = this.config;
     const jobs = !this.jobs.hasJobsOfLeader && { hasJobs: false as const };
     return { group, id, fit: objection === undefined, why: objection ?? null, ...jobs };
@@ -528,7 +528,7 @@ export class HostedGroup {
    * The check is best effort. It misses a process that is paused or starts at the same moment. In that case, the other
    * members receive messages from both processes and log an error.
    */
-  private async refuseSecondProcess(): Promise<void> {
+  private async rejectSecondProcess(): Promise<void> {
     const { name, self } = this.config;
     const boot = await this.standings.processAt(self);
     if (boot !== undefined && boot !== this.bootId) throw new MemberInUseError(name, self.id, self.url, boot);

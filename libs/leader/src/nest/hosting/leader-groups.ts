@@ -29,7 +29,7 @@ import { mikroOrmWarning } from './mikro-orm-warning.js';
 import { requireNestInternals } from './nest-internals.js';
 import { acceptRawBodies } from './raw-body.js';
 import { describeOtherGroup } from '../../wire/group-id/describe-other-group.js';
-import { refuseSecondModule } from './single-module.js';
+import { rejectSecondModule } from './single-module.js';
 import { describeTrace } from './trace-line.js';
 import { type GroupUserCode, UserCode } from './user-code.js';
 
@@ -59,9 +59,9 @@ export class LeaderGroups
   private readonly knownProviders = new WeakSet<object>();
   /** The hooks and jobs of each group that has begun to start, by group name. */
   private readonly work = new Map<string, LeaderWork>();
-  private tellStarted: () => void = () => undefined;
+  private signalStarted: () => void = () => undefined;
   /** Resolves when all groups of this process have started and begun to contact the other members. */
-  readonly started = new Promise<void>((resolve) => (this.tellStarted = resolve));
+  readonly started = new Promise<void>((resolve) => (this.signalStarted = resolve));
 
   constructor(
     @Inject(leaderOptionsToken) readonly options: LeaderModuleOptions,
@@ -71,7 +71,7 @@ export class LeaderGroups
     private readonly application: ApplicationConfig,
     modules: ModulesContainer,
   ) {
-    refuseSecondModule(modules, LeaderGroups);
+    rejectSecondModule(modules, LeaderGroups);
     const names = options.groups.map(({ name }) => name);
     const problems = names
       .filter((name, position) => names.indexOf(name) !== position)
@@ -153,7 +153,7 @@ export class LeaderGroups
       this.work.set(name, new LeaderWork({ ...first, fitness }, limits.hookTimeoutMs / 2));
     }
     for (const group of this.all) await this.startGroup(group, codes.get(group.config.name) as GroupUserCode);
-    this.tellStarted();
+    this.signalStarted();
     const open = (): void => {
       for (const group of this.all) {
         group.replica?.allowServing();
@@ -295,12 +295,12 @@ export class LeaderGroups
             `[${name}] this replica leads and is not fit to (${objection}); leadership passes to a member that is, where there is one`,
           );
       },
-      memberRefuses: ({ member, url, status, answer }) =>
+      memberRejects: ({ member, url, status, answer }) =>
         this.logger.error(
           `[${name}] member ${member} does not work as one: ${url} answered ${status}: ${answer.replace(/\.$/, '')}. ${adviceAbout(status, group.config.auth)}`,
         ),
       waitingForMembers: (all) => {
-        const silent = all.filter((id) => !group.refusals.isRefusing(id));
+        const silent = all.filter((id) => !group.refusals.isRejecting(id));
         if (silent.length === 0) return;
         this.logger.warn(
           `[${name}] the folder is empty: whether this group is new or a disk was lost is not known before ${silent.join(', ')} ${silent.length === 1 ? 'answers' : 'answer'}; until then this replica neither votes nor campaigns`,
@@ -315,7 +315,7 @@ export class LeaderGroups
           `[${name}] TWO PROCESSES ARE MEMBER ${peer}: boots ${boots.join(' and ')} send messages alternately. Two votes under one id can elect two leaders. Stop one of them immediately (GET /leader/status shows the boot id of each).`,
         ),
       otherGroup: (found) => this.logger.error(`[${name}] ${describeOtherGroup(found, group.config.nodeId)}`),
-      serverAnswers: (problem) => {
+      serverHealth: (problem) => {
         const server = group.config.sharedLog?.server ?? 'the server';
         if (problem === undefined) this.logger.log(`[${name}] ${server} is available to this group again`);
         else

@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream';
 import { describe, expect, it } from '@jest/globals';
-import { keptBody, readBody } from './raw-body.js';
+import { storedBody, readBody } from './raw-body.js';
 
 describe('readBody', () => {
   it('returns the buffer that a parser has produced', async () => {
@@ -18,9 +18,9 @@ describe('readBody', () => {
   });
 });
 
-describe('keptBody', () => {
+describe('storedBody', () => {
   it('returns the raw bytes kept alongside a parsed body, and an empty buffer if there was no body', () => {
-    expect(keptBody({ body: { a: 1 }, rawBody: Buffer.from('{"a":1}') })).toEqual(Buffer.from('{"a":1}'));
-    expect(keptBody({})).toEqual(Buffer.alloc(0));
+    expect(storedBody({ body: { a: 1 }, rawBody: Buffer.from('{"a":1}') })).toEqual(Buffer.from('{"a":1}'));
+    expect(storedBody({})).toEqual(Buffer.alloc(0));
   });
 });

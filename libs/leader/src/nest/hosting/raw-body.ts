@@ -40,17 +40,17 @@ export function acceptRawBodies(adapter: AbstractHttpAdapter | undefined): void 
 }
 
 /** Returns the raw bytes of the body if the application kept them, or undefined if it parsed and discarded them. */
-export function keptBody(request: RequestLike): Buffer | undefined {
+export function storedBody(request: RequestLike): Buffer | undefined {
   if (Buffer.isBuffer(request.body)) return request.body;
   if (Buffer.isBuffer(request.rawBody)) return request.rawBody;
   return request.body === undefined || request.body === null ? Buffer.alloc(0) : undefined;
 }
 
-/** Like `keptBody`, but reads the request stream if no parser has consumed it, as in Express without a raw parser. */
+/** Like `storedBody`, but reads the request stream if no parser has consumed it, as in Express without a raw parser. */
 export async function readBody(request: RequestLike): Promise<Buffer | undefined> {
   const stream = request as unknown as RequestStream;
   const wasRead = request.body !== undefined || request.raw !== undefined || stream.readableEnded !== false;
-  if (wasRead) return keptBody(request);
+  if (wasRead) return storedBody(request);
   const chunks: Buffer[] = [];
   let bytes = 0;
   for await (const chunk of stream) {

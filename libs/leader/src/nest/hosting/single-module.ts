@@ -7,7 +7,7 @@ import { InvalidOptionsError } from '../../primitives/errors/leader-errors.js';
  *
  * @param host - A class that every `LeaderModule` provides.
  */
-export function refuseSecondModule(modules: ModulesContainer, host: new (...args: never[]) => object): void {
+export function rejectSecondModule(modules: ModulesContainer, host: new (...args: never[]) => object): void {
   const found = [...modules.values()].filter(({ providers }) => providers.has(host));
   if (found.length < 2) return;
   const importers = [...modules.values()].filter(({ imports }) => found.some((module) => imports.has(module)));

@@ -38,20 +38,20 @@ class Notes implements StateMachine<string, number> {
 }
 
 /** A proxy that gives a member a fixed address, regardless of its process's port. A test can cut its connections. */
-class Doorway {
+class MemberProxy {
   isCut = false;
   target: number | undefined;
   private readonly sockets = new Set<Socket>();
 
   private constructor(private readonly server: Server) {}
 
-  static async open(): Promise<Doorway> {
+  static async open(): Promise<MemberProxy> {
     const server = createServer();
-    const doorway = new Doorway(server);
-    server.on('connection', (socket) => doorway.connect(socket));
+    const proxy = new MemberProxy(server);
+    server.on('connection', (socket) => proxy.connect(socket));
     const port = await freePort();
     await new Promise<void>((resolve) => server.listen(port, '127.0.0.1', resolve));
-    return doorway;
+    return proxy;
   }
 
   get url(): string {
@@ -103,9 +103,9 @@ async function setUp() {
   const folder = await mkdtemp(join(tmpdir(), 'snapshot-transfer-'));
   cleanUps.push(() => rm(folder, { recursive: true }));
   const ids = ['r1', 'r2', 'r3'];
-  const doorways = new Map(await Promise.all(ids.map(async (id) => [id, await Doorway.open()] as const)));
-  for (const doorway of doorways.values()) cleanUps.push(() => doorway.close());
-  const members = ids.map((id, position) => ({ id, url: doorways.get(id)?.url ?? '', priority: 3 - position }));
+  const proxies = new Map(await Promise.all(ids.map(async (id) => [id, await MemberProxy.open()] as const)));
+  for (const proxy of proxies.values()) cleanUps.push(() => proxy.close());
+  const members = ids.map((id, position) => ({ id, url: proxies.get(id)?.url ?? '', priority: 3 - position }));
   /** Called for each chunk that is sent to r3. */
   const watch = { sending: (_offset: number, _snapshotIndex: number): void => undefined };
   const watched = (real: PeerTransport): PeerTransport => ({
@@ -134,7 +134,7 @@ async function setUp() {
       decorate: { transport: watched },
     });
     const server = await listen(group);
-    (doorways.get(id) as Doorway).target = (server.address() as AddressInfo).port;
+    (proxies.get(id) as MemberProxy).target = (server.address() as AddressInfo).port;
     const notes = new Notes();
     const fail = (error: Error): void => expect(error).toBeUndefined();
     await group.start({
@@ -156,7 +156,7 @@ async function setUp() {
   await until('r1 to lead', () => leader.group.election.state().serving === true);
   await Promise.all(Array.from({ length: 400 }, (_, count) => leader.group.log.propose(`${count}`.padEnd(1000, '.'))));
   await until('the log to be compacted', () => (leader.group.replica?.running.status().firstLogIndex ?? 0) > 1);
-  return { leader, start, watch, toR3: doorways.get('r3') as Doorway };
+  return { leader, start, watch, toR3: proxies.get('r3') as MemberProxy };
 }
 
 async function listen(group: HostedGroup): Promise<HttpServer> {

@@ -238,7 +238,7 @@ export class UserCode {
       });
     this.collectLogUser(type);
 
-    this.refuseUseless(type, methods);
+    this.rejectIneffective(type, methods);
     for (const name of methods.keys()) {
       // Look the method up at each call. A test's spy may replace it on the instance before or after startup, and the
       // spy has no metadata.
@@ -259,7 +259,7 @@ export class UserCode {
     }
   }
 
-  private refuseUseless(type: { readonly name: string }, methods: ReadonlyMap<string, object>): void {
+  private rejectIneffective(type: { readonly name: string }, methods: ReadonlyMap<string, object>): void {
     this.hasLeaderRoutes ||= [type, ...methods.values()].some((target) =>
       routeMetadata.some((metadata) => Reflect.hasMetadata(metadata, target)),
     );
@@ -303,7 +303,7 @@ export class UserCode {
       this.problems.push(
         `@ReplicatedStateMachine on ${type.name} is request-scoped, or depends on a provider that is: a group has one state, so make it a singleton`,
       );
-    this.refuseUseless(type, methods);
+    this.rejectIneffective(type, methods);
     for (const name of methods.keys()) {
       for (const [metadata, decorator] of calledWithoutRequest)
         if (marksOf(metadata, prototype, name).length > 0)

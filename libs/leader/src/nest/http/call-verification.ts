@@ -47,7 +47,7 @@ export class CallVerification {
   }
 
   /** Returns whether verifying the call requires the raw bytes of its body. */
-  looksAtBody(call: MemberCall): boolean {
+  needsBody(call: MemberCall): boolean {
     return this.verifiersOf(call).some(({ verifiesBody }) => verifiesBody !== false);
   }
 

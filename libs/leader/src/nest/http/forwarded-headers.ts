@@ -55,7 +55,7 @@ export function clientHeaders(request: ClientRequest): IncomingHttpHeaders {
     `proto=${protocol}`,
   ];
   return {
-    'x-forwarded-for': ip === undefined ? undefined : trustedWay(ip, headers['x-forwarded-for'], socket.remoteAddress),
+    'x-forwarded-for': ip === undefined ? undefined : trustedHops(ip, headers['x-forwarded-for'], socket.remoteAddress),
     'x-forwarded-host': host,
     'x-forwarded-proto': protocol,
     forwarded: forwarded.join(';'),
@@ -65,7 +65,7 @@ export function clientHeaders(request: ClientRequest): IncomingHttpHeaders {
 /**
  * Returns the value of `X-Forwarded-For`: the client's address, followed by the proxies that the application trusts.
  */
-function trustedWay(ip: string, claimed: string | string[] | undefined, connectedFrom: string | undefined): string {
+function trustedHops(ip: string, claimed: string | string[] | undefined, connectedFrom: string | undefined): string {
   const way = String(claimed ?? '')
     .split(',')
     .map((address) => address.trim());

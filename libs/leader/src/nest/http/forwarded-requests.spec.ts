@@ -71,7 +71,7 @@ const left = new Subject<string>();
 
 @Controller('answers')
 @ForwardToLeader()
-class AnswersController {
+class ResponsesController {
   @Get('cookies')
   cookies(@Res() response: RawResponse): void {
     const { raw = response } = response;
@@ -235,7 +235,7 @@ describe.each(adapters)('a request that a follower on %s has forwarded', (_, ada
     const dataDir = join(folder, id);
     @Module({
       imports: [LeaderModule.forRoot({ nodeId: id, members, dataDir, auth: 'none', metrics: false })],
-      controllers: [EchoController, AnswersController, ToysController],
+      controllers: [EchoController, ResponsesController, ToysController],
     })
     class AppModule {}
     const app = await NestFactory.create(AppModule as Type, adapter(), {

@@ -1,5 +1,5 @@
 import { type CanActivate, type ExecutionContext, HttpException, Injectable } from '@nestjs/common';
-import { keptBody } from '../hosting/raw-body.js';
+import { storedBody } from '../hosting/raw-body.js';
 import { CallVerification, UnverifiedCallError } from './call-verification.js';
 import type { MemberCall, MemberReply } from './member-call.js';
 
@@ -14,8 +14,8 @@ export class LeaderCallGuard implements CanActivate {
   canActivate(context: ExecutionContext): boolean {
     const http = context.switchToHttp();
     const call = http.getRequest<MemberCall>();
-    const body = keptBody(call);
-    if (body === undefined && this.verification.looksAtBody(call))
+    const body = storedBody(call);
+    if (body === undefined && this.verification.needsBody(call))
       throw new HttpException(
         'The raw request body is required to verify this call: create the application with { rawBody: true }.',
         500,

@@ -16,7 +16,7 @@ interface WebSocketClient {
  * Reports the error to the sender of a message or GraphQL operation, using the convention of the corresponding Nest
  * package. Returns the value that an exception filter must return, or undefined to leave the response to Nest.
  */
-export function answerMessage(error: LeaderError, host: ArgumentsHost): unknown {
+export function respondToMessage(error: LeaderError, host: ArgumentsHost): unknown {
   const { message, extensions } = error;
   const { term } = error as { readonly term?: number };
   const answer = { status: 'error', message, ...extensions, ...(term !== undefined && { term }) };

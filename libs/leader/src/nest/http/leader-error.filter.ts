@@ -1,9 +1,9 @@
 import { type ArgumentsHost, Catch, type ExceptionFilter, type HttpException } from '@nestjs/common';
 import { FILTER_CATCH_EXCEPTIONS } from '@nestjs/common/constants.js';
 import { ApplicationConfig, HttpAdapterHost } from '@nestjs/core';
-import { answerMessage } from './leader-error-message.js';
+import { respondToMessage } from './leader-error-message.js';
 import { LeaderError } from '../../primitives/errors/leader-errors.js';
-import { toHttp } from './leader-error-answer.js';
+import { toHttp } from './leader-error-response.js';
 
 /**
  * An exception filter that converts a `LeaderError` into the corresponding HTTP status and a problem details body. For
@@ -18,7 +18,7 @@ export class LeaderErrorFilter implements ExceptionFilter<LeaderError> {
   constructor(private readonly adapterHost: HttpAdapterHost) {}
 
   catch(error: LeaderError, host: ArgumentsHost): unknown {
-    if (host.getType() !== 'http') return answerMessage(error, host);
+    if (host.getType() !== 'http') return respondToMessage(error, host);
     const answer = toHttp(error) as HttpException;
     this.adapterHost.httpAdapter.reply(host.getArgByIndex(1), answer.getResponse(), answer.getStatus());
     return undefined;

@@ -7,7 +7,7 @@ import { getGlobalDispatcher, ProxyAgent, setGlobalDispatcher } from 'undici/ind
 import type { ElectionState } from '../../group/election/election.js';
 import { forwardToLeader } from './leader-forwarding.js';
 import { MisroutedRequests } from './misrouted-requests.js';
-import type { ForwardingMember } from './way-to-leader.js';
+import type { ForwardingMember } from './route-to-leader.js';
 import { freePort } from '../../testing/free-port.js';
 
 const servers: Server[] = [];

@@ -6,8 +6,8 @@ import { NoLeaderError } from '../../primitives/errors/leader-errors.js';
 import { inSpan, sendInTrace } from '../../primitives/tracing.js';
 import { type ParsedRequest, bodyOf } from './forwarded-body.js';
 import { type ClientRequest, clientHeaders, endToEnd } from './forwarded-headers.js';
-import { toHttp } from './leader-error-answer.js';
-import { type ForwardingMember, type WayToLeader, wayToLeader } from './way-to-leader.js';
+import { toHttp } from './leader-error-response.js';
+import { type ForwardingMember, type LeaderRoute, routeToLeader } from './route-to-leader.js';
 
 /** The error codes of undici and the operating system which mean that the request was never sent. */
 const neverArrived = new Set(['ECONNREFUSED', 'ENOTFOUND', 'EHOSTUNREACH', 'ENETUNREACH', 'UND_ERR_CONNECT_TIMEOUT']);
@@ -22,7 +22,7 @@ export async function forwardToLeader(
   incoming: Incoming,
   outgoing: ServerResponse,
 ): Promise<boolean> {
-  const way = await wayToLeader(member, incoming);
+  const way = await routeToLeader(member, incoming);
   if (way === undefined) return false;
   await inSpan(
     `forward ${member.group}`,
@@ -38,7 +38,7 @@ export async function forwardToLeader(
 
 async function relay(
   member: ForwardingMember,
-  way: WayToLeader,
+  way: LeaderRoute,
   incoming: Incoming,
   outgoing: ServerResponse,
 ): Promise<void> {

@@ -6,22 +6,22 @@ import { serviceCallPath, serviceCallsHeader } from '../hosting/service-calls/se
 import { continueTrace } from '../../primitives/tracing.js';
 import { groupHeader } from '../../wire/group-id/introduction.js';
 import { UnverifiedCallError } from './call-verification.js';
-import { LeaderAnswers } from './leader-answers.js';
+import { LeaderHandlers } from './leader-handlers.js';
 import { type MemberCall, type MemberReply, contentOf, groupNamedIn } from './member-call.js';
-import { MembershipAnswers } from './membership-answers.js';
-import { ObserverAnswers } from './observer-answers.js';
+import { MembershipHandlers } from './membership-handlers.js';
+import { ObserverHandlers } from './observer-handlers.js';
 import { NodeReply } from './node-reply.js';
-import { refuseOtherGroup } from './other-group.js';
+import { rejectOtherGroup } from './other-group.js';
 import { PeerMessages } from './peer-messages.js';
 
-interface Question {
+interface RouteRequest {
   readonly query: { readonly group?: string; readonly name?: string; readonly after?: string };
   /** The parsed body, or undefined if the request has none. */
   readonly body: unknown;
   readonly socket: Socket;
 }
 
-type Answer = (question: Question) => unknown;
+type RouteHandler = (question: RouteRequest) => unknown;
 
 /**
  * Implements this package's routes. They are called from Nest's router, from `VerifiedCalls` in front of that router,
@@ -29,15 +29,15 @@ type Answer = (question: Question) => unknown;
  */
 @Injectable()
 export class MemberRoutes {
-  private readonly answers: ReadonlyMap<string, Answer>;
+  private readonly answers: ReadonlyMap<string, RouteHandler>;
   private readonly peers: PeerMessages;
 
   constructor(private readonly groups: LeaderGroups) {
-    const leader = new LeaderAnswers(groups);
-    const membership = new MembershipAnswers(groups);
-    const observers = new ObserverAnswers(groups);
+    const leader = new LeaderHandlers(groups);
+    const membership = new MembershipHandlers(groups);
+    const observers = new ObserverHandlers(groups);
     this.peers = new PeerMessages(groups);
-    this.answers = new Map<string, Answer>([
+    this.answers = new Map<string, RouteHandler>([
       ['GET /leader/status', ({ query }) => leader.status(query.group)],
       ['GET /leader/fitness', ({ query }) => leader.fitness(query.group)],
       ['GET /leader/snapshot-part', ({ query }) => leader.snapshotPart(query.group, query.name)],
@@ -73,9 +73,9 @@ export class MemberRoutes {
     if (this.groups.memberStreams.posted.isDraining) reply.header('connection', 'close');
     const answer = this.answers.get(route);
     if (answer === undefined) return this.peers.answer(groupOfMessage(route) ?? '', call, reply);
-    const query = (call.query ?? {}) as Question['query'];
+    const query = (call.query ?? {}) as RouteRequest['query'];
     const body = route.startsWith('POST') ? await contentOf(call) : undefined;
-    refuseOtherGroup(this.groups.find(groupNamedIn(query, body)), call.headers[groupHeader], call.method);
+    rejectOtherGroup(this.groups.find(groupNamedIn(query, body)), call.headers[groupHeader], call.method);
     const socket = (call.raw ?? call).socket as Socket;
     reply.header(serviceCallsHeader, '1');
     sendJson(reply, 200, await continueTrace(call.headers, () => answer({ query, body, socket })));

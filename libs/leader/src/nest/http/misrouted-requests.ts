@@ -1,6 +1,6 @@
 import { HttpException } from '@nestjs/common';
 import { type LeaderRef, NotLeaderError } from '../../primitives/errors/leader-errors.js';
-import { toHttp } from './leader-error-answer.js';
+import { toHttp } from './leader-error-response.js';
 
 const logEveryMs = 60_000;
 

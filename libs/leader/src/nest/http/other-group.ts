@@ -7,7 +7,7 @@ import type { HostedGroup } from '../hosting/hosted-group.js';
  *
  * @param speaker - The value of the `x-leader-group` header, which identifies the caller's group.
  */
-export function refuseOtherGroup(group: HostedGroup | undefined, speaker: unknown, method: string): void {
+export function rejectOtherGroup(group: HostedGroup | undefined, speaker: unknown, method: string): void {
   if (speaker === undefined) return;
   const other = group?.peerIdentities?.called('a caller from outside', speaker, undefined);
   // A read-only call is served, because its response identifies the group.

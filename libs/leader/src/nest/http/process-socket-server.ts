@@ -5,7 +5,7 @@ import { Server as TlsServer } from 'node:tls';
 import type { CallAuthenticator } from '../../wire/signing/call-authenticator.js';
 import { handOverConnection } from '../../wire/stream/pass-on.js';
 import { offerStream } from '../../wire/stream/stream-host.js';
-import { besideHeader, processSocketOf, socketProofHeader, socketProofs } from './process-socket.js';
+import { colocatedHeader, processSocketOf, socketProofHeader, socketProofs } from './process-socket.js';
 
 const headBytesMax = 256 * 1024;
 const headTimeoutMs = 5000;
@@ -36,7 +36,7 @@ const rejection = JSON.stringify({
  *
  * @returns The server, or undefined if it would be unable to accept any request.
  */
-export function serveBesideThis(
+export function serveProcessSocket(
   application: HttpServer,
   { bootId, auth }: { readonly bootId: string; readonly auth: CallAuthenticator | 'none' },
 ): Server | undefined {
@@ -45,7 +45,7 @@ export function serveBesideThis(
   if (proofs.length === 0 && !isPortOpen) return undefined;
   const isAdmitted = (head: string): boolean => {
     const given = proofLine.exec(head)?.[1];
-    if (given === undefined) return isPortOpen && head.includes(`\r\n${besideHeader}: ${bootId}\r\n`);
+    if (given === undefined) return isPortOpen && head.includes(`\r\n${colocatedHeader}: ${bootId}\r\n`);
     return proofs.some((proof) => timingSafeEqual(proof, Buffer.from(given)));
   };
   const streamsOnly = streamsOnlyServer(application);

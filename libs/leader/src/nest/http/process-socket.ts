@@ -9,7 +9,7 @@ import type { CallAuthenticator } from '../../wire/signing/call-authenticator.js
 /**
  * The header with the boot id of the process that a forwarded request is meant for. Other processes may share its URL.
  */
-export const besideHeader = 'x-leader-forwarded-beside';
+export const colocatedHeader = 'x-leader-forwarded-beside';
 /** The header that carries one of the values from `socketProofs`. */
 export const socketProofHeader = 'x-leader-socket-proof';
 
@@ -27,7 +27,7 @@ export function processSocketOf(bootId: string): string {
 }
 
 /** Returns whether the process runs on this machine and is listening on its local socket. */
-export async function isBesideThis(bootId: string): Promise<boolean> {
+export async function isColocated(bootId: string): Promise<boolean> {
   const socket = inBackground(() => connect({ path: processSocketOf(bootId) }));
   try {
     await once(socket, 'connect');
@@ -57,5 +57,5 @@ export function socketProofs(auth: CallAuthenticator | 'none', bootId: string): 
 export function socketHeaders(auth: CallAuthenticator | 'none', socketPath: string): Record<string, string> {
   const bootId = socketPath.slice(socketPath.lastIndexOf(namePrefix) + namePrefix.length);
   const [proof] = socketProofs(auth, bootId);
-  return { [besideHeader]: bootId, ...(proof !== undefined && { [socketProofHeader]: proof }) };
+  return { [colocatedHeader]: bootId, ...(proof !== undefined && { [socketProofHeader]: proof }) };
 }

@@ -3,7 +3,7 @@ import type { Server } from 'node:net';
 import { Injectable, type OnApplicationShutdown, type OnModuleInit } from '@nestjs/common';
 import { HttpAdapterHost } from '@nestjs/core';
 import { LeaderGroups } from '../hosting/leader-groups.js';
-import { serveBesideThis } from './process-socket-server.js';
+import { serveProcessSocket } from './process-socket-server.js';
 
 /**
  * Opens a local socket for each group whose log is on a server, so that other processes on the same machine can send
@@ -28,7 +28,7 @@ export class ProcessSockets implements OnModuleInit, OnApplicationShutdown {
     application?.once('listening', () => {
       this.servers = onServers.flatMap(
         ({ bootId, config: { auth } }) =>
-          serveBesideThis(application, { bootId, auth })?.on('error', (error) =>
+          serveProcessSocket(application, { bootId, auth })?.on('error', (error) =>
             this.groups.report('other processes behind the same address cannot forward requests to this one', error),
           ) ?? [],
       );

@@ -4,7 +4,7 @@ import { jobRequestProblem } from '../../group/jobs/request-rules.js';
 import { batchRequestsMax } from '../../group/jobs/requests/request-batch.js';
 import { type MemberReport, parseMemberReport } from '../../group/reports/report-channel.js';
 import { storableTrace } from '../../primitives/tracing.js';
-import type { LeaderQuestion, ProposalRequest } from '../../wire/calls/observer-requests.js';
+import type { LeaderQuery, ProposalRequest } from '../../wire/calls/observer-requests.js';
 
 /**
  * The body of `POST /leader/nominations`, which a client outside the group sends when it believes that there is no
@@ -62,8 +62,8 @@ export function parseTransferRequest(body: unknown): TransferRequest {
   return parse<TransferRequest>(body ?? {}, { group: 'optionalName', to: 'optionalName' });
 }
 
-export function parseLeaderQuestion(body: unknown): LeaderQuestion {
-  return parse<LeaderQuestion>(body, { group: 'optionalName', to: 'name' });
+export function parseLeaderQuery(body: unknown): LeaderQuery {
+  return parse<LeaderQuery>(body, { group: 'optionalName', to: 'name' });
 }
 
 export function parseProposal(body: unknown): ProposalRequest {

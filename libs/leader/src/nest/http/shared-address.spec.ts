@@ -20,7 +20,7 @@ import { LeaderGroups } from '../hosting/leader-groups.js';
 import { LeaderModule } from '../leader.module.js';
 import { InjectElection } from '../tokens.js';
 import { ForwardToLeader } from './forward-to-leader.decorator.js';
-import { besideHeader, isBesideThis, processSocketOf, socketProofHeader, socketProofs } from './process-socket.js';
+import { colocatedHeader, isColocated, processSocketOf, socketProofHeader, socketProofs } from './process-socket.js';
 import { memoryEngine } from './testing/memory-engine.js';
 
 @Controller('work')
@@ -130,7 +130,7 @@ describe.each([
 
   it.each<[string, (bootId: string) => Record<string, string | undefined>]>([
     ['no proof', () => ({})],
-    ["only a follower's header", (bootId) => ({ [besideHeader]: bootId })],
+    ["only a follower's header", (bootId) => ({ [colocatedHeader]: bootId })],
     ['another secret', (bootId) => ({ [socketProofHeader]: socketProofs(sharedSecret('x'.repeat(16)), bootId)[0] })],
     ['the proof for another process', () => ({ [socketProofHeader]: socketProofs(sharedSecret(oldSecret), 'b')[0] })],
     ['an incomplete upgrade', () => ({ upgrade: 'quorumkit-stream/1' })],
@@ -164,7 +164,7 @@ describe('the local socket of a leader without TLS', () => {
     const socketPath = processSocketOf(leader.bootId);
 
     const responses = [
-      await post({ socketPath, headers: { [besideHeader]: leader.bootId } }),
+      await post({ socketPath, headers: { [colocatedHeader]: leader.bootId } }),
       await post({ socketPath }),
     ];
 
@@ -180,7 +180,7 @@ describe('a leader with TLS and no secret [needs OpenSSL]', () => {
   });
 
   it('has no local socket', async () => {
-    expect(await isBesideThis(pair.leader.bootId)).toBe(false);
+    expect(await isColocated(pair.leader.bootId)).toBe(false);
   });
 
   it('is unreachable at a shared address, so the follower responds with 503 and logs the cause once', async () => {

@@ -5,7 +5,7 @@ import { LeaderGroups } from '../hosting/leader-groups.js';
 import { peerMessageBytesMax } from '../hosting/raw-body.js';
 import { CallVerification, UnverifiedCallError } from './call-verification.js';
 import { giveBack, holdBody } from './held-body.js';
-import { type NodeRequest, type Ways, standInFront } from './in-front-of-application.js';
+import { type NodeRequest, type RequestActions, interceptRequests } from './intercept-requests.js';
 import { bytesIn, callIn } from './member-call.js';
 import { MemberRoutes, groupOfMessage } from './member-routes.js';
 
@@ -40,7 +40,7 @@ export class VerifiedCalls implements OnModuleInit {
     // Despite its type, `httpAdapter` is null in an application without HTTP.
     if (!httpAdapter || !this.verification.isPossible) return;
     const { basePath } = this.groups;
-    standInFront(httpAdapter, (request, response, ways) => {
+    interceptRequests(httpAdapter, (request, response, ways) => {
       const { method, url = '', headers } = request;
       const [path = ''] = url.split('?', 1);
       const route = path.startsWith(`${basePath}/`) ? `${method} ${path.slice(basePath.length)}` : '';
@@ -53,10 +53,10 @@ export class VerifiedCalls implements OnModuleInit {
    * Verifies a call, and serves it or passes it on. If no body has to be read, the decision is synchronous, so the
    * application receives the request untouched.
    */
-  private async receive(route: string, request: NodeRequest, response: ServerResponse, ways: Ways): Promise<void> {
+  private async receive(route: string, request: NodeRequest, response: ServerResponse, ways: RequestActions): Promise<void> {
     const group = groupOfMessage(route);
     const head = callIn(request, group);
-    const isHeld = request.method === 'POST' && (group === undefined || this.verification.looksAtBody(head));
+    const isHeld = request.method === 'POST' && (group === undefined || this.verification.needsBody(head));
     const held = isHeld ? await this.hold(request) : nothing;
     if (held === undefined) return ways.pass();
     const call = isHeld ? callIn(request, group, held) : head;

@@ -1,14 +1,14 @@
 import type { JobStatus, WaitReason } from '../../group/jobs/job-views.js';
 import { countOf, numberOf } from './formats.js';
 
-interface Circumstances {
+interface WaitContext {
   readonly hasLeader: boolean;
   /** The job itself, or the handler of a schedule. */
   readonly job: JobStatus;
 }
 
 /** Completes the phrase "waiting ...". */
-export function explainWait(reason: WaitReason, { hasLeader, job: { isOnLeader, schedules } }: Circumstances): string {
+export function explainWait(reason: WaitReason, { hasLeader, job: { isOnLeader, schedules } }: WaitContext): string {
   if (reason === 'pause') return 'held by a pause';
   if (reason === 'retryDelay') return 'until the next retry';
   if (!hasLeader) return 'because there is no leader';

@@ -1,6 +1,6 @@
 import { titleOf } from '../../group/jobs/job-lists.js';
 import type { JobCondition, JobRow, JobStatus, ScheduleCounts, WaitReason } from '../../group/jobs/job-views.js';
-import { wentWrong } from '../../group/jobs/went-wrong.js';
+import { needsAttention } from '../../group/jobs/needs-attention.js';
 import { describeOverruns, explainWait } from './explain-waits.js';
 import { countOf, distanceOf, none, numberOf, queryOf, spanOf, timeOf } from './formats.js';
 import { type Markup, markup } from './markup.js';
@@ -73,7 +73,7 @@ function lastOutcomeOf(job: JobStatus, context: TableContext): Markup {
     return markup`${badgeOf(job, 'failing', context)}${badgeOf(job, 'failedEarlier', context)}<small>${success}</small>`;
   if (last === null) return none;
   // The newest failure belongs to a schedule that has since been removed.
-  if (schedules !== undefined && wentWrong(last)) return markup`none failing<small>${success}</small>`;
+  if (schedules !== undefined && needsAttention(last)) return markup`none failing<small>${success}</small>`;
   return markup`${outcomeOf(last)}<small>due ${distanceOf(last.lastDueAt ?? last.dueAt)}${last.outcome !== 'done' && ` · ${success}`}</small>`;
 }
 
@@ -191,7 +191,7 @@ function table<T>(
 
 function outcomeOf(row: JobRow): Markup {
   const { outcome, reason, attempt, error, retryAt, startedAt, instance } = row;
-  return markup`<span class="badge ${wentWrong(row) ? 'wrong' : outcome}">${outcome}</span> ${[
+  return markup`<span class="badge ${needsAttention(row) ? 'wrong' : outcome}">${outcome}</span> ${[
     reason,
     outcome !== 'waiting' && attempt > 1 && `attempt ${attempt}`,
     outcome === 'running' && startedAt && markup`<small>on ${instance}, started ${distanceOf(startedAt)}</small>`,

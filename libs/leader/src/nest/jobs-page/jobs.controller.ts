@@ -7,14 +7,14 @@ import { InvalidOptionsError } from '../../primitives/errors/leader-errors.js';
 import { continueTrace } from '../../primitives/tracing.js';
 import type { HostedGroup } from '../hosting/hosted-group.js';
 import { LeaderGroups } from '../hosting/leader-groups.js';
-import { toHttp } from '../http/leader-error-answer.js';
+import { toHttp } from '../http/leader-error-response.js';
 import type { MemberReply } from '../http/member-call.js';
 import { badRequest } from '../http/requests.js';
 import { LeaderJobs } from '../schedule/leader-jobs.js';
 import { historyView } from './job-tables.js';
 import { type Selection, listView } from './list-view.js';
 import { contentSecurityPolicy, pageOf } from './page.js';
-import { refuseOtherOrigin } from './same-origin.js';
+import { rejectOtherOrigin } from './same-origin.js';
 
 interface Request {
   readonly url: string;
@@ -53,7 +53,7 @@ export class JobsController implements OnModuleInit {
 
   @Get()
   async page(@Req() request: Request, @Res() reply: MemberReply): Promise<void> {
-    const page = await answerTo(request, async (query) => {
+    const page = await responseTo(request, async (query) => {
       const { name, id, group } = query;
       // These calls also wait until this instance has caught up, so the direct queries below are equally fresh.
       const [jobs, history] = await Promise.all([
@@ -101,7 +101,7 @@ export class JobsController implements OnModuleInit {
 
   @Post('run')
   run(@Req() request: Request, @Res() reply: MemberReply): Promise<void> {
-    refuseOtherOrigin(request.headers);
+    rejectOtherOrigin(request.headers);
     return sendJson(request, reply, ({ name, id, group, key, dueAt }) =>
       this.jobs.run(required(name), { id, group, key, dueAt: dueAt === undefined ? undefined : new Date(dueAt) }),
     );
@@ -109,7 +109,7 @@ export class JobsController implements OnModuleInit {
 
   @Post('cancel')
   cancel(@Req() request: Request, @Res() reply: MemberReply): Promise<void> {
-    refuseOtherOrigin(request.headers);
+    rejectOtherOrigin(request.headers);
     return sendJson(request, reply, async ({ name, id, group }) => ({
       cancelled: await this.jobs.cancel(required(name), { id, group }),
     }));
@@ -117,7 +117,7 @@ export class JobsController implements OnModuleInit {
 
   @Post('remove')
   remove(@Req() request: Request, @Res() reply: MemberReply): Promise<void> {
-    refuseOtherOrigin(request.headers);
+    rejectOtherOrigin(request.headers);
     return sendJson(request, reply, async ({ name, id, group }) => {
       if (id !== undefined) return { removed: await this.jobs.unschedule(required(name), id, { group }) };
       await this.jobs.remove(required(name), { group });
@@ -127,7 +127,7 @@ export class JobsController implements OnModuleInit {
 
   @Post('pause')
   pause(@Req() request: Request, @Res() reply: MemberReply): Promise<void> {
-    refuseOtherOrigin(request.headers);
+    rejectOtherOrigin(request.headers);
     return sendJson(request, reply, async ({ name, id, group, hold: given }) => {
       const hold = booleanOf('hold', given);
       await this.jobs.pause(required(name), { id, group, hold });
@@ -137,7 +137,7 @@ export class JobsController implements OnModuleInit {
 
   @Post('resume')
   resume(@Req() request: Request, @Res() reply: MemberReply): Promise<void> {
-    refuseOtherOrigin(request.headers);
+    rejectOtherOrigin(request.headers);
     return sendJson(request, reply, async ({ name, id, group }) => {
       await this.jobs.resume(required(name), { id, group });
       return { paused: false };
@@ -166,7 +166,7 @@ function booleanOf(parameter: string, text: string | undefined): boolean | undef
   return text === undefined ? undefined : text === 'true';
 }
 
-async function answerTo<T>({ url, headers }: Request, answer: (query: Query) => Promise<T>): Promise<T> {
+async function responseTo<T>({ url, headers }: Request, answer: (query: Query) => Promise<T>): Promise<T> {
   // Parse the query here, because the application's query parser may produce arrays and objects, or may be disabled.
   const query = Object.fromEntries(new URLSearchParams(url.replace(/^[^?]*/, '')));
   try {
@@ -181,7 +181,7 @@ async function sendJson(
   reply: MemberReply,
   answer: (query: Query) => Promise<unknown>,
 ): Promise<void> {
-  send(reply, 'application/json', JSON.stringify(await answerTo(request, answer)));
+  send(reply, 'application/json', JSON.stringify(await responseTo(request, answer)));
 }
 
 function send(reply: MemberReply, type: string, body: string): void {

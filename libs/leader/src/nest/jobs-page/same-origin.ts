@@ -9,7 +9,7 @@ export const tokenName = 'leader-jobs-token';
  * visitor's cookies. Requiring a header that forces a CORS preflight would not be enough, because many applications
  * allow every origin (`enableCors`).
  */
-export function refuseOtherOrigin(headers: IncomingHttpHeaders): void {
+export function rejectOtherOrigin(headers: IncomingHttpHeaders): void {
   if (isSameOrigin(headers)) return;
   throw new ForbiddenException({
     type: 'about:blank',

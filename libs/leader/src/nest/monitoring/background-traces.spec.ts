@@ -10,7 +10,7 @@ import { NestFactory } from '@nestjs/core';
 import { context, propagation, ROOT_CONTEXT, type TextMapPropagator } from '@opentelemetry/api';
 import { InMemorySpanExporter, NodeTracerProvider, SimpleSpanProcessor } from '@opentelemetry/sdk-trace-node';
 import type { GroupSettings } from '../../group/options/group-settings.js';
-import { traceToKeep } from '../../primitives/tracing.js';
+import { currentStorableTrace } from '../../primitives/tracing.js';
 import { freePort } from '../../testing/free-port.js';
 import { sharedSecret } from '../../wire/signing/shared-secret.js';
 import { OnElected } from '../decorators/leadership-hooks.decorator.js';
@@ -115,7 +115,7 @@ describe('the trace headers in the log', () => {
     propagation.setGlobalPropagator(propagator);
     const withBaggage = propagation.setBaggage(ROOT_CONTEXT, propagation.createBaggage({ user: { value: 'ann' } }));
 
-    const kept = tracer.startActiveSpan('request', {}, withBaggage, () => traceToKeep());
+    const kept = tracer.startActiveSpan('request', {}, withBaggage, () => currentStorableTrace());
 
     expect(kept).toEqual({ 'x-trace': '1' });
   });

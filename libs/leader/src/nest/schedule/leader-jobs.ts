@@ -11,7 +11,7 @@ import {
   NoLeaderError,
   UnknownJobError,
 } from '../../primitives/errors/leader-errors.js';
-import { traceToKeep } from '../../primitives/tracing.js';
+import { currentStorableTrace } from '../../primitives/tracing.js';
 import type { HostedGroup } from '../hosting/hosted-group.js';
 import { LeaderGroups } from '../hosting/leader-groups.js';
 import { type ScheduleOptions, instantOf, parseScheduleOptions } from './schedule-options.js';
@@ -137,7 +137,7 @@ export class LeaderJobs {
     const wished = given === undefined ? undefined : instantOf('dueAt', given);
     if (this.groupsCalled(group).some(({ clock }) => (wished ?? 0) > clock.epochMs() + clockSkewMsMax))
       throw new InvalidJobRequestError('dueAt is in the future: use schedule() with at for a later run');
-    const request = { kind: 'run', job: name, id, key, dueAt: wished, trace: traceToKeep() } as const;
+    const request = { kind: 'run', job: name, id, key, dueAt: wished, trace: currentStorableTrace() } as const;
     const { dueAt, replayed } = await this.request(request, group);
     const rows = this.groupsCalled(group).flatMap(({ jobs }) => jobs.history(request) ?? []);
     const { outcome = null, reason = null } = rows.find((row) => row.key === key) ?? {};

@@ -3,7 +3,7 @@ import type { Fence } from '../../group/election/election.js';
 import { neverDue } from '../../group/jobs/calendar/schedule.js';
 import type { JobRow } from '../../group/jobs/job-views.js';
 import { InvalidOptionsError } from '../../primitives/errors/leader-errors.js';
-import { wentWrong } from '../../group/jobs/went-wrong.js';
+import { needsAttention } from '../../group/jobs/needs-attention.js';
 import { cronJobOf } from './cron-job.js';
 import { isRecorded, policyOf } from './job-options.js';
 import { type IntervalMethod, LeaderIntervals } from './leader-intervals.js';
@@ -44,7 +44,7 @@ export class ScheduledJobs {
     registry: SchedulerRegistry | undefined,
     private readonly logger: LoggerService,
   ) {
-    this.refuseTakenNames(methods);
+    this.rejectTakenNames(methods);
     this.registered = new RegisteredJobs(registry);
     this.intervals = new LeaderIntervals(
       methods.intervals.flatMap((method) => this.addInterval(method) ?? []),
@@ -176,7 +176,7 @@ export class ScheduledJobs {
     return job;
   }
 
-  private refuseTakenNames({ intervals, crons, handlers = [] }: JobsOfGroup): void {
+  private rejectTakenNames({ intervals, crons, handlers = [] }: JobsOfGroup): void {
     const given = new Set<string>();
     const problems: string[] = [];
     for (const { name, registeredAs } of [...intervals, ...crons, ...handlers].filter(isRecorded)) {
@@ -191,7 +191,7 @@ export class ScheduledJobs {
   private logMissed(name: string, row: JobRow): void {
     const { reason, dueAt, lastDueAt } = row;
     const job = this.recorded.get(name);
-    if (job === undefined || reason === null || !wentWrong(row)) return;
+    if (job === undefined || reason === null || !needsAttention(row)) return;
     if (reason === 'still running') return job.leftOut(row.id);
     const through = lastDueAt === null ? '' : ` through ${lastDueAt.toISOString()}`;
     this.logger.warn(`${job.nameOf(row)} missed ${dueAt.toISOString()}${through}: ${reason}`);

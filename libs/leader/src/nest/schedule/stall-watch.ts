@@ -1,6 +1,6 @@
 import type { Clock, Timer } from '../../primitives/clock.js';
 
-const lookEveryMs = 100;
+const checkEveryMs = 100;
 /** The shortest stall that is reported. It equals the default minimum election timeout. */
 const stallMsMin = 500;
 
@@ -20,10 +20,10 @@ export class StallWatch {
    */
   look({ isRunning }: { readonly isRunning: boolean }): void {
     const now = this.clock.now();
-    if (this.timer !== undefined && now - this.seenAt >= lookEveryMs + stallMsMin)
+    if (this.timer !== undefined && now - this.seenAt >= checkEveryMs + stallMsMin)
       this.stalled(Math.round(now - this.seenAt));
     this.seenAt = now;
     this.timer?.cancel();
-    this.timer = isRunning ? this.clock.setTimer(now + lookEveryMs, () => this.look({ isRunning })) : undefined;
+    this.timer = isRunning ? this.clock.setTimer(now + checkEveryMs, () => this.look({ isRunning })) : undefined;
   }
 }

@@ -3,9 +3,9 @@ import type { MemberOptions, GroupMember } from '../../primitives/member.js';
 import type { CallAuthenticator } from '../signing/call-authenticator.js';
 import { splitMemberUrl } from '../../primitives/member-rules.js';
 import { sendInBackground, sendInTrace } from '../../primitives/tracing.js';
-import { signatureAfterRefusal, signatureOf } from '../signing/signature.js';
+import { signatureAfterRejection, signatureOf } from '../signing/signature.js';
 import { groupHeader } from '../group-id/introduction.js';
-import { type MemberRefusals, answerIn } from '../transport/member-refusals.js';
+import { type MemberRejections, summarizeBody } from '../transport/member-rejections.js';
 import { type MemberReply, parseMemberStatus } from './member-status.js';
 
 /** A member's response to a nomination. */
@@ -49,7 +49,7 @@ const connectionsPerMember = 4;
  * evicted.
  */
 const poolsMax = 64;
-const answerBytesMaxDefault = 64 * 1024;
+const responseBytesMaxDefault = 64 * 1024;
 
 /** Sends `GET /leader/status`, `POST /leader/nominations` and `POST /leader/hints` over keep-alive connections. */
 export class HttpMemberCalls implements MemberCalls {
@@ -64,9 +64,9 @@ export class HttpMemberCalls implements MemberCalls {
     private readonly group: string,
     private readonly auth: CallAuthenticator | 'none',
     private readonly introduction: () => string | undefined = () => undefined,
-    private readonly refusals?: MemberRefusals,
+    private readonly refusals?: MemberRejections,
     private readonly disconnected?: () => void,
-    private readonly answerBytesMax = answerBytesMaxDefault,
+    private readonly answerBytesMax = responseBytesMaxDefault,
   ) {}
 
   async status(member: MemberOptions, timeoutMs: number): Promise<MemberReply> {
@@ -78,8 +78,8 @@ export class HttpMemberCalls implements MemberCalls {
         this.refusals?.answered(member.id);
         return { kind: 'status', status: parsed };
       }
-      this.refusals?.refused({ member: member.id, url: member.url + path, status, answer: answerIn(text) });
-      return { kind: 'silent', why: refusalIn(status, json, `a body that is not the status of ${member.id}`) };
+      this.refusals?.refused({ member: member.id, url: member.url + path, status, answer: summarizeBody(text) });
+      return { kind: 'silent', why: rejectionIn(status, json, `a body that is not the status of ${member.id}`) };
     } catch (error) {
       const { code, message } = error as NodeJS.ErrnoException;
       return { kind: code === 'ECONNREFUSED' ? 'gone' : 'silent', why: message };
@@ -100,7 +100,7 @@ export class HttpMemberCalls implements MemberCalls {
     if (status === 404) return true;
     if (status === 200 && id === member.id && typeof fit === 'boolean')
       return fit && !(needs.jobs && hasJobs === false);
-    throw new Error(refusalIn(status, json, `a body that is not the fitness of ${member.id}`));
+    throw new Error(rejectionIn(status, json, `a body that is not the fitness of ${member.id}`));
   }
 
   /** Downloads a part of a snapshot. Rejects if the member does not have the part or does not respond. */
@@ -109,7 +109,7 @@ export class HttpMemberCalls implements MemberCalls {
     const { status, json } = await this.call(member, 'GET', path, undefined, timeoutMs);
     const { base64 } = (json ?? {}) as { readonly base64?: unknown };
     if (status === 200 && typeof base64 === 'string') return Buffer.from(base64, 'base64');
-    throw new Error(refusalIn(status, json, 'a body that is not a snapshot part'));
+    throw new Error(rejectionIn(status, json, 'a body that is not a snapshot part'));
   }
 
   async nominate(member: MemberOptions, nomination: object, timeoutMs: number): Promise<NominationReply> {
@@ -122,7 +122,7 @@ export class HttpMemberCalls implements MemberCalls {
         timeoutMs,
       );
       const { accepted, why } = (json ?? {}) as { accepted?: unknown; why?: unknown };
-      if (status !== 200) return { kind: 'failed', why: refusalIn(status, json) };
+      if (status !== 200) return { kind: 'failed', why: rejectionIn(status, json) };
       return accepted === true ? { kind: 'accepted' } : { kind: 'refused', why: String(why) };
     } catch (error) {
       return { kind: 'failed', why: (error as Error).message };
@@ -138,7 +138,7 @@ export class HttpMemberCalls implements MemberCalls {
         { group: this.group, ...hint },
         timeoutMs,
       );
-      return status === 200 ? undefined : refusalIn(status, json);
+      return status === 200 ? undefined : rejectionIn(status, json);
     } catch (error) {
       return (error as Error).message;
     }
@@ -183,7 +183,7 @@ export class HttpMemberCalls implements MemberCalls {
     const call = { method, path, receiver: member.id, body: body ?? new Uint8Array() };
     let response = await send(signatureOf(this.auth, call));
     let text = await response.body.text();
-    const signature = response.statusCode === 401 && signatureAfterRefusal(this.auth, call, response.headers);
+    const signature = response.statusCode === 401 && signatureAfterRejection(this.auth, call, response.headers);
     if (signature) {
       response = await send(signature);
       text = await response.body.text();
@@ -228,7 +228,7 @@ function parsedJson(text: string): unknown {
 /**
  * Describes an unexpected response. It uses the `detail` of the response's problem details (RFC 9457), if there is one.
  */
-function refusalIn(status: number, json: unknown, otherwise?: string): string {
+function rejectionIn(status: number, json: unknown, otherwise?: string): string {
   const { detail } = (json ?? {}) as { readonly detail?: unknown };
   if (typeof detail === 'string') return `it responded with ${status}: ${detail}`;
   return otherwise === undefined ? `it responded with ${status}` : `it responded with ${status} and ${otherwise}`;

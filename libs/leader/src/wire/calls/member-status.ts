@@ -93,7 +93,7 @@ export interface MemberReport {
 const isIndex = (value: unknown): value is number => Number.isSafeInteger(value) && (value as number) >= 0;
 
 /** A placeholder for a member id that accepts whichever member responds at an address. */
-export const anybody = '';
+export const anyMember = '';
 
 /**
  * Parses a status response. Returns undefined if it is not the status of member `id`, whose URL may lead to another
@@ -121,7 +121,7 @@ export function parseMemberStatus(id: string, json: unknown): MemberStatus | und
   } = json as Record<string, unknown>;
   if (
     typeof rest['id'] !== 'string' ||
-    (id !== anybody && rest['id'] !== id) ||
+    (id !== anyMember && rest['id'] !== id) ||
     !isIndex(term) ||
     typeof role !== 'string' ||
     !isIndex(lastLogIndex) ||

@@ -1,12 +1,12 @@
 /** Body of `POST /leader/read-index`. */
-export interface LeaderQuestion {
+export interface LeaderQuery {
   readonly group: string | undefined;
   /** The id of the intended leader. Another process may have taken over its address. */
   readonly to: string;
 }
 
 /** Body of `POST /leader/proposals`. */
-export interface ProposalRequest extends LeaderQuestion {
+export interface ProposalRequest extends LeaderQuery {
   readonly command: unknown;
   readonly timeoutMs: number;
   /** `key` and `needs` have the same meaning as in `ProposeOptions`, and are validated there. */

@@ -22,7 +22,7 @@ interface PeerIdentity {
 
 /** This limit exceeds the maximum number of members in a group. */
 const peersMax = 64;
-const tellAgainMs = 60_000;
+const reportAgainMs = 60_000;
 /**
  * How long a mismatch with an unsettled id must last before it is reported. A member that is about to learn its group's
  * id briefly looks like a member of another group.
@@ -35,7 +35,7 @@ const certainAfterMs = 10_000;
  */
 export class PeerIdentities {
   private readonly heard = new Map<string, PeerIdentity>();
-  private readonly met = new Map<string, { readonly since: number; toldAt: number }>();
+  private readonly met = new Map<string, { readonly since: number; reportedAt: number }>();
 
   /**
    * @param url - The URL of this member.
@@ -88,12 +88,12 @@ export class PeerIdentities {
    * Checks a response from `peer`, which was called at `url`. Returns the other group that it comes from, or undefined
    * if it should be accepted.
    *
-   * @param isRefusal - Whether the peer rejected the request.
+   * @param isRejection - Whether the peer rejected the request.
    */
-  answered(peer: string, header: unknown, url: string, isRefusal: boolean): OtherGroup | undefined {
+  answered(peer: string, header: unknown, url: string, isRejection: boolean): OtherGroup | undefined {
     const theirs = this.introductionIn(peer, header);
     const { own } = this;
-    if (theirs?.isSettled === true && theirs.groupId !== own.id && (own.isSettled || isRefusal))
+    if (theirs?.isSettled === true && theirs.groupId !== own.id && (own.isSettled || isRejection))
       return this.stranger(peer, { ...theirs, url }, url);
     this.remember(peer, header, theirs);
     return undefined;
@@ -104,11 +104,11 @@ export class PeerIdentities {
     const key = `${peer} ${found.theirs}`;
     const now = this.now();
     if (this.met.size >= peersMax && !this.met.has(key)) this.met.clear();
-    const meeting = this.met.get(key) ?? { since: now, toldAt: -Infinity };
+    const meeting = this.met.get(key) ?? { since: now, reportedAt: -Infinity };
     this.met.set(key, meeting);
     const isCertain = (this.own.isSettled && theirs.isSettled) || now - meeting.since >= certainAfterMs;
-    if (isCertain && now - meeting.toldAt >= tellAgainMs) {
-      meeting.toldAt = now;
+    if (isCertain && now - meeting.reportedAt >= reportAgainMs) {
+      meeting.reportedAt = now;
       this.tell(found);
     }
     return found;

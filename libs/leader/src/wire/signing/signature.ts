@@ -13,7 +13,7 @@ export function signatureOf(
 }
 
 /** Returns the headers with which to resend a call after a 401 response, or undefined if resending would not help. */
-export function signatureAfterRefusal(
+export function signatureAfterRejection(
   auth: CallAuthenticator | 'none',
   call: PlainCall,
   refusal: CallHeaders,

@@ -104,9 +104,9 @@ export class HostedStream {
       connection: this.socket,
       head,
       body,
-      answer: (answerHead, answerBody) => {
+      answer: (responseHead, responseBody) => {
         if (!this.done(id)) return;
-        this.stream.send('answer', id, answerHead, answerBody);
+        this.stream.send('answer', id, responseHead, responseBody);
         this.readOrWait();
       },
     });

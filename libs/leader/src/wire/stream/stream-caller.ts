@@ -55,7 +55,7 @@ export interface StreamReply {
 }
 
 /** The reason why a stream could not be opened. */
-export interface StreamRefusal {
+export interface StreamRejection {
   readonly why: string;
   /** The HTTP status, if the peer sent an ordinary response instead of upgrading. */
   readonly status?: number | undefined;
@@ -66,14 +66,14 @@ export interface StreamRefusal {
  * it declined the upgrade.
  */
 const retryPauseMs = 500;
-const refusedPauseMs = 10_000;
+const rejectedPauseMs = 10_000;
 /**
  * A stream that ends sooner than this counts as declined. An intermediary that closes it so early, such as a proxy or
  * another `upgrade` listener, is likely to do so again.
  */
 const steadyAfterMs = 1_000;
 const openTimeoutMsDefault = 2_000;
-const answerBytesMaxDefault = 16 * 1024 * 1024;
+const responseBytesMaxDefault = 16 * 1024 * 1024;
 const backlogBytesMaxDefault = 8 * 1024 * 1024;
 const idsMax = 2 ** 32;
 
@@ -107,7 +107,7 @@ export class StreamCaller {
    * Opens the stream explicitly, for a caller that has no HTTP fallback. Call it once, before any other method.
    * Resolves with undefined when the stream is open, and otherwise with the reason for the failure.
    */
-  open(): Promise<StreamRefusal | undefined> {
+  open(): Promise<StreamRejection | undefined> {
     return new Promise((resolve) => this.openWhenDue(resolve));
   }
 
@@ -148,7 +148,7 @@ export class StreamCaller {
     this.stream?.destroy();
   }
 
-  private openWhenDue(report?: (refusal: StreamRefusal | undefined) => void): void {
+  private openWhenDue(report?: (refusal: StreamRejection | undefined) => void): void {
     const { now, baseUrl, path, socketPath, parties, openTimeoutMs = openTimeoutMsDefault } = this.options;
     if (this.opening !== undefined || now() < this.openAgainAt) return;
     const callerNonce = newNonce();
@@ -163,7 +163,7 @@ export class StreamCaller {
       },
     });
     this.opening = request;
-    const failed = (pauseMs: number, refusal: StreamRefusal): void => {
+    const failed = (pauseMs: number, refusal: StreamRejection): void => {
       report?.(refusal);
       this.opening = undefined;
       this.openAgainAt = now() + pauseMs;
@@ -174,19 +174,19 @@ export class StreamCaller {
     // An ordinary response means that the peer does not support streams, or that a proxy in front of it blocks the
     // upgrade.
     request.on('response', ({ statusCode: status }) =>
-      failed(refusedPauseMs, { why: `it responded with ${status}`, status }),
+      failed(rejectedPauseMs, { why: `it responded with ${status}`, status }),
     );
     request.on('upgrade', (response, socket, early) => {
       if (!this.opened(callerNonce, response, socket, early)) {
         socket.destroy();
-        failed(refusedPauseMs, { why: 'it has a different secret' });
+        failed(rejectedPauseMs, { why: 'it has a different secret' });
       } else report?.(undefined);
     });
     request.end();
   }
 
   private opened(callerNonce: string, { headers }: IncomingMessage, socket: Duplex, early: Buffer): boolean {
-    const { secret, parties, answerBytesMax = answerBytesMaxDefault, sendsAtOnce = false } = this.options;
+    const { secret, parties, answerBytesMax = responseBytesMaxDefault, sendsAtOnce = false } = this.options;
     const hostNonce = headers[nonceHeader];
     if (!isNonce(hostNonce)) return false;
     const keys = sessionKeys(secret, parties, { callerNonce, hostNonce });
@@ -241,7 +241,7 @@ export class StreamCaller {
     const { now, onClosed } = this.options;
     const wasSteady = this.isLeaving || now() - this.openedAt >= steadyAfterMs;
     this.stream = undefined;
-    this.openAgainAt = now() + (wasSteady ? retryPauseMs : refusedPauseMs);
+    this.openAgainAt = now() + (wasSteady ? retryPauseMs : rejectedPauseMs);
     const replies = [...this.replies.values()];
     this.replies.clear();
     for (const reply of replies) reply.failed(error);

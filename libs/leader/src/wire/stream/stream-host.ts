@@ -21,7 +21,7 @@ const callerLengthMax = 128;
 
 const hosts = new WeakMap<Server, StreamHost>();
 
-type AskingServer = Server & { shouldUpgradeCallback?: (request: IncomingMessage) => boolean };
+type UpgradeFilteringServer = Server & { shouldUpgradeCallback?: (request: IncomingMessage) => boolean };
 
 /**
  * Lets callers upgrade a connection to an HTTP server into a stream. Each server has one instance, which all its stream
@@ -42,7 +42,7 @@ export class StreamHost {
       this.leaveToOthers(request, socket, early),
     );
     this.takeStreams(server);
-    this.answerOthersAsRequests(server);
+    this.serveOthersAsRequests(server);
   }
 
   static of(server: Server): StreamHost {
@@ -71,7 +71,7 @@ export class StreamHost {
    * Newer versions of Node.js call `shouldUpgradeCallback` to decide which requests are upgrades. In older versions,
    * the `upgrade` listener receives all of them and hands the others back.
    */
-  private answerOthersAsRequests(server: AskingServer): void {
+  private serveOthersAsRequests(server: UpgradeFilteringServer): void {
     const asked = server.shouldUpgradeCallback;
     if (asked === undefined) return;
     server.shouldUpgradeCallback = (request) =>

@@ -37,7 +37,7 @@ export class AwaitedReplies {
     return awaiting !== undefined;
   }
 
-  answerAllWithNothing(): void {
+  resolveAllEmpty(): void {
     for (const requestId of [...this.awaiting.keys()]) this.take(requestId)?.answer(undefined);
   }
 

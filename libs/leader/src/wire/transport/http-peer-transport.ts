@@ -4,17 +4,17 @@ import type { RequestMessage } from '@quorumkit/raft/internal';
 import type { CallAuthenticator } from '../signing/call-authenticator.js';
 import type { MemberOptions } from '../../primitives/member.js';
 import { splitMemberUrl } from '../../primitives/member-rules.js';
-import { signatureAfterRefusal, signatureOf } from '../signing/signature.js';
+import { signatureAfterRejection, signatureOf } from '../signing/signature.js';
 import type { PeerIdentities } from '../group-id/peer-identities.js';
 import { groupHeader } from '../group-id/introduction.js';
 import type { Clock } from '../../primitives/clock.js';
 import { AwaitedReplies } from './awaited-replies.js';
-import { type MemberRefusals, answerIn } from './member-refusals.js';
+import { type MemberRejections, summarizeBody } from './member-rejections.js';
 import { decodeEnvelope, encodeEnvelope } from './message-codec.js';
 import { bootHeader, PeerProcesses, type SecondProcess } from './peer-processes.js';
-import { peerStreamParties, peerStreamPath, writeSpeaker } from './peer-stream.js';
+import { peerStreamParties, peerStreamPath, writeSender } from './peer-stream.js';
 import type { PeerReceiver, PeerTransport } from './peer-transport.js';
-import { PeerWay } from './peer-way.js';
+import { PeerChannel } from './peer-channel.js';
 import { type ProbeResult, probeProcess } from './process-probe.js';
 
 export interface HttpPeerTransportOptions {
@@ -34,7 +34,7 @@ export interface HttpPeerTransportOptions {
   /** Detects peers that belong to another group. If omitted, every peer is assumed to belong to this group. */
   readonly peerIdentities?: PeerIdentities;
   /** Is notified of responses that a working member would not send. */
-  readonly refusals?: MemberRefusals;
+  readonly refusals?: MemberRejections;
   /**
    * The maximum number of heartbeats, vote requests and leadership transfers in flight to one peer. The default is 4.
    */
@@ -63,8 +63,8 @@ interface Peer {
   /** The path of the peer's message route, as its server sees it. */
   readonly path: string;
   /** Control messages have their own connection, so that a large append never delays a heartbeat. */
-  readonly control: PeerWay;
-  readonly data: PeerWay;
+  readonly control: PeerChannel;
+  readonly data: PeerChannel;
   readonly awaited: AwaitedReplies;
   /** The latest heartbeat that is waiting to be sent because too many control messages are in flight. */
   parked: Envelope | undefined;
@@ -73,7 +73,7 @@ interface Peer {
 }
 
 const heartbeatsInFlightMax = 2;
-const strangersMax = 32;
+const unknownPeersMax = 32;
 const answerBytesMax = 64 * 1024;
 
 /**
@@ -121,7 +121,7 @@ export class HttpPeerTransport implements PeerTransport {
       if (id === this.options.self || url === '' || known?.url === url || this.closed) continue;
       this.peers.set(id, this.newPeer({ id, url }));
       if (known === undefined) continue;
-      known.awaited.answerAllWithNothing();
+      known.awaited.resolveAllEmpty();
       void Promise.all([known.control.close(), known.data.close()]);
     }
   }
@@ -130,7 +130,7 @@ export class HttpPeerTransport implements PeerTransport {
     const peer = this.peers.get(envelope.to);
     const { message } = envelope;
     if (this.closed) this.drop(envelope, 'the transport is closed');
-    else if (!isRequest(message)) this.sendAnswer(envelope, message.requestId);
+    else if (!isRequest(message)) this.sendResponse(envelope, message.requestId);
     else if (peer === undefined) this.drop(envelope, 'it is not a member of the group');
     else this.sendRequest(peer, envelope, message);
   }
@@ -178,19 +178,19 @@ export class HttpPeerTransport implements PeerTransport {
     if (this.receiver === undefined || this.closed) return undefined;
     this.heard(from, boot);
     if (socket !== undefined && peer !== undefined) this.watch(peer, socket);
-    const answer = (peer?.awaited ?? this.strangersReplies(from)).expect(message.requestId);
+    const answer = (peer?.awaited ?? this.unknownPeerReplies(from)).expect(message.requestId);
     this.receiver.message(from, message);
     return answer;
   }
 
   async close(): Promise<void> {
     this.closed = true;
-    for (const { awaited } of this.peers.values()) awaited.answerAllWithNothing();
-    for (const awaited of this.strangers.values()) awaited.answerAllWithNothing();
+    for (const { awaited } of this.peers.values()) awaited.resolveAllEmpty();
+    for (const awaited of this.strangers.values()) awaited.resolveAllEmpty();
     await Promise.all([...this.peers.values()].flatMap(({ control, data }) => [control.close(), data.close()]));
   }
 
-  private sendAnswer(envelope: Envelope, requestId: number): void {
+  private sendResponse(envelope: Envelope, requestId: number): void {
     if (!this.answer(envelope.to, requestId, encodeEnvelope(envelope)))
       this.drop(envelope, 'no request is waiting for this response any more');
   }
@@ -204,12 +204,12 @@ export class HttpPeerTransport implements PeerTransport {
    * The Raft core decides whether to accept a message from a non-member (dissertation §4.1). The transport only limits
    * the number of such senders.
    */
-  private strangersReplies(from: string): AwaitedReplies {
+  private unknownPeerReplies(from: string): AwaitedReplies {
     const known = this.strangers.get(from);
     if (known !== undefined) return known;
-    if (this.strangers.size >= strangersMax)
+    if (this.strangers.size >= unknownPeersMax)
       throw new WrongPeerError(
-        `${JSON.stringify(from)} is not a member of group ${this.options.group}, and ${strangersMax} other non-members have already called. Check that all members have the same member list.`,
+        `${JSON.stringify(from)} is not a member of group ${this.options.group}, and ${unknownPeersMax} other non-members have already called. Check that all members have the same member list.`,
       );
     const awaited = this.newReplies();
     this.strangers.set(from, awaited);
@@ -238,8 +238,8 @@ export class HttpPeerTransport implements PeerTransport {
       id: member.id as ReplicaId,
       url: member.url,
       path,
-      control: new PeerWay({ ...lane, inFlightMax: controlInFlightMax, requestTimeoutMs: controlTimeoutMs }, stream),
-      data: new PeerWay({ ...lane, inFlightMax: dataInFlightMax, requestTimeoutMs: dataTimeoutMs }, stream),
+      control: new PeerChannel({ ...lane, inFlightMax: controlInFlightMax, requestTimeoutMs: controlTimeoutMs }, stream),
+      data: new PeerChannel({ ...lane, inFlightMax: dataInFlightMax, requestTimeoutMs: dataTimeoutMs }, stream),
       awaited: this.newReplies(),
       parked: undefined,
       probing: undefined,
@@ -269,7 +269,7 @@ export class HttpPeerTransport implements PeerTransport {
     peer.parked = newer;
   }
 
-  private post(peer: Peer, way: PeerWay, envelope: Envelope): void {
+  private post(peer: Peer, way: PeerChannel, envelope: Envelope): void {
     const body = encodeEnvelope(envelope);
     const { auth, bootId, peerIdentities } = this.options;
     const call = { method: 'POST', path: peer.path, receiver: peer.id, body };
@@ -279,17 +279,17 @@ export class HttpPeerTransport implements PeerTransport {
       [bootHeader]: bootId,
       ...(group !== undefined && { [groupHeader]: group }),
     };
-    let couldSignAnew = false;
+    let couldSignAgain = false;
     way.post(
       {
         body,
-        head: writeSpeaker({ bootId, group }),
+        head: writeSender({ bootId, group }),
         headers: () => ({ ...headers, ...signatureOf(auth, call) }),
       },
       {
         refused: (answer) => {
-          couldSignAnew = true;
-          const signature = signatureAfterRefusal(auth, call, answer);
+          couldSignAgain = true;
+          const signature = signatureAfterRejection(auth, call, answer);
           return signature && { ...headers, ...signature };
         },
         answered: (status, answer, { [bootHeader]: boot, [groupHeader]: theirs }) => {
@@ -302,7 +302,7 @@ export class HttpPeerTransport implements PeerTransport {
           this.heard(peer.id, boot);
           // A later message overtook this one while the peer's challenge was being learned, so it was not signed again.
           // This 401 does not indicate an authentication problem.
-          if (status === 401 && !couldSignAnew)
+          if (status === 401 && !couldSignAgain)
             this.drop(envelope, `${peer.id} responded with 401, and a later message is in flight`);
           else this.answered(peer, envelope, status, answer);
         },
@@ -324,7 +324,7 @@ export class HttpPeerTransport implements PeerTransport {
   private answered(peer: Peer, request: Envelope, status: number, body: Buffer): void {
     if (this.closed) return;
     if (status !== 200 && status !== 204) {
-      const answer = answerIn(body.toString('utf8'));
+      const answer = summarizeBody(body.toString('utf8'));
       this.drop(request, `${peer.id} responded with ${status}: ${answer}`);
       const url = new URL(peer.path, peer.url).href;
       this.options.refusals?.refused({ member: peer.id, url, status, answer });

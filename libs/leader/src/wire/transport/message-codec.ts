@@ -10,7 +10,7 @@ import {
   encodeConfiguration,
 } from '@quorumkit/raft';
 import { type AppendRequest, unreachable } from '@quorumkit/raft/internal';
-import { keptEntryData } from '../../primitives/entry-memory.js';
+import { retainedEntryData } from '../../primitives/entry-memory.js';
 import { FrameReader, FrameWriter, MalformedMessageError } from './byte-frame.js';
 
 /*
@@ -216,7 +216,7 @@ function readAppend(frame: FrameReader, requestId: number, messageTerm: Term): A
     const entryTerm = term(frame);
     const kind = entryKinds[frame.u8()];
     if (kind === undefined) throw new MalformedMessageError('unknown entry kind');
-    const data = keptEntryData(frame.bytes32());
+    const data = retainedEntryData(frame.bytes32());
     entries.push({ index: (prevLogIndex + 1 + offset) as LogIndex, term: entryTerm, kind, data });
   }
   return { kind: 'appendRequest', requestId, term: messageTerm, prevLogIndex, prevLogTerm, commitIndex, entries };

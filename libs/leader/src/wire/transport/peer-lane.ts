@@ -47,7 +47,7 @@ export class PeerLane {
   private sentAt: number[] = [];
   private posts = 0;
   /** The number of the latest request that was sent since a 401 response, or 0 if the last response was not a 401. */
-  private latestSinceRefusal = 0;
+  private latestSinceRejection = 0;
 
   constructor(private readonly options: LaneOptions) {
     this.client = this.connect();
@@ -64,7 +64,7 @@ export class PeerLane {
   /** Sends a request. Call this only while the lane is not full. `reply` receives exactly one result. */
   post(body: Buffer, headers: Record<string, string>, reply: LaneReply): void {
     this.posts += 1;
-    if (this.latestSinceRefusal > 0) this.latestSinceRefusal = this.posts;
+    if (this.latestSinceRejection > 0) this.latestSinceRejection = this.posts;
     this.send({ number: this.posts, body, headers, reply, isRepeated: false });
   }
 
@@ -95,8 +95,8 @@ export class PeerLane {
     };
     const answered = (status: number, answer: CallHeaders, bytes: Buffer): void => {
       landed();
-      if (status !== 401) this.latestSinceRefusal = 0;
-      else if (this.sendAnew(request, answer)) return;
+      if (status !== 401) this.latestSinceRejection = 0;
+      else if (this.resend(request, answer)) return;
       reply.answered(status, bytes, answer);
     };
     const failed = (error: Error): void => {
@@ -112,11 +112,11 @@ export class PeerLane {
     );
   }
 
-  private sendAnew(request: LaneRequest, refusal: CallHeaders): boolean {
-    if (request.isRepeated || request.number < this.latestSinceRefusal) return false;
+  private resend(request: LaneRequest, refusal: CallHeaders): boolean {
+    if (request.isRepeated || request.number < this.latestSinceRejection) return false;
     const headers = request.reply.refused?.(refusal);
     if (headers === undefined) return false;
-    this.latestSinceRefusal = request.number;
+    this.latestSinceRejection = request.number;
     this.send({ ...request, headers, isRepeated: true });
     return true;
   }

@@ -11,12 +11,12 @@ export interface SecondProcess {
   readonly boots: readonly [string, string];
 }
 
-interface Speaker {
+interface Sender {
   boot: string;
   /** The boot ids of the earlier senders, most recent first. */
   before: readonly string[];
   turnsBack: number;
-  toldAt: number;
+  reportedAt: number;
 }
 
 /**
@@ -25,8 +25,8 @@ interface Speaker {
  */
 const turnsBackMin = 4;
 /** The interval at which a persisting conflict is reported again, in ms. */
-const tellAgainMs = 60_000;
-const bootsKeptMax = 4;
+const reportAgainMs = 60_000;
+const trackedBootsMax = 4;
 const peersMax = 64;
 const bootLengthMax = 64;
 
@@ -36,7 +36,7 @@ const bootLengthMax = 64;
  * decides which messages to accept, and it identifies stores, not processes.
  */
 export class PeerProcesses {
-  private readonly speakers = new Map<string, Speaker>();
+  private readonly senders = new Map<string, Sender>();
 
   /** @param now - Returns monotonic time in ms. */
   constructor(private readonly now: () => number) {}
@@ -45,23 +45,23 @@ export class PeerProcesses {
   heard(peer: string, boot: unknown): SecondProcess | undefined {
     // Earlier releases do not send a boot id.
     if (typeof boot !== 'string' || boot.length > bootLengthMax) return undefined;
-    const speaker = this.speakers.get(peer);
+    const speaker = this.senders.get(peer);
     if (speaker?.boot === boot) return undefined;
     if (speaker === undefined) {
-      if (this.speakers.size < peersMax) this.speakers.set(peer, newSpeaker(boot));
+      if (this.senders.size < peersMax) this.senders.set(peer, newSender(boot));
       return undefined;
     }
     const isBack = speaker.before.includes(boot);
     const other = speaker.boot;
-    speaker.before = [other, ...speaker.before.filter((each) => each !== boot)].slice(0, bootsKeptMax);
+    speaker.before = [other, ...speaker.before.filter((each) => each !== boot)].slice(0, trackedBootsMax);
     speaker.boot = boot;
     speaker.turnsBack = isBack ? speaker.turnsBack + 1 : 0;
-    if (speaker.turnsBack < turnsBackMin || this.now() - speaker.toldAt < tellAgainMs) return undefined;
-    speaker.toldAt = this.now();
+    if (speaker.turnsBack < turnsBackMin || this.now() - speaker.reportedAt < reportAgainMs) return undefined;
+    speaker.reportedAt = this.now();
     return { peer, boots: [boot, other] };
   }
 }
 
-function newSpeaker(boot: string): Speaker {
-  return { boot, before: [], turnsBack: 0, toldAt: -Infinity };
+function newSender(boot: string): Sender {
+  return { boot, before: [], turnsBack: 0, reportedAt: -Infinity };
 }

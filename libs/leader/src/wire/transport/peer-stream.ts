@@ -11,7 +11,7 @@ import { bootHeader } from './peer-processes.js';
 /**
  * The sender's identity, which accompanies each message on a stream. Plain HTTP calls carry the same values in headers.
  */
-export interface Speaker {
+export interface Sender {
   readonly bootId: string;
   /** The value of `x-leader-group`, or undefined if the group does not use ids. */
   readonly group: string | undefined;
@@ -34,18 +34,18 @@ export function peerStreamSecret(auth: CallAuthenticator | 'none', group: string
   return auth === 'none' ? createHash('sha256').update(purpose).digest() : auth.deriveKey?.(purpose);
 }
 
-export function writeSpeaker({ bootId, group = '' }: Speaker): string {
+export function writeSender({ bootId, group = '' }: Sender): string {
   return `${bootId} ${group}`;
 }
 
-function readSpeaker(head: string): Speaker {
+function readSender(head: string): Sender {
   const end = head.indexOf(' ');
   return { bootId: head.slice(0, end), group: head.slice(end + 1) || undefined };
 }
 
 /** Parses the head of a response frame into the status and headers that a plain HTTP call would have received. */
-export function readAnswerHead(head: string): { readonly status: number; readonly headers: CallHeaders } {
-  const { bootId, group } = readSpeaker(head.slice(4));
+export function readResponseHead(head: string): { readonly status: number; readonly headers: CallHeaders } {
+  const { bootId, group } = readSender(head.slice(4));
   return { status: Number(head.slice(0, 3)), headers: { [bootHeader]: bootId, [groupHeader]: group } };
 }
 
@@ -55,7 +55,7 @@ export interface PeerStreamHost {
   readonly secret: Uint8Array;
   /** Undefined before the member has started. */
   transport(): HttpPeerTransport | undefined;
-  speaker(): Speaker;
+  speaker(): Sender;
   failed(error: unknown): void;
 }
 
@@ -66,7 +66,7 @@ export interface PeerStreamHost {
 export function peerStreamService({ group, self, secret, transport, speaker, failed }: PeerStreamHost): StreamService {
   const serve = async ({ caller, connection, head, body }: HostedCall): Promise<[number, (Buffer | undefined)?]> => {
     try {
-      const { bootId, group: theirs } = readSpeaker(head);
+      const { bootId, group: theirs } = readSender(head);
       const answer = await transport()?.receive(body, connection as Socket, bootId, theirs, caller);
       return answer === undefined ? [204] : [200, answer];
     } catch (error) {
@@ -81,7 +81,7 @@ export function peerStreamService({ group, self, secret, transport, speaker, fai
     host: self,
     secret,
     serve: (call) => {
-      void serve(call).then(([status, answer]) => call.answer(`${status} ${writeSpeaker(speaker())}`, answer));
+      void serve(call).then(([status, answer]) => call.answer(`${status} ${writeSender(speaker())}`, answer));
     },
   };
 }

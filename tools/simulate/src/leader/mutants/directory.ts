@@ -13,8 +13,8 @@ export const directory = mutantsIn('libs/leader/src', { source, breaks: 'Livenes
     edits: [
       [
         'directory/decide-leader.ts',
-        'if (following.length >= majority && quorumHeard && claimant.inOffice) {',
-        'if (quorumHeard && claimant.inOffice) {',
+        'if (following.length >= majority && hasQuorumContact && claimant.inOffice) {',
+        'if (hasQuorumContact && claimant.inOffice) {',
       ],
     ],
   },
@@ -35,8 +35,8 @@ export const directory = mutantsIn('libs/leader/src', { source, breaks: 'Livenes
     edits: [
       [
         'directory/decide-leader.ts',
-        'if (following.length >= majority && quorumHeard && claimant.inOffice) {',
-        'if (following.length >= majority && quorumHeard) {',
+        'if (following.length >= majority && hasQuorumContact && claimant.inOffice) {',
+        'if (following.length >= majority && hasQuorumContact) {',
       ],
     ],
   },

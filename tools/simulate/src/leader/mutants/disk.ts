@@ -133,7 +133,7 @@ export const disk = mutantsIn('libs/leader/src', { source, breaks: 'Durability' 
     rule: 'A leader with a full disk transfers leadership.',
     breaks: 'Liveness',
     where: 'group/runtime/disk-faults › lets a group of one step down',
-    edits: [['group/runtime/making-way.ts', "if (this.storeCondition === 'full') {", 'if (false) {']],
+    edits: [['group/runtime/leadership-transfer.ts', "if (this.storeCondition === 'full') {", 'if (false) {']],
   },
   {
     name: 'full-disk-accepts',

@@ -9,7 +9,7 @@ export const fences = mutantsIn('libs/leader/src', { source, breaks: 'Fencing' }
     sentence: 'A deposed leader’s call is served.',
     rule: 'A fence of an earlier term is rejected.',
     where: 'nest/fencing/durable-fences',
-    edits: [['nest/fencing/refuse-fence.ts', 'if (term < seen.highest)', 'if (false)']],
+    edits: [['nest/fencing/reject-fence.ts', 'if (term < seen.highest)', 'if (false)']],
   },
   {
     name: 'any-fence-believed',
@@ -17,7 +17,7 @@ export const fences = mutantsIn('libs/leader/src', { source, breaks: 'Fencing' }
     rule: 'A term that is far above the highest known term is rejected.',
     breaks: 'Liveness',
     where: 'nest/fencing/durable-fences',
-    edits: [['nest/fencing/refuse-fence.ts', 'if (term - seen.highest > seen.termJumpMax)', 'if (false)']],
+    edits: [['nest/fencing/reject-fence.ts', 'if (term - seen.highest > seen.termJumpMax)', 'if (false)']],
   },
   {
     name: 'fence-served-before-durable',

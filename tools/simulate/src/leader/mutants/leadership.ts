@@ -192,7 +192,7 @@ export const leadership = mutantsIn('libs/leader/src', { source, breaks: 'One Le
     rule: 'A leader whose application is not fit to lead transfers leadership.',
     breaks: 'Liveness',
     where: 'group/runtime/fitness',
-    edits: [['group/runtime/making-way.ts', 'isFit: this.objection === undefined', 'isFit: true']],
+    edits: [['group/runtime/leadership-transfer.ts', 'isFit: this.objection === undefined', 'isFit: true']],
   },
   {
     name: 'unfit-successor-is-chosen',
@@ -202,7 +202,7 @@ export const leadership = mutantsIn('libs/leader/src', { source, breaks: 'One Le
     where: 'group/runtime/fitness',
     edits: [
       [
-        'group/runtime/making-way.ts',
+        'group/runtime/leadership-transfer.ts',
         'return successors.find((_, position) => fit[position]);',
         'return successors[0];',
       ],
@@ -212,7 +212,7 @@ export const leadership = mutantsIn('libs/leader/src', { source, breaks: 'One Le
     name: 'core-hands-over-by-itself',
     sentence: 'The Raft core transfers leadership while the application is still working as the leader.',
     rule: 'Application code stops leading before a member with a higher priority takes over.',
-    where: 'group/runtime/making-way',
+    where: 'group/runtime/leadership-transfer',
     edits: [['group/runtime/raft-member.ts', 'driverHandsOver: true', 'driverHandsOver: false']],
   },
   {
@@ -220,8 +220,8 @@ export const leadership = mutantsIn('libs/leader/src', { source, breaks: 'One Le
     sentence: 'A member that declines leadership is offered it again at a constant rate.',
     rule: 'A member that declined leadership is offered it again with increasing delays.',
     breaks: 'Liveness',
-    where: 'group/runtime/making-way',
-    edits: [['group/runtime/making-way.ts', '(this.replica, successor, reason)', '(this.replica, successor)']],
+    where: 'group/runtime/leadership-transfer',
+    edits: [['group/runtime/leadership-transfer.ts', '(this.replica, successor, reason)', '(this.replica, successor)']],
   },
   {
     name: 'late-timeout-believed',

@@ -54,7 +54,7 @@ export const peers = mutantsIn('libs/leader/src', { source, breaks: 'Identity' }
     rule: 'The number of unknown senders that a member responds to is limited.',
     breaks: 'Bounds',
     where: 'wire/transport/http-peer-transport',
-    edits: [['wire/transport/http-peer-transport.ts', 'if (this.strangers.size >= strangersMax)', 'if (false)']],
+    edits: [['wire/transport/http-peer-transport.ts', 'if (this.strangers.size >= unknownPeersMax)', 'if (false)']],
   },
   {
     name: 'stuck-connection-kept',
@@ -171,7 +171,7 @@ export const peers = mutantsIn('libs/leader/src', { source, breaks: 'Identity' }
     sentence: 'Responses from another group are counted.',
     rule: 'Responses from another group are ignored.',
     where: 'wire/group-id/peer-identities, wire/transport/http-peer-transport',
-    edits: [['wire/group-id/peer-identities.ts', '(own.isSettled || isRefusal)', 'isRefusal']],
+    edits: [['wire/group-id/peer-identities.ts', '(own.isSettled || isRejection)', 'isRejection']],
   },
   {
     name: 'id-drawn-too-early',

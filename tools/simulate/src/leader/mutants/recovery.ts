@@ -198,10 +198,10 @@ export const recovery = mutantsIn('libs/leader/src', { source, breaks: 'Durabili
     sentence: 'An unrelated process that reuses a crashed holder’s pid keeps the folder locked.',
     rule: 'A process that reuses a pid is not mistaken for the lock holder.',
     breaks: 'Liveness',
-    where: 'log-store/lock/judge-holder',
+    where: 'log-store/lock/classify-holder',
     edits: [
       [
-        'log-store/lock/judge-holder.ts',
+        'log-store/lock/classify-holder.ts',
         "return isSameRun ? 'alive' : 'dead';",
         "return isSameRun || true ? 'alive' : 'dead';",
       ],

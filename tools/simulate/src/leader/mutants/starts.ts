@@ -61,7 +61,7 @@ export const starts = mutantsIn('libs/leader/src', { source, breaks: 'Durability
       [
         'group/runtime/first-start.ts',
         "  let told = '';",
-        "  let told = '';\n  const seen = new Map<GroupMember, Promise<PeerStanding>>();",
+        "  let told = '';\n  const seen = new Map<GroupMember, Promise<PeerHistory>>();",
       ],
     ],
   },

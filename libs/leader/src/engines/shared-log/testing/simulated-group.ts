@@ -59,7 +59,7 @@ interface Event {
 const leaseMs = 1000;
 const callLimitMs = 400;
 /** The time from which no more faults are injected, so that all members can catch up. */
-const calmAt = 15_000;
+const faultsEndAt = 15_000;
 const names = ['a', 'b', 'c'] as const;
 
 /** Mulberry32, a small seeded random number generator that is good enough for choosing faults. */
@@ -90,7 +90,7 @@ export class SimulatedGroup {
   private readonly acknowledged = new Map<string, AppliedCommand>();
   private readonly refused = new Set<string>();
   /** For each read, the highest index that had been acknowledged when the read was requested. */
-  private readonly readsAsked = new Map<number, number>();
+  private readonly readsRequested = new Map<number, number>();
   private acknowledgedIndex = 0;
   private readonly texts = new Map<number, string>();
   private readonly history = new Map<number, string>();
@@ -109,11 +109,11 @@ export class SimulatedGroup {
     this.after(1500, () => this.strike());
     this.after(2000, () => this.loseStandby());
     this.after(2500, () => this.closeSessions());
-    while (this.now < calmAt + 6000 && this.violations.size === 0) {
+    while (this.now < faultsEndAt + 6000 && this.violations.size === 0) {
       const next = this.next();
       if (next === undefined) break;
       this.now = next.at;
-      if (this.now >= calmAt) this.outage = { from: Infinity, until: 0 };
+      if (this.now >= faultsEndAt) this.outage = { from: Infinity, until: 0 };
       next.run();
       this.checkLeases();
     }
@@ -170,7 +170,7 @@ export class SimulatedGroup {
   // --- Faults and work ---
 
   private strike(): void {
-    if (this.now > calmAt - 1000) return;
+    if (this.now > faultsEndAt - 1000) return;
     const name = names[Math.floor(this.random() * names.length)] as string;
     const process = this.processes.get(name) as Process;
     const kind = process.dead ? 1 : this.random();
@@ -192,7 +192,7 @@ export class SimulatedGroup {
    * notice that within the grace period.
    */
   private closeSessions(): void {
-    if (this.now > calmAt - 3000) return;
+    if (this.now > faultsEndAt - 3000) return;
     const isRestart = this.random() < 0.5;
     if (isRestart) this.log.restart();
     for (const process of this.processes.values()) {
@@ -214,7 +214,7 @@ export class SimulatedGroup {
     this.log.loseStandby();
     this.after(800 * this.random(), () => {
       this.log.regainStandby(this.random() < 0.5);
-      if (this.now < calmAt - 4000) this.after(3000 * this.random(), () => this.loseStandby());
+      if (this.now < faultsEndAt - 4000) this.after(3000 * this.random(), () => this.loseStandby());
     });
   }
 
@@ -231,7 +231,7 @@ export class SimulatedGroup {
   }
 
   private shop(): void {
-    if (this.now > calmAt + 2000) return;
+    if (this.now > faultsEndAt + 2000) return;
     for (const process of this.processes.values()) {
       if (process.dead || process.pausedUntil > this.now || process.member.status().role !== 'leader') continue;
       const proposals = Array.from({ length: 1 + Math.floor(this.random() * 4) }, () => {
@@ -243,7 +243,7 @@ export class SimulatedGroup {
       });
       this.input(process, { kind: 'propose', proposals });
       const read = ++this.nextProposal;
-      this.readsAsked.set(read, this.acknowledgedIndex);
+      this.readsRequested.set(read, this.acknowledgedIndex);
       this.input(process, { kind: 'readIndex', id: read });
     }
     this.after(5 + 60 * this.random(), () => this.shop());
@@ -287,7 +287,7 @@ export class SimulatedGroup {
     }
     for (const entry of effects.committed) this.apply(process, entry);
     for (const { id, index } of effects.reads) {
-      const known = this.readsAsked.get(id) ?? 0;
+      const known = this.readsRequested.get(id) ?? 0;
       if (index !== undefined && index < known)
         this.violate(`${process.name} reads at index ${index}, and ${known} was acknowledged before`);
     }
@@ -305,13 +305,13 @@ export class SimulatedGroup {
 
   private call(process: Process, call: LogCall, extraMs: number): void {
     const isDown = this.now >= this.outage.from && this.now < this.outage.until;
-    const draw = this.now < calmAt ? this.random() : 0.5;
+    const draw = this.now < faultsEndAt ? this.random() : 0.5;
     const arrivesMs = extraMs + 1 + 10 * this.random() + (draw < 0.03 ? 800 * this.random() : 0);
     const isLost = isDown || draw > 0.97;
-    const isAnswerLost = draw > 0.9;
+    const isResponseLost = draw > 0.9;
     const sent = this.isRepeat(call) ? this.withNewId(call) : call;
     const failure: LogInput =
-      call.kind === 'append' ? { kind: 'appendAnswered', id: call.id, outcome: 'unknown' } : { kind: 'readFailed' };
+      call.kind === 'append' ? { kind: 'appendCompleted', id: call.id, outcome: 'unknown' } : { kind: 'readFailed' };
     let isSettled = false;
     const settle = (answer: LogInput): void => {
       if (isSettled) return;
@@ -322,8 +322,8 @@ export class SimulatedGroup {
     if (isLost) return;
     this.after(arrivesMs, () => {
       const answer = this.log.answer(sent);
-      const own = answer.kind === 'appendAnswered' && call.kind === 'append' ? { ...answer, id: call.id } : answer;
-      if (!isAnswerLost) this.after(1 + 10 * this.random(), () => settle(own));
+      const own = answer.kind === 'appendCompleted' && call.kind === 'append' ? { ...answer, id: call.id } : answer;
+      if (!isResponseLost) this.after(1 + 10 * this.random(), () => settle(own));
     });
   }
 

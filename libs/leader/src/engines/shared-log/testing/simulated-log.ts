@@ -8,7 +8,7 @@ export interface ServerFlaws {
   /** A write replaces another member's write in the same slot. */
   readonly overwrites?: boolean;
   /** Readers see slots that have not been replicated to the standby yet. */
-  readonly showsUnkept?: boolean;
+  readonly showsUndurable?: boolean;
 }
 
 /**
@@ -59,10 +59,10 @@ export class SimulatedLog {
     switch (call.kind) {
       case 'append': {
         const outcome = this.append(call);
-        return { kind: 'appendAnswered', id: call.id, outcome: this.keptSlot === Infinity ? outcome : 'unknown' };
+        return { kind: 'appendCompleted', id: call.id, outcome: this.keptSlot === Infinity ? outcome : 'unknown' };
       }
       case 'read': {
-        const end = this.flaws.showsUnkept === true ? Infinity : this.keptSlot;
+        const end = this.flaws.showsUndurable === true ? Infinity : this.keptSlot;
         const slots = this.slots.filter(({ slot }) => slot >= call.from && slot <= end).slice(0, 8);
         const presence =
           slots.length > 0 || call.presence === undefined ? undefined : this.presences.get(call.presence);

@@ -20,7 +20,7 @@ export interface Calendar {
 
 export const neverDue: Schedule = { kind: 'once', at: 0 };
 
-const calendarsKeptMax = 32_768;
+const cachedCalendarsMax = 32_768;
 const commonSearchStepsMax = 32;
 const cronCalendars = new Map<string, Calendar>();
 
@@ -30,7 +30,7 @@ export function calendarOf(schedule: Schedule, anchor: number): Calendar {
     case 'cron': {
       const key = `${schedule.zone} ${schedule.expression}`;
       const calendar = cronCalendars.get(key) ?? new CronCalendar(schedule.expression, schedule.zone);
-      if (cronCalendars.size >= calendarsKeptMax) cronCalendars.clear();
+      if (cronCalendars.size >= cachedCalendarsMax) cronCalendars.clear();
       cronCalendars.set(key, calendar);
       return calendar;
     }

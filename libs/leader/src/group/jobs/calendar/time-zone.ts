@@ -1,5 +1,5 @@
 const dayMs = 86_400_000;
-const daysKeptMax = 4096;
+const cachedDaysMax = 4096;
 
 /**
  * A change of a zone's UTC offset. At the instant `at`, its clocks jump by `byMs`, which is negative if they go back.
@@ -62,7 +62,7 @@ class NamedZone implements TimeZone {
       else at = middle;
     }
     const found = { offsetMs, ...(byMs !== 0 && { change: { at, byMs } }) };
-    if (this.days.size >= daysKeptMax) this.days.clear();
+    if (this.days.size >= cachedDaysMax) this.days.clear();
     this.days.set(day, found);
     return found;
   }

@@ -9,7 +9,7 @@ import {
   type StoredRow,
   isUnstartedDueTime,
 } from './job-record.js';
-import { type JobAnswer, type JobRequest, decideRequest } from './job-request.js';
+import { type JobResponse, type JobRequest, decideRequest } from './job-request.js';
 import { targetOf } from './record-name.js';
 import { endReplacedRuns } from './replace-schedule.js';
 import { reschedule } from './reschedule.js';
@@ -69,7 +69,7 @@ export interface DecidingLeader {
 }
 
 /** The information about a job that the leader has and the log does not. */
-export interface JobNews {
+export interface JobInputs {
   readonly name: string;
   /** The job's declaration in this process. For a schedule, this is the declaration of its handler. */
   readonly declared: DeclaredJob | undefined;
@@ -97,7 +97,7 @@ export interface JobDecision {
   readonly change: JobChange | undefined;
   /** The row for which the method must be called once the change is applied. */
   readonly started: StoredRow | undefined;
-  readonly answers: readonly JobAnswer[];
+  readonly answers: readonly JobResponse[];
   /** True if a run is ready to start, but its handler has reached the concurrency limit. */
   readonly needsSlot: boolean;
   /** True if a run is ready to start, but a call that has timed out has not settled. */
@@ -109,7 +109,7 @@ export interface JobDecision {
 }
 
 /** Decides what to record about one job now. All of the leader's earlier decisions must have been applied. */
-export function decideJob(leader: DecidingLeader, news: JobNews): JobDecision {
+export function decideJob(leader: DecidingLeader, news: JobInputs): JobDecision {
   const { ledger, now } = leader;
   const { name, declared, handler } = news;
   const { id } = targetOf(name);
@@ -176,7 +176,7 @@ function forgottenAt({ retiredAt, absentSince, isHandler }: JobState): number {
  * Returns the initial state for a name without a record. Unless it is a declared job, it starts like a removed
  * schedule.
  */
-function firstState(leader: DecidingLeader, { name, declared, requests }: JobNews): JobState {
+function firstState(leader: DecidingLeader, { name, declared, requests }: JobInputs): JobState {
   const blank = blankState(leader, declared?.policy);
   if (targetOf(name).id === undefined) {
     if (declared !== undefined) return blank;
@@ -201,7 +201,7 @@ function settlePause(draft: JobDraft): void {
   if (draft.state.isHeld && !draft.state.paused) draft.set({ isHeld: undefined });
 }
 
-function settleAttempt(draft: JobDraft, { ended, runningAt, declared }: JobNews): void {
+function settleAttempt(draft: JobDraft, { ended, runningAt, declared }: JobInputs): void {
   if (draft.running === undefined) return;
   // Later due times stay pending: if the owner turns out to be dead, the newest one is caught up. A one-off run stays
   // pending too, because a method may schedule its own next run.
@@ -216,7 +216,7 @@ function settleAttempt(draft: JobDraft, { ended, runningAt, declared }: JobNews)
 function takeOver(
   draft: JobDraft,
   { entry: { term }, now }: DecidingLeader,
-  { declared, isUnrecorded }: JobNews,
+  { declared, isUnrecorded }: JobInputs,
 ): void {
   if (declared !== undefined && draft.state.problem !== undefined) {
     draft.set({ data: undefined });
@@ -250,7 +250,7 @@ function adoptPolicy(draft: JobDraft, { retries, retryDelayMs, historyMax }: Job
 }
 
 /** Accounts for all due times up to now. At most the newest one runs, and the others are recorded as missed. */
-function settleDueTimes(draft: JobDraft, { declared, isBusy }: JobNews): void {
+function settleDueTimes(draft: JobDraft, { declared, isBusy }: JobInputs): void {
   const { now } = draft;
   if (declared?.servedMs === undefined || draft.state.problem !== undefined || draft.nextDueAt > now) return;
   const { isHeld, isOneOff } = draft;
@@ -274,7 +274,7 @@ function settleDueTimes(draft: JobDraft, { declared, isBusy }: JobNews): void {
 }
 
 /** Ends the scheduled runs that may no longer start. Returns the time at which the next one will be too late. */
-function endLateRuns(draft: JobDraft, { declared }: JobNews): number {
+function endLateRuns(draft: JobDraft, { declared }: JobInputs): number {
   if (declared?.servedMs === undefined || draft.isPaused || draft.state.problem !== undefined) return Infinity;
   if (declared.isStopped) draft.endWaiting(isUnstartedDueTime, 'stopped');
   if (declared.handler?.alwaysRunsOnce) return Infinity;
@@ -285,7 +285,7 @@ function endLateRuns(draft: JobDraft, { declared }: JobNews): number {
 }
 
 /** Returns the row to start next. A scheduled run takes precedence over manually requested runs and their retries. */
-function readyRow(draft: JobDraft, { declared }: JobNews): StoredRow | undefined {
+function readyRow(draft: JobDraft, { declared }: JobInputs): StoredRow | undefined {
   const { now } = draft;
   if (declared?.servedMs === undefined || draft.running !== undefined) return undefined;
   if (draft.isHeld || draft.state.problem !== undefined) return undefined;

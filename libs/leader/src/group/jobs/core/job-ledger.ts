@@ -9,7 +9,7 @@ import {
   type StoredRow,
   bytesOf,
 } from './job-record.js';
-import type { JobAnswer } from './job-request.js';
+import type { JobResponse } from './job-request.js';
 import { recordName, targetOf } from './record-name.js';
 import { type Span, spanFrom } from './run-spans.js';
 
@@ -36,7 +36,7 @@ export interface RecordedJob {
   readonly history: readonly StoredRow[];
 }
 
-interface KeptJob {
+interface LedgerJob {
   state: JobState;
   history: StoredRow[];
   bytes: number;
@@ -54,7 +54,7 @@ export interface JobsSnapshot {
 
 /** The replicated record of a group's jobs. It only stores the leaders' decisions, and never reads a clock. */
 export class JobLedger {
-  private readonly kept = new Map<string, KeptJob>();
+  private readonly kept = new Map<string, LedgerJob>();
   private keys = new Map<string, number>();
   private position = { term: 0, previousTerm: 0, sequence: 0 };
   private bytes = 0;
@@ -62,7 +62,7 @@ export class JobLedger {
   private published: JobCoverage | undefined;
   private requestsApplied: RequestPosition | undefined;
   /** Snapshots omit the results, because only a process that is running waits for them. */
-  private readonly results = new Map<string, readonly JobAnswer[]>();
+  private readonly results = new Map<string, readonly JobResponse[]>();
 
   get jobs(): ReadonlyMap<string, RecordedJob> {
     return this.kept;
@@ -98,7 +98,7 @@ export class JobLedger {
   }
 
   /** Returns the responses to the requests in a slot of the request log, if that slot was applied recently. */
-  resultsOf(slotId: string): readonly JobAnswer[] | undefined {
+  resultsOf(slotId: string): readonly JobResponse[] | undefined {
     return this.results.get(slotId);
   }
 
@@ -166,7 +166,7 @@ export class JobLedger {
     while (this.keys.size > keysMax) this.keys.delete(this.keys.keys().next().value as string);
   }
 
-  private keep(name: string, state: JobState): KeptJob {
+  private keep(name: string, state: JobState): LedgerJob {
     if (!this.kept.has(name) && targetOf(name).id !== undefined) this.schedules++;
     const job = this.kept.get(name) ?? { state, history: [], bytes: 0 };
     job.state = state;
@@ -187,16 +187,16 @@ export class JobLedger {
     for (const job of jobs) while (job.bytes > share) this.dropOldest(job);
   }
 
-  private replaceHistory(job: KeptJob, history: StoredRow[]): void {
+  private replaceHistory(job: LedgerJob, history: StoredRow[]): void {
     job.history = history;
     this.account(job, bytesOf(history) - job.bytes);
   }
 
-  private dropOldest(job: KeptJob): void {
+  private dropOldest(job: LedgerJob): void {
     this.account(job, -bytesOf(job.history.splice(0, 1)));
   }
 
-  private account(job: KeptJob, bytes: number): void {
+  private account(job: LedgerJob, bytes: number): void {
     job.bytes += bytes;
     this.bytes += bytes;
   }

@@ -1,7 +1,7 @@
 import type { ProcessIdentity } from '../../../log-store/lock/process-table.js';
 import type { Schedule } from '../calendar/schedule.js';
 import type { JobRow, MissedReason } from '../job-views.js';
-import type { JobAnswer } from './job-request.js';
+import type { JobResponse } from './job-request.js';
 import type { Span } from './run-spans.js';
 
 /** The process that runs an attempt. */
@@ -156,7 +156,7 @@ export interface RequestPosition {
 /** The stored requests that an entry applies: all up to its position. */
 export interface AppliedRequests extends RequestPosition {
   /** The responses to the requests of each slot, by the slot's id. */
-  readonly results: readonly { readonly id: string; readonly answers: readonly JobAnswer[] }[];
+  readonly results: readonly { readonly id: string; readonly answers: readonly JobResponse[] }[];
 }
 
 /** The job data of one log entry. */

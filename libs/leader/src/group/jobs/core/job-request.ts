@@ -50,7 +50,7 @@ export type JobRequest = JobTarget & { readonly caller?: JobCaller | undefined }
 
 type Refusal = 'unknown' | 'paused' | 'tooManyWaiting' | 'tooManySchedules' | 'needsId' | 'declared' | 'notLeader';
 
-export type JobAnswer =
+export type JobResponse =
   | { readonly kind: 'recorded'; readonly dueAt: number; readonly replayed: boolean }
   | { readonly kind: 'refused'; readonly why: Refusal }
   /** The leader cannot evaluate a stored request. */
@@ -85,7 +85,7 @@ export interface RequestContext {
  * Applies a request to the draft. The response is valid once the draft's entry is applied. The caller carries out an
  * accepted `remove`.
  */
-export function decideRequest(draft: JobDraft, request: JobRequest, context: RequestContext): JobAnswer {
+export function decideRequest(draft: JobDraft, request: JobRequest, context: RequestContext): JobResponse {
   if (request.kind === 'schedule') return schedule(draft, request, context);
   if (request.kind === 'unschedule') return unschedule(draft);
   if (request.kind === 'cancel') return cancel(draft, request);
@@ -105,7 +105,7 @@ export function decideRequest(draft: JobDraft, request: JobRequest, context: Req
   return recorded(draft);
 }
 
-function run(draft: JobDraft, request: RunRequest & JobRequest, { ledger, isDeclared }: RequestContext): JobAnswer {
+function run(draft: JobDraft, request: RunRequest & JobRequest, { ledger, isDeclared }: RequestContext): JobResponse {
   const { state } = draft;
   const { key, trace, dueAt = draft.now } = request;
   const earlier =
@@ -120,7 +120,7 @@ function run(draft: JobDraft, request: RunRequest & JobRequest, { ledger, isDecl
   return { kind: 'recorded', dueAt, replayed: false };
 }
 
-function cancel(draft: JobDraft, { dueAt, key }: CancelRequest): JobAnswer {
+function cancel(draft: JobDraft, { dueAt, key }: CancelRequest): JobResponse {
   const row = draft.state.open.find((each) => each.dueAt === dueAt && each.key === key);
   if (row === undefined) return recorded(draft, { replayed: true });
   if (row.outcome === 'running' && row.ownership !== undefined)
@@ -129,7 +129,7 @@ function cancel(draft: JobDraft, { dueAt, key }: CancelRequest): JobAnswer {
   return recorded(draft);
 }
 
-function schedule(draft: JobDraft, request: ScheduleRequest & JobRequest, context: RequestContext): JobAnswer {
+function schedule(draft: JobDraft, request: ScheduleRequest & JobRequest, context: RequestContext): JobResponse {
   const { schedule: next, data, caller } = request;
   if (!context.hasHandler && !caller?.declaresHandler) return refused('unknown');
   const needsRoom = draft.state.retiredAt !== undefined && changesDueTimes(draft, next);
@@ -138,16 +138,16 @@ function schedule(draft: JobDraft, request: ScheduleRequest & JobRequest, contex
   return recorded(draft);
 }
 
-function unschedule(draft: JobDraft): JobAnswer {
+function unschedule(draft: JobDraft): JobResponse {
   if (draft.state.isUnscheduled) return recorded(draft, { replayed: true });
   removeSchedule(draft);
   return recorded(draft);
 }
 
-function recorded({ now }: JobDraft, { replayed = false } = {}): JobAnswer {
+function recorded({ now }: JobDraft, { replayed = false } = {}): JobResponse {
   return { kind: 'recorded', dueAt: now, replayed };
 }
 
-function refused(why: Refusal): JobAnswer {
+function refused(why: Refusal): JobResponse {
   return { kind: 'refused', why };
 }

@@ -1,11 +1,11 @@
 import type { Clock, Timer } from '../../../primitives/clock.js';
-import type { JobNews } from '../core/decide-job.js';
+import type { JobInputs } from '../core/decide-job.js';
 import type { JobLedger } from '../core/job-ledger.js';
 import { type AttemptOwner, type StoredRow, runningRowOf } from '../core/job-record.js';
 import { type AttemptId, type AttemptReport, type ReportedEnd, isClosed, keyOf } from './attempt-report.js';
 
 const silenceMsMax = 30_000;
-const inquireEveryMs = 500;
+const probeEveryMs = 500;
 /**
  * The most that one inquiry adds to an owner's silent time. A stall of the leader itself must not count against the
  * owner.
@@ -23,7 +23,7 @@ interface OtherOwnersPorts {
   readonly clock: Clock;
   readonly ledger: JobLedger;
   readonly bootId: string;
-  inquire(owner: AttemptOwner, instance: string, answer: (state: OwnerState) => void): void;
+  probeOwner(owner: AttemptOwner, instance: string, answer: (state: OwnerState) => void): void;
   /** Called when there is new information about the record's running attempt. */
   changed(name: string): void;
   /** The record's running attempt is about to be recorded as interrupted. */
@@ -39,7 +39,7 @@ interface Watched {
    * postpone the timeout forever.
    */
   silentMs: number;
-  heardAt: number;
+  contactAt: number;
   verdict: string | undefined;
   timer: Timer | undefined;
 }
@@ -68,13 +68,13 @@ export class OtherOwners {
       const known = before.get(owner.bootId);
       // The silent time carries over only for the same attempts. An owner that has started a newer one was not silent.
       const isSame = known?.attempts.some((each) => each.start.term >= start.term) === true;
-      const blank = { owner, instance, attempts: [], heardAt: -Infinity, verdict: undefined, timer: undefined };
+      const blank = { owner, instance, attempts: [], contactAt: -Infinity, verdict: undefined, timer: undefined };
       const watched: Watched = this.watched.get(owner.bootId) ?? { ...blank, silentMs: Infinity };
       watched.silentMs = Math.min(watched.silentMs, isSame ? known.silentMs : 0);
       watched.attempts.push({ name, start });
       this.watched.set(owner.bootId, watched);
     }
-    for (const watched of this.watched.values()) this.inquire(watched, term, this.ports.clock.now());
+    for (const watched of this.watched.values()) this.probeOwner(watched, term, this.ports.clock.now());
   }
 
   stopLeading(): void {
@@ -89,12 +89,12 @@ export class OtherOwners {
     const watched = this.watched.get(bootId);
     if (watched === undefined) return;
     watched.silentMs = 0;
-    if (term === this.term) watched.heardAt = clock.epochMs();
+    if (term === this.term) watched.contactAt = clock.epochMs();
     for (const { name } of watched.attempts) this.ports.changed(name);
   }
 
-  newsOf(name: string, { ownership }: StoredRow, now: number): Pick<JobNews, 'ended' | 'runningAt'> {
-    const interrupted = (error?: string): Pick<JobNews, 'ended' | 'runningAt'> => ({
+  updateOf(name: string, { ownership }: StoredRow, now: number): Pick<JobInputs, 'ended' | 'runningAt'> {
+    const interrupted = (error?: string): Pick<JobInputs, 'ended' | 'runningAt'> => ({
       ended: { outcome: 'interrupted', endedAt: now, error },
       runningAt: -Infinity,
     });
@@ -102,22 +102,22 @@ export class OtherOwners {
     if (ownership === undefined) return interrupted();
     const ended = this.ends.get(keyOf({ name, start: ownership.start }));
     if (ended !== undefined) return { ended, runningAt: ended.outcome === 'notCalled' ? -Infinity : ended.endedAt };
-    const { verdict, heardAt = -Infinity } = this.watched.get(ownership.owner.bootId) ?? {};
-    return verdict === undefined ? { ended: undefined, runningAt: heardAt } : interrupted(verdict);
+    const { verdict, contactAt = -Infinity } = this.watched.get(ownership.owner.bootId) ?? {};
+    return verdict === undefined ? { ended: undefined, runningAt: contactAt } : interrupted(verdict);
   }
 
-  private inquire(watched: Watched, term: number, since: number): void {
+  private probeOwner(watched: Watched, term: number, since: number): void {
     const { clock, ledger } = this.ports;
     watched.attempts = watched.attempts.filter((attempt) => !isClosed(attempt, ledger));
     if (watched.attempts.length === 0) return;
-    this.ports.inquire(watched.owner, watched.instance, (state) => {
+    this.ports.probeOwner(watched.owner, watched.instance, (state) => {
       if (term !== this.term) return;
       const now = clock.now();
       if (state === 'maybeAlive') watched.silentMs += Math.min(now - since, countedMsMax);
       if (state === 'dead') watched.verdict = 'The process ended during the attempt.';
       else if (watched.silentMs >= silenceMsMax) watched.verdict = `The process was silent for ${silenceMsMax} ms.`;
       if (watched.verdict !== undefined) this.giveUp(watched, watched.verdict);
-      else watched.timer = clock.setTimer(now + inquireEveryMs, () => this.inquire(watched, term, now));
+      else watched.timer = clock.setTimer(now + probeEveryMs, () => this.probeOwner(watched, term, now));
     });
   }
 

@@ -1,5 +1,5 @@
 import type { Clock } from '../../../primitives/clock.js';
-import type { JobAnswer, JobRequest } from '../core/job-request.js';
+import type { JobResponse, JobRequest } from '../core/job-request.js';
 import { rejectionOf } from './request-errors.js';
 
 const linesPerSecondMax = 10;
@@ -14,7 +14,7 @@ export class RejectionLog {
     private readonly warn: (text: string) => void,
   ) {}
 
-  add(request: JobRequest, answer: JobAnswer): void {
+  add(request: JobRequest, answer: JobResponse): void {
     const now = this.clock.now();
     if (now >= this.secondEndsAt) [this.secondEndsAt, this.count] = [now + 1000, 0];
     if (++this.count > linesPerSecondMax) return;

@@ -1,7 +1,7 @@
 import type { Clock, Timer } from '../../../primitives/clock.js';
 import type { JobLedger } from '../core/job-ledger.js';
 import type { RequestPosition } from '../core/job-record.js';
-import type { JobAnswer, JobRequest } from '../core/job-request.js';
+import type { JobResponse, JobRequest } from '../core/job-request.js';
 import { jobRequestProblem } from '../request-rules.js';
 import type { JobScheduler } from '../scheduling/job-scheduler.js';
 import { type StoredBatch, batchLength } from './request-batch.js';
@@ -25,7 +25,7 @@ export interface RequestFeedPorts {
   readonly clock: Clock;
   readonly ledger: JobLedger;
   /** Called when the rejection of a stored request is committed, if its caller may have stopped waiting. */
-  rejected(request: JobRequest, answer: JobAnswer): void;
+  rejected(request: JobRequest, answer: JobResponse): void;
 }
 
 interface Place {
@@ -117,20 +117,20 @@ export class RequestFeed {
     // The caller may run a later release, with requests that this one does not know.
     const invalid = new Map(stored.flatMap((request) => problemOf(request)));
     const valid = stored.filter((request) => !invalid.has(request));
-    const answerTo = (request: JobRequest, answers: readonly JobAnswer[]): JobAnswer =>
-      invalid.get(request) ?? (answers[valid.indexOf(request)] as JobAnswer);
+    const responseTo = (request: JobRequest, answers: readonly JobResponse[]): JobResponse =>
+      invalid.get(request) ?? (answers[valid.indexOf(request)] as JobResponse);
     this.scheduler.decideTogether({
       requests: valid,
       receipt: (answers) => ({
         log: last.log,
         slot: last.slot,
-        results: batches.map(({ id, requests }) => ({ id, answers: requests.map((each) => answerTo(each, answers)) })),
+        results: batches.map(({ id, requests }) => ({ id, answers: requests.map((each) => responseTo(each, answers)) })),
       }),
       applied: (answers) => {
         const now = this.ports.clock.epochMs();
         const late = batches.filter(({ slot, storedAt }) => slot <= place.backlogEnd || now - storedAt > awaitedMs);
         for (const request of late.flatMap(({ requests }) => requests)) {
-          const answer = answerTo(request, answers);
+          const answer = responseTo(request, answers);
           if (answer.kind !== 'recorded') this.ports.rejected(request, answer);
         }
         this.source.applied(place.next, last.slot);
@@ -163,7 +163,7 @@ function leadingBatches(batches: readonly StoredBatch[]): readonly StoredBatch[]
   return count < 0 ? batches : batches.slice(0, Math.max(1, count));
 }
 
-function problemOf(request: JobRequest): [JobRequest, JobAnswer][] {
+function problemOf(request: JobRequest): [JobRequest, JobResponse][] {
   // A schedule that this version of Node.js cannot evaluate is still stored, and runs under a leader that can.
   const isSchedule = request.kind === 'schedule' && typeof request.schedule?.kind === 'string';
   const problem = jobRequestProblem(isSchedule ? { ...request, schedule: { kind: 'once', at: 1 } } : request);

@@ -5,7 +5,7 @@ import {
   UnknownJobError,
 } from '../../../primitives/errors/leader-errors.js';
 import type { GroupReplica } from '../../runtime/group-replica.js';
-import type { JobAnswer, JobReceipt, JobRequest } from '../core/job-request.js';
+import type { JobResponse, JobReceipt, JobRequest } from '../core/job-request.js';
 import { recordName } from '../core/record-name.js';
 import type { StoredBatch } from './request-batch.js';
 import { rejectionOf } from './request-errors.js';
@@ -14,7 +14,7 @@ import type { Delivery } from './request-outbox.js';
 
 /** How long a group may be without a leader before callers stop waiting for one. It covers a start and a transfer. */
 const electionMs = 1500;
-const lookAgainMs = 100;
+const pollMs = 100;
 
 /** What a member knows about the group's own log on the server. */
 export interface ServerLog {
@@ -129,13 +129,13 @@ export class StoredRequests {
         this.sleepers.delete(wake);
         resolve();
       };
-      const timer = clock.setTimer(clock.now() + lookAgainMs, wake);
+      const timer = clock.setTimer(clock.now() + pollMs, wake);
       this.sleepers.add(wake);
     });
   }
 
   /** @param answer - Undefined if no leader has decided the request yet. */
-  private async receiptOf(request: JobRequest, answer: JobAnswer | undefined, isCertain: boolean): Promise<JobReceipt> {
+  private async receiptOf(request: JobRequest, answer: JobResponse | undefined, isCertain: boolean): Promise<JobReceipt> {
     const { status, state } = this.replica;
     if (answer?.kind === 'recorded')
       return { index: state.appliedIndex, dueAt: answer.dueAt, replayed: answer.replayed };

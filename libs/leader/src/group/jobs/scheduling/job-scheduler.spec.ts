@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { type Schedule, neverDue } from '../calendar/schedule.js';
 import { JobLedger } from '../core/job-ledger.js';
 import type { JobState } from '../core/job-record.js';
-import type { JobAnswer, JobRequest } from '../core/job-request.js';
+import type { JobResponse, JobRequest } from '../core/job-request.js';
 import { recordName } from '../core/record-name.js';
 import { JobRuntime } from '../job-runtime.js';
 import type { RunnableJob } from '../ownership/own-attempts.js';
@@ -57,7 +57,7 @@ function group(stored?: object) {
       requests: undefined,
       rejected: () => undefined,
       ...{ instance: 'A', owner: { bootId: 'A', url: 'A' }, clock, ledger, schedulesMax: 10, unrecorded: new Set() },
-      ...{ send: unused, inquire: unused, recorded: unused, lost: unused, cameLate: unused, holdsLease: () => true },
+      ...{ send: unused, probeOwner: unused, recorded: unused, lost: unused, cameLate: unused, holdsLease: () => true },
       jobs: new Map(role === 'withoutHandler' ? [] : [['mail', method]]),
       warn: (text) => void warnings.push(text),
       append: (entry, over) => {
@@ -67,8 +67,8 @@ function group(stored?: object) {
     });
     runtime.lead(++term);
   };
-  const request = (asked: JobRequest): JobAnswer | undefined => {
-    let answer: JobAnswer | undefined;
+  const request = (asked: JobRequest): JobResponse | undefined => {
+    let answer: JobResponse | undefined;
     runtime?.scheduler?.request(asked, (given) => (answer = given));
     advance(1);
     return answer;

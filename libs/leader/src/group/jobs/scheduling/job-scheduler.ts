@@ -18,7 +18,7 @@ import {
   dataOf,
   runningRowOf,
 } from '../core/job-record.js';
-import type { JobAnswer, JobRequest } from '../core/job-request.js';
+import type { JobResponse, JobRequest } from '../core/job-request.js';
 import { recordName, targetOf } from '../core/record-name.js';
 import type { OtherOwners } from '../ownership/other-owners.js';
 import type { OwnAttempts, RunnableJob } from '../ownership/own-attempts.js';
@@ -67,13 +67,13 @@ export interface SchedulerPorts {
 interface StoredRequests {
   readonly requests: readonly JobRequest[];
   /** Returns what the entry records about the requests. */
-  receipt(answers: readonly JobAnswer[]): AppliedRequests;
-  applied(answers: readonly JobAnswer[]): void;
+  receipt(answers: readonly JobResponse[]): AppliedRequests;
+  applied(answers: readonly JobResponse[]): void;
 }
 
 interface Asked {
   readonly request: JobRequest;
-  readonly answer: (answer: JobAnswer) => void;
+  readonly answer: (answer: JobResponse) => void;
 }
 
 type Decided = JobDecision & { readonly name: string; readonly asked: readonly Asked[] };
@@ -219,7 +219,7 @@ export class JobScheduler {
     // Even a request that changes nothing goes through the log, so that a deposed leader cannot respond from stale
     // state.
     if (decided.length > 0 || coverage !== undefined || stored !== undefined) {
-      const answers = answersTo(asked, decided);
+      const answers = responsesTo(asked, decided);
       const changes = decided.flatMap(({ change }) => change ?? []);
       const entry = { ...id, changes, coverage, requests: stored?.receipt(answers) };
       this.sequence++;
@@ -319,7 +319,7 @@ export class JobScheduler {
       isOverrunning: this.own.isOverrunning(name),
       declared: this.hasBacklog ? notServing(declared) : declared,
       ...{ name, isUnrecorded: unrecorded.has(name), hasRoom: this.agenda.hasRoom },
-      ...this.newsOfAttempt(name, runningRowOf(ledger.jobs.get(name)?.state), round.leader.now),
+      ...this.updateOfAttempt(name, runningRowOf(ledger.jobs.get(name)?.state), round.leader.now),
       isBusy: this.own.isBusy(name) || declared?.isFired === true,
       hasSlot: limits === undefined || (!round.held.has(job) && this.agenda.slotsOf(job).mayStart(name, limits)),
       requests: asked.map(({ request }) => request),
@@ -343,9 +343,9 @@ export class JobScheduler {
     return { now, isBusy: this.own.isBusy(name), isOverrunning: this.own.isOverrunning(name) };
   }
 
-  private newsOfAttempt(name: string, running: StoredRow | undefined, now: number): ReturnType<OtherOwners['newsOf']> {
+  private updateOfAttempt(name: string, running: StoredRow | undefined, now: number): ReturnType<OtherOwners['updateOf']> {
     if (running === undefined) return { ended: undefined, runningAt: -Infinity };
-    if (running.ownership?.owner.bootId !== this.ports.owner.bootId) return this.others.newsOf(name, running, now);
+    if (running.ownership?.owner.bootId !== this.ports.owner.bootId) return this.others.updateOf(name, running, now);
     const ended = this.own.endOf(name, running.ownership.start);
     return { ended, runningAt: ended?.outcome === 'notCalled' ? -Infinity : (ended?.endedAt ?? now) };
   }
@@ -411,10 +411,10 @@ export class JobScheduler {
   }
 }
 
-function answersTo(asked: readonly Asked[], decided: readonly Decided[]): readonly JobAnswer[] {
+function responsesTo(asked: readonly Asked[], decided: readonly Decided[]): readonly JobResponse[] {
   if (asked.length === 0) return [];
   const answers = new Map(decided.flatMap((each) => each.asked.map((one, offset) => [one, each.answers[offset]])));
-  return asked.map((one) => answers.get(one) as JobAnswer);
+  return asked.map((one) => answers.get(one) as JobResponse);
 }
 
 function notServing(job: DeclaredJob | undefined): DeclaredJob | undefined {

@@ -3,7 +3,7 @@ import type { Schedule } from '../calendar/schedule.js';
 import { JobLedger } from '../core/job-ledger.js';
 import type { JobsEntry, StoredRow } from '../core/job-record.js';
 import { targetOf } from '../core/record-name.js';
-import { BrokenPromise, demandsOn } from './broken-promise.js';
+import { GuaranteeViolation, assertionsOn } from './guarantee-violation.js';
 import { type JobPlan, type PlannedJob, clocksGoBackAt } from './job-plan.js';
 import { type Boot, OwnershipChecks } from './ownership-checks.js';
 import { ProgressChecks } from './progress-checks.js';
@@ -94,7 +94,7 @@ export class JobChecks {
     const { name, run } = call;
     const { job, calls, unrecordedAt = 0 } = this.truth(name);
     const state = this.ledger.jobs.get(name)?.state;
-    const must = demandsOn(name, run);
+    const must = assertionsOn(name, run);
     const isWithin = ({ from, until }: Span): boolean => run.dueAt > from && run.dueAt < until;
     must(caller.leads, 'Recorded Start', 'was called by a process that does not serve as leader');
     must(state?.open.includes(run) === true, 'Recorded Start', 'was called without a committed start');
@@ -133,7 +133,7 @@ export class JobChecks {
       const hasRows = (): boolean =>
         own?.history.length === history.length && history.every((row, at) => isEqual(row, own.history[at]));
       if (!isEqual(own?.state, state) || (hasHistory && !hasRows()))
-        throw new BrokenPromise('Agreement', `${member} has another record of job ${name}`);
+        throw new GuaranteeViolation('Agreement', `${member} has another record of job ${name}`);
     }
   }
 
@@ -149,7 +149,7 @@ export class JobChecks {
       const { id } = targetOf(name);
       if (id === brokenId) continue;
       const { state, history = [] } = this.everything.jobs.get(name) ?? {};
-      for (const row of state?.open ?? []) demandsOn(name, row)(false, 'One Outcome', 'has no final outcome');
+      for (const row of state?.open ?? []) assertionsOn(name, row)(false, 'One Outcome', 'has no final outcome');
       if (isOneOffId(id)) checkOnce(name, state?.schedule, history);
       else checkDueTimes(truth, history, calm.until);
       // Schedules compete for slots and a blocking job stalls the others, so these may run less often.
@@ -157,7 +157,7 @@ export class JobChecks {
       const runs = truth.job.handler === undefined && !isHindered ? [truth] : [...this.truths.values()];
       const hasRun = runs.some(({ calls }) => calls.some(({ at }) => at >= calm.from));
       if (nextDueTime(truth, calm.from) < calm.until && !hasRun)
-        throw new BrokenPromise('In Time', `job ${name} has not run since the faults ended`);
+        throw new GuaranteeViolation('In Time', `job ${name} has not run since the faults ended`);
       for (const row of history) {
         if (!isOneOffId(id) || row === history.findLast((each) => isSameRun(each, row))) checkOutcome(truth, row);
         counts[row.reason ?? row.outcome] = (counts[row.reason ?? row.outcome] ?? 0) + 1;
@@ -165,7 +165,7 @@ export class JobChecks {
       for (const key of truth.acknowledgedKeys) {
         const { length } = history.filter((row) => row.key === key);
         if (length === 0 || (length > 1 && !this.mayForgetKeys))
-          throw new BrokenPromise('Once a Key', `job ${name} has ${length} runs for ${key}`);
+          throw new GuaranteeViolation('Once a Key', `job ${name} has ${length} runs for ${key}`);
       }
     }
     return counts;
@@ -183,9 +183,9 @@ export class JobChecks {
 function checkOnce(name: string, schedule: Schedule | undefined, history: readonly StoredRow[]): void {
   const rows = history.filter(({ key }) => key === undefined);
   if (schedule?.kind === 'once' && schedule.at > 0 && !rows.some(({ dueAt }) => dueAt === schedule.at))
-    throw new BrokenPromise('One Outcome', `${name} has no row`);
+    throw new GuaranteeViolation('One Outcome', `${name} has no row`);
   for (const row of rows.filter(({ outcome }) => outcome !== 'missed'))
-    demandsOn(name, row)(rows.findLast(({ dueAt }) => dueAt === row.dueAt) === row, 'One Outcome', 'has two rows');
+    assertionsOn(name, row)(rows.findLast(({ dueAt }) => dueAt === row.dueAt) === row, 'One Outcome', 'has two rows');
 }
 
 function checkDueTimes(truth: Truth, history: readonly StoredRow[], through: number): void {
@@ -195,10 +195,10 @@ function checkDueTimes(truth: Truth, history: readonly StoredRow[], through: num
   const noGapBefore = (instant: number): void => {
     const due = nextDueTime(truth, Math.max(begin, covered));
     if (due < Math.min(instant, through))
-      throw new BrokenPromise('One Outcome', `${new Date(due).toISOString()} of job ${truth.job.name} has no row`);
+      throw new GuaranteeViolation('One Outcome', `${new Date(due).toISOString()} of job ${truth.job.name} has no row`);
   };
   for (const row of rows) {
-    const must = demandsOn(truth.job.name, row);
+    const must = assertionsOn(truth.job.name, row);
     must(row.dueAt > covered, 'One Outcome', 'has two rows');
     must(nextDueTime(truth, row.dueAt - 1) === row.dueAt, 'One Outcome', 'was never due');
     noGapBefore(row.dueAt);
@@ -212,7 +212,7 @@ function checkDueTimes(truth: Truth, history: readonly StoredRow[], through: num
 }
 
 function checkOutcome({ job, calls }: Truth, row: StoredRow): void {
-  const must = demandsOn(job.name, row);
+  const must = assertionsOn(job.name, row);
   const through = row.lastDueAt ?? row.dueAt;
   const last = calls.findLast(({ run }) => run.key === row.key && run.dueAt >= row.dueAt && run.dueAt <= through);
   must((last?.run.attempt ?? 0) <= row.attempt, 'True Outcome', 'was called more often than its row records');

@@ -60,18 +60,18 @@ export interface JobPlan {
 export function drawJobPlan(seed: number, random: Random): JobPlan {
   const clocks = random.pick(['exact', 'exact', 'seconds off', 'years off'] as const);
   const isSlow = random.chance(0.25);
-  const jobs = ['a', 'b', 'c'].slice(random.integer(0, 2)).map((name) => drawJob(name, { clocks, isSlow }, random));
+  const jobs = ['a', 'b', 'c'].slice(random.integer(0, 2)).map((name) => generateJob(name, { clocks, isSlow }, random));
   // A leader whose clock is years ahead deletes retired schedules, but the checks need their history.
   const hasHandler = clocks !== 'years off' && random.chance(0.5);
   const requests = Array.from({ length: hasHandler ? random.integer(3, 30) : 0 }, (_, at) =>
-    drawScheduling(at, random),
+    generateScheduleFault(at, random),
   );
   if (hasHandler) {
     const handler = { concurrency: random.integer(1, 3), alwaysRunsOnce: random.chance(0.75), overrunsMax: 1 };
     const schedules = [neverDue, random.chance(0.5) ? neverDue : null] as const;
-    jobs.push({ ...drawJob('h', { clocks, isSlow: false }, random), schedules, handler });
+    jobs.push({ ...generateJob('h', { clocks, isSlow: false }, random), schedules, handler });
   }
-  const faults = Array.from({ length: random.integer(4, 24) }, () => drawFault({ clocks, jobs, isSlow }, random));
+  const faults = Array.from({ length: random.integer(4, 24) }, () => generateFault({ clocks, jobs, isSlow }, random));
   faults.push(...requests);
   faults.sort((one, other) => one.atMs - other.atMs);
   const reports = random.pick(['direct', 'stored'] as const);
@@ -79,12 +79,12 @@ export function drawJobPlan(seed: number, random: Random): JobPlan {
   return { seed, clocks, isSlow, reports, firstVersion, commitMsMax: random.pick([5, 50, 300]), jobs, faults };
 }
 
-function drawScheduling(serial: number, random: Random): Fault {
+function generateScheduleFault(serial: number, random: Random): Fault {
   const atMs = random.integer(1000, faultsEndMs - 1);
   return { atMs, kind: 'request', request: generateScheduling({ origin, now: origin + atMs, serial }, random) };
 }
 
-function drawJob(name: string, { clocks, isSlow }: Pick<JobPlan, 'clocks' | 'isSlow'>, random: Random): PlannedJob {
+function generateJob(name: string, { clocks, isSlow }: Pick<JobPlan, 'clocks' | 'isSlow'>, random: Random): PlannedJob {
   const schedule = (): Schedule => {
     if (random.chance(0.3)) return { kind: 'interval', everyMs: random.integer(700, 5000) };
     const hours = clocks === 'exact' && random.chance(0.1) ? '2' : '*';
@@ -112,7 +112,7 @@ function drawJob(name: string, { clocks, isSlow }: Pick<JobPlan, 'clocks' | 'isS
   };
 }
 
-function drawFault({ clocks, jobs, isSlow }: Pick<JobPlan, 'clocks' | 'jobs' | 'isSlow'>, random: Random): Fault {
+function generateFault({ clocks, jobs, isSlow }: Pick<JobPlan, 'clocks' | 'jobs' | 'isSlow'>, random: Random): Fault {
   const atMs = random.integer(2000, faultsEndMs - 1);
   if (random.chance(0.05)) return { atMs, kind: 'cancel' };
   if (random.chance(0.4)) {

@@ -3,12 +3,12 @@ import type { JobsEntry } from '../core/job-record.js';
 import type { JobRequest } from '../core/job-request.js';
 import { recordName, targetOf } from '../core/record-name.js';
 import type { AttemptReport } from '../ownership/attempt-report.js';
-import { BrokenPromise } from './broken-promise.js';
+import { GuaranteeViolation } from './guarantee-violation.js';
 import { JobChecks } from './job-checks.js';
 import { type Fault, type JobPlan, type Random, faultsEndMs, origin } from './job-plan.js';
 import { RequestWorld } from './request-world.js';
 import { type CommittedLog, SimulatedMember, Timeline } from './simulated-member.js';
-import { SimulatedProcess, type Surroundings } from './simulated-process.js';
+import { SimulatedProcess, type SimulatedEnvironment } from './simulated-process.js';
 import { SimulatedTerm } from './simulated-term.js';
 
 const leaseMs = 500;
@@ -33,15 +33,15 @@ export function runJobPlan(plan: JobPlan, random: Random, witness?: Witness) {
     // `Intl` throws a RangeError for an unknown time zone, which would end a real process.
     if (error instanceof RangeError)
       return { breach: { promise: 'No Crash', detail: error.message, atMs: time.now }, counts: {} };
-    if (!(error instanceof BrokenPromise)) throw error;
+    if (!(error instanceof GuaranteeViolation)) throw error;
     return { breach: { promise: error.promise, detail: error.message, atMs: time.now }, counts: {} };
   }
 }
 
 /** Simulates three members through the faults of a plan, followed by a period without faults. */
-class JobWorld implements Surroundings {
+class JobWorld implements SimulatedEnvironment {
   readonly checks: JobChecks;
-  readonly say: Surroundings['say'];
+  readonly say: SimulatedEnvironment['say'];
   readonly mailbox: AttemptReport[] = [];
   leader: SimulatedTerm | undefined;
   private readonly log: CommittedLog = [];

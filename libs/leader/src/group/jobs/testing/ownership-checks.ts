@@ -1,7 +1,7 @@
 import type { JobLedger } from '../core/job-ledger.js';
 import { type JobChange, runningRowOf } from '../core/job-record.js';
 import { targetOf } from '../core/record-name.js';
-import { demandsOn } from './broken-promise.js';
+import { assertionsOn } from './guarantee-violation.js';
 import type { Call } from './job-checks.js';
 import { type JobPlan, origin } from './job-plan.js';
 
@@ -39,7 +39,7 @@ export class OwnershipChecks {
   }
 
   called(call: Call): void {
-    const must = demandsOn(call.name, call.run);
+    const must = assertionsOn(call.name, call.run);
     this.calls = this.calls.filter(({ hasSettled, boot }) => hasSettled !== true && boot.endedAt === undefined);
     // After a timeout, only the owner knows that the method still runs.
     const running = this.calls.filter(
@@ -65,7 +65,7 @@ export class OwnershipChecks {
     );
     const isInterrupted = after?.attempt === running.attempt && after.outcome === 'interrupted';
     const mayBe = wasKilled || unreachableMs >= patienceMs;
-    demandsOn(name, running)(
+    assertionsOn(name, running)(
       !isInterrupted || mayBe,
       'Ownership',
       'was interrupted although its process was not killed',
@@ -73,7 +73,7 @@ export class OwnershipChecks {
     const hasTimedOut = this.calls.some((call) => call.name === name && call.abortedBy === 'timeout');
     for (const row of this.plan.clocks === 'exact' && !hasTimedOut ? rows : []) {
       const isTrue = row.reason !== 'still running' || (row.lastDueAt ?? row.dueAt) <= origin + endedAt + 1000;
-      demandsOn(name, row)(isTrue, 'Progress', 'was missed for a run whose process was already dead');
+      assertionsOn(name, row)(isTrue, 'Progress', 'was missed for a run whose process was already dead');
     }
   }
 }

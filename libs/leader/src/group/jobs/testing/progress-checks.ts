@@ -3,7 +3,7 @@ import type { JobLedger } from '../core/job-ledger.js';
 import type { JobChange, JobsEntry, StoredRow } from '../core/job-record.js';
 import type { JobRequest } from '../core/job-request.js';
 import { recordName, targetOf } from '../core/record-name.js';
-import { demandsOn } from './broken-promise.js';
+import { assertionsOn } from './guarantee-violation.js';
 import type { JobPlan, PlannedJob } from './job-plan.js';
 import { hungId, isOneOffId } from './schedule-plan.js';
 
@@ -56,7 +56,7 @@ export class ProgressChecks {
     if (jobs.some(({ blocks, handler, runMsMax }) => blocks || (handler !== undefined && runMsMax > 800))) return;
     for (const [name, { state }] of this.ledger.jobs)
       for (const row of state.schedule.kind === 'once' && targetOf(name).id !== hungId ? state.open : [])
-        demandsOn(name, row)(row.attempt > 0, 'Progress', 'has never been given a slot');
+        assertionsOn(name, row)(row.attempt > 0, 'Progress', 'has never been given a slot');
   }
 
   private checkOneOff({ name: job, handler }: PlannedJob, { name, rows }: JobChange): void {
@@ -66,7 +66,7 @@ export class ProgressChecks {
       const isLate = (reason === 'too late' || reason === 'no leader') && handler?.alwaysRunsOnce === false;
       const isEnded =
         reason === 'paused' ? isStopped : reason === 'cancelled' && (isStopped || this.selfMoved.has(name));
-      demandsOn(name, row)(reason === undefined || isLate || isEnded, 'Progress', `was missed: ${reason}`);
+      assertionsOn(name, row)(reason === undefined || isLate || isEnded, 'Progress', `was missed: ${reason}`);
     }
   }
 
@@ -78,7 +78,7 @@ export class ProgressChecks {
       const isLost = isWithoutCause(row) && now - dueAt <= policy.catchUpMs;
       const isStillDue = names(state.schedule, dueAt, row.reason === 'no leader');
       const isSuperseded = scheduled.some((each) => each.dueAt > dueAt && !isWithoutCause(each));
-      demandsOn(name, row)(!isLost || !isStillDue || isSuperseded, 'Progress', 'was not caught up');
+      assertionsOn(name, row)(!isLost || !isStillDue || isSuperseded, 'Progress', 'was not caught up');
     }
   }
 
@@ -87,7 +87,7 @@ export class ProgressChecks {
     if (state === null || (this.stoppedAt.get(job.name) ?? 0) >= this.calmFrom) return;
     for (const row of rows) {
       if (row.outcome === 'done' || row.outcome === 'missed' || row.attempt > retries) continue;
-      const must = demandsOn(name, row);
+      const must = assertionsOn(name, row);
       const isSuperseded = row.key === undefined && state.settledAt > row.dueAt && !isOneOffId(targetOf(name).id);
       must(isSuperseded || this.stoppedAt.has(job.name) || this.stoppedAt.has(name), 'Progress', 'was not retried');
       const endedAt = row.endedAt ?? now;

@@ -1,13 +1,13 @@
 import { neverDue } from '../calendar/schedule.js';
 import { JobLedger } from '../core/job-ledger.js';
 import type { JobsEntry } from '../core/job-record.js';
-import type { JobAnswer, JobRequest } from '../core/job-request.js';
+import type { JobResponse, JobRequest } from '../core/job-request.js';
 import { targetOf } from '../core/record-name.js';
 import { JobRuntime } from '../job-runtime.js';
 import type { RunnableJob, StartedAttempt } from '../ownership/own-attempts.js';
 import { type StoredBatch, batchLength } from '../requests/request-batch.js';
 import type { RequestSource } from '../requests/request-feed.js';
-import { BrokenPromise } from './broken-promise.js';
+import { GuaranteeViolation } from './guarantee-violation.js';
 import { type Random, origin } from './job-plan.js';
 import { type CommittedLog, SimulatedMember, Timeline } from './simulated-member.js';
 
@@ -34,7 +34,7 @@ export class RequestWorld {
 
   constructor(private readonly random: Random) {}
 
-  /** @throws BrokenPromise */
+  /** @throws GuaranteeViolation */
   run(): void {
     const { time, random, member, stored, model } = this;
     this.lead();
@@ -99,7 +99,7 @@ export class RequestWorld {
       ...{ holdsLease: () => true, recorded: nothing, rejected: nothing, lost: nothing, cameLate: nothing },
       warn: nothing,
       send: nothing,
-      inquire: (_, __, answer) => member.defer(() => answer('dead')),
+      probeOwner: (_, __, answer) => member.defer(() => answer('dead')),
       append: (entry, over) => {
         // The leader may be killed after its entry is committed, but before it has learned of that.
         this.later(() => {
@@ -150,7 +150,7 @@ export class RequestWorld {
     }
   }
 
-  private decided(request: JobRequest, answer: JobAnswer | undefined): void {
+  private decided(request: JobRequest, answer: JobResponse | undefined): void {
     const { model } = this;
     const { kind, id } = request;
     const isAccepted = kind !== 'run' || (model.data.has(id) && !model.isPaused);
@@ -166,5 +166,5 @@ export class RequestWorld {
 }
 
 function demand(holds: boolean, otherwise: string): void {
-  if (!holds) throw new BrokenPromise('Stored Requests', otherwise);
+  if (!holds) throw new GuaranteeViolation('Stored Requests', otherwise);
 }

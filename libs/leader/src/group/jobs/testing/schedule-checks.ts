@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { JobLedger } from '../core/job-ledger.js';
 import { type JobChange, type StoredRow, runningRowOf } from '../core/job-record.js';
-import type { JobAnswer, JobRequest } from '../core/job-request.js';
+import type { JobResponse, JobRequest } from '../core/job-request.js';
 import { recordName, targetOf } from '../core/record-name.js';
-import { BrokenPromise, demandsOn } from './broken-promise.js';
+import { GuaranteeViolation, assertionsOn } from './guarantee-violation.js';
 import type { Call } from './job-checks.js';
 import { isOneOffId, payloadOf } from './schedule-plan.js';
 
@@ -16,10 +16,10 @@ export class ScheduleChecks {
 
   constructor(private readonly ledger: JobLedger) {}
 
-  responded(request: JobRequest, answer: JobAnswer): void {
+  responded(request: JobRequest, answer: JobResponse): void {
     if (request.kind !== 'schedule') return;
     if (answer.kind === 'refused' && answer.why === 'unknown')
-      throw new BrokenPromise('Last Request', `${request.id} was rejected although the caller declares its handler`);
+      throw new GuaranteeViolation('Last Request', `${request.id} was rejected although the caller declares its handler`);
     if (answer.kind === 'recorded') this.stored.add(recordName(request));
   }
 
@@ -41,16 +41,16 @@ export class ScheduleChecks {
     if (at !== payloadOf(before.data)?.at && !isOwn)
       for (const row of before.open.filter(({ key, retryAt }) => key === undefined && retryAt !== undefined)) {
         const isKept = state.open.some(({ key, dueAt }) => key === undefined && dueAt === row.dueAt);
-        demandsOn(name, row)(!isKept || isAt(row), 'Last Request', 'kept its retries although it was moved');
+        assertionsOn(name, row)(!isKept || isAt(row), 'Last Request', 'kept its retries although it was moved');
       }
     const earlier = [...history, ...before.open].filter(isAt);
     const isDue = state.nextDueAt === at || [...rows, ...state.open].some(isAt);
     if (hasHistory && earlier[0] !== undefined && earlier.every(({ outcome }) => outcome === 'missed'))
-      demandsOn(name, earlier[0])(isDue, 'Last Request', 'was missed, and scheduling it again did nothing');
+      assertionsOn(name, earlier[0])(isDue, 'Last Request', 'was missed, and scheduling it again did nothing');
   }
 
   called({ name, run, data }: Call): void {
-    const must = demandsOn(name, run);
+    const must = assertionsOn(name, run);
     // A manual run may start with earlier data, if the schedule was moved while the run was waiting.
     if (run.key !== undefined && run.attempt === 1) this.firstData.set(runOf(name, run), data);
     if (run.key === undefined && isOneOffId(targetOf(name).id))
@@ -62,7 +62,7 @@ export class ScheduleChecks {
   atRest(): void {
     for (const name of this.stored)
       if (!this.ledger.jobs.has(name) && !this.removed.has(name))
-        throw new BrokenPromise('Last Request', `${name} was acknowledged and is not stored`);
+        throw new GuaranteeViolation('Last Request', `${name} was acknowledged and is not stored`);
   }
 }
 

@@ -13,7 +13,7 @@ import { hungId, oneOff, payloadOf } from './schedule-plan.js';
 import type { SimulatedMember, Timeline } from './simulated-member.js';
 import type { SimulatedTerm } from './simulated-term.js';
 
-export interface Surroundings {
+export interface SimulatedEnvironment {
   readonly plan: JobPlan;
   readonly random: Random;
   readonly time: Timeline;
@@ -43,7 +43,7 @@ export class SimulatedProcess {
 
   constructor(
     readonly member: SimulatedMember,
-    private readonly world: Surroundings,
+    private readonly world: SimulatedEnvironment,
   ) {
     const { version, ledger } = member;
     const jobs = new Map<string, RunnableJob>();
@@ -60,7 +60,7 @@ export class SimulatedProcess {
       append: (entry, over) => this.term?.append(entry, over),
       holdsLease: () => this.term?.leads === true && world.time.now >= member.frozenUntil,
       send: (report, sent) => this.send(report, sent),
-      inquire: (owner, _, answer) => this.inquire(owner, answer),
+      probeOwner: (owner, _, answer) => this.probeOwner(owner, answer),
       recorded: () => undefined,
       requests: undefined,
       rejected: () => undefined,
@@ -143,7 +143,7 @@ export class SimulatedProcess {
     });
   }
 
-  private inquire({ bootId }: AttemptOwner, answer: (state: OwnerState) => void): void {
+  private probeOwner({ bootId }: AttemptOwner, answer: (state: OwnerState) => void): void {
     const { time, random, checks } = this.world;
     const { endedAt, isEndDetectable } = checks.ownership.boot(bootId);
     this.member.setTimer(time.now + random.integer(1, 50), () => {

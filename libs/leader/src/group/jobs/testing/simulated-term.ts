@@ -1,5 +1,5 @@
 import type { JobsEntry } from '../core/job-record.js';
-import type { SimulatedProcess, Surroundings } from './simulated-process.js';
+import type { SimulatedProcess, SimulatedEnvironment } from './simulated-process.js';
 
 /**
  * Models one term of a log with only the guarantees that all three engines share. Entries are committed in order, but
@@ -18,7 +18,7 @@ export class SimulatedTerm {
   constructor(
     readonly term: number,
     readonly process: SimulatedProcess,
-    private readonly world: Surroundings,
+    private readonly world: SimulatedEnvironment,
   ) {}
 
   depose(): void {

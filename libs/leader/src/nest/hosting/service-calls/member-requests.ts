@@ -3,7 +3,7 @@ import { Agent as TlsAgent, request as httpsRequest } from 'node:https';
 import { splitMemberUrl } from '../../../primitives/member-rules.js';
 import { inBackground } from '../../../primitives/tracing.js';
 import type { CallAuthenticator } from '../../../wire/signing/call-authenticator.js';
-import { signatureAfterRefusal, signatureOf } from '../../../wire/signing/signature.js';
+import { signatureAfterRejection, signatureOf } from '../../../wire/signing/signature.js';
 import { socketHeaders } from '../../http/process-socket.js';
 
 /** The maximum number of connections to one member. Further requests wait for a free connection. */
@@ -53,7 +53,7 @@ export class MemberRequests {
   async send({ method, route, headers, body = Buffer.alloc(0) }: MemberRequest): Promise<MemberResponse> {
     const call = { method, path: splitMemberUrl(this.member.url).path + route, receiver: this.member.id, body };
     const response = await this.exchange(call, { ...headers, ...signatureOf(this.auth, call) });
-    const signature = response.status === 401 && signatureAfterRefusal(this.auth, call, response.headers);
+    const signature = response.status === 401 && signatureAfterRejection(this.auth, call, response.headers);
     return signature ? this.exchange(call, { ...headers, ...signature }) : response;
   }
 

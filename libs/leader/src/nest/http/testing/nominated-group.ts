@@ -64,7 +64,7 @@ export interface GroupSettings {
 }
 
 /** A member's response to a nomination. */
-export interface NominationAnswer {
+export interface NominationResponse {
   readonly id: string;
   readonly accepted: boolean;
   readonly why: string | null;
@@ -104,9 +104,9 @@ export class NominatedMember {
     return this.running.get(LeaderGroups).find()?.status().groupId ?? undefined;
   }
 
-  async nominate(observedTerm: number, nominee: string): Promise<NominationAnswer> {
+  async nominate(observedTerm: number, nominee: string): Promise<NominationResponse> {
     const response = await this.post({ observedTerm, nominee });
-    return (await response.json()) as NominationAnswer;
+    return (await response.json()) as NominationResponse;
   }
 
   post(nomination: object): Promise<Response> {

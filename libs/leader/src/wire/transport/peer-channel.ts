@@ -1,6 +1,6 @@
 import { StreamCaller, type StreamCallerOptions } from '../stream/stream-caller.js';
 import { type LaneOptions, type LaneReply, PeerLane } from './peer-lane.js';
-import { readAnswerHead } from './peer-stream.js';
+import { readResponseHead } from './peer-stream.js';
 
 export interface PeerCall {
   readonly body: Buffer;
@@ -18,7 +18,7 @@ export interface PeerCall {
  * requests otherwise. It switches to the stream only while no HTTP request is in flight, so that no append overtakes
  * another.
  */
-export class PeerWay {
+export class PeerChannel {
   private readonly lane: PeerLane;
   private readonly stream: StreamCaller | undefined;
   /** When each call in flight on the stream was sent, oldest first. */
@@ -52,10 +52,10 @@ export class PeerWay {
     const sent = { at: this.options.now() };
     this.sentAt.add(sent);
     stream.call(head, body, {
-      answered: (answerHead, answer) => {
+      answered: (responseHead, answer) => {
         this.sentAt.delete(sent);
-        const { status, headers: answerHeaders } = readAnswerHead(answerHead);
-        reply.answered(status, answer, answerHeaders);
+        const { status, headers: responseHeaders } = readResponseHead(responseHead);
+        reply.answered(status, answer, responseHeaders);
       },
       failed: (error) => {
         this.sentAt.delete(sent);

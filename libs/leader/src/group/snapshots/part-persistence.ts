@@ -2,7 +2,7 @@ import type { HeldParts } from './held-parts.js';
 import type { Parts, PartStore } from '../../log-store/part-store.js';
 
 /** Stores on disk the parts that one replica's snapshots refer to. */
-export class PartKeeping {
+export class PartPersistence {
   constructor(
     private readonly held: HeldParts,
     private readonly store: () => PartStore | undefined,

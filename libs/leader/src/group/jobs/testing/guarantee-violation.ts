@@ -1,6 +1,6 @@
 import type { StoredRow } from '../core/job-record.js';
 
-export class BrokenPromise extends Error {
+export class GuaranteeViolation extends Error {
   constructor(
     readonly promise: string,
     detail: string,
@@ -10,10 +10,10 @@ export class BrokenPromise extends Error {
 }
 
 /** Returns an assertion whose message names the row. */
-export function demandsOn(job: string, { dueAt, key, attempt }: StoredRow) {
+export function assertionsOn(job: string, { dueAt, key, attempt }: StoredRow) {
   return (holds: boolean, promise: string, otherwise: string): void => {
     if (holds) return;
-    throw new BrokenPromise(
+    throw new GuaranteeViolation(
       promise,
       `${key ?? new Date(dueAt).toISOString()} of job ${job} (attempt ${attempt}) ${otherwise}`,
     );

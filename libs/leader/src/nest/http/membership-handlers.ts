@@ -2,20 +2,20 @@ import { NotFoundException } from '@nestjs/common';
 import type { HostedGroup } from '../hosting/hosted-group.js';
 import { LeaderGroups } from '../hosting/leader-groups.js';
 import type { GroupMember } from '../../primitives/member.js';
-import { toHttp } from './leader-error-answer.js';
+import { toHttp } from './leader-error-response.js';
 import { type MemberChange, parseMemberChange } from './requests.js';
 
-interface MembersAnswer {
+interface MembersResponse {
   readonly group: string;
   readonly members: readonly GroupMember[];
 }
 
 /** Handles the requests with which operators list or change the members of a group. */
-export class MembershipAnswers {
+export class MembershipHandlers {
   constructor(private readonly groups: LeaderGroups) {}
 
   /** Returns the members according to this replica's log. */
-  members(group?: string): MembersAnswer {
+  members(group?: string): MembersResponse {
     return answer(this.find(group));
   }
 
@@ -23,7 +23,7 @@ export class MembershipAnswers {
    * Changes the membership, and responds with the new members once the change is committed. Replicas other than the
    * leader respond with 421.
    */
-  async change(body: unknown): Promise<MembersAnswer> {
+  async change(body: unknown): Promise<MembersResponse> {
     const change = parseMemberChange(body);
     const group = this.find(change.group);
     try {
@@ -46,7 +46,7 @@ export class MembershipAnswers {
   }
 }
 
-function answer(group: HostedGroup): MembersAnswer {
+function answer(group: HostedGroup): MembersResponse {
   try {
     return { group: group.config.name, members: group.membership.members() };
   } catch (error) {

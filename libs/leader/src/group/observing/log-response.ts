@@ -1,12 +1,12 @@
 import type { Entry, LogIndex, Snapshot, Term } from '@quorumkit/raft';
-import { type MemberStatus, anybody, parseMemberStatus } from '../../wire/calls/member-status.js';
+import { type MemberStatus, anyMember, parseMemberStatus } from '../../wire/calls/member-status.js';
 import type { GroupReplica } from '../runtime/group-replica.js';
 
 /** The maximum total size of the entries in one response. A single entry may be larger. */
 const entriesBytesMax = 1024 * 1024;
 
 /** The response to `GET /leader/log`: the entries that a member has applied after a given index. */
-export interface LogAnswer {
+export interface LogResponse {
   readonly status: MemberStatus;
   /** A snapshot that replaces entries which are no longer in the member's log. */
   readonly snapshot: Snapshot | undefined;
@@ -15,7 +15,7 @@ export interface LogAnswer {
 
 type EntryRow = readonly [index: number, term: number, kind: Entry['kind'], base64: string];
 
-/** The JSON form of a `LogAnswer`, without the member's status. */
+/** The JSON form of a `LogResponse`, without the member's status. */
 export interface LogPart {
   readonly snapshot: { readonly index: number; readonly term: number; readonly base64: string } | null;
   readonly entries: readonly EntryRow[];
@@ -40,9 +40,9 @@ export function logBehind(after: number, { state, running }: GroupReplica): LogP
  * Returns undefined if the response is not a valid log. For example, a release without this route may respond with a
  * web page.
  */
-export function parseLogAnswer(json: unknown): LogAnswer | undefined {
+export function parseLogResponse(json: unknown): LogResponse | undefined {
   const { status: given, snapshot, entries } = (json ?? {}) as Partial<LogPart> & { readonly status?: unknown };
-  const status = parseMemberStatus(anybody, given);
+  const status = parseMemberStatus(anyMember, given);
   if (status === undefined || !Array.isArray(entries)) return undefined;
   return {
     status,

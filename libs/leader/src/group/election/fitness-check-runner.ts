@@ -3,7 +3,7 @@ import type { Clock, Timer } from '../../primitives/clock.js';
 import type { FitnessCheck } from './fitness.js';
 
 /** The maximum number of concurrent calls of one method, including calls that have timed out but not settled. */
-export const runsUnderWayMax = 8;
+export const callsInFlightMax = 8;
 /** The text of an error that a method throws is truncated to this length. */
 const reasonCharactersMax = 500;
 
@@ -11,11 +11,11 @@ const reasonCharactersMax = 500;
  * Calls one `@FitToLead` method and limits its concurrent calls, however many callers there are and however slow it is.
  *
  * A caller that arrives while a call is running and has not timed out shares that call's result. A method that never
- * settles is not called again once `runsUnderWayMax` of its calls are pending.
+ * settles is not called again once `callsInFlightMax` of its calls are pending.
  */
-export class AskedCheck {
+export class FitnessCheckRunner {
   private inTime: Promise<string | undefined> | undefined;
-  private underWay = 0;
+  private inFlight = 0;
 
   constructor(
     private readonly check: FitnessCheck,
@@ -28,11 +28,11 @@ export class AskedCheck {
    * With `fresh`, the result comes from a new call instead of a running one, unless the limit of calls is reached.
    */
   objection({ fresh }: { readonly fresh: boolean }): Promise<string | undefined> {
-    const mayBegin = this.underWay < runsUnderWayMax;
+    const mayBegin = this.inFlight < callsInFlightMax;
     if (this.inTime !== undefined && !(fresh && mayBegin)) return this.inTime;
     if (!mayBegin)
       return Promise.resolve(
-        `${this.check.name} is not called again until one of its ${this.underWay} pending calls ends: add a timeout to the operations that it waits for`,
+        `${this.check.name} is not called again until one of its ${this.inFlight} pending calls ends: add a timeout to the operations that it waits for`,
       );
     const answer = this.begin().finally(() => {
       if (this.inTime === answer) this.inTime = undefined;
@@ -48,7 +48,7 @@ export class AskedCheck {
     const late = new Promise<string>((resolve) => {
       timer = clock.setTimer(clock.now() + timeoutMs, () => resolve(`${name} did not return within ${timeoutMs} ms`));
     });
-    this.underWay++;
+    this.inFlight++;
     const answered = Promise.resolve()
       .then(run)
       .then(

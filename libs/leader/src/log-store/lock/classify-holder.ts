@@ -1,4 +1,4 @@
-import type { ProcessIdentity, ProcessTable, Sighting } from './process-table.js';
+import type { ProcessIdentity, ProcessTable, ProcessLookup } from './process-table.js';
 
 export type Verdict =
   | 'alive'
@@ -28,7 +28,7 @@ export interface LockEvidence {
  * Without a kernel lock, containers that share a folder *and* a host name but not a pid namespace are not guaranteed to
  * detect each other.
  */
-export function judgeHolder(
+export function classifyHolder(
   holder: ProcessIdentity,
   table: ProcessTable,
   { kernelLock, pipeLock, isOnOwnDisk = false }: LockEvidence = {},
@@ -40,15 +40,15 @@ export function judgeHolder(
   // Windows and WSL share folders and a host name, but neither can see the other's processes or locks.
   if ((isOnWindows(holder) && isOnLinux(self)) || (isOnLinux(holder) && isOnWindows(self))) return 'elsewhere';
   if (holder.boot === undefined || self.boot === undefined) {
-    return holder.host === self.host ? judgeRun(holder, table.look(holder.pid)) : 'elsewhere';
+    return holder.host === self.host ? classifyRun(holder, table.look(holder.pid)) : 'elsewhere';
   }
   if (holder.boot !== self.boot) return isOnOwnDisk || holder.host === self.host ? 'dead' : 'elsewhere';
   // A free kernel lock is trusted only after the boot ids have matched, because some network file systems track these
   // locks separately on each machine.
   if (kernelLock === 'free') return 'dead';
-  if (sharesPids(holder, self)) return judgeRun(holder, table.look(holder.pid));
+  if (sharesPids(holder, self)) return classifyRun(holder, table.look(holder.pid));
   const sighting = table.search?.(holder);
-  return sighting === undefined ? 'elsewhere' : judgeRun(holder, sighting);
+  return sighting === undefined ? 'elsewhere' : classifyRun(holder, sighting);
 }
 
 function isOnWindows({ started, boot, pidSpace }: ProcessIdentity): boolean {
@@ -65,7 +65,7 @@ function sharesPids(holder: ProcessIdentity, self: ProcessIdentity): boolean {
   return holder.pidSpace === undefined ? holder.host === self.host : holder.pidSpace === self.pidSpace;
 }
 
-function judgeRun(holder: ProcessIdentity, sighting: Sighting): Verdict {
+function classifyRun(holder: ProcessIdentity, sighting: ProcessLookup): Verdict {
   if (sighting.kind === 'gone') return 'dead';
   const isSameRun =
     sighting.started === undefined || holder.started === undefined || sighting.started === holder.started;

@@ -4,7 +4,7 @@ import type { AbstractHttpAdapter } from '@nestjs/core';
 /** A Node request. If the Express application is mounted at a path, `url` is `originalUrl` without that path. */
 export type NodeRequest = IncomingMessage & { readonly originalUrl?: string };
 
-export interface Ways {
+export interface RequestActions {
   /** Passes the request on to the application, as if it had not been intercepted. */
   pass(): void;
   /** Takes over the request, so that the application does not respond to it. Call it before using the response. */
@@ -12,7 +12,7 @@ export interface Ways {
 }
 
 /** Intercepts a request. It must call either `pass` or `take`, synchronously or later. */
-export type InFront = (request: NodeRequest, response: ServerResponse, ways: Ways) => void;
+export type RequestInterceptor = (request: NodeRequest, response: ServerResponse, ways: RequestActions) => void;
 
 interface ExpressLike {
   handle?(request: NodeRequest, response: ServerResponse, next?: unknown): void;
@@ -32,7 +32,7 @@ interface FastifyLike {
  * Passes every request to `inFront` before the application's middleware, hooks, parsers and guards run. This applies to
  * every server that uses the adapter's instance, including servers that Nest did not create.
  */
-export function standInFront(adapter: AbstractHttpAdapter, inFront: InFront): void {
+export function interceptRequests(adapter: AbstractHttpAdapter, inFront: RequestInterceptor): void {
   if (adapter.getType() === 'express') standBeforeExpress(adapter.getInstance<ExpressLike>(), inFront);
   if (adapter.getType() === 'fastify') standBeforeFastify(adapter.getInstance<FastifyLike>(), inFront);
 }
@@ -41,14 +41,14 @@ export function standInFront(adapter: AbstractHttpAdapter, inFront: InFront): vo
  * Wraps the private `handle` method, which an Express application calls for each request. If that method does not
  * exist, Nest's routes serve all calls.
  */
-function standBeforeExpress(express: ExpressLike, inFront: InFront): void {
+function standBeforeExpress(express: ExpressLike, inFront: RequestInterceptor): void {
   const { handle } = express;
   if (typeof handle !== 'function') return;
   express.handle = (request, response, next) =>
     inFront(request, response, { pass: () => handle.call(express, request, response, next), take: () => undefined });
 }
 
-function standBeforeFastify(fastify: FastifyLike, inFront: InFront): void {
+function standBeforeFastify(fastify: FastifyLike, inFront: RequestInterceptor): void {
   const hook: FastifyHook = (request, reply, done) =>
     inFront(request.raw, reply.raw, { pass: done, take: () => reply.hijack() });
   // Fastify's public API can only append hooks, so this one is inserted into its private list. If a future version

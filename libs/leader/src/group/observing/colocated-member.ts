@@ -4,7 +4,7 @@ import { nodeFileOps } from '../../log-store/node-file-ops.js';
 import type { GroupCalls } from './group-calls.js';
 
 /** The timeout allows for a busy member, because a script that gets no response would try to start as that member. */
-const askTimeoutMs = 5000;
+const requestTimeoutMs = 5000;
 
 /**
  * Returns the URL of the running process that uses this member's data directory, if that process has an HTTP server.
@@ -14,13 +14,13 @@ const askTimeoutMs = 5000;
  * The process is found through the data directory and not through the member's URL, because a different application
  * with a group of the same name may be listening at that URL.
  */
-export async function memberBeside(
+export async function colocatedMember(
   { name, nodeId, self, dataDir }: GroupConfig,
   calls: Pick<GroupCalls, 'status'>,
 ): Promise<string | undefined> {
   const { bootId, url } = (await new IdentityFile(nodeFileOps, dataDir, name).read(nodeId)) ?? {};
   if (bootId === undefined || url === undefined) return undefined;
-  const reply = await calls.status({ ...self, url }, askTimeoutMs);
+  const reply = await calls.status({ ...self, url }, requestTimeoutMs);
   const isIt = reply.kind === 'status' && reply.status.bootId === bootId && reply.status.standalone === false;
   return isIt ? url : undefined;
 }

@@ -14,7 +14,7 @@ export const termJumpMaxDefault = 1_000_000;
  * @throws `StaleFenceError` if the term is lower, which means that it comes from a deposed leader.
  * @throws `ImplausibleFenceError` if the term is so much higher that it cannot come from any leader.
  */
-export function refuseFence(
+export function rejectFence(
   { group, term }: Fence,
   seen: { readonly highest: number; readonly termJumpMax: number },
 ): void {

@@ -1,17 +1,17 @@
 import type { MemberOptions } from '../primitives/member.js';
 import type { DirectoryEvent, Leader } from './directory-options.js';
-import { type KnownMembers, everybodyIn, learnMembers, membersAtFirst } from './known-members.js';
+import { type KnownMembers, allMembersOf, learnMembers, membersAtFirst } from './known-members.js';
 import type { MemberCalls } from '../wire/calls/member-calls.js';
 import type { MemberReply, MemberStatus } from '../wire/calls/member-status.js';
 import { groupNamedByMost } from './own-group.js';
 
-export interface QuestionSettings {
+export interface ProbeSettings {
   readonly members: readonly MemberOptions[];
   readonly probeTimeoutMs: number;
 }
 
 /** Requests the status of members, and updates the known membership from each response. */
-export class MemberQuestions {
+export class StatusProbes {
   private readonly asked = new Map<string, Promise<MemberReply>>();
   /** The group id that each member has reported, by member id. */
   private readonly groupIds = new Map<string, string>();
@@ -20,7 +20,7 @@ export class MemberQuestions {
   private latest: KnownMembers;
 
   constructor(
-    private readonly settings: QuestionSettings,
+    private readonly settings: ProbeSettings,
     private readonly calls: MemberCalls,
     private readonly trace: (event: DirectoryEvent) => void,
   ) {
@@ -43,16 +43,16 @@ export class MemberQuestions {
   ask(member: MemberOptions): Promise<MemberReply> {
     const existing = this.asked.get(member.id);
     if (existing !== undefined) return existing;
-    const asked = this.askApart(member).finally(() => this.asked.delete(member.id));
+    const asked = this.probeSeparately(member).finally(() => this.asked.delete(member.id));
     this.asked.set(member.id, asked);
     return asked;
   }
 
   /** Requests the status of one member without sharing the request with other callers. */
-  async askApart(member: MemberOptions): Promise<MemberReply> {
+  async probeSeparately(member: MemberOptions): Promise<MemberReply> {
     const reply = await this.calls.status(member, this.settings.probeTimeoutMs);
     if (reply.kind !== 'status') return reply;
-    const stranger = this.strangerIn(member, reply.status);
+    const stranger = this.foreignMemberIn(member, reply.status);
     if (stranger !== undefined) return { kind: 'silent', why: stranger };
     this.learn(reply.status);
     return reply;
@@ -67,12 +67,12 @@ export class MemberQuestions {
    * Returns an explanation if the response comes from a member of another group, or undefined if the response can be
    * used.
    */
-  private strangerIn({ id, url }: MemberOptions, status: MemberStatus): string | undefined {
+  private foreignMemberIn({ id, url }: MemberOptions, status: MemberStatus): string | undefined {
     const groupId = status.groupId ?? undefined;
     if (groupId === undefined) this.groupIds.delete(id);
     else this.groupIds.set(id, groupId);
     const before = this.ownGroup;
-    this.ownGroup = groupNamedByMost(everybodyIn(this.latest), this.groupIds) ?? before;
+    this.ownGroup = groupNamedByMost(allMembersOf(this.latest), this.groupIds) ?? before;
     // The membership that was learned so far may have come from the other group, so it is discarded.
     if (before !== undefined && this.ownGroup !== before) this.latest = membersAtFirst(this.settings.members);
     if (groupId === undefined || groupId === this.ownGroup) {

@@ -2,12 +2,12 @@ import { HttpMemberCalls } from '../../wire/calls/member-calls.js';
 import type { MemberOptions, GroupMember } from '../../primitives/member.js';
 import type { CallAuthenticator } from '../../wire/signing/call-authenticator.js';
 import type { PeerIdentities } from '../../wire/group-id/peer-identities.js';
-import type { PeerStanding } from '../../group/runtime/first-start.js';
-import type { MemberRefusals } from '../../wire/transport/member-refusals.js';
+import type { PeerHistory } from '../../group/runtime/first-start.js';
+import type { MemberRejections } from '../../wire/transport/member-rejections.js';
 
-const askTimeoutMs = 1000;
+const requestTimeoutMs = 1000;
 /** Large enough for a snapshot part of 64 MiB, encoded as Base64 in JSON. */
-const partAnswerBytesMax = 90 * 1024 * 1024;
+const partResponseBytesMax = 90 * 1024 * 1024;
 const partTimeoutMs = 30_000;
 /** If nothing responds at a member's own address, its startup is delayed by this long. */
 const ownAddressTimeoutMs = 500;
@@ -16,7 +16,7 @@ const ownAddressTimeoutMs = 500;
  * Queries the status and fitness of other members with `GET /leader/status` and `GET /leader/fitness`. The requests are
  * signed like all other calls.
  */
-export class MemberStandings {
+export class MemberQueries {
   private readonly calls: HttpMemberCalls;
   private readonly partCalls: HttpMemberCalls;
 
@@ -24,16 +24,16 @@ export class MemberStandings {
     group: string,
     auth: CallAuthenticator | 'none',
     private readonly peerIdentities: () => PeerIdentities | undefined,
-    refusals: MemberRefusals,
+    refusals: MemberRejections,
   ) {
     const introduction = (): string | undefined => this.peerIdentities()?.header;
     this.calls = new HttpMemberCalls(group, auth, introduction, refusals);
-    this.partCalls = new HttpMemberCalls(group, auth, introduction, undefined, undefined, partAnswerBytesMax);
+    this.partCalls = new HttpMemberCalls(group, auth, introduction, undefined, undefined, partResponseBytesMax);
   }
 
   /** Queries a member's history and term. Rejects if there is no usable response. */
-  async ask(member: GroupMember): Promise<PeerStanding> {
-    const reply = await this.calls.status(member, askTimeoutMs);
+  async ask(member: GroupMember): Promise<PeerHistory> {
+    const reply = await this.calls.status(member, requestTimeoutMs);
     if (reply.kind !== 'status') throw new Error(reply.why);
     const { history, term, bootId, beganWith } = reply.status;
     const own = this.peerIdentities()?.own;
@@ -57,7 +57,7 @@ export class MemberStandings {
    * undefined if the member is not running or does not respond.
    */
   async commandsOf(member: MemberOptions): Promise<number | undefined> {
-    const reply = await this.calls.status(member, askTimeoutMs);
+    const reply = await this.calls.status(member, requestTimeoutMs);
     if (reply.kind !== 'status') return undefined;
     const { role, commands = 0 } = reply.status;
     return role === 'stopped' && commands === 0 ? undefined : commands;

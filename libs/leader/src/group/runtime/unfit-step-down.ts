@@ -10,9 +10,9 @@ const intervalMs = 1000;
  * there, so each member checks its own application. An unfit member does not seek leadership, and gives it up if it is
  * the leader.
  */
-export class StandingAside {
+export class UnfitStepDown {
   private askedAt = -Infinity;
-  private isAsking = false;
+  private isChecking = false;
   private objection: string | undefined;
 
   constructor(
@@ -22,22 +22,22 @@ export class StandingAside {
 
   /** Keeps the replica from leading until its first fitness check has passed. Call it before the driver starts. */
   begin(): void {
-    if (this.fitness.isAsked) this.replica.running.standAside?.(true);
+    if (this.fitness.hasChecks) this.replica.running.setUnfit?.(true);
   }
 
   /** Starts a fitness check if one is due. Call it frequently. */
   consider(): void {
     const { replica } = this;
     const now = replica.ports.clock.now();
-    if (!this.fitness.isAsked || this.isAsking || now - this.askedAt < intervalMs) return;
-    if (replica.status === undefined || replica.running.standAside === undefined) return;
-    this.isAsking = true;
+    if (!this.fitness.hasChecks || this.isChecking || now - this.askedAt < intervalMs) return;
+    if (replica.status === undefined || replica.running.setUnfit === undefined) return;
+    this.isChecking = true;
     this.askedAt = now;
     this.ask()
       .catch((error: unknown) =>
         replica.user.observer.problem?.('leadership could not be given up (the application is not fit to lead)', error),
       )
-      .finally(() => (this.isAsking = false));
+      .finally(() => (this.isChecking = false));
   }
 
   private async ask(): Promise<void> {
@@ -47,6 +47,6 @@ export class StandingAside {
     if (objection !== this.objection) replica.user.observer.fitness?.(objection);
     this.objection = objection;
     if (objection !== undefined && replica.status.role === 'leader') await handOverLeadership(replica, undefined);
-    if (replica.status !== undefined) replica.running.standAside?.(objection !== undefined);
+    if (replica.status !== undefined) replica.running.setUnfit?.(objection !== undefined);
   }
 }

@@ -4,17 +4,17 @@ import { GroupStoppedError, JobRefusedError, LeaderError } from '../../primitive
 import type { HostedGroup } from '../hosting/hosted-group.js';
 import type { ReplicaStatus } from '../hosting/replica-status.js';
 import { LeaderGroups } from '../hosting/leader-groups.js';
-import { type LogPart, logBehind } from '../../group/observing/log-answer.js';
+import { type LogPart, logBehind } from '../../group/observing/log-response.js';
 import type { JobReceipt } from '../../group/jobs/core/job-request.js';
 import type { Outcome } from '../../group/replicated-log/replicated-log.js';
 import type { GroupReplica } from '../../group/runtime/group-replica.js';
-import { toHttp } from './leader-error-answer.js';
+import { toHttp } from './leader-error-response.js';
 import {
   type JobCall,
   badRequest,
   parseJobCall,
   parseJobCalls,
-  parseLeaderQuestion,
+  parseLeaderQuery,
   parseProposal,
   parseReportCall,
 } from './requests.js';
@@ -22,7 +22,7 @@ import {
 /**
  * Handles requests from observers, which are processes such as scripts that use a group without being members of it.
  */
-export class ObserverAnswers {
+export class ObserverHandlers {
   constructor(private readonly groups: LeaderGroups) {}
 
   /**
@@ -42,7 +42,7 @@ export class ObserverAnswers {
    * Confirms leadership and returns the index for a linearizable read. Replicas other than the leader respond with 421.
    */
   readIndex(body: unknown): Promise<{ readonly index: number }> {
-    const { group, to } = parseLeaderQuestion(body);
+    const { group, to } = parseLeaderQuery(body);
     return answering(async () => {
       const replica = openReplicaOf(this.find(group));
       if (replica.config.nodeId !== to || replica.status?.role !== 'leader') throw replica.notLeader();

@@ -4,7 +4,7 @@ import type { Fence } from '../../group/election/election.js';
  * Remembers the highest term seen for each group. `DurableFences` stores the terms on disk, and `FenceMemory` only in
  * memory.
  */
-export interface FenceKeeper {
+export interface FenceStore {
   /**
    * Resolves, or returns, when the call that carries this fencing token may be served. At that point, no higher term
    * has been seen, and this term will be remembered.

@@ -22,11 +22,11 @@ const reasons: Record<HandOverReason, string> = {
  * fit to lead (`@FitToLead`), and stops the application's leader work *before* leadership moves. A leader whose disk is
  * full gives up leadership even if there is no successor.
  */
-export class MakingWay {
+export class LeadershipTransfer {
   storeCondition: StoreCondition = 'writable';
   readonly fitness: Fitness;
   private hasServed = false;
-  private lookedAt = -Infinity;
+  private checkedAt = -Infinity;
   private yielding = false;
   /** The reason why this application should not lead, from the last check during the current leadership. */
   private objection: string | undefined;
@@ -68,9 +68,9 @@ export class MakingWay {
     const now = replica.ports.clock.now();
     const isReluctant = replica.reluctance !== undefined && !replica.leadership.isReleased;
     if (!(replica.leadership.isServing || isReluctant)) return;
-    if (now - this.lookedAt < replica.config.raft.heartbeatIntervalMs) return;
-    this.lookedAt = now;
-    this.askOwnApplication(now);
+    if (now - this.checkedAt < replica.config.raft.heartbeatIntervalMs) return;
+    this.checkedAt = now;
+    this.checkOwnFitness(now);
     if (!this.hasServed) {
       // Restart the priority timer, so that an application that was slow to start serving is not stopped again
       // immediately.
@@ -90,9 +90,9 @@ export class MakingWay {
     return status?.role === 'leader' && status.term === term;
   }
 
-  private askOwnApplication(now: number): void {
+  private checkOwnFitness(now: number): void {
     const { running, reluctance } = this.replica;
-    if (!this.fitness.isAsked || running.standAside !== undefined || reluctance !== undefined) return;
+    if (!this.fitness.hasChecks || running.setUnfit !== undefined || reluctance !== undefined) return;
     if (now - this.askedAt < fitnessIntervalMs) return;
     this.askedAt = now;
     void this.isUnfit();
@@ -141,16 +141,16 @@ export class MakingWay {
       await handOverLeadership(this.replica, successor, reason);
   }
 
-  /** Returns the first successor whose application is fit to lead. Without `askFitness`, every member counts as fit. */
+  /** Returns the first successor whose application is fit to lead. Without `queryFitness`, every member counts as fit. */
   private async firstFit(successors: readonly ReplicaId[], reason: HandOverReason): Promise<ReplicaId | undefined> {
     const { members, ports } = this.replica;
-    const { askFitness } = ports;
-    if (askFitness === undefined) return successors[0];
+    const { queryFitness } = ports;
+    if (queryFitness === undefined) return successors[0];
     const fit = await Promise.all(
       successors.map(async (successor) => {
         const member = members.find(({ id }) => id === successor);
         // A member that lacks jobs would pass leadership back, so its priority does not count.
-        return member !== undefined && (await askFitness(member, { jobs: reason === 'priority' }).catch(() => false));
+        return member !== undefined && (await queryFitness(member, { jobs: reason === 'priority' }).catch(() => false));
       }),
     );
     return successors.find((_, position) => fit[position]);

@@ -1,5 +1,5 @@
 /** A response from a member's URL that shows that the server there is not working as that member. */
-export interface MemberRefusal {
+export interface MemberRejection {
   readonly member: string;
   /** The URL that was called. */
   readonly url: string;
@@ -9,7 +9,7 @@ export interface MemberRefusal {
 }
 
 /** The interval at which a persisting rejection is reported again, in ms. */
-const tellAgainMs = 60_000;
+const reportAgainMs = 60_000;
 const membersMax = 64;
 /** A process responds with this status while it is shutting down, so it does not indicate a misconfiguration. */
 const unavailable = 503;
@@ -18,27 +18,27 @@ const unavailable = 503;
  * Tracks the members whose URLs reject calls. Each is reported immediately, and then once a minute while the problem
  * lasts.
  */
-export class MemberRefusals {
-  private readonly refusing = new Map<string, { readonly status: number; readonly toldAt: number }>();
+export class MemberRejections {
+  private readonly refusing = new Map<string, { readonly status: number; readonly reportedAt: number }>();
 
   /** @param now - Returns monotonic time in ms. */
   constructor(
     private readonly now: () => number,
-    private readonly tell: (refusal: MemberRefusal) => void,
+    private readonly tell: (refusal: MemberRejection) => void,
   ) {}
 
-  isRefusing(member: string): boolean {
+  isRejecting(member: string): boolean {
     return this.refusing.has(member);
   }
 
-  refused(refusal: MemberRefusal): void {
+  refused(refusal: MemberRejection): void {
     const { member, status } = refusal;
     if (status === unavailable) return;
     const known = this.refusing.get(member);
     const now = this.now();
-    if (known?.status === status && now - known.toldAt < tellAgainMs) return;
+    if (known?.status === status && now - known.reportedAt < reportAgainMs) return;
     if (known === undefined && this.refusing.size >= membersMax) return;
-    this.refusing.set(member, { status, toldAt: now });
+    this.refusing.set(member, { status, reportedAt: now });
     this.tell(refusal);
   }
 
@@ -52,7 +52,7 @@ export class MemberRefusals {
  * Summarizes the body of an error response in one line. The body may be problem details, a NestJS error or a proxy's
  * error page.
  */
-export function answerIn(text: string): string {
+export function summarizeBody(text: string): string {
   return String(detailIn(text) ?? text)
     .replaceAll(/\s+/g, ' ')
     .trim()

@@ -3,14 +3,14 @@ import type { Slot } from '../../log-store/shared-log.js';
 /**
  * How long a reader waits for the notification that a slot it has read is durable, before it checks for itself, in ms.
  */
-const toldMsMax = 25;
+const notificationWaitMsMax = 25;
 
 /**
  * Tracks which slots will survive a failover. A readable slot is not necessarily durable. If a commit's wait for the
  * standby is cancelled, or interrupted by a crash of the primary, the commit is visible on the primary but may be
  * missing on the standby that takes over.
  */
-export class KeptSlots {
+export class DurableSlots {
   /** The last slot that is known to be durable. All earlier slots are durable too. */
   newest = 0;
   private heard: (() => void) | undefined;
@@ -27,12 +27,12 @@ export class KeptSlots {
 
   /**
    * Waits for the notification that these slots are durable, which the writer sends shortly after each append. Resolves
-   * when it arrives, or after `toldMsMax`.
+   * when it arrives, or after `notificationWaitMsMax`.
    */
-  async tidings(slots: readonly Slot[]): Promise<void> {
+  async awaitNotification(slots: readonly Slot[]): Promise<void> {
     if (this.cover(slots)) return;
     await new Promise<void>((resolve) => {
-      const timer = setTimeout(resolve, toldMsMax);
+      const timer = setTimeout(resolve, notificationWaitMsMax);
       this.heard = () => {
         if (!this.cover(slots)) return;
         clearTimeout(timer);

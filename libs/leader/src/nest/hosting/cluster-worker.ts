@@ -6,7 +6,7 @@ import { StoreInUseError } from '../../log-store/errors.js';
  * Returns an explanation if this cluster worker failed to start because another worker is already the member, and
  * undefined for any other failure. The workers share one port, so other members could not address an individual worker.
  */
-export function refusalOfWorker(error: unknown): string | undefined {
+export function clusterWorkerProblem(error: unknown): string | undefined {
   const isTaken = error instanceof MemberInUseError || error instanceof StoreInUseError;
   if (!cluster.isWorker || !isTaken) return undefined;
   return (

@@ -5,9 +5,9 @@ import { NoLeaderError } from '../../primitives/errors/leader-errors.js';
 import { splitMemberUrl } from '../../primitives/member-rules.js';
 import type { CallAuthenticator } from '../../wire/signing/call-authenticator.js';
 import type { ClientRequest } from './forwarded-headers.js';
-import { toHttp } from './leader-error-answer.js';
+import { toHttp } from './leader-error-response.js';
 import type { MisroutedRequests } from './misrouted-requests.js';
-import { besideHeader, isBesideThis, processSocketOf, socketHeaders } from './process-socket.js';
+import { colocatedHeader, isColocated, processSocketOf, socketHeaders } from './process-socket.js';
 
 /**
  * The header that names the forwarding member. It prevents a loop between two members that each consider the other the
@@ -32,7 +32,7 @@ export interface ForwardingMember {
   readonly timeoutMs: number;
 }
 
-export interface WayToLeader {
+export interface LeaderRoute {
   readonly leader: string;
   readonly dispatcher: Dispatcher;
   readonly origin: string;
@@ -46,10 +46,10 @@ export interface WayToLeader {
  * @returns Undefined if this process is the leader.
  * @throws `HttpException` with status 421 or 503 if this process cannot forward the request to the leader.
  */
-export async function wayToLeader(
+export async function routeToLeader(
   member: ForwardingMember,
   incoming: ClientRequest & { readonly originalUrl?: string },
-): Promise<WayToLeader | undefined> {
+): Promise<LeaderRoute | undefined> {
   const waitMs = Math.min(electionWaitMsMax, member.timeoutMs);
   if (!namesLeader(member.election.state())) await elected(member.election, waitMs);
   const { id, leader, leaderUrl, role, term } = member.election.state();
@@ -60,8 +60,8 @@ export async function wayToLeader(
 
   // This also applies to a request that another member has forwarded, because that member can address only the URL, not
   // a specific process.
-  const process = incoming.headers[besideHeader] === undefined ? member.leaderBehindOwnUrl() : undefined;
-  if (process !== undefined && (await isBesideThis(process))) {
+  const process = incoming.headers[colocatedHeader] === undefined ? member.leaderBehindOwnUrl() : undefined;
+  if (process !== undefined && (await isColocated(process))) {
     const origin = `http://${new URL(leaderUrl).host}`;
     const socketPath = processSocketOf(process);
     // Use one connection per request, so that a leader that shuts down has no idle connections to wait for.

@@ -1,16 +1,16 @@
 import { describe, expect, it } from '@jest/globals';
-import { judgeHolder } from './judge-holder.js';
-import type { LockEvidence, Verdict } from './judge-holder.js';
-import type { ProcessIdentity, Sighting } from './process-table.js';
+import { classifyHolder } from './classify-holder.js';
+import type { LockEvidence, Verdict } from './classify-holder.js';
+import type { ProcessIdentity, ProcessLookup } from './process-table.js';
 
 const self: ProcessIdentity = { pid: 1, host: 'h', started: '10', boot: 'b', pidSpace: 'p' };
-const running = (started: string | undefined): Sighting => ({ kind: 'running', started });
+const running = (started: string | undefined): ProcessLookup => ({ kind: 'running', started });
 const onWindows = { started: undefined, boot: undefined, pidSpace: undefined };
-const gone: Sighting = { kind: 'gone' };
+const gone: ProcessLookup = { kind: 'gone' };
 
-type Case = [string, Partial<ProcessIdentity>, Sighting, Verdict, LockEvidence?];
+type Case = [string, Partial<ProcessIdentity>, ProcessLookup, Verdict, LockEvidence?];
 
-describe('judgeHolder', () => {
+describe('classifyHolder', () => {
   it.each<Case>([
     ['the same run of the same process', {}, running('7'), 'alive'],
     ['a pid that is not there', {}, gone, 'dead'],
@@ -39,7 +39,7 @@ describe('judgeHolder', () => {
   ])('judges %s', (_, ...[holder, sighting, verdict, evidence]) => {
     const table = { self: () => self, look: () => sighting };
 
-    const judged = judgeHolder(
+    const judged = classifyHolder(
       { pid: 7, host: 'h', started: '7', boot: 'b', pidSpace: 'p', ...holder },
       table,
       evidence,
@@ -51,15 +51,15 @@ describe('judgeHolder', () => {
   it('does not look up the pid of a WSL process on Windows', () => {
     const table = { self: () => ({ ...self, ...onWindows }), look: () => gone };
 
-    expect(judgeHolder(self, table)).toBe('elsewhere');
+    expect(classifyHolder(self, table)).toBe('elsewhere');
   });
 
-  it.each<[Sighting, Verdict]>([
+  it.each<[ProcessLookup, Verdict]>([
     [running('7'), 'alive'],
     [gone, 'dead'],
   ])('searches other containers where it can: %j', (found, verdict) => {
     const table = { self: () => self, look: () => gone, search: () => found };
 
-    expect(judgeHolder({ pid: 7, host: 'x', started: '7', boot: 'b' }, table)).toBe(verdict);
+    expect(classifyHolder({ pid: 7, host: 'x', started: '7', boot: 'b' }, table)).toBe(verdict);
   });
 });

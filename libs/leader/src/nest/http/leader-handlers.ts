@@ -2,14 +2,14 @@ import { NotFoundException } from '@nestjs/common';
 import type { HostedGroup } from '../hosting/hosted-group.js';
 import type { ReplicaFitness, ReplicaStatus } from '../hosting/replica-status.js';
 import { LeaderGroups } from '../hosting/leader-groups.js';
-import { toHttp } from './leader-error-answer.js';
+import { toHttp } from './leader-error-response.js';
 import { badRequest, parseLeaderHint, parseNomination, parseTransferRequest } from './requests.js';
 
 /**
  * Reports whether this replica accepted a nomination, hint or transfer request, together with its own view of the
  * group.
  */
-interface HintAnswer {
+interface HintResponse {
   readonly id: string;
   readonly accepted: boolean;
   readonly why: string | null;
@@ -21,7 +21,7 @@ interface HintAnswer {
 /**
  * Handles the `/leader` routes for status and leadership, which external directories, operators and other members call.
  */
-export class LeaderAnswers {
+export class LeaderHandlers {
   constructor(private readonly groups: LeaderGroups) {}
 
   status(group?: string): ReplicaStatus {
@@ -60,7 +60,7 @@ export class LeaderAnswers {
    * Handles a nomination. The nominee starts an election, and every other member forgets the leader. A member does
    * neither if it has just received a message from a leader.
    */
-  nominate(body: unknown): HintAnswer {
+  nominate(body: unknown): HintResponse {
     const nomination = parseNomination(body);
     const group = this.find(nomination.group);
     this.checkMember(group, 'nominee', nomination.nominee);
@@ -72,7 +72,7 @@ export class LeaderAnswers {
    * leader that contacts it directly, with a term at least as high as its own. The response shows the caller how its
    * view differs from this replica's.
    */
-  hint(body: unknown): HintAnswer {
+  hint(body: unknown): HintResponse {
     const hint = parseLeaderHint(body);
     const group = this.find(hint.group);
     this.checkMember(group, 'leader', hint.leader);
@@ -87,7 +87,7 @@ export class LeaderAnswers {
   }
 
   /** Transfers leadership, and responds when another member has become the leader. */
-  async transfer(body: unknown): Promise<HintAnswer> {
+  async transfer(body: unknown): Promise<HintResponse> {
     const { group: name, to } = parseTransferRequest(body);
     const group = this.find(name);
     if (to !== undefined) this.checkMember(group, 'to', to);
@@ -118,7 +118,7 @@ export class LeaderAnswers {
   }
 }
 
-function answer(group: HostedGroup, why: string | undefined): HintAnswer {
+function answer(group: HostedGroup, why: string | undefined): HintResponse {
   const { id, term, role, leader } = group.status();
   return { id, accepted: why === undefined, why: why ?? null, term, role, leader };
 }
