@@ -44,7 +44,7 @@ class Instances implements MemberCalls {
   }
 
   hint(): Promise<never> {
-    throw new Error('Nobody needs to be told.');
+    throw new Error('No hint is expected.');
   }
 
   close(): Promise<void> {
@@ -114,7 +114,7 @@ describe('a directory that is configured with an address instead of members', ()
 
     // The directory now queries both: a because it is the known leader, and b because the address routes to it.
     calls.behindService = 'b';
-    directory.reportFailure({ id: 'a', url: urlOf('a'), term: 3 }, new Error('it did not answer'));
+    directory.reportFailure({ id: 'a', url: urlOf('a'), term: 3 }, new Error('it did not respond'));
 
     await leads('b');
   });

@@ -60,7 +60,7 @@ describe('decideLeader', () => {
       [],
     ],
     [
-      'a majority follows, one has not answered yet',
+      'a majority follows, one has not responded yet',
       { r2: says('r2', 'follower 4 9 follows=r3'), r3: says('r3', 'leader 4 9') },
       'r3',
       4,
@@ -102,7 +102,7 @@ describe('decideLeader', () => {
       ['r2', 'r1'],
     ],
     [
-      'one of two who answer has the longer log',
+      'one of two responding members has the longer log',
       { r1: says('r1', 'follower 4 9'), r2: says('r2', 'follower 4 8'), r3: gone },
       ['r1'],
     ],
@@ -142,7 +142,7 @@ describe('decideLeader', () => {
 
   const waited: [string, Record<string, MemberReply>, number, RegExp][] = [
     [
-      'a minority answers',
+      'only a minority responds',
       { r1: says('r1', 'follower 4 9'), r2: gone, r3: silent },
       0,
       /1 of the 2 required members respond/,
@@ -154,7 +154,7 @@ describe('decideLeader', () => {
       /1 of the 2 required members follow/,
     ],
     [
-      'the followers hear a leader that does not answer here',
+      'the followers are in contact with a leader that does not respond to the directory',
       { r1: says('r1', 'follower 4 9 follows=r3'), r2: says('r2', 'follower 4 9 follows=r3'), r3: silent },
       0,
       /only 0 of the 2/,
@@ -181,7 +181,7 @@ describe('decideLeader', () => {
       0,
       /1 of the 2 required members respond/,
     ],
-    ['nobody answers', {}, 0, /0 of the 2/],
+    ['no member responds', {}, 0, /0 of the 2/],
   ];
   it.each(waited)('waits while %s', (_, replies, newestTerm, why) => {
     expect(decide(replies, newestTerm)).toMatchObject({ kind: 'wait', why: expect.stringMatching(why) });

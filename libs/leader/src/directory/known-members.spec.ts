@@ -41,9 +41,9 @@ describe('the members that a directory knows', () => {
 
   const older: [string, number][] = [
     ['a replica that lags', 9],
-    ['a removed replica, which knows as much as it was told last', 19],
+    ['a removed replica whose configuration is outdated', 19],
     ['a joining replica that has no log yet', 0],
-    ['somebody who says the same moment', 20],
+    ['a member that reports the same index', 20],
   ];
   it.each(older)('do not change after a report from %s', (_, asOfIndex) => {
     const known = learn(first, 20, 'r3 r4 r5');

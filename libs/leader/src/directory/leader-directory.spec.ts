@@ -280,7 +280,7 @@ describe('LeaderDirectory.call', () => {
 
   const retried: [string, object][] = [
     ['a refused connection', Object.assign(new Error('refused'), { code: 'ECONNREFUSED' })],
-    ['an answer with status 421', Object.assign(new Error('misdirected'), { status: 421 })],
+    ['a response with status 421', Object.assign(new Error('misdirected'), { status: 421 })],
     [
       'a fetch that could not connect',
       Object.assign(new TypeError('fetch failed'), { cause: Object.assign(new Error('x'), { code: 'ECONNREFUSED' }) }),
@@ -298,7 +298,7 @@ describe('LeaderDirectory.call', () => {
   });
 
   const rethrown: [string, Error][] = [
-    ['an answer', new RangeError('not enough stock')],
+    ['an application error', new RangeError('not enough stock')],
     ['a reset connection, which may have had an effect', Object.assign(new Error('reset'), { code: 'ECONNRESET' })],
     ['an IndeterminateError', new IndeterminateError(5, 1, 'leadershipLost')],
   ];

@@ -7,7 +7,7 @@ describe('the group of a directory', () => {
   const cases: [string, Record<string, string>, string | undefined][] = [
     ['the one that most members name', { n1: 'b', n2: 'a', n3: 'a' }, 'a'],
     ['of equally many, the one of the first member', { n3: 'a', n1: 'b' }, 'b'],
-    ['unknown when nobody names one', {}, undefined],
+    ['unknown when no member reports one', {}, undefined],
     ['none that only a stranger names', { z: 'a' }, undefined],
   ];
   it.each(cases)('is %s', (_, named, groupId) => {

@@ -34,7 +34,7 @@ describe('Fitness', () => {
       Object.assign(Object.create(null), { code: 7 }),
       '[Object: null prototype] { code: 7 }',
     ],
-    ['more than anybody reads', new Error('x'.repeat(100_000)), `${'x'.repeat(500)}…`],
+    ['a very long message', new Error('x'.repeat(100_000)), `${'x'.repeat(500)}…`],
   ])('counts a method as unfit if it throws %s', async (_, thrown, why) => {
     const { fitness } = setUp(throwing(thrown));
 

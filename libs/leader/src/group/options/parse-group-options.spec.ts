@@ -92,7 +92,7 @@ describe('parseGroupOptions', () => {
       /only a scheme, host, port and path/,
     ],
     ['no members', { members: [], nodeId: 'a' }, /must have 1 to 9 entries, got 0/],
-    ['tuning that the engine refuses', { engine: raft({ maxInflightBatches: 0 }) }, /engine: .*maxInflightBatches/],
+    ['tuning that the engine rejects', { engine: raft({ maxInflightBatches: 0 }) }, /engine: .*maxInflightBatches/],
   ];
   it.each(refused)('rejects %s', (_, change, why) => {
     expect(problemsOf({ ...good, ...change }).join('\n')).toMatch(why);

@@ -79,7 +79,7 @@ describe('a leader whose application is not fit to lead', () => {
 
   it.each<[string, Says]>([
     ['throws', () => Promise.reject(new Error('no route to it'))],
-    ['does not answer in time', () => new Promise(() => undefined)],
+    ['does not settle in time', () => new Promise(() => undefined)],
   ])('also transfers leadership when the method %s', async (_, answer) => {
     const { says, leaderIs } = await setUp();
     says.set('r3', answer);
@@ -121,7 +121,7 @@ describe('while fitness checks are pending', () => {
     const open = new Set<(isFit: boolean) => void>();
     const held = (): Promise<boolean> => new Promise((resolve) => open.add(resolve));
     setting.says.set('r1', held).set('r2', held).set('r3', false);
-    await setting.clock.until(() => open.size === 2, 'the others to be asked');
+    await setting.clock.until(() => open.size === 2, 'the checks of the other members');
     const answer = async (isFit: boolean): Promise<void> => {
       for (const resolve of open) resolve(isFit);
       setting.says.set('r1', isFit).set('r2', isFit);

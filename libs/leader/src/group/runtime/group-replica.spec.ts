@@ -177,7 +177,7 @@ describe('a group of three', () => {
     await write(clock, elected, 'kept');
 
     cluster.network.heal();
-    await clock.until(() => rejection !== undefined, 'an answer');
+    await clock.until(() => rejection !== undefined, 'a result');
 
     expect([IndeterminateError, ProposalRejectedError]).toContain((rejection as Error).constructor);
     await clock.advance(1000);

@@ -306,7 +306,7 @@ describe('decideFirstStart', () => {
     ['one is silent', [[none(), undefined]], 'undecided'],
     ['one has not opened its store', [[none(), unknown]], 'undecided'],
     [
-      'one answers later',
+      'one responds later',
       [
         [none(), undefined],
         [none(), none()],

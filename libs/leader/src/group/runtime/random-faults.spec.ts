@@ -103,7 +103,7 @@ class Run {
     await this.clock.until(() => this.cluster.leader !== undefined, 'a leader after the faults', 60_000);
     await this.clock.until(
       () => [...this.told.values()].every(({ open }) => !open),
-      'every caller to have an answer',
+      'every caller to have a result',
       60_000,
     );
     await this.clock.until(() => this.groupIds.size === 3, 'every member to keep the id of its group', 60_000);

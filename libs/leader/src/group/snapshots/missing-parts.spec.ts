@@ -25,7 +25,7 @@ function follower(answers: readonly (Buffer | Error)[]) {
   const missing = new MissingParts(held, new PartPersistence(held, () => store), {
     maxSnapshotBytes: 1_000_000,
     fetch: async () => {
-      const answer = rest.shift() ?? new Error('nobody asks so often');
+      const answer = rest.shift() ?? new Error('unexpected request');
       if (answer instanceof Error) throw answer;
       return answer;
     },

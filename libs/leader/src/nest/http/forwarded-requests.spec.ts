@@ -258,7 +258,7 @@ describe.each(adapters)('a request that a follower on %s has forwarded', (_, ada
       'a form',
       { method: 'POST', headers: { 'content-type': 'application/x-www-form-urlencoded' }, body: 'a=1&b=2&b=3' },
     ],
-    ['a body of a type that nobody parses', { method: 'PUT', headers: { 'content-type': 'text/csv' }, body: 'a;b' }],
+    ['a body of a type that has no parser', { method: 'PUT', headers: { 'content-type': 'text/csv' }, body: 'a;b' }],
     ['a file', { path: '/echo/file', method: 'POST', headers: { 'content-type': 'image/png' }, body: file }],
     [
       'a form with a file',

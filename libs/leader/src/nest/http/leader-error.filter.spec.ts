@@ -88,7 +88,7 @@ describe('errors of this package outside an HTTP request', () => {
   it.each([
     ['Socket.IO', (sent: unknown[]) => ({ emit: (event: string, data: unknown) => sent.push({ event, data }) })],
     [
-      'ws, whose emit() tells nobody but this process',
+      'ws, whose emit() only notifies this process',
       (sent: unknown[]) => ({
         readyState: 1,
         emit: () => undefined,

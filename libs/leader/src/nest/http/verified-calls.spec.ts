@@ -123,7 +123,7 @@ const refuse = (_: IncomingMessage, response: ServerResponse): unknown => respon
 const everything: readonly (readonly [string, Bound])[] = [
   ['a guard', { providers: [{ provide: APP_GUARD, useValue: refusing }] }],
   ['a guard of useGlobalGuards', { bind: (app) => app.useGlobalGuards(refusing) }],
-  ['an interceptor that wraps answers', { providers: [{ provide: APP_INTERCEPTOR, useValue: wrapping }] }],
+  ['an interceptor that wraps responses', { providers: [{ provide: APP_INTERCEPTOR, useValue: wrapping }] }],
   ['a pipe', { providers: [{ provide: APP_PIPE, useValue: strict }] }],
   ['a filter', { providers: [{ provide: APP_FILTER, useClass: Hiding }] }],
   ['middleware', { bind: (app) => app.use(refuse) }],
@@ -355,7 +355,7 @@ describe('a group that cannot authenticate its members', () => {
     const logger = { log: nothing, warn: nothing, error: (line: string) => errors.push(line) };
 
     await Promise.all(groups.map((group) => start('Express', [group], bound, logger)));
-    await until('somebody says so', () => errors.length > 0);
+    await until('an error is logged', () => errors.length > 0);
 
     expect(errors[0]).toMatch(expected);
   });

@@ -14,7 +14,7 @@ describe('classifyFailure', () => {
   const cases: [string, unknown, FailureKind][] = [
     ['NotLeaderError', new NotLeaderError('a', undefined, 1), 'notLeader'],
     ['NoLeaderError', new NoLeaderError('g', 1), 'notLeader'],
-    ['an answer with status 421', { status: 421 }, 'notLeader'],
+    ['a response with status 421', { status: 421 }, 'notLeader'],
     ['a refused connection', coded('ECONNREFUSED'), 'unreachable'],
     ['a name that does not resolve', coded('ENOTFOUND'), 'unreachable'],
     [
@@ -32,7 +32,7 @@ describe('classifyFailure', () => {
     ['a socket that closed under undici', coded('UND_ERR_SOCKET'), 'indeterminate'],
     ['an aborted request', new DOMException('aborted', 'AbortError'), 'indeterminate'],
     ['IndeterminateError', new IndeterminateError(1, 1, 'leadershipLost'), 'indeterminate'],
-    ['any error that says it is not definite', { definite: false }, 'indeterminate'],
+    ['any error with definite: false', { definite: false }, 'indeterminate'],
     ['BackpressureError', new BackpressureError('proposalsMax', 1), 'final'],
     ['ProposalRejectedError', new ProposalRejectedError('tooLarge', 'x'), 'final'],
     ['an unknown error', new Error('x'), 'final'],

@@ -98,7 +98,7 @@ describe('HttpMemberCalls', () => {
 
   it.each([
     ['of another member', 200, { id: 'b', fit: true }],
-    ['without an answer in it', 200, { id: 'a' }],
+    ['without a result', 200, { id: 'a' }],
     ['that failed', 500, { id: 'a', fit: true }],
   ])('rejects a response %s to a fitness request', async (_what, statusCode, answer) => {
     const url = await startMember(answer, statusCode);

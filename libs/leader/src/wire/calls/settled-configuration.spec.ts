@@ -79,7 +79,7 @@ describe('parseSettledConfiguration', () => {
     ['an id with a line break', { asOfIndex: 1, members: [{ ...a, id: 'a\nb' }] }, /members\[0\]\.id/],
     ['a fractional priority', { asOfIndex: 1, members: [{ ...a, priority: 1.5 }] }, /members\[0\]\.priority/],
     [
-      'a kind that nobody knows',
+      'an unknown kind',
       { asOfIndex: 1, members: [a, { ...d, kind: 'witness' }] },
       /members\[1\]\.kind: is not valid, got "witness"/,
     ],

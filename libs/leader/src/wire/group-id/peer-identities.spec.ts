@@ -28,7 +28,7 @@ describe('a member of group a', () => {
     ['that has not read its id yet', `- ${peerUrl}`, true],
     ['whose id is not committed, and another one', `b? ${peerUrl}`, true],
     ['of another group', `b ${otherUrl}`, false],
-    ['of another group that says where the member is', `b ${peerUrl}`, false],
+    ['of another group that reports the member’s URL', `b ${peerUrl}`, false],
     ['without an id, from elsewhere', `- ${otherUrl}`, false],
   ];
   it.each(callers)('classifies a caller %s', (_, header, isHeard) => {
