@@ -33,7 +33,7 @@ export interface OpenChange {
   readonly keys: readonly CacheKey[];
 }
 
-export interface ChangeNews {
+export interface NoteUpdates {
   readonly open: readonly OpenChange[];
   /** The IDs of writes that can no longer commit anything, and that need no further invalidation. */
   readonly ended?: readonly string[];
@@ -83,10 +83,11 @@ export type Call =
   | {
       readonly kind: 'register';
       readonly session: string;
+      /** A leader of release 0.2.0 rejects a registration without this field. */
       readonly keepsHoldOffs?: true;
       readonly url?: string | undefined;
     }
-  | ({ readonly kind: 'heartbeat'; readonly holder: Registration | undefined } & ChangeNews)
+  | ({ readonly kind: 'heartbeat'; readonly holder: Registration | undefined } & NoteUpdates)
   | { readonly kind: 'poll'; readonly session: string; readonly acknowledged: readonly PendingInvalidation[] }
   | { readonly kind: 'leave'; readonly session: string }
   | { readonly kind: 'note'; readonly change: OpenChange }
@@ -99,17 +100,14 @@ export type Call =
       readonly ended: readonly string[];
     } & Exceptions);
 
-export type Answer =
+export type CallResponse =
   | { readonly kind: 'done' }
   | { readonly kind: 'granted'; readonly grant: number }
   | {
       readonly kind: 'known';
       readonly leaseMs: number;
       readonly invalidations: readonly PendingInvalidation[];
-      /**
-       * Set in the response to a poll, to show that it contains all pending keys. A leader on version 0.1.2 does not
-       * set it.
-       */
+      /** Set in the response to a poll. Without it, release 0.2.0 empties its cache when it receives 256 keys or more. */
       readonly isComplete?: true;
       readonly holdOffs?: readonly HoldOff[];
       readonly peers?: readonly Peer[];

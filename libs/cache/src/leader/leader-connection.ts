@@ -47,9 +47,9 @@ export class LeaderConnection {
    * Sends a call to the leader. It fails with `LeaderTakesNoPartError` only on evidence from the leader itself, never
    * on a status code alone.
    */
-  call(body: Uint8Array, lane: Lane, answered: (body: Buffer) => void, failed: (error: Error) => void): void {
-    if (this.stream?.isReady === true) this.stream.call(body, answered, failed);
-    else this.prepared.then(() => this.callWithoutStream(body, lane)).then(answered, failed);
+  call(body: Uint8Array, lane: Lane, onResponse: (body: Buffer) => void, failed: (error: Error) => void): void {
+    if (this.stream?.isReady === true) this.stream.call(body, onResponse, failed);
+    else this.prepared.then(() => this.callWithoutStream(body, lane)).then(onResponse, failed);
   }
 
   close(): void {
@@ -74,23 +74,17 @@ export class LeaderConnection {
     const caller = this.callerOf(lane);
     const outcome = await caller.call(body).catch((cause: Error) => ({ kind: 'failed', cause }) as const);
     if (outcome.kind === 'absent') throw this.noteAbsence();
-    if (outcome.kind === 'failed') return this.recover(stream, caller, body, outcome.cause);
+    if (outcome.kind === 'failed') return this.recover(stream, body, outcome.cause);
     if (outcome.head !== 'ok') throw this.failure(outcome.body.toString());
     return outcome.body;
   }
 
-  /**
-   * Handles a failed POST request. A leader on version 0.1.2 has no POST route, so the outcome depends on whether its
-   * stream opens.
-   */
-  private async recover(stream: OutgoingStream, caller: PostCaller, body: Uint8Array, cause: Error): Promise<Buffer> {
-    const refusal = await stream.opened;
+  /** Repeats a failed POST request over the stream, if the stream opens. */
+  private async recover(stream: OutgoingStream, body: Uint8Array, cause: Error): Promise<Buffer> {
+    const rejection = await stream.opened;
     if (stream.isReady) return callOver(stream, body);
-    if (refusal === undefined && !this.isClosed) this.options.onBroken();
-    const { status, why = 'the stream has ended' } = refusal ?? {};
-    if (status !== undefined && status < 500 && (await caller.isAbsentInPreviousRelease(status)))
-      throw this.noteAbsence();
-    throw this.failure(`${cause.message}, and no stream is open (${why})`);
+    if (rejection === undefined && !this.isClosed) this.options.onBroken();
+    throw this.failure(`${cause.message}, and no stream is open (${rejection?.why ?? 'the stream has ended'})`);
   }
 
   private callerOf(lane: Lane): PostCaller {

@@ -21,9 +21,9 @@ describe('the ledger with modelled caches', () => {
   }, 300_000);
 
   it('produces the same walk for the same seed', () => {
-    const hasty = { ...ownerRules, mustWaitFor: () => false };
+    const faulty = { ...ownerRules, mustWaitFor: () => false };
 
-    expect(walkLedger(3, hasty)).toEqual(walkLedger(3, hasty));
+    expect(walkLedger(3, faulty)).toEqual(walkLedger(3, faulty));
   });
 
   it.each([
@@ -31,7 +31,7 @@ describe('the ledger with modelled caches', () => {
     { rule: 'the grace period', change: { graceHolds: () => false } },
     { rule: 'what an acknowledgement covers', change: { covers: () => true } },
     { rule: 'ending a session that missed an invalidation', change: { forgetsWhoMissed: () => false } },
-    { rule: 'the guard of renewals', change: { mayRenew: () => true } },
+    { rule: 'renewGuardMs', change: { mayRenew: () => true } },
   ])('detects a violation without the rule for $rule', ({ change }) => {
     const seeds = Array.from({ length: 400 }, (_, index) => index + 1);
 

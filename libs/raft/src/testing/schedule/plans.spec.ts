@@ -58,7 +58,7 @@ describe('shrinking', () => {
     };
   }
 
-  it('leaves the faults that matter', () => {
+  it('keeps only the faults that cause the failure', () => {
     const plan = drawPlan(21);
     const culprits = [plan.faults[4], plan.faults[9]].filter((fault) => fault !== undefined);
     expect(culprits).toHaveLength(2);
@@ -83,14 +83,14 @@ describe('a plan with a lasting outage', () => {
   );
 
   /** Makes the group need every replica: no entry is delivered while one is down or partitioned. */
-  const needEverybody = ({ network, replicas }: SimulatedCluster) => {
+  const requireAllReplicas = ({ network, replicas }: SimulatedCluster) => {
     const isAnyLost = () =>
       replicas.some((one) => !one.isUp || replicas.some((other) => network.isCut(one.id, other.id)));
     network.dropIf = ({ message }) => message.kind === 'appendRequest' && isAnyLost();
   };
 
   it.each(outages)('requires progress after %j', (outage) => {
-    const failures = [runPlan({ ...plan, outage }), runPlan({ ...plan, outage }, undefined, { watch: needEverybody })];
+    const failures = [runPlan({ ...plan, outage }), runPlan({ ...plan, outage }, undefined, { watch: requireAllReplicas })];
 
     expect(failures.map(({ failure }) => failure?.property)).toEqual([undefined, 'Liveness']);
   });
