@@ -187,7 +187,7 @@ describe('the counter of the manual', () => {
       // example: directory
       const directory = new LeaderDirectory({ group: 'main', members, auth: sharedSecret(secret) });
       directory.start();
-      const answer = await directory.call(
+      const result = await directory.call(
         (leader, { signal }) =>
           fetch(`${leader.url}/counter`, {
             method: 'POST',
@@ -199,7 +199,7 @@ describe('the counter of the manual', () => {
       );
       // end
       await directory.close();
-      return answer;
+      return result;
     };
 
     expect([await add(), await add()]).toMatchObject([{ replayed: false }, { replayed: true }]);

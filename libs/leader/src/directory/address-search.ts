@@ -43,7 +43,7 @@ export class AddressSearch implements Search {
     const startedAt = this.clock.now();
     for (let round = 0; !this.cancelled; round++) {
       const isAcceptable = beginRound();
-      const leaders = await this.ask();
+      const leaders = await this.probe();
       if (this.cancelled) return undefined;
       const [leader] = leaders
         .filter((each) => each.term >= newestTerm() && isAcceptable(each))
@@ -63,22 +63,22 @@ export class AddressSearch implements Search {
     this.cancelled = true;
   }
 
-  private async ask(): Promise<readonly Leader[]> {
+  private async probe(): Promise<readonly Leader[]> {
     const leaders: Leader[] = [];
-    const asked = new Set<string>();
+    const queried = new Set<string>();
     let urls = new Set([...this.settings.addresses, ...this.probes.known.members.map(({ url }) => url)]);
     for (let hop = 0; hop < hopsMax && urls.size > 0; hop++) {
       const named = new Set<string>();
       await Promise.all(
         [...urls].map(async (url) => {
-          asked.add(url);
+          queried.add(url);
           const status = await this.statusAt(url);
           if (status === undefined) return;
           if (leadsAt(url, status)) leaders.push(Object.freeze({ id: status.id, url, term: status.term }));
           else if (status.leaderUrl !== undefined) named.add(status.leaderUrl);
         }),
       );
-      urls = new Set([...named].filter((url) => !asked.has(url)));
+      urls = new Set([...named].filter((url) => !queried.has(url)));
     }
     return leaders;
   }

@@ -4,7 +4,7 @@ import { ManualClock } from '../testing/manual-clock.js';
 import { AttemptTimeoutError, runAttempt } from './attempt.js';
 import type { Leader } from './directory-options.js';
 
-const asked: Leader = { id: 'r3', url: 'http://r3.invalid', term: 1 };
+const queried: Leader = { id: 'r3', url: 'http://r3.invalid', term: 1 };
 const successor: Leader = { id: 'r2', url: 'http://r2.invalid', term: 2 };
 
 describe('an attempt that gets no response', () => {
@@ -13,8 +13,8 @@ describe('an attempt that gets no response', () => {
     ['after it was late', 150],
   ])('ends and unsubscribes when another leader is known (%s)', async (_, successionAt) => {
     const clock = new ManualClock(0);
-    const leader$ = new BehaviorSubject<Leader | undefined>(asked);
-    const attempt = runAttempt(() => new Promise(() => undefined), asked, {
+    const leader$ = new BehaviorSubject<Leader | undefined>(queried);
+    const attempt = runAttempt(() => new Promise(() => undefined), queried, {
       clock,
       deadline: 10_000,
       lateAfterMs: 100,

@@ -8,8 +8,8 @@ const voters = [1, 2, 3].map((priority) => ({ id: `r${priority}`, priority }));
  * Builds a reply from a string such as `leader 5 3`, which gives the role, term and last index. Further words set the
  * other fields.
  */
-function says(id: string, words: string): MemberReply {
-  const [role = '', term = '0', index = '0', ...more] = words.split(' ');
+function replyOf(id: string, text: string): MemberReply {
+  const [role = '', term = '0', index = '0', ...more] = text.split(' ');
   const option = (name: string): string | undefined =>
     more.find((word) => word.startsWith(`${name}=`))?.slice(name.length + 1);
   const follows = role === 'leader' ? id : option('follows');
@@ -44,9 +44,9 @@ describe('decideLeader', () => {
     [
       'all follow',
       {
-        r1: says('r1', 'follower 4 9 follows=r3'),
-        r2: says('r2', 'follower 4 9 follows=r3'),
-        r3: says('r3', 'leader 4 9'),
+        r1: replyOf('r1', 'follower 4 9 follows=r3'),
+        r2: replyOf('r2', 'follower 4 9 follows=r3'),
+        r3: replyOf('r3', 'leader 4 9'),
       },
       'r3',
       4,
@@ -54,28 +54,36 @@ describe('decideLeader', () => {
     ],
     [
       'a majority follows, one is gone',
-      { r1: gone, r2: says('r2', 'follower 4 9 follows=r3'), r3: says('r3', 'leader 4 9') },
+      { r1: gone, r2: replyOf('r2', 'follower 4 9 follows=r3'), r3: replyOf('r3', 'leader 4 9') },
       'r3',
       4,
       [],
     ],
     [
       'a majority follows, one has not responded yet',
-      { r2: says('r2', 'follower 4 9 follows=r3'), r3: says('r3', 'leader 4 9') },
+      { r2: replyOf('r2', 'follower 4 9 follows=r3'), r3: replyOf('r3', 'leader 4 9') },
       'r3',
       4,
       [],
     ],
     [
       'one does not know it yet',
-      { r1: says('r1', 'follower 3 9'), r2: says('r2', 'follower 4 9 follows=r3'), r3: says('r3', 'leader 4 9') },
+      {
+        r1: replyOf('r1', 'follower 3 9'),
+        r2: replyOf('r2', 'follower 4 9 follows=r3'),
+        r3: replyOf('r3', 'leader 4 9'),
+      },
       'r3',
       4,
       ['r1'],
     ],
     [
       'the old leader still believes in itself',
-      { r1: says('r1', 'follower 5 9 follows=r2'), r2: says('r2', 'leader 5 9'), r3: says('r3', 'leader 4 9') },
+      {
+        r1: replyOf('r1', 'follower 5 9 follows=r2'),
+        r2: replyOf('r2', 'leader 5 9'),
+        r3: replyOf('r3', 'leader 4 9'),
+      },
       'r2',
       5,
       ['r3'],
@@ -88,51 +96,59 @@ describe('decideLeader', () => {
   const nominated: [string, Record<string, MemberReply>, string[]][] = [
     [
       'all have just booted',
-      { r1: says('r1', 'follower 0 0'), r2: says('r2', 'follower 0 0'), r3: says('r3', 'follower 0 0') },
+      { r1: replyOf('r1', 'follower 0 0'), r2: replyOf('r2', 'follower 0 0'), r3: replyOf('r3', 'follower 0 0') },
       ['r3', 'r2', 'r1'],
     ],
     [
       'the highest priority is gone',
-      { r1: says('r1', 'follower 4 9'), r2: says('r2', 'follower 4 9'), r3: gone },
+      { r1: replyOf('r1', 'follower 4 9'), r2: replyOf('r2', 'follower 4 9'), r3: gone },
       ['r2', 'r1'],
     ],
     [
       'the highest priority has an empty log',
-      { r1: says('r1', 'follower 4 9'), r2: says('r2', 'follower 4 9'), r3: says('r3', 'follower 0 0 logTerm=0') },
+      {
+        r1: replyOf('r1', 'follower 4 9'),
+        r2: replyOf('r2', 'follower 4 9'),
+        r3: replyOf('r3', 'follower 0 0 logTerm=0'),
+      },
       ['r2', 'r1'],
     ],
     [
       'one of two responding members has the longer log',
-      { r1: says('r1', 'follower 4 9'), r2: says('r2', 'follower 4 8'), r3: gone },
+      { r1: replyOf('r1', 'follower 4 9'), r2: replyOf('r2', 'follower 4 8'), r3: gone },
       ['r1'],
     ],
     [
       'the second longest log can win with the shortest',
-      { r1: says('r1', 'follower 4 7'), r2: says('r2', 'follower 4 8'), r3: says('r3', 'follower 4 9') },
+      { r1: replyOf('r1', 'follower 4 7'), r2: replyOf('r2', 'follower 4 8'), r3: replyOf('r3', 'follower 4 9') },
       ['r3', 'r2'],
     ],
     [
       'a later term outweighs a longer log',
-      { r1: says('r1', 'follower 4 5 logTerm=4'), r2: says('r2', 'follower 4 9 logTerm=3'), r3: gone },
+      { r1: replyOf('r1', 'follower 4 5 logTerm=4'), r2: replyOf('r2', 'follower 4 9 logTerm=3'), r3: gone },
       ['r1'],
     ],
     [
       'the leader hangs and the others have not heard from it',
       {
-        r1: says('r1', 'follower 4 9 follows=r3 heard=300'),
-        r2: says('r2', 'follower 4 9 follows=r3 heard=250'),
+        r1: replyOf('r1', 'follower 4 9 follows=r3 heard=300'),
+        r2: replyOf('r2', 'follower 4 9 follows=r3 heard=250'),
         r3: silent,
       },
       ['r2', 'r1'],
     ],
     [
       'the highest priority has been promoted and does not know it yet, so that it would not campaign',
-      { r1: says('r1', 'follower 4 9'), r2: says('r2', 'follower 4 9'), r3: says('r3', 'learner 4 9') },
+      { r1: replyOf('r1', 'follower 4 9'), r2: replyOf('r2', 'follower 4 9'), r3: replyOf('r3', 'learner 4 9') },
       ['r2', 'r1'],
     ],
     [
       'a leader has lost its quorum',
-      { r1: says('r1', 'follower 4 9'), r2: says('r2', 'follower 4 9'), r3: says('r3', 'leader 4 9 heard=700') },
+      {
+        r1: replyOf('r1', 'follower 4 9'),
+        r2: replyOf('r2', 'follower 4 9'),
+        r3: replyOf('r3', 'leader 4 9 heard=700'),
+      },
       ['r3', 'r2', 'r1'],
     ],
   ];
@@ -143,41 +159,41 @@ describe('decideLeader', () => {
   const waited: [string, Record<string, MemberReply>, number, RegExp][] = [
     [
       'only a minority responds',
-      { r1: says('r1', 'follower 4 9'), r2: gone, r3: silent },
+      { r1: replyOf('r1', 'follower 4 9'), r2: gone, r3: silent },
       0,
       /1 of the 2 required members respond/,
     ],
     [
       'a leader alone claims to lead',
-      { r3: says('r3', 'leader 4 9'), r2: silent, r1: silent },
+      { r3: replyOf('r3', 'leader 4 9'), r2: silent, r1: silent },
       0,
       /1 of the 2 required members follow/,
     ],
     [
       'the followers are in contact with a leader that does not respond to the directory',
-      { r1: says('r1', 'follower 4 9 follows=r3'), r2: says('r2', 'follower 4 9 follows=r3'), r3: silent },
+      { r1: replyOf('r1', 'follower 4 9 follows=r3'), r2: replyOf('r2', 'follower 4 9 follows=r3'), r3: silent },
       0,
       /only 0 of the 2/,
     ],
     [
       'somebody campaigns already',
-      { r1: says('r1', 'follower 4 9'), r2: says('r2', 'candidate 5 9'), r3: gone },
+      { r1: replyOf('r1', 'follower 4 9'), r2: replyOf('r2', 'candidate 5 9'), r3: gone },
       0,
       /r2 is campaigning/,
     ],
     [
       'the new leader does not serve yet',
       {
-        r1: says('r1', 'follower 4 9 follows=r3'),
-        r2: says('r2', 'follower 4 9 follows=r3'),
-        r3: says('r3', 'leader 4 9 entering'),
+        r1: replyOf('r1', 'follower 4 9 follows=r3'),
+        r2: replyOf('r2', 'follower 4 9 follows=r3'),
+        r3: replyOf('r3', 'leader 4 9 entering'),
       },
       0,
       /is not serving yet/,
     ],
     [
       'replicas are stopping',
-      { r1: says('r1', 'stopped 0 0'), r2: says('r2', 'stopped 0 0'), r3: says('r3', 'follower 4 9') },
+      { r1: replyOf('r1', 'stopped 0 0'), r2: replyOf('r2', 'stopped 0 0'), r3: replyOf('r3', 'follower 4 9') },
       0,
       /1 of the 2 required members respond/,
     ],
@@ -189,9 +205,9 @@ describe('decideLeader', () => {
 
   it('never goes back to a leader of an older term', () => {
     const old = {
-      r1: says('r1', 'follower 4 9 follows=r3'),
-      r2: says('r2', 'follower 4 9 follows=r3'),
-      r3: says('r3', 'leader 4 9'),
+      r1: replyOf('r1', 'follower 4 9 follows=r3'),
+      r2: replyOf('r2', 'follower 4 9 follows=r3'),
+      r3: replyOf('r3', 'leader 4 9'),
     };
 
     expect(decide(old, 5).kind).toBe('wait');
@@ -209,9 +225,9 @@ describe('decideLeader', () => {
 
     it('when a non-voter responds with the highest priority and the longest log', () => {
       const replies = {
-        r1: says('r1', 'follower 4 9'),
-        r2: says('r2', 'follower 4 9'),
-        r5: says('r5', 'follower 6 12 logTerm=6'),
+        r1: replyOf('r1', 'follower 4 9'),
+        r2: replyOf('r2', 'follower 4 9'),
+        r5: replyOf('r5', 'follower 6 12 logTerm=6'),
       };
 
       expect(decideFor(['r1', 'r2', 'r3'], replies)).toEqual({
@@ -224,10 +240,10 @@ describe('decideLeader', () => {
 
     it('when a non-voter claims to be the leader, and other former members follow it', () => {
       const replies = {
-        r1: says('r1', 'leader 4 9'),
-        r2: says('r2', 'follower 4 9 follows=r1'),
-        r3: says('r3', 'follower 4 9 follows=r1'),
-        r4: says('r4', 'follower 4 9'),
+        r1: replyOf('r1', 'leader 4 9'),
+        r2: replyOf('r2', 'follower 4 9 follows=r1'),
+        r3: replyOf('r3', 'follower 4 9 follows=r1'),
+        r4: replyOf('r4', 'follower 4 9'),
       };
 
       expect(decideFor(['r3', 'r4', 'r5'], replies)).toMatchObject({ kind: 'wait' });
@@ -240,9 +256,9 @@ describe('decideLeader', () => {
       ['waits for', 'two of two', ['r1', 'r2'], ['r1', 'r3', 'r4'], 'wait'],
       ['takes', 'one of one', ['r1'], ['r1'], 'adopt'],
     ];
-    it.each(majorities)('and %s %s', (_, _majority, voting, answering, kind) => {
+    it.each(majorities)('and %s %s', (_, _majority, voting, responding, kind) => {
       const replies = Object.fromEntries(
-        answering.map((id) => [id, says(id, id === 'r1' ? 'leader 4 9' : 'follower 4 9 follows=r1')]),
+        responding.map((id) => [id, replyOf(id, id === 'r1' ? 'leader 4 9' : 'follower 4 9 follows=r1')]),
       );
 
       expect(decideFor(voting, replies).kind).toBe(kind);
@@ -251,9 +267,11 @@ describe('decideLeader', () => {
 
   describe('when a server stores the log', () => {
     it('nominates no member while the server is unreachable', () => {
-      const left = says('r3', 'follower 4 9 server away');
+      const left = replyOf('r3', 'follower 4 9 server away');
 
-      expect(decide({ r1: gone, r2: says('r2', 'follower 4 9 server'), r3: left })).toMatchObject({ kind: 'nominate' });
+      expect(decide({ r1: gone, r2: replyOf('r2', 'follower 4 9 server'), r3: left })).toMatchObject({
+        kind: 'nominate',
+      });
       expect(decide({ r1: gone, r2: silent, r3: left })).toMatchObject({
         kind: 'wait',
         why: expect.stringContaining('the log server is unreachable') as unknown,
@@ -261,24 +279,24 @@ describe('decideLeader', () => {
     });
 
     it('adopts a leader that is the only remaining member', () => {
-      expect(decide({ r1: gone, r2: silent, r3: says('r3', 'leader 4 9 server') })).toMatchObject({
+      expect(decide({ r1: gone, r2: silent, r3: replyOf('r3', 'leader 4 9 server') })).toMatchObject({
         kind: 'adopt',
         leader: 'r3',
       });
     });
 
     it('nominates the only member that responds, but none while another member is in contact with a leader', () => {
-      const left = says('r3', 'follower 4 9 server');
+      const left = replyOf('r3', 'follower 4 9 server');
 
       expect(decide({ r1: gone, r2: gone, r3: left })).toMatchObject({ kind: 'nominate', candidates: ['r3'] });
-      expect(decide({ r1: gone, r2: says('r2', 'follower 4 9 follows=r1 server'), r3: left })).toMatchObject({
+      expect(decide({ r1: gone, r2: replyOf('r2', 'follower 4 9 follows=r1 server'), r3: left })).toMatchObject({
         kind: 'wait',
       });
     });
   });
 
   it('sends nominees the newest term that any member has seen', () => {
-    expect(decide({ r1: says('r1', 'follower 7 9'), r2: says('r2', 'follower 4 9') }, 2)).toMatchObject({
+    expect(decide({ r1: replyOf('r1', 'follower 7 9'), r2: replyOf('r2', 'follower 4 9') }, 2)).toMatchObject({
       observedTerm: 7,
     });
   });

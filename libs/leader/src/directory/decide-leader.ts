@@ -70,14 +70,14 @@ export function decideLeader(view: ElectionView): LeaderDecision {
   if (statuses.length < majority)
     return { kind: 'wait', why: `only ${statuses.length} of the ${majority} required members respond` };
 
-  const willing = statuses.filter((status) => !hasLeaderContact(status, view.believedMs));
-  if (willing.length < majority)
+  const leaderless = statuses.filter((status) => !hasLeaderContact(status, view.believedMs));
+  if (leaderless.length < majority)
     return {
       kind: 'wait',
-      why: `only ${willing.length} of the ${majority} required members have lost contact with the leader`,
+      why: `only ${leaderless.length} of the ${majority} required members have lost contact with the leader`,
     };
-  if (isOnServer && willing.length < statuses.length)
-    return { kind: 'wait', why: `${statuses.length - willing.length} members are still in contact with a leader` };
+  if (isOnServer && leaderless.length < statuses.length)
+    return { kind: 'wait', why: `${statuses.length - leaderless.length} members are still in contact with a leader` };
   if (statuses.every(({ obstacle }) => obstacle?.kind === 'logServer'))
     return { kind: 'wait', why: 'the log server is unreachable or does not accept writes' };
   const campaigning = statuses.find(({ role, term }) => role === 'candidate' && term === newest);
@@ -85,9 +85,9 @@ export function decideLeader(view: ElectionView): LeaderDecision {
     return { kind: 'wait', why: `${campaigning.id} is campaigning in term ${campaigning.term}` };
 
   const priorities = new Map(view.voters.map(({ id, priority }) => [id, priority]));
-  const candidates = willing
+  const candidates = leaderless
     .filter((candidate) => candidate.role !== 'learner')
-    .filter((candidate) => willing.filter((voter) => compareLogs(voter, candidate) <= 0).length >= majority)
+    .filter((candidate) => leaderless.filter((voter) => compareLogs(voter, candidate) <= 0).length >= majority)
     .sort(
       (left, right) =>
         (priorities.get(right.id) ?? 0) - (priorities.get(left.id) ?? 0) ||

@@ -116,13 +116,13 @@ describe('LeaderDirectory over HTTP, when the members of its group change,', () 
     const change = async (body: object): Promise<void> => {
       await until(JSON.stringify(body), async () => {
         const { url } = await directory.ensureLeader({ deadline: performance.now() + 30_000 });
-        const answer = await fetch(`${url}/leader/members`, {
+        const response = await fetch(`${url}/leader/members`, {
           method: 'POST',
           headers: { 'content-type': 'application/json' },
           body: JSON.stringify(body),
         });
         // If this is a retry after an unknown outcome, the change may already have been applied.
-        return answer.status === 200 || /is already a \w+|is not a member/.test(await answer.text());
+        return response.status === 200 || /is already a \w+|is not a member/.test(await response.text());
       });
     };
     const add = (amount: number, key: string): Promise<unknown> =>

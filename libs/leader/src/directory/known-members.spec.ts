@@ -5,15 +5,15 @@ import { allMembersOf, type KnownMembers, learnMembers, membersAtFirst, votersIn
 const configured = [1, 2, 3].map((number) => ({ id: `r${number}`, url: `http://proxy:${number}`, priority: number }));
 
 /** Builds a member list from a string such as `r4 r5:learner`. */
-function membersOf(words: string): readonly GroupMember[] {
-  return words.split(' ').map((word) => {
+function membersOf(text: string): readonly GroupMember[] {
+  return text.split(' ').map((word) => {
     const [id = '', kind = 'voter'] = word.split(':');
     return { id, url: `http://${id}`, priority: Number(id.slice(1)), kind: kind as GroupMember['kind'] };
   });
 }
 
-const learn = (known: KnownMembers, asOfIndex: number, words: string): KnownMembers =>
-  learnMembers(known, { asOfIndex, members: membersOf(words) });
+const learn = (known: KnownMembers, asOfIndex: number, text: string): KnownMembers =>
+  learnMembers(known, { asOfIndex, members: membersOf(text) });
 const idsOf = (members: readonly { readonly id: string }[]): string => members.map(({ id }) => id).join(' ');
 
 describe('the members that a directory knows', () => {
@@ -32,10 +32,10 @@ describe('the members that a directory knows', () => {
   });
 
   it('keep the configured address, and take the priority of the group', () => {
-    const told = { id: 'r2', url: 'http://r2', priority: 77, kind: 'voter' as const };
+    const reported = { id: 'r2', url: 'http://r2', priority: 77, kind: 'voter' as const };
 
-    expect(learnMembers(first, { asOfIndex: 10, members: [told] }).members).toEqual([
-      { ...told, url: 'http://proxy:2' },
+    expect(learnMembers(first, { asOfIndex: 10, members: [reported] }).members).toEqual([
+      { ...reported, url: 'http://proxy:2' },
     ]);
   });
 
@@ -63,8 +63,8 @@ describe('the members that a directory knows', () => {
       [31, 'r2 r3 r4'],
     ];
 
-    const ends = permutationsOf(history).map((told) =>
-      told.reduce((known, [index, words]) => learn(known, index, words), first),
+    const ends = permutationsOf(history).map((reported) =>
+      reported.reduce((known, [index, text]) => learn(known, index, text), first),
     );
 
     expect(new Set(ends.map(({ asOfIndex, members }) => `${asOfIndex}: ${idsOf(members)}`))).toEqual(

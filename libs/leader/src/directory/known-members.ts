@@ -27,15 +27,15 @@ export function membersAtFirst(configured: readonly MemberOptions[]): KnownMembe
  * A configured address takes precedence over the address in the log, as it does for the members themselves. Behind
  * proxies, each caller may reach the same member at a different address.
  */
-export function learnMembers(known: KnownMembers, told: SettledConfiguration): KnownMembers {
-  if (told.asOfIndex <= known.asOfIndex) return known;
-  const members = told.members.map((member) =>
+export function learnMembers(known: KnownMembers, reported: SettledConfiguration): KnownMembers {
+  if (reported.asOfIndex <= known.asOfIndex) return known;
+  const members = reported.members.map((member) =>
     Object.freeze({ ...member, url: configuredUrlOf(known, member.id) ?? member.url }),
   );
   // An unchanged list keeps its object identity, so that callers can detect changes by comparing references.
   return Object.freeze({
     ...known,
-    asOfIndex: told.asOfIndex,
+    asOfIndex: reported.asOfIndex,
     members: isSameList(known.members, members) ? known.members : Object.freeze(members),
   });
 }

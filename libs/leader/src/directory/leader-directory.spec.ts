@@ -106,8 +106,8 @@ describe('LeaderDirectory', () => {
     expect(leader.id).toBe('r2');
     expect(calls.nominations).not.toContain('r3');
     expect(reports.map(({ reply }) => reply.kind)).toEqual(['status', 'status', 'silent']);
-    const told = events.filter((event) => event.kind === 'memberFailed' && event.what === 'group');
-    expect(told).toEqual([
+    const reported = events.filter((event) => event.kind === 'memberFailed' && event.what === 'group');
+    expect(reported).toEqual([
       expect.objectContaining({ member: 'r3', why: expect.stringContaining('http://r3.invalid') }),
     ]);
   });
@@ -264,18 +264,18 @@ describe('LeaderDirectory.call', () => {
   it('retries on the next leader after a NotLeaderError, transparently to the caller', async () => {
     const { clock, cluster, directory } = await withLeader();
     await outcome(clock, cluster.member('r3').election.transferLeadership('r1'));
-    const asked: string[] = [];
+    const queried: string[] = [];
 
     const result = await outcome(
       clock,
       directory.call(async (leader) => {
-        asked.push(leader.id);
+        queried.push(leader.id);
         if (leader.id !== 'r1') throw new NotLeaderError(leader.id, undefined, leader.term);
         return 'done';
       }),
     );
 
-    expect([result, asked]).toEqual(['done', ['r3', 'r1']]);
+    expect([result, queried]).toEqual(['done', ['r3', 'r1']]);
   });
 
   const retried: [string, object][] = [
@@ -305,12 +305,12 @@ describe('LeaderDirectory.call', () => {
   it.each(rethrown)('rethrows %s', async (_, failure) => {
     const { clock, directory } = await withLeader();
     let attempts = 0;
-    const refuse = (): Promise<never> => {
+    const reject = (): Promise<never> => {
       attempts++;
       return Promise.reject(failure);
     };
 
-    await expect(outcome(clock, directory.call(refuse))).rejects.toBe(failure);
+    await expect(outcome(clock, directory.call(reject))).rejects.toBe(failure);
 
     expect(attempts).toBe(1);
   });
@@ -418,15 +418,15 @@ describe('LeaderDirectory.call', () => {
 
   it('reports at the deadline that the call had no effect, when no attempt can have had one', async () => {
     const { clock, directory } = await withLeader();
-    const refusal = new NotLeaderError('r3', undefined, 1);
+    const rejection = new NotLeaderError('r3', undefined, 1);
 
     const call = outcome(
       clock,
-      directory.call(() => Promise.reject(refusal), { deadline: clock.now() + 300 }),
+      directory.call(() => Promise.reject(rejection), { deadline: clock.now() + 300 }),
     );
 
     await expect(call).rejects.toThrow(NoLeaderError);
-    await expect(call).rejects.toMatchObject({ definite: true, cause: refusal });
+    await expect(call).rejects.toMatchObject({ definite: true, cause: rejection });
   });
 
   it('reports at the deadline that the outcome is unknown, when an earlier attempt may have had an effect', async () => {

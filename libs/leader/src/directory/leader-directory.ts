@@ -64,7 +64,7 @@ export class LeaderDirectory {
   private readonly waiters: LeaderWaiters;
   private readonly known = new BehaviorSubject<Leader | undefined>(undefined);
   /** Set while `known` may be wrong. Responses to requests that were sent before it was set do not clear it. */
-  private doubt: { readonly leader: Leader } | undefined;
+  private suspicion: { readonly leader: Leader } | undefined;
   private newestTerm = 0;
   private adoptions = 0;
   private searching = false;
@@ -84,8 +84,7 @@ export class LeaderDirectory {
   constructor(options: LeaderDirectoryOptions, ports: Partial<DirectoryPorts> = {}) {
     this.settings = parseDirectoryOptions(options);
     this.clock = ports.clock ?? new SystemClock();
-    this.calls =
-      ports.calls ?? new HttpMemberCalls(this.settings.group, this.settings.auth, () => this.probes.groupId);
+    this.calls = ports.calls ?? new HttpMemberCalls(this.settings.group, this.settings.auth, () => this.probes.groupId);
     this.probes = new StatusProbes(this.settings, this.calls, this.settings.trace);
     const { settings, probes, calls, clock } = this;
     this.search =
@@ -162,7 +161,7 @@ export class LeaderDirectory {
    */
   async ensureLeader(options: { readonly deadline?: number; readonly signal?: AbortSignal } = {}): Promise<Leader> {
     const leader = this.known.value;
-    if (leader !== undefined && this.doubt === undefined) return leader;
+    if (leader !== undefined && this.suspicion === undefined) return leader;
     if (this.closed) throw new NoLeaderError(this.settings.group, 0);
     if (this.waiters.size >= this.settings.callsMax) throw new BackpressureError('callsMax', this.settings.callsMax);
     this.beginSearch();
@@ -176,8 +175,8 @@ export class LeaderDirectory {
    */
   reportFailure(leader: Leader, error: unknown): void {
     if (this.closed || !isSame(this.known.value, leader)) return;
-    if (this.doubt === undefined) this.showLossLater();
-    this.doubt = { leader };
+    if (this.suspicion === undefined) this.showLossLater();
+    this.suspicion = { leader };
     this.settings.trace({ kind: 'doubted', leader, why: error instanceof Error ? error.message : String(error) });
     this.beginSearch();
   }
@@ -197,7 +196,7 @@ export class LeaderDirectory {
 
   private async check(): Promise<void> {
     const leader = this.known.value;
-    if (leader === undefined || this.doubt !== undefined) {
+    if (leader === undefined || this.suspicion !== undefined) {
       this.beginSearch();
       return;
     }
@@ -314,7 +313,7 @@ export class LeaderDirectory {
       .find(
         () => this.newestTerm,
         () => this.acceptance(),
-        () => this.doubt?.leader.id,
+        () => this.suspicion?.leader.id,
       )
       .then((leader) => {
         this.searching = false;
@@ -327,15 +326,15 @@ export class LeaderDirectory {
    * responses of that round may predate the failure, so they cannot confirm that leader.
    */
   private acceptance(): (leader: Leader) => boolean {
-    const doubt = this.doubt;
-    return (leader) => this.doubt === doubt || !isSame(this.doubt?.leader, leader);
+    const suspicion = this.suspicion;
+    return (leader) => this.suspicion === suspicion || !isSame(this.suspicion?.leader, leader);
   }
 
   private adopt(leader: Leader): void {
     if (this.closed) return;
     this.adoptions++;
     this.newestTerm = leader.term;
-    this.doubt = undefined;
+    this.suspicion = undefined;
     if (!isSame(this.known.value, leader)) this.known.next(leader);
     this.waiters.found(leader);
   }

@@ -27,7 +27,7 @@ const settleMs = 60;
  * The delay before the first nomination. Replicas that detect a dead leader themselves elect a new one within this
  * time, and a nomination would only disrupt that election.
  */
-const patienceMs = 60;
+const waitMs = 60;
 /** The time for which a nominee is skipped after it has rejected the nomination or has failed to become the leader. */
 const passOverMs = 1000;
 /** The poll interval starts to grow after this many rounds in which no member has come back online. */
@@ -80,7 +80,7 @@ export class LeaderSearch implements Search {
     const lateRounds: Round[] = [];
     const nextRound = async (): Promise<Round> => {
       const isAcceptable = beginRound();
-      const decision = await this.ask(newestTerm(), (late) => (lateRounds[0] = { isAcceptable, decision: late }));
+      const decision = await this.probe(newestTerm(), (late) => (lateRounds[0] = { isAcceptable, decision: late }));
       return { isAcceptable, decision };
     };
     for (this.unchangedRounds = 0; !this.cancelled; this.unchangedRounds++) {
@@ -89,7 +89,7 @@ export class LeaderSearch implements Search {
       if (decision.kind === 'adopt') {
         const leader = this.leaderOf(decision);
         if (leader !== undefined && isAcceptable(leader)) {
-          this.tell(decision);
+          this.notifyUnaware(decision);
           this.trace({ kind: 'adopted', leader, searchedMs: this.clock.now() - startedAt });
           return leader;
         }
@@ -115,8 +115,8 @@ export class LeaderSearch implements Search {
    * other decision waits until all voters have replied or `settleMs` has passed. Members that are discovered through a
    * reply are queried in the same round.
    */
-  private ask(newestTerm: number, onLateLeader: (decision: LeaderDecision) => void): Promise<LeaderDecision> {
-    const asked = new Set<string>();
+  private probe(newestTerm: number, onLateLeader: (decision: LeaderDecision) => void): Promise<LeaderDecision> {
+    const queried = new Set<string>();
     const replies = new Map<string, MemberReply>();
     return new Promise((resolve) => {
       const decide = (): LeaderDecision =>
@@ -139,13 +139,12 @@ export class LeaderSearch implements Search {
         }
         probeAll();
         const early = decide();
-        if (early.kind === 'adopt' || votersIn(this.probes.known).every(({ id }) => replies.has(id)))
-          conclude(early);
+        if (early.kind === 'adopt' || votersIn(this.probes.known).every(({ id }) => replies.has(id))) conclude(early);
       };
       const probeAll = (): void => {
         for (const member of allMembersOf(this.probes.known)) {
-          if (asked.has(member.id)) continue;
-          asked.add(member.id);
+          if (queried.has(member.id)) continue;
+          queried.add(member.id);
           void this.probes.ask(member).then((reply) => replied(member, reply));
         }
       };
@@ -160,7 +159,7 @@ export class LeaderSearch implements Search {
     this.leaderlessSince ??= now;
     const { nominationIntervalMs } = this.settings;
     const pauseMs = nominationIntervalMs * (1 + this.random() / 2);
-    if (now - this.leaderlessSince < patienceMs || now - this.nominatedAt < pauseMs) return;
+    if (now - this.leaderlessSince < waitMs || now - this.nominatedAt < pauseMs) return;
     for (const [id, until] of this.passedOver) if (until <= now) this.passedOver.delete(id);
     for (const nominee of decision.candidates) {
       if (this.passedOver.has(nominee)) continue;
@@ -194,7 +193,7 @@ export class LeaderSearch implements Search {
     return reply.kind === 'accepted';
   }
 
-  private tell({ leader, term, unaware }: Extract<LeaderDecision, { kind: 'adopt' }>): void {
+  private notifyUnaware({ leader, term, unaware }: Extract<LeaderDecision, { kind: 'adopt' }>): void {
     for (const id of unaware) {
       const member = this.voter(id);
       if (member === undefined) continue;

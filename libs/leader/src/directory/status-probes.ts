@@ -12,10 +12,10 @@ export interface ProbeSettings {
 
 /** Requests the status of members, and updates the known membership from each response. */
 export class StatusProbes {
-  private readonly asked = new Map<string, Promise<MemberReply>>();
+  private readonly queried = new Map<string, Promise<MemberReply>>();
   /** The group id that each member has reported, by member id. */
   private readonly groupIds = new Map<string, string>();
-  private readonly strangers = new Map<string, string>();
+  private readonly foreignMembers = new Map<string, string>();
   private ownGroup: string | undefined;
   private latest: KnownMembers;
 
@@ -41,19 +41,19 @@ export class StatusProbes {
    * resolves, `known` already reflects the response.
    */
   ask(member: MemberOptions): Promise<MemberReply> {
-    const existing = this.asked.get(member.id);
+    const existing = this.queried.get(member.id);
     if (existing !== undefined) return existing;
-    const asked = this.probeSeparately(member).finally(() => this.asked.delete(member.id));
-    this.asked.set(member.id, asked);
-    return asked;
+    const queried = this.probeSeparately(member).finally(() => this.queried.delete(member.id));
+    this.queried.set(member.id, queried);
+    return queried;
   }
 
   /** Requests the status of one member without sharing the request with other callers. */
   async probeSeparately(member: MemberOptions): Promise<MemberReply> {
     const reply = await this.calls.status(member, this.settings.probeTimeoutMs);
     if (reply.kind !== 'status') return reply;
-    const stranger = this.foreignMemberIn(member, reply.status);
-    if (stranger !== undefined) return { kind: 'silent', why: stranger };
+    const foreignMember = this.foreignMemberIn(member, reply.status);
+    if (foreignMember !== undefined) return { kind: 'silent', why: foreignMember };
     this.learn(reply.status);
     return reply;
   }
@@ -76,12 +76,12 @@ export class StatusProbes {
     // The membership that was learned so far may have come from the other group, so it is discarded.
     if (before !== undefined && this.ownGroup !== before) this.latest = membersAtFirst(this.settings.members);
     if (groupId === undefined || groupId === this.ownGroup) {
-      this.strangers.delete(id);
+      this.foreignMembers.delete(id);
       return undefined;
     }
     const why = `${url} belongs to group ${groupId}, but the other members belong to ${this.ownGroup}: correct the URL of ${id} in this process`;
-    if (this.strangers.get(id) !== groupId) this.trace({ kind: 'memberFailed', member: id, what: 'group', why });
-    this.strangers.set(id, groupId);
+    if (this.foreignMembers.get(id) !== groupId) this.trace({ kind: 'memberFailed', member: id, what: 'group', why });
+    this.foreignMembers.set(id, groupId);
     return why;
   }
 

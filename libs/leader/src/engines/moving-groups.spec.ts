@@ -127,16 +127,16 @@ async function alone(engine?: GroupOptions['engine']): Promise<GroupOptions> {
     const fenceStoreOf = (app: INestApplicationContext): FenceStore => app.get<FenceStore>(groupFenceStoreToken);
 
     await inApplication(options, async (app) => {
-      const keeper = fenceStoreOf(app);
-      await Promise.all([7, 7, 7].map((term) => keeper.admit({ group: 'orders', term })));
+      const fences = fenceStoreOf(app);
+      await Promise.all([7, 7, 7].map((term) => fences.admit({ group: 'orders', term })));
     });
 
     await inApplication(options, async (app) => {
-      const keeper = fenceStoreOf(app);
-      await expect(keeper.admit({ group: 'orders', term: 6 })).rejects.toThrow(StaleFenceError);
-      await keeper.admit({ group: 'orders', term: 7 });
-      await keeper.admit({ group: 'others', term: 1 });
-      expect(keeper.highest('orders')).toBe(7);
+      const fences = fenceStoreOf(app);
+      await expect(fences.admit({ group: 'orders', term: 6 })).rejects.toThrow(StaleFenceError);
+      await fences.admit({ group: 'orders', term: 7 });
+      await fences.admit({ group: 'others', term: 1 });
+      expect(fences.highest('orders')).toBe(7);
     });
   });
 });

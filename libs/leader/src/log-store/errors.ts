@@ -37,11 +37,11 @@ export class StorageFailedError extends Error {
   ) {
     const options = { cause };
     const reason = fullDiskCodes.has(errorCodeOf(options.cause)) ? 'diskFull' : 'io';
-    const refusal = refusals.get(errorCodeOf(options.cause));
-    const done = refusal === undefined ? 'None of the affected data was acknowledged.' : 'Nothing was changed.';
+    const rejection = rejections.get(errorCodeOf(options.cause));
+    const done = rejection === undefined ? 'None of the affected data was acknowledged.' : 'Nothing was changed.';
     const advice =
       given ??
-      refusal ??
+      rejection ??
       (reason === 'diskFull'
         ? 'The disk is full: free some space, then start this process again.'
         : 'Restart this process. If the error occurs again, replace the disk.');
@@ -167,7 +167,7 @@ const noHardLinks =
  * Advice for the error codes that indicate a problem with the folder and not with the disk. The operating system
  * rejects such calls before it changes anything.
  */
-const refusals: ReadonlyMap<string | undefined, string> = new Map([
+const rejections: ReadonlyMap<string | undefined, string> = new Map([
   [
     'EACCES',
     "The folder belongs to another user: start this process as that user, or change the folder's owner (chown -R).",

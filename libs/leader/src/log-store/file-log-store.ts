@@ -338,9 +338,9 @@ export class FileLogStore implements LogStore {
    * store as permanently failed.
    */
   #refuse(error: StorageFailedError, group: CommitGroup): void {
-    const refused = [group, ...this.#queue];
+    const rejected = [group, ...this.#queue];
     this.#queue = [];
-    for (const each of refused) each.reject(error);
+    for (const each of rejected) each.reject(error);
   }
 
   #fail(cause: unknown, group?: CommitGroup): void {
@@ -350,9 +350,9 @@ export class FileLogStore implements LogStore {
         ? cause
         : new StorageFailedError('write the log', this.#options.dataDir, { cause });
     this.#dead ??= error;
-    const refused = group === undefined ? this.#queue : [group, ...this.#queue];
+    const rejected = group === undefined ? this.#queue : [group, ...this.#queue];
     this.#queue = [];
-    for (const each of refused) each.reject(error);
+    for (const each of rejected) each.reject(error);
     if (!isFirst) return;
     this.#options.trace({ kind: 'failed', error });
     this.#options.onFailure(error);

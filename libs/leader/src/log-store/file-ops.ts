@@ -16,7 +16,7 @@ export interface FileOps {
    * Opens an existing file for writing. The returned file's `writesThrough` shows whether the requested mode was
    * granted.
    */
-  open(path: string, wish?: OpenFileOptions): Promise<WritableFile>;
+  open(path: string, openOptions?: OpenFileOptions): Promise<WritableFile>;
   /** Creates an empty file. Rejects with EEXIST if the file exists. */
   create(path: string): Promise<WritableFile>;
   /** Creates a hard link atomically. Rejects with EEXIST if `newPath` exists. */

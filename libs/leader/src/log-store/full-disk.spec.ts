@@ -209,14 +209,14 @@ describe('a disk that is full', () => {
     const { disk, files, store, failures } = await setUp();
     await store.append(batch({ entries: run(1, 1, 1) }));
     files.plan = full;
-    const refused = expect(store.append(batch({ entries: run(2, 2, 1) }))).rejects.toMatchObject({
+    const rejected = expect(store.append(batch({ entries: run(2, 2, 1) }))).rejects.toMatchObject({
       reason: 'diskFull',
     });
     await turns();
 
     await store.close();
 
-    await refused;
+    await rejected;
     expect(failures).toEqual([]);
     expect((await storeOn(disk).open()).entries).toHaveLength(1);
   });

@@ -8,8 +8,8 @@ class ExclusiveDisk extends SimulatedDisk {
   readonly openPaths = new Set<string>();
   failsToRename = false;
 
-  override async open(path: string, wish?: OpenFileOptions): Promise<WritableFile> {
-    const file = await super.open(path, wish);
+  override async open(path: string, openOptions?: OpenFileOptions): Promise<WritableFile> {
+    const file = await super.open(path, openOptions);
     this.openPaths.add(path);
     const close = () => (this.openPaths.delete(path) ? file.close() : Promise.reject(diskError('EBADF', path)));
     return { ...file, close };

@@ -23,9 +23,9 @@ describe.each([
   ])(
     'is named in the error when its %s is opened, with advice and a note that nothing was changed',
     async (__, open) => {
-      const words = ['in [\\\\/]data', code, 'Nothing was changed.', advice].join('.*');
+      const text = ['in [\\\\/]data', code, 'Nothing was changed.', advice].join('.*');
 
-      await expect(open()).rejects.toThrow(new RegExp(words));
+      await expect(open()).rejects.toThrow(new RegExp(text));
     },
   );
 });

@@ -19,7 +19,7 @@ const here = (file: string): string => fileURLToPath(new URL(file, import.meta.u
  * Compiling in a child process can be slow on a busy machine. The tests wait for lines of output and never for a fixed
  * time.
  */
-const patienceMs = 120_000;
+const timeoutMs = 120_000;
 
 let folder: string;
 let running: ChildProcess[] = [];
@@ -115,7 +115,7 @@ describe('a real process that is killed with SIGKILL while it appends', () => {
         expect(entries.length).toBeGreaterThanOrEqual(acknowledged);
       }
     },
-    patienceMs,
+    timeoutMs,
   );
 
   it(
@@ -133,7 +133,7 @@ describe('a real process that is killed with SIGKILL while it appends', () => {
 
       await expect(storeHere().open()).rejects.toMatchObject({ code: 'STORAGE_DAMAGED', path });
     },
-    patienceMs,
+    timeoutMs,
   );
 });
 
@@ -157,7 +157,7 @@ describe('the lock of a real process', () => {
       await store.close();
       expect(events).toContainEqual(expect.objectContaining({ kind: 'lockTakenOver', pid: writer.pid }));
     },
-    patienceMs,
+    timeoutMs,
   );
 
   it(
@@ -180,7 +180,7 @@ describe('the lock of a real process', () => {
       await store.open();
       await store.close();
     },
-    patienceMs,
+    timeoutMs,
   );
 
   it(
@@ -193,10 +193,10 @@ describe('the lock of a real process', () => {
       const rivals = [1, 2, 3].map(() => startWriter('plain'));
       await Promise.all(rivals.map((rival) => rival.until(1)));
 
-      const answers = rivals.map(({ lines }) => lines[0]!.split(' ')[0]).sort();
-      expect(answers).toEqual(['open', 'refused', 'refused']);
+      const responses = rivals.map(({ lines }) => lines[0]!.split(' ')[0]).sort();
+      expect(responses).toEqual(['open', 'refused', 'refused']);
     },
-    patienceMs,
+    timeoutMs,
   );
 });
 

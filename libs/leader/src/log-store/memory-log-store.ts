@@ -153,9 +153,9 @@ export class MemoryLogStore implements LogStore {
   #fail(cause: unknown, group: readonly Waiting[]): void {
     const error = new StorageFailedError('sync the log', this.#name, { cause });
     this.#dead = error;
-    const refused = [...group, ...this.#waiting];
+    const rejected = [...group, ...this.#waiting];
     this.#waiting = [];
-    for (const { reject } of refused) reject(error);
+    for (const { reject } of rejected) reject(error);
     this.#onFailure(error);
   }
 }

@@ -24,7 +24,7 @@ export const nodeFileOps: FileOps = {
   },
   list: (folder) => readdir(folder),
   read: (path) => readFile(path),
-  open: (path, wish) => openFile(path, constants.O_RDWR, wish?.writesThrough === true && canWriteThrough),
+  open: (path, openOptions) => openFile(path, constants.O_RDWR, openOptions?.writesThrough === true && canWriteThrough),
   create: (path) => openFile(path, constants.O_RDWR | constants.O_CREAT | constants.O_EXCL),
   link,
   rename: (path, newPath) => retrySharingViolations(() => rename(path, newPath)),

@@ -11,7 +11,7 @@ export function withStorageErrors(inner: FileOps): FileOps {
     makeFolder: (path) => explain('create the folder', path, inner.makeFolder(path)),
     list: (folder) => explain('list the folder', folder, inner.list(folder)),
     read: (path) => explain('read', path, inner.read(path)),
-    open: async (path, wish) => explainFile(path, await explain('open', path, inner.open(path, wish))),
+    open: async (path, openOptions) => explainFile(path, await explain('open', path, inner.open(path, openOptions))),
     create: async (path) => explainFile(path, await explain('create', path, inner.create(path))),
     link: (path, newPath) => explain(`link ${path}`, newPath, inner.link(path, newPath)),
     rename: (path, newPath) => explain(`rename ${path}`, newPath, inner.rename(path, newPath)),

@@ -473,7 +473,7 @@ describe('a LeaderDirectory over HTTP', () => {
 });
 
 describe('the routes of LeaderModule', () => {
-  const refusing: CallAuthenticator = {
+  const rejecting: CallAuthenticator = {
     sign: () => ({ 'x-secret': 'open' }),
     verify: ({ headers }) => {
       if (headers['x-secret'] !== 'open') throw new Error('no');
@@ -490,7 +490,7 @@ describe('the routes of LeaderModule', () => {
   }
 
   it('reject calls that the authenticator does not accept', async () => {
-    const { url } = await startOne(refusing);
+    const { url } = await startOne(rejecting);
 
     const unsigned = await Promise.all(
       ['GET /leader/status', 'GET /leader/members', 'POST /leader/members', 'POST /raft/counter/messages'].map(

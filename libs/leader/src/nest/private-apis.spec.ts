@@ -39,8 +39,8 @@ describe('a missing private API', () => {
     const fastify = new FastifyAdapter().getInstance();
     const visible = { ...internals, addHook: fastify.addHook.bind(fastify) };
 
-    interceptRequests(adapterOf('fastify', visible), (_request, response, ways) => {
-      ways.take();
+    interceptRequests(adapterOf('fastify', visible), (_request, response, actions) => {
+      actions.take();
       response.end('in front');
     });
 

@@ -101,16 +101,16 @@ const behaviours: Record<string, (network: TransportsUnderTest) => Promise<void>
 
     for (let requestId = 1; requestId <= 50; requestId++)
       transport(transports, 'a').send(envelope('a', 'b', heartbeat(requestId)));
-    const answered = new Set<number>();
+    const responded = new Set<number>();
     await until(() => {
       for (const { message } of b.received) {
-        if (answered.has(message.requestId)) continue;
-        answered.add(message.requestId);
+        if (responded.has(message.requestId)) continue;
+        responded.add(message.requestId);
         transport(transports, 'b').send(
           envelope('b', 'a', { kind: 'heartbeatResponse', requestId: message.requestId, term: 7 as Term }),
         );
       }
-      return answered.has(50);
+      return responded.has(50);
     }, 'the newest to arrive');
   },
 

@@ -130,7 +130,10 @@ const behaviours: Readonly<Record<string, (logs: SharedLogsUnderTest) => Promise
     assert.ok(states[found?.mark.index === 51 ? 1 : 0].equals(found?.state ?? bytes('')));
   },
 
-  'keeps the latest of several small, concurrently saved snapshots, and rejects no caller': async ({ first, second }) => {
+  'keeps the latest of several small, concurrently saved snapshots, and rejects no caller': async ({
+    first,
+    second,
+  }) => {
     const slots = [5, 9, 7, 8, 6, 4];
 
     await Promise.all(

@@ -43,20 +43,20 @@ export class EtcdError extends Error {
 }
 
 /** Creates the error for a response with an unsuccessful HTTP status. */
-export function rejectedCallError(status: number, text: string, circumstances: EtcdErrorContext): EtcdError {
+export function rejectedCallError(status: number, text: string, context: EtcdErrorContext): EtcdError {
   const { problem, code } = problemIn(text);
-  const advice = code === undefined && status === 404 ? noJsonInterface : adviceOn(problem, circumstances);
-  return new EtcdError(circumstances.endpoint, `responded with ${status}: ${problem}${advice && `. ${advice}`}`, code);
+  const advice = code === undefined && status === 404 ? noJsonInterface : adviceOn(problem, context);
+  return new EtcdError(context.endpoint, `responded with ${status}: ${problem}${advice && `. ${advice}`}`, code);
 }
 
 /** Creates the error for a request that failed on every member. Members with the same problem share one sentence. */
 export function failureOfAll(failures: readonly EtcdError[]): Error {
   const problems = [...new Set(failures.map(({ problem }) => problem))];
-  const sentences = problems.map((problem) => {
+  const descriptions = problems.map((problem) => {
     const members = failures.filter((failure) => failure.problem === problem);
     return `etcd at ${members.map(({ endpoint }) => nameOf(endpoint)).join(', ')} ${problem}`;
   });
-  return new Error(sentences.join('; '), { cause: failures[0] });
+  return new Error(descriptions.join('; '), { cause: failures[0] });
 }
 
 /** Whether etcd rejected a call because of its token. Such a call had no effect, and may succeed with a new token. */
@@ -112,10 +112,10 @@ export function whileConnecting(error: Error): Error {
  */
 export function failedConnection(
   cause: unknown,
-  circumstances: EtcdErrorContext & { readonly wasReached: boolean; readonly callMs: number },
+  context: EtcdErrorContext & { readonly wasReached: boolean; readonly callMs: number },
 ): EtcdError {
-  const problem = `does not respond: ${whyNoResponse(cause, circumstances)}`;
-  return new EtcdError(circumstances.endpoint, problem, undefined, { cause });
+  const problem = `does not respond: ${whyNoResponse(cause, context)}`;
+  return new EtcdError(context.endpoint, problem, undefined, { cause });
 }
 
 function whyNoResponse(

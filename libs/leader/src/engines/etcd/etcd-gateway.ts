@@ -84,28 +84,28 @@ export class EtcdGateway {
     return this.members[(this.turn + offset) % this.members.length] as EtcdMember;
   }
 
-  private firstOf<Body>(ask: (member: EtcdMember) => Promise<Body>): Promise<Body> {
+  private firstOf<Body>(send: (member: EtcdMember) => Promise<Body>): Promise<Body> {
     const order = this.members.map((_, offset) => this.memberAt(offset));
     const failures: EtcdError[] = [];
     return new Promise<Body>((resolve, reject) => {
-      let patience: NodeJS.Timeout | undefined;
+      let fallbackTimer: NodeJS.Timeout | undefined;
       let isSettled = false;
       const settle = (how: () => void): void => {
         if (isSettled) return;
         isSettled = true;
-        clearTimeout(patience);
+        clearTimeout(fallbackTimer);
         how();
       };
       const tryNext = (): void => {
-        clearTimeout(patience);
+        clearTimeout(fallbackTimer);
         const member = order.shift();
         if (member === undefined || isSettled) return;
-        if (order.length > 0) patience = setTimeout(tryNext, this.options.patienceMs);
-        ask(member).then(
-          (answer) =>
+        if (order.length > 0) fallbackTimer = setTimeout(tryNext, this.options.patienceMs);
+        send(member).then(
+          (response) =>
             settle(() => {
               this.turn = this.members.indexOf(member);
-              resolve(answer);
+              resolve(response);
             }),
           (error: EtcdError) => {
             failures.push(error);

@@ -52,8 +52,8 @@ export class EtcdLog implements SharedLog {
   }
 
   async open(): Promise<void> {
-    const { refusals, advice } = await conditionOf(this.gateway.members);
-    if (refusals.length > 0) throw this.refusal(refusals);
+    const { refusals: rejections, advice } = await conditionOf(this.gateway.members);
+    if (rejections.length > 0) throw this.rejection(rejections);
     await this.begin();
     this.advice = advice;
     this.watching ??= watchKey(this.gateway, base64(`${this.root}tail`), () => this.wake(), this.ending.signal);
@@ -62,7 +62,7 @@ export class EtcdLog implements SharedLog {
   async append(slot: number, after: SlotId, id: SlotId, record: Uint8Array): Promise<'appended' | 'refused'> {
     const key = this.keyOf(slot);
     const before = this.keyOf(slot - 1);
-    const answer = await this.gateway.call<TxnResponse>('/v3/kv/txn', {
+    const response = await this.gateway.call<TxnResponse>('/v3/kv/txn', {
       compare: [
         { key, target: 'CREATE', create_revision: '0' },
         // A value lies between these two bounds if it starts with the id and a line feed. Comparing revisions would be
@@ -81,8 +81,8 @@ export class EtcdLog implements SharedLog {
         { request_range: { key } },
       ],
     });
-    if (answer.succeeded === true) return 'appended';
-    const [first, there] = (answer.responses ?? []).map(({ response_range: range }) => range?.kvs?.[0]);
+    if (response.succeeded === true) return 'appended';
+    const [first, there] = (response.responses ?? []).map(({ response_range: range }) => range?.kvs?.[0]);
     if (first === undefined || slot < slotOf(first))
       throw new Error(`Slot ${slot} was removed, so its content can no longer be determined.`);
     return there !== undefined && slotIn(there).id === id ? 'appended' : 'refused';
@@ -93,14 +93,14 @@ export class EtcdLog implements SharedLog {
     let bytes = 0;
     for (let limit = 1; slots.length < slotsMax && bytes < readBytes; limit *= 2) {
       const next = slots.length === 0 ? from : (slots.at(-1) as Slot).slot + 1;
-      const answer = this.gateway.call<RangeResponse>('/v3/kv/range', {
+      const response = this.gateway.call<RangeResponse>('/v3/kv/range', {
         key: this.keyOf(next),
         range_end: this.logEnd,
         limit: String(Math.min(limit, slotsMax - slots.length)),
       });
       // If a later page times out, return the slots read so far. The next read requests the rest, starting with a small
       // page.
-      const { kvs = [], more } = await (slots.length === 0 ? answer : answer.catch((): RangeResponse => ({})));
+      const { kvs = [], more } = await (slots.length === 0 ? response : response.catch((): RangeResponse => ({})));
       const found = kvs.map(slotIn);
       // The log was trimmed between two pages. The caller detects the gap when it continues reading from here.
       if (slots.length > 0 && found[0]?.slot !== next) break;
@@ -152,12 +152,12 @@ export class EtcdLog implements SharedLog {
       });
     } catch (error) {
       // If the etcd user may not read alarms, this write is the first sign that the storage is full.
-      if (error instanceof EtcdError && isStorageFull(error.message)) throw this.refusal([error.message]);
+      if (error instanceof EtcdError && isStorageFull(error.message)) throw this.rejection([error.message]);
       throw error;
     }
   }
 
-  private refusal(problems: readonly string[]): SharedLogRefusedError {
+  private rejection(problems: readonly string[]): SharedLogRefusedError {
     return new SharedLogRefusedError(`etcd at ${this.options.address.name}`, problems);
   }
 

@@ -48,9 +48,9 @@ export class EtcdMember {
   async *lines(path: string, body: object, limits: { signal: AbortSignal; silenceMs: number }): AsyncGenerator<string> {
     const { signal, silenceMs: bodyTimeout } = limits;
     const token = await this.token.get();
-    const answer = await this.request(path, { body, token, signal, bodyTimeout });
+    const response = await this.request(path, { body, token, signal, bodyTimeout });
     let rest = '';
-    for await (const part of answer.body.setEncoding('utf8')) {
+    for await (const part of response.body.setEncoding('utf8')) {
       const lines = (rest + String(part)).split('\n');
       rest = lines.pop() ?? '';
       yield* lines.filter((line) => line !== '');
@@ -69,15 +69,15 @@ export class EtcdMember {
    * Runs a request with the current token. If etcd rejects the token, the request had no effect, and is retried once
    * with a new token.
    */
-  private async withToken<Result>(ask: (token: string | undefined) => Promise<Result>): Promise<Result> {
+  private async withToken<Result>(send: (token: string | undefined) => Promise<Result>): Promise<Result> {
     const used = this.token.get();
     try {
-      return await ask(await used);
+      return await send(await used);
     } catch (error) {
       const mayHelp = this.options.credentials !== undefined && error instanceof EtcdError;
       if (!mayHelp || !isTokenRejection(error.message)) throw error;
       this.token.drop(used);
-      return await ask(await this.token.get());
+      return await send(await this.token.get());
     }
   }
 
@@ -106,7 +106,7 @@ export class EtcdMember {
   private async responseTo<Body>(path: string, call: EtcdCall): Promise<Body> {
     const { statusCode, body } = await this.request(path, call);
     const text = await body.text().catch((error: unknown) => this.fail(error));
-    if (statusCode !== 200) throw rejectedCallError(statusCode, text, this.circumstances);
+    if (statusCode !== 200) throw rejectedCallError(statusCode, text, this.context);
     try {
       return JSON.parse(text) as Body;
     } catch (cause) {
@@ -118,7 +118,7 @@ export class EtcdMember {
   private async request(path: string, call: EtcdCall): Promise<Dispatcher.ResponseData> {
     const { body, token, ...options } = call;
     const { endpoint } = this;
-    const answer = await this.options.dispatcher
+    const response = await this.options.dispatcher
       .request({
         origin: endpoint.origin,
         path: `${endpoint.path}${path}`,
@@ -129,15 +129,15 @@ export class EtcdMember {
       })
       .catch((error: unknown) => this.fail(error));
     this.wasReached = true;
-    return answer;
+    return response;
   }
 
   private fail(cause: unknown): never {
     const { wasReached } = this;
-    throw failedConnection(cause, { ...this.circumstances, wasReached, callMs: this.options.callMs });
+    throw failedConnection(cause, { ...this.context, wasReached, callMs: this.options.callMs });
   }
 
-  private get circumstances(): Parameters<typeof rejectedCallError>[2] {
+  private get context(): Parameters<typeof rejectedCallError>[2] {
     const { credentials, hasCertificate, keys } = this.options;
     return { endpoint: this.endpoint, username: credentials?.username, hasCertificate, keys };
   }

@@ -29,7 +29,7 @@ export class EtcdToken {
   }
 
   /** Discards a token that etcd has rejected. If a newer token has been requested since, that one is kept. */
-  drop(refused = this.current): void {
-    if (this.current === refused) this.current = undefined;
+  drop(rejected = this.current): void {
+    if (this.current === rejected) this.current = undefined;
   }
 }

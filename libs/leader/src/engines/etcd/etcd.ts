@@ -42,11 +42,12 @@ export function etcd(urls: string | readonly string[] | undefined, options: Etcd
   const maxSnapshotBytes = parseSnapshotLimit(options, 256);
   if (credentials !== undefined) checkCredentials(credentials);
   // If one etcd member hangs, the leader must get a response from another one before its lease expires.
-  const patienceMs = Math.min(leaseMs, callMs) / 4;
+  const timeoutMs = Math.min(leaseMs, callMs) / 4;
   return {
     kind: 'sharedLog',
     server: `etcd at ${address.name}`,
     leaseMs,
-    open: (group) => new EtcdLog({ address, prefix, group, callMs, patienceMs, credentials, tls, maxSnapshotBytes }),
+    open: (group) =>
+      new EtcdLog({ address, prefix, group, callMs, patienceMs: timeoutMs, credentials, tls, maxSnapshotBytes }),
   };
 }

@@ -11,9 +11,9 @@ import { postgres } from './index.js';
     // This call fails, because the restart has closed its connection.
     await log.append(1, 'genesis', 's1', Buffer.from('x')).catch(() => undefined);
 
-    const refusal = log.append(1, 'genesis', 's1', Buffer.from('x'));
+    const rejection = log.append(1, 'genesis', 's1', Buffer.from('x'));
 
-    await expect(refusal).rejects.toThrow("synchronous_standby_names is 'db2', and no standby is connected");
+    await expect(rejection).rejects.toThrow("synchronous_standby_names is 'db2', and no standby is connected");
     await log.close();
     await server.dispose();
   });

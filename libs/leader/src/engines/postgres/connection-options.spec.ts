@@ -44,8 +44,8 @@ describe('the connection options of pg', () => {
     [{ ssl: true }, { rejectUnauthorized: true }],
     [{ connectionString: 'postgres://db?sslmode=require', ssl: { ca: 'pem' } }, { ca: 'pem' }],
     [{ connectionString: 'postgres://db?sslmode=verify-full', ssl: false }, { rejectUnauthorized: true }],
-  ])('%j allow one kind of connection', (options, way) => {
-    expect(tlsCandidates(parseConnectionOptions(options, { PGSSLMODE: 'prefer' }).tls, 'db')).toEqual([way]);
+  ])('%j allow one kind of connection', (options, candidate) => {
+    expect(tlsCandidates(parseConnectionOptions(options, { PGSSLMODE: 'prefer' }).tls, 'db')).toEqual([candidate]);
   });
 
   it('keep the private key of an ssl object that pg has used before', () => {

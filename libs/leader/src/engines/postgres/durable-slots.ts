@@ -13,12 +13,12 @@ const notificationWaitMsMax = 25;
 export class DurableSlots {
   /** The last slot that is known to be durable. All earlier slots are durable too. */
   newest = 0;
-  private heard: (() => void) | undefined;
+  private onNotified: (() => void) | undefined;
 
   note(slot: number): void {
     if (!(slot > this.newest)) return;
     this.newest = slot;
-    this.heard?.();
+    this.onNotified?.();
   }
 
   cover(slots: readonly Slot[]): boolean {
@@ -33,12 +33,12 @@ export class DurableSlots {
     if (this.cover(slots)) return;
     await new Promise<void>((resolve) => {
       const timer = setTimeout(resolve, notificationWaitMsMax);
-      this.heard = () => {
+      this.onNotified = () => {
         if (!this.cover(slots)) return;
         clearTimeout(timer);
         resolve();
       };
     });
-    this.heard = undefined;
+    this.onNotified = undefined;
   }
 }

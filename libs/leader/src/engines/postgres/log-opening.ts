@@ -53,7 +53,7 @@ export async function openLog(client: Client, options: OpeningOptions, schemaInU
   // A side log belongs to a group that already exists, which must keep working.
   const risk =
     isNew && schemaInUse === undefined && !options.acceptLoss ? lossRiskOf(await stateOf(client)) : undefined;
-  if (risk !== undefined) throw refusal(options, risk);
+  if (risk !== undefined) throw rejection(options, risk);
   await createObjects(client, place, surveys);
   await register(client, place, options.group);
   await client.query('COMMIT');
@@ -93,7 +93,7 @@ async function locate(client: Client, options: OpeningOptions, schemaInUse: stri
     case 'lost':
       throw tablesLost(choice.place.schema, choice.remains);
     case 'split':
-      throw refusal(options, splitLog);
+      throw rejection(options, splitLog);
     default:
       return unreachable(choice);
   }
@@ -113,6 +113,6 @@ async function register(client: Client, place: SchemaSurvey, group: string): Pro
   }
 }
 
-function refusal({ address }: OpeningOptions, problem: string): SharedLogRefusedError {
+function rejection({ address }: OpeningOptions, problem: string): SharedLogRefusedError {
   return new SharedLogRefusedError(`PostgreSQL at ${address.name}`, [problem]);
 }

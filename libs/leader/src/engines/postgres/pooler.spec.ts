@@ -20,14 +20,14 @@ describe('a pooler in front of PostgreSQL', () => {
   });
   afterAll(() => server?.dispose());
 
-  for (const [name, setting, sentence] of poolers)
+  for (const [name, setting, message] of poolers)
     (hasPostgres && hasPooler(name) ? it : it.skip)(
       `is detected: ${name} with ${setting} [needs a POSIX shell]`,
       async () => {
         const pooler = await startPooler(name, server, [setting]);
         const log = postgres(pooler.url).open('pooled');
 
-        await expect(log.open()).rejects.toThrow(sentence);
+        await expect(log.open()).rejects.toThrow(message);
 
         await log.close();
         await pooler.dispose();

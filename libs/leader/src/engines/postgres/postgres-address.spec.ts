@@ -85,12 +85,12 @@ describe('encryption', () => {
     ['sslmode=verify-ca', [verified]],
     ['ssl=true', [verified]],
     ['sslmode=no-verify', [unverified]],
-  ])('is configured as in psql for ?%s', (query, ways) => {
+  ])('is configured as in psql for ?%s', (query, candidates) => {
     const { tls } = parsePostgresAddress(`postgres://db/shop?${query.replace('ROOT', process.execPath)}`);
 
     const found = tlsCandidates({ ...tls, rootCertificate: undefined }, 'db');
 
-    expect(found).toEqual(ways);
+    expect(found).toEqual(candidates);
   });
 
   it('is not needed on a Unix socket', () => {

@@ -16,7 +16,7 @@ export type PostgresClient = Client & {
   readonly processID: number | null;
   readonly connection: {
     readonly stream: { readonly localPort?: number; destroy(): void };
-    on(event: 'authenticationSASL', heard: (asked: { readonly mechanisms: readonly string[] }) => void): unknown;
+    on(event: 'authenticationSASL', listener: (request: { readonly mechanisms: readonly string[] }) => void): unknown;
   };
 };
 
@@ -46,7 +46,7 @@ export async function connectTo(options: ClientOptions, host: PostgresHost): Pro
 }
 
 /** Destroys the connection immediately. A graceful shutdown would wait for a query that hangs. */
-export function cut(client: PostgresClient): void {
+export function destroyConnection(client: PostgresClient): void {
   client.connection.stream.destroy();
 }
 
@@ -94,7 +94,7 @@ async function connectBy(
     requireProof();
     return client;
   } catch (error) {
-    cut(client);
+    destroyConnection(client);
     throw error;
   }
 }

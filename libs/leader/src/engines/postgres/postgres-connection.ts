@@ -2,7 +2,7 @@ import type { Client } from 'pg';
 import { SharedLogRefusedError } from '../../log-store/shared-log.js';
 import { isDatabaseError } from './installed-pg.js';
 import type { PostgresHost } from './postgres-address.js';
-import { cut, type PostgresClient } from './postgres-client.js';
+import { destroyConnection, type PostgresClient } from './postgres-client.js';
 import { openSession, type SessionOptions } from './postgres-session.js';
 
 /**
@@ -69,7 +69,7 @@ export class PostgresConnection {
     const { current } = this;
     this.current = undefined;
     await current?.then(
-      ({ client }) => cut(client),
+      ({ client }) => destroyConnection(client),
       () => undefined,
     );
   }
@@ -78,9 +78,9 @@ export class PostgresConnection {
     if (this.closed) return;
     this.idle ??= setTimeout(() => {
       if (this.options.staysOpen?.() === false) return this.release();
-      const ask = (): Promise<unknown> => this.use((client) => client.query('SELECT'));
+      const ping = (): Promise<unknown> => this.use((client) => client.query('SELECT'));
       // If the query fails, repeat it to open a new connection, so that the next real call finds one ready.
-      ask().catch(() => ask().catch(() => undefined));
+      ping().catch(() => ping().catch(() => undefined));
     }, idleMsMax).unref();
     this.idle.refresh();
   }
@@ -112,7 +112,7 @@ export class PostgresConnection {
   private drop(dropped: Promise<Session>): void {
     if (this.current === dropped) this.current = undefined;
     dropped.then(
-      ({ client }) => cut(client),
+      ({ client }) => destroyConnection(client),
       () => undefined,
     );
   }

@@ -50,12 +50,12 @@ export class PostgresLog implements SharedLog {
   private readonly tables: PostgresTables;
   private readonly barriers: Barriers;
   private readonly primary = new PrimaryServer();
-  private readonly kept = new DurableSlots();
+  private readonly durable = new DurableSlots();
   private readonly temporary: TemporaryConnections;
   private readonly slots: PostgresSlots;
   private readonly snapshots: PostgresSnapshots;
   private appendedAt = -Infinity;
-  private telling = false;
+  private isNotifying = false;
   private closed = false;
 
   constructor(
@@ -122,8 +122,8 @@ export class PostgresLog implements SharedLog {
       // with only a warning.
       if (rowCount !== 1 || this.writer.warning !== undefined) await this.barriers.pass(this.writer, client);
       if (!isThere) return 'refused';
-      this.kept.note(slot);
-      this.tell();
+      this.durable.note(slot);
+      this.notify();
       return 'appended';
     });
     return appending.catch((error: unknown) => this.explain(error));
@@ -134,10 +134,10 @@ export class PostgresLog implements SharedLog {
       const { started } = this.primary;
       const slots = await this.reportingLoss(this.slots.read(from, slotsMax));
       if (started !== this.primary.started) continue;
-      if (!this.kept.cover(slots)) await this.ensureDurable(slots).catch((error: unknown) => this.explain(error));
+      if (!this.durable.cover(slots)) await this.ensureDurable(slots).catch((error: unknown) => this.explain(error));
       // If another server has taken over, its durable slots prove nothing about those read from the old one, so read
       // again.
-      if (started === this.primary.started && this.kept.cover(slots)) return slots;
+      if (started === this.primary.started && this.durable.cover(slots)) return slots;
     }
   }
 
@@ -206,16 +206,16 @@ export class PostgresLog implements SharedLog {
   }
 
   private async ensureDurable(slots: readonly Slot[]): Promise<void> {
-    this.kept.note((await this.reader.use((client) => this.barriers.passAlone(client))) ?? 0);
-    await this.kept.awaitNotification(slots);
-    if (!this.kept.cover(slots))
-      this.kept.note(await this.reader.use((client) => this.barriers.pass(this.reader, client)));
+    this.durable.note((await this.reader.use((client) => this.barriers.passAlone(client))) ?? 0);
+    await this.durable.awaitNotification(slots);
+    if (!this.durable.cover(slots))
+      this.durable.note(await this.reader.use((client) => this.barriers.pass(this.reader, client)));
   }
 
   private async listen(client: Client): Promise<void> {
     client.on('notification', ({ payload = '' }) => {
       if (!payload.startsWith(this.payloadPrefix)) return;
-      this.kept.note(Number(payload.slice(this.payloadPrefix.length)));
+      this.durable.note(Number(payload.slice(this.payloadPrefix.length)));
       for (const wake of this.wakes) wake();
     });
     await client.query(`LISTEN ${durableChannel}`);
@@ -226,13 +226,13 @@ export class PostgresLog implements SharedLog {
     return `${this.tables.log} ${this.options.group} `;
   }
 
-  private tell(): void {
-    if (this.telling || this.closed) return;
-    this.telling = true;
+  private notify(): void {
+    if (this.isNotifying || this.closed) return;
+    this.isNotifying = true;
     setTimeout(() => {
-      this.telling = false;
+      this.isNotifying = false;
       if (this.closed) return;
-      const payload = `${this.payloadPrefix}${this.kept.newest}`;
+      const payload = `${this.payloadPrefix}${this.durable.newest}`;
       // A notification is only a hint. A member that misses it polls the log soon afterwards.
       this.reader
         .use((client) => client.query('SELECT pg_notify($1, $2)', [durableChannel, payload]))

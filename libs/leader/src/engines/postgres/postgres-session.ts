@@ -4,7 +4,7 @@ import { SharedLogRefusedError } from '../../log-store/shared-log.js';
 import { serviceOf } from './managed-service.js';
 import { poolerBefore } from './pooler.js';
 import type { PostgresAddress, PostgresHost } from './postgres-address.js';
-import { type ClientOptions, connectTo, cut, type PostgresClient } from './postgres-client.js';
+import { type ClientOptions, connectTo, destroyConnection, type PostgresClient } from './postgres-client.js';
 import { unsafeSettings, type ServerState, stateOf } from './server-settings.js';
 
 export interface SessionOptions extends ClientOptions {
@@ -50,7 +50,7 @@ export async function openSession(
     await opened?.(client);
     return { client, state };
   } catch (error) {
-    cut(client);
+    destroyConnection(client);
     throw error;
   }
 }

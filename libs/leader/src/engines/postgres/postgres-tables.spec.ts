@@ -42,9 +42,9 @@ import { postgres } from './index.js';
     await log.open();
     await log.close();
 
-    const refusal = await opened('shared');
-    expect(refusal).toMatch(/the role "app" is not allowed to use the tables in the schema "shared"/);
-    await admin.query(remedyIn(refusal));
+    const rejection = await opened('shared');
+    expect(rejection).toMatch(/the role "app" is not allowed to use the tables in the schema "shared"/);
+    await admin.query(remedyIn(rejection));
 
     expect(await opened('shared')).toBe('appended');
   });
@@ -55,9 +55,9 @@ import { postgres } from './index.js';
   ])(
     'gets an error with the statements for the administrator if it may not use the schema %s',
     async (schema, problem) => {
-      const refusal = await opened(schema);
-      expect(refusal).toMatch(problem);
-      await admin.query(remedyIn(refusal));
+      const rejection = await opened(schema);
+      expect(rejection).toMatch(problem);
+      await admin.query(remedyIn(rejection));
 
       expect(await opened(schema)).toBe('appended');
     },

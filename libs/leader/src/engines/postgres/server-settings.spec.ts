@@ -80,9 +80,11 @@ import { postgres, type PostgresOptions } from './index.js';
     // a tool that copies the log.
     await untilFollowedBy(1, 'replay_lsn IS NOT NULL');
 
-    const refusal = await opened({}, '', 'new');
+    const rejection = await opened({}, '', 'new');
 
-    expect(refusal).toMatch(/the role "app" lacks the privilege to check whether.*pg_read_all_stats.*acceptLoss: true/);
+    expect(rejection).toMatch(
+      /the role "app" lacks the privilege to check whether.*pg_read_all_stats.*acceptLoss: true/,
+    );
     await admin.query('GRANT pg_read_all_stats TO app');
     expect(await opened({}, '', 'new')).toMatch(/1 standby, none of them synchronous/);
     expect(await opened({ acceptLoss: true }, '', 'new')).toBe('opened');

@@ -25,7 +25,7 @@ export interface ServerState extends ServiceSigns {
 
 // The query reads default_transaction_read_only, because transaction_read_only stays on for a moment after a standby is
 // promoted.
-const question = `SELECT current_setting('fsync') AS fsync, current_setting('full_page_writes') AS full_page_writes,
+const query = `SELECT current_setting('fsync') AS fsync, current_setting('full_page_writes') AS full_page_writes,
   current_setting('data_sync_retry', true) AS data_sync_retry,
   current_setting('synchronous_standby_names') AS synchronous_standby_names,
   current_setting('default_transaction_read_only') AS read_only, pg_is_in_recovery() AS recovering,
@@ -36,7 +36,7 @@ const question = `SELECT current_setting('fsync') AS fsync, current_setting('ful
     FROM pg_stat_replication taken LEFT JOIN pg_stat_activity by USING (pid)) AS clients`;
 
 export async function stateOf(client: Client): Promise<ServerState> {
-  const { rows } = await client.query<ServerState>(question);
+  const { rows } = await client.query<ServerState>(query);
   return rows[0] as ServerState;
 }
 

@@ -6,7 +6,7 @@ const archive: ReplicationClient = { ...standby, name: 'pg_receivewal', replays:
 const subscriber: ReplicationClient = { ...standby, name: 'debezium', database: 5 };
 const seen = (client: ReplicationClient, sync: string): ReplicationClient => ({ ...client, sync });
 /** A replication client as a role without special privileges sees it. */
-const veiled = (client: ReplicationClient): ReplicationClient => ({
+const masked = (client: ReplicationClient): ReplicationClient => ({
   ...client,
   state: null,
   sync: null,
@@ -20,7 +20,7 @@ describe('a failover', () => {
   it.each<[string, string, readonly ReplicationClient[]]>([
     ['nobody follows', '', []],
     ['the log is archived, and read by others', '', [archive, subscriber]],
-    ['the same is seen by a role without rights', '', [veiled(archive), veiled(subscriber)]],
+    ['the same is seen by a role without rights', '', [masked(archive), masked(subscriber)]],
     [
       'a backup is taken',
       '',
@@ -30,7 +30,7 @@ describe('a failover', () => {
       ],
     ],
     ['a standby is synchronous', '*', [seen(standby, 'sync'), seen(archive, 'potential')]],
-    ['nothing may be seen of a synchronous standby', 's1', [veiled(standby)]],
+    ['nothing may be seen of a synchronous standby', 's1', [masked(standby)]],
     ['the synchronous standby is away', 's2', [standby]],
     ['the archive is synchronous, and there is no standby', '*', [seen(archive, 'sync')]],
     ['two are awaited, one of them a standby', 'FIRST 2 (*)', [seen(archive, 'sync'), seen(standby, 'sync')]],
@@ -46,7 +46,7 @@ describe('a failover', () => {
       'nobody can tell',
       /"app" lacks the privilege to check.*pg_read_all_stats \(or pg_monitor\).*acceptLoss/,
       '',
-      [veiled(standby)],
+      [masked(standby)],
     ],
     [
       'the archive alone is awaited',
@@ -60,7 +60,7 @@ describe('a failover', () => {
       'ANY 1 (*)',
       [subscriber, standby].map((each) => seen(each, 'quorum')),
     ],
-  ])('may lose something when %s', (_what, sentence, synchronous, clients) => {
-    expect(risk(synchronous, ...clients)).toMatch(sentence);
+  ])('may lose something when %s', (_what, message, synchronous, clients) => {
+    expect(risk(synchronous, ...clients)).toMatch(message);
   });
 });

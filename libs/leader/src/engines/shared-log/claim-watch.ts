@@ -21,7 +21,7 @@ export const anyMember = '*';
  */
 export class ClaimWatch {
   private movedAt = 0;
-  private patienceMs = 0;
+  private timeoutMs = 0;
   /** The member to which the last leader transferred leadership. For a new log, it is `anyMember`. */
   private successor: string | undefined = anyMember;
   /** The boot id of the process that made the last claim in the log, unless that process has released the log. */
@@ -107,37 +107,37 @@ export class ClaimWatch {
   }
 
   /** Returns the next time at which a claim may become due, after a read that found no new slots. */
-  nextPollAfter(askedAt: number, now: number): number {
+  nextPollAfter(requestedAt: number, now: number): number {
     const instants = [this.dueAt, this.notBefore, this.startWaitUntil, (this.vacantAt ?? Infinity) + reluctanceMs];
-    return Math.max(now + 1, Math.min(...instants.filter((instant) => instant > askedAt)));
+    return Math.max(now + 1, Math.min(...instants.filter((instant) => instant > requestedAt)));
   }
 
   /**
    * Whether this member may claim the log, after a read that found no new slots.
    *
-   * @param askedAt - When that read was sent. The time of the response cannot be used, because it may have been
+   * @param requestedAt - When that read was sent. The time of the response cannot be used, because it may have been
    * delayed.
    */
-  isOpen(askedAt: number): boolean {
-    if (this.isUnfit || askedAt < this.notBefore) return false;
-    if (askedAt < this.startWaitUntil) return false;
+  isOpen(requestedAt: number): boolean {
+    if (this.isUnfit || requestedAt < this.notBefore) return false;
+    if (requestedAt < this.startWaitUntil) return false;
     const { self } = this.options;
     // If the last claim is this process's own, there is no need to wait, because it knows that it no longer leads.
     const isOwnTurn = this.isClaimRequested || this.successor === self.id || this.claimedBy === self.bootId;
     if (isOwnTurn) return true;
-    if (!(this.hasLeaderEnded || this.successor === anyMember || askedAt >= this.dueAt)) return false;
-    this.vacantAt ??= askedAt;
-    return !this.isReluctant || askedAt >= this.vacantAt + reluctanceMs;
+    if (!(this.hasLeaderEnded || this.successor === anyMember || requestedAt >= this.dueAt)) return false;
+    this.vacantAt ??= requestedAt;
+    return !this.isReluctant || requestedAt >= this.vacantAt + reluctanceMs;
   }
 
   /** Whether the leader's lease had certainly expired when a read that found no new slots was sent. */
-  hasLeaseExpired(askedAt: number): boolean {
-    return askedAt >= this.dueAt;
+  hasLeaseExpired(requestedAt: number): boolean {
+    return requestedAt >= this.dueAt;
   }
 
   /** Whether no process held the lease when a read that found no new slots was sent. */
-  isVacant(askedAt: number): boolean {
-    return this.successor !== undefined || this.hasLeaderEnded || this.hasLeaseExpired(askedAt);
+  isVacant(requestedAt: number): boolean {
+    return this.successor !== undefined || this.hasLeaderEnded || this.hasLeaseExpired(requestedAt);
   }
 
   started(waitUntil: number): void {
@@ -161,7 +161,7 @@ export class ClaimWatch {
     // A lease that is long only to save writes does not need a longer delay.
     const scaleMs = this.leaderPresence === undefined ? leaseMs : Math.min(leaseMs, defaultLeaseMs);
     const spreadMs = (scaleMs / 4) * (1 - Math.min(self.priority, 1000) / 1000) + (scaleMs / 10) * random();
-    this.patienceMs = leaseMs * (1 + driftShare) + spreadMs;
+    this.timeoutMs = leaseMs * (1 + driftShare) + spreadMs;
   }
 
   follow(record: LogRecord): void {
@@ -204,9 +204,9 @@ export class ClaimWatch {
   claimed(term: number): boolean {
     this.isClaimRequested = false;
     this.hasLeaderEnded = false;
-    const isNews = term !== this.claimedTerm;
+    const isNewTerm = term !== this.claimedTerm;
     this.claimedTerm = term;
-    return isNews;
+    return isNewTerm;
   }
 
   /**
@@ -220,6 +220,6 @@ export class ClaimWatch {
   private get dueAt(): number {
     // Other members may find the presence ended up to one poll later, and a reluctant member must not overtake them.
     const graceMs = presenceGraceMs + (this.isReluctant ? this.pollMs : 0);
-    return Math.min(this.movedAt + this.patienceMs, this.absentSince + graceMs);
+    return Math.min(this.movedAt + this.timeoutMs, this.absentSince + graceMs);
   }
 }

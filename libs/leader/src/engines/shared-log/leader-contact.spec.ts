@@ -11,8 +11,8 @@ afterEach(() => Promise.all(ends.splice(0).map((end) => end())));
 /** A server at a member's URL. `kill` closes its port and connections, as the end of its process would. */
 async function listen(bootId: string): Promise<{ readonly server: Server; readonly url: string; kill(): void }> {
   const status = { id: 'a', term: 1, role: 'leader', leader: null, inOffice: true, bootId, history: 'some' };
-  const answer = { ...status, lastLogIndex: 1, lastLogTerm: 1, leaderContactAgeMs: 0, configuration: null };
-  const server = createServer((_, response) => response.end(JSON.stringify(answer)));
+  const result = { ...status, lastLogIndex: 1, lastLogTerm: 1, leaderContactAgeMs: 0, configuration: null };
+  const server = createServer((_, response) => response.end(JSON.stringify(result)));
   const port = await freePort();
   await new Promise<void>((resolve) => server.listen(port, '127.0.0.1', resolve));
   const kill = (): void => {
@@ -26,14 +26,14 @@ async function listen(bootId: string): Promise<{ readonly server: Server; readon
 /** Creates a contact whose status requests the test triggers, and records its probe results and reports. */
 function contactWith(url: string) {
   const found: ProbeResult[] = [];
-  const heard = new Set<() => void>();
-  const tell = (): void => heard.forEach((each) => each());
-  let askAgain: (() => void) | undefined;
+  const listeners = new Set<() => void>();
+  const report = (): void => listeners.forEach((each) => each());
+  let probeAgain: (() => void) | undefined;
   let goneId: string | undefined;
   const clock: Clock = Object.assign(new SystemClock(), {
     setTimer: (_at: number, fire: () => void) => {
-      askAgain = fire;
-      tell();
+      probeAgain = fire;
+      report();
       return { cancel: () => undefined };
     },
   });
@@ -43,12 +43,12 @@ function contactWith(url: string) {
     clock,
     gone: (id) => {
       goneId = id;
-      tell();
+      report();
     },
-    probe: async (asked) => {
-      const result = await probeProcess(asked, { timeoutMs: 10_000, steadyMs: 20, attemptsMax: 3 });
+    probe: async (requested) => {
+      const result = await probeProcess(requested, { timeoutMs: 10_000, steadyMs: 20, attemptsMax: 3 });
       found.push(result);
-      setImmediate(tell);
+      setImmediate(report);
       return result;
     },
   });
@@ -58,7 +58,7 @@ function contactWith(url: string) {
       const look = (): void => {
         if (isTrue()) resolve();
       };
-      heard.add(look);
+      listeners.add(look);
       look();
     });
   return {
@@ -67,11 +67,11 @@ function contactWith(url: string) {
     until,
     /** Triggers one status request, and waits for its response or failure. */
     ask: async (): Promise<void> => {
-      const again = askAgain;
-      askAgain = undefined;
+      const again = probeAgain;
+      probeAgain = undefined;
       if (again === undefined) contact.follow({ id: 'a', url, priority: 1, bootId: 'boot-1' });
       else again();
-      await until(() => askAgain !== undefined);
+      await until(() => probeAgain !== undefined);
     },
   };
 }

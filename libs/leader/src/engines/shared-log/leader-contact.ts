@@ -47,7 +47,7 @@ export class LeaderContact {
     this.timer?.cancel();
     this.leader = leader;
     this.hasResponded = false;
-    if (leader !== undefined) void this.ask(leader);
+    if (leader !== undefined) void this.probe(leader);
   }
 
   async close(): Promise<void> {
@@ -55,7 +55,7 @@ export class LeaderContact {
     await this.calls.close();
   }
 
-  private async ask(leader: Claimant): Promise<void> {
+  private async probe(leader: Claimant): Promise<void> {
     const reply = await this.calls.status(leader, responseTimeoutMs);
     if (leader !== this.leader) return;
     // Behind a shared address, another process may respond. The end of that process would not mean that the leader is
@@ -65,7 +65,7 @@ export class LeaderContact {
       this.options.sighted?.(leader.bootId, { isGone: false });
     } else if (reply.kind === 'gone') void this.suspect();
     const { clock } = this.options;
-    this.timer = clock.setTimer(clock.now() + probeEveryMs, () => void this.ask(leader));
+    this.timer = clock.setTimer(clock.now() + probeEveryMs, () => void this.probe(leader));
   }
 
   private async suspect(): Promise<void> {

@@ -66,12 +66,12 @@ export class LogMemory {
   ): readonly Entry[] {
     this.tail = tail;
     this.places.note({ first, slot: tail.slot, after });
-    const news = entries.filter(({ index }) => index > this.lastIndex);
-    if (news.length === 0) return news;
-    (this.entries as Entry[]).push(...news);
+    const unseen = entries.filter(({ index }) => index > this.lastIndex);
+    if (unseen.length === 0) return unseen;
+    (this.entries as Entry[]).push(...unseen);
     this.lastIndex = first + entries.length - 1;
     this.lastTerm = term;
-    return news;
+    return unseen;
   }
 
   /** Continues the log from a snapshot. Returns the snapshot if it covers entries that this member does not have. */
@@ -111,16 +111,16 @@ export class LogMemory {
    * Records the server's latest snapshot or a failed upload, so that a state that the server already has is not stored
    * again.
    */
-  serverSaid(news: SnapshotEvent): void {
-    switch (news.kind) {
+  serverSaid(unseen: SnapshotEvent): void {
+    switch (unseen.kind) {
       case 'snapshotSaved':
-        return this.saved(news.mark, news.bytes);
+        return this.saved(unseen.mark, unseen.bytes);
       case 'snapshotFound':
-        this.compact(news.through);
-        return this.saved(news.mark, this.retainedBytes);
+        this.compact(unseen.through);
+        return this.saved(unseen.mark, this.retainedBytes);
       case 'snapshotNotSaved':
         // The next attempt will be just as expensive, so it is delayed according to this size.
-        this.retainedBytes = Math.max(this.retainedBytes, news.bytes);
+        this.retainedBytes = Math.max(this.retainedBytes, unseen.bytes);
     }
   }
 
@@ -128,10 +128,10 @@ export class LogMemory {
    * Whether enough slots have accumulated to justify the cost of a snapshot. After it returns true, counting starts
    * again.
    *
-   * @param patience - A factor by which the required number of slots is multiplied.
+   * @param factor - A factor by which the required number of slots is multiplied.
    */
-  isCrowded(patience: number): boolean {
-    const allowed = patience * Math.max(retainedSlotsMin, this.retainedBytes / idleSlotBytes);
+  isCrowded(factor: number): boolean {
+    const allowed = factor * Math.max(retainedSlotsMin, this.retainedBytes / idleSlotBytes);
     if (this.tail.slot - this.retainedSlot < allowed) return false;
     this.retainedSlot = this.tail.slot;
     return true;

@@ -14,12 +14,12 @@ describe('a member whose server serves reads but rejects writes', () => {
       newSlotId: () => `id-${++ids}`,
     });
     const inputs: LogInput[] = [{ kind: 'opened', snapshot: undefined }];
-    const said: string[] = [];
+    const logged: string[] = [];
     const claims = new Set<string>();
 
     for (let now = 0; now < 10_000; now += 10) {
       const { calls, trace } = member.step(inputs.shift() ?? { kind: 'tick' }, now);
-      said.push(...trace.map(({ kind }) => kind));
+      logged.push(...trace.map(({ kind }) => kind));
       for (const call of calls) {
         if (call.kind === 'read')
           inputs.push({
@@ -33,6 +33,6 @@ describe('a member whose server serves reads but rejects writes', () => {
     }
 
     expect(claims.size).toBeGreaterThan(5);
-    expect(said).toEqual(['electionStarted']);
+    expect(logged).toEqual(['electionStarted']);
   });
 });

@@ -2,51 +2,51 @@ import { describe, expect, it } from '@jest/globals';
 import { ServerHealth } from './server-health.js';
 
 function health(): { readonly server: ServerHealth; readonly told: (string | undefined)[] } {
-  const told: (string | undefined)[] = [];
-  return { server: new ServerHealth((problem) => void told.push(problem)), told };
+  const reported: (string | undefined)[] = [];
+  return { server: new ServerHealth((problem) => void reported.push(problem)), told: reported };
 }
 
 describe('ServerHealth', () => {
   it('reports a problem once, and reports the recovery', () => {
-    const { server, told } = health();
+    const { server, told: reported } = health();
 
     for (let now = 0; now < 5; now++) server.answered('read', 'no route', now);
     server.answered('read', undefined, 5);
     server.answered('read', undefined, 6);
 
-    expect(told).toEqual(['no route', undefined]);
+    expect(reported).toEqual(['no route', undefined]);
   });
 
   it('does not clear a write problem after a successful read', () => {
-    const { server, told } = health();
+    const { server, told: reported } = health();
 
     server.answered('write', 'full', 0);
     server.answered('read', undefined, 1);
     server.answered('write', 'full', 2);
     server.answered('write', undefined, 3);
 
-    expect(told).toEqual(['full', undefined]);
+    expect(reported).toEqual(['full', undefined]);
   });
 
   it('clears a write problem when it reads a new slot from another member', () => {
-    const { server, told } = health();
+    const { server, told: reported } = health();
 
     server.saw(7, 0);
     server.answered('write', 'full', 1);
     server.saw(7, 2);
-    expect(told).toEqual(['full']);
+    expect(reported).toEqual(['full']);
 
     server.saw(8, 3);
-    expect(told).toEqual(['full', undefined]);
+    expect(reported).toEqual(['full', undefined]);
   });
 
   it('reports a different problem only some time after the first report', () => {
-    const { server, told } = health();
+    const { server, told: reported } = health();
 
     server.answered('read', 'no route', 0);
     server.answered('read', 'timeout', 100);
     server.answered('read', 'wrong password', 20_000);
 
-    expect(told).toEqual(['no route', 'wrong password']);
+    expect(reported).toEqual(['no route', 'wrong password']);
   });
 });

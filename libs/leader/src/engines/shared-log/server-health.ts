@@ -8,12 +8,12 @@ const reportAgainMs = 10_000;
  */
 export class ServerHealth {
   private readonly problems = new Map<'read' | 'write', string>();
-  private told: string | undefined;
+  private reported: string | undefined;
   private reportedAt = -Infinity;
   private newestSlot = 0;
 
-  /** @param tell - Called with the new problem, or with undefined when the server has recovered. */
-  constructor(private readonly tell: (problem: string | undefined) => void) {}
+  /** @param report - Called with the new problem, or with undefined when the server has recovered. */
+  constructor(private readonly report: (problem: string | undefined) => void) {}
 
   /** The current problem, or undefined while the server works. */
   get problem(): string | undefined {
@@ -25,12 +25,12 @@ export class ServerHealth {
     if (problem === undefined) this.problems.delete(call);
     else this.problems.set(call, problem);
     const current = this.problem;
-    if (current === this.told) return;
-    const isOtherProblem = current !== undefined && this.told !== undefined;
+    if (current === this.reported) return;
+    const isOtherProblem = current !== undefined && this.reported !== undefined;
     if (isOtherProblem && now - this.reportedAt < reportAgainMs) return;
-    this.told = current;
+    this.reported = current;
     this.reportedAt = now;
-    this.tell(current);
+    this.report(current);
   }
 
   /**

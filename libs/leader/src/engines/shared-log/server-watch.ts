@@ -12,7 +12,7 @@ export class ServerWatch {
   constructor(
     private readonly log: SharedLog,
     private readonly clock: Clock,
-    private readonly warn: (sentence: string) => void,
+    private readonly warn: (message: string) => void,
   ) {}
 
   /** Undefined before the first inspection, and for a log that does not support inspections. */

@@ -36,7 +36,7 @@ export class SharedLogDriver implements GroupDriver, SharedSnapshots {
   private readonly member: SharedLogMember;
   private readonly presence: OwnPresence | undefined;
   private readonly inputs: (GroupInput | LogInput)[] = [];
-  private readonly objections = new Set<Blocker>();
+  private readonly blockers = new Set<Blocker>();
   private running = false;
   private stopped = false;
   private timer: Timer | undefined;
@@ -161,10 +161,10 @@ export class SharedLogDriver implements GroupDriver, SharedSnapshots {
   }
 
   private objectTo(reason: Blocker, holds: boolean): void {
-    if (holds === this.objections.has(reason)) return;
-    if (holds) this.objections.add(reason);
-    else this.objections.delete(reason);
-    this.submit({ kind: 'setUnfit', isUnfit: this.objections.size > 0 });
+    if (holds === this.blockers.has(reason)) return;
+    if (holds) this.blockers.add(reason);
+    else this.blockers.delete(reason);
+    this.submit({ kind: 'setUnfit', isUnfit: this.blockers.size > 0 });
   }
 
   private runLoop(): void {
@@ -207,13 +207,13 @@ export class SharedLogDriver implements GroupDriver, SharedSnapshots {
     }
     const { clock, health } = this.ports;
     const kind = call.kind === 'append' ? 'write' : 'read';
-    this.answer(call).then(
-      (answer) => {
+    this.response(call).then(
+      (response) => {
         if (this.stopped) return;
         health.answered(kind, undefined, clock.now());
-        if (answer.kind === 'slotsRead') health.saw(answer.slots.at(-1)?.slot ?? 0, clock.now());
+        if (response.kind === 'slotsRead') health.saw(response.slots.at(-1)?.slot ?? 0, clock.now());
         this.presence?.renew(kind, clock.now());
-        this.submit(answer);
+        this.submit(response);
       },
       (error: unknown) => {
         if (this.stopped) return;
@@ -224,7 +224,7 @@ export class SharedLogDriver implements GroupDriver, SharedSnapshots {
     );
   }
 
-  private async answer(call: Exclude<LogCall, { readonly kind: 'saveSnapshot' }>): Promise<LogInput> {
+  private async response(call: Exclude<LogCall, { readonly kind: 'saveSnapshot' }>): Promise<LogInput> {
     const { log } = this.ports;
     switch (call.kind) {
       case 'append': {

@@ -207,7 +207,7 @@ export class SharedLogMember {
     if (this.role === 'leader' && now > this.leaseUntil)
       this.depose('the log server acknowledged no write within the lease', now);
     if (this.role === 'leader') this.lead(now);
-    else if (this.write !== undefined) this.insist(this.write, now);
+    else if (this.write !== undefined) this.retryWrite(this.write, now);
     else if (this.readFrom === undefined && now >= this.readAt) this.read(now);
   }
 
@@ -229,16 +229,16 @@ export class SharedLogMember {
     const isTailThere = first !== undefined && (first.slot !== from || first.id === this.log.tail.id);
     if (this.checksTail && !isTailThere) return this.brokenAt(first ?? { slot: this.log.tail.slot, id: 'nothing' });
     this.checksTail = false;
-    const news = read.filter(({ slot }) => slot > this.log.tail.slot);
-    if (news.length === 0) return this.foundNothing(presence, now);
-    if ((news[0] as Slot).slot !== this.log.tail.slot + 1) {
+    const unseen = read.filter(({ slot }) => slot > this.log.tail.slot);
+    if (unseen.length === 0) return this.foundNothing(presence, now);
+    if ((unseen[0] as Slot).slot !== this.log.tail.slot + 1) {
       // The next slot has been trimmed, so load the snapshot that covers it.
       this.readFrom = from;
       this.effects.calls.push({ kind: 'loadSnapshot' });
       return;
     }
     const before = this.status();
-    for (const slot of news) if (!this.follow(slot)) return;
+    for (const slot of unseen) if (!this.follow(slot)) return;
     // Followers request a snapshot sooner than the leader, which has more work to do.
     this.effects.crowded = this.log.isCrowded(1);
     this.sawNewSlots(now);
@@ -345,7 +345,7 @@ export class SharedLogMember {
     return write.firstSentAt + this.options.leaseMs / 2;
   }
 
-  private insist(write: OutstandingWrite, now: number): void {
+  private retryWrite(write: OutstandingWrite, now: number): void {
     if (this.role === 'candidate' && now >= this.claimEndsAt(write)) return this.sawNothingOfClaim(now);
     const call = write.again(now);
     if (call !== undefined) this.effects.calls.push(call);
@@ -368,7 +368,7 @@ export class SharedLogMember {
   }
 
   private lead(now: number): void {
-    if (this.write !== undefined) return this.insist(this.write, now);
+    if (this.write !== undefined) return this.retryWrite(this.write, now);
     const { release } = this;
     if (this.queue.isEmpty && release !== undefined) {
       const head = this.headOf(this.term as Term);
@@ -402,7 +402,7 @@ export class SharedLogMember {
     if (write === undefined || write.id !== id) return;
     if (outcome === 'unknown') return write.unanswered(now);
     this.write = undefined;
-    if (outcome === 'refused') this.refused(write, now);
+    if (outcome === 'refused') this.rejected(write, now);
     else this.written(write, now);
   }
 
@@ -434,7 +434,7 @@ export class SharedLogMember {
     this.end('it gave up leadership', now);
   }
 
-  private refused({ proposals, reads, record }: OutstandingWrite, now: number): void {
+  private rejected({ proposals, reads, record }: OutstandingWrite, now: number): void {
     for (const id of proposals) this.effects.rejected.push(this.rejectionOf(id));
     this.rejectReads(reads);
     if (record.kind !== 'claim') return this.end('another member has claimed the log', now);
@@ -469,7 +469,8 @@ export class SharedLogMember {
 
   private propose(proposals: readonly Proposal[]): void {
     for (const proposal of proposals) {
-      if (this.role !== 'leader' || this.release !== undefined) this.effects.rejected.push(this.rejectionOf(proposal.id));
+      if (this.role !== 'leader' || this.release !== undefined)
+        this.effects.rejected.push(this.rejectionOf(proposal.id));
       else if (!this.queue.offer(proposal))
         this.effects.rejected.push({ ...this.rejectionOf(proposal.id), reason: 'backpressure' });
     }

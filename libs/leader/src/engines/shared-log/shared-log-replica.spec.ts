@@ -15,24 +15,29 @@ function replicaOn(log: Partial<SharedLog>) {
     leaseMs: 1000,
     open: () => ({ close: () => Promise.resolve(), ...log }) as SharedLog,
   };
-  const told: (string | undefined)[] = [];
+  const reported: (string | undefined)[] = [];
   let isStopped = false;
   const host = {
     observer: {
-      serverHealth: (problem: string | undefined) => told.push(problem),
-      serverAdvice: (sentence: string) => told.push(`advice: ${sentence}`),
+      serverHealth: (problem: string | undefined) => reported.push(problem),
+      serverAdvice: (message: string) => reported.push(`advice: ${message}`),
     },
     opened: () => undefined,
     isStopped: () => isStopped,
   } as Partial<EngineHost> as EngineHost;
   const replica = new SharedLogReplica({ engine, clock, bootId: 'boot' }, 'jobs');
-  return { replica, host, clock, told, stop: () => void (isStopped = true) };
+  return { replica, host, clock, told: reported, stop: () => void (isStopped = true) };
 }
 
 describe('a replica whose server is unreachable at startup', () => {
   it('keeps retrying, and reports the problem once', async () => {
     let tries = 0;
-    const { replica, host, clock, told } = replicaOn({
+    const {
+      replica,
+      host,
+      clock,
+      told: reported,
+    } = replicaOn({
       open: () => Promise.reject(new Error(`refused, try ${++tries}`)),
     });
 
@@ -41,12 +46,18 @@ describe('a replica whose server is unreachable at startup', () => {
     await replica.close();
 
     expect(tries).toBeGreaterThan(4);
-    expect(told).toEqual(['refused, try 1']);
+    expect(reported).toEqual(['refused, try 1']);
   });
 
   it('reports a different problem, and reports the recovery', async () => {
     let problem: string | undefined = 'nobody listens';
-    const { replica, host, clock, told, stop } = replicaOn({
+    const {
+      replica,
+      host,
+      clock,
+      told: reported,
+      stop,
+    } = replicaOn({
       open: () => (problem === undefined ? Promise.resolve() : Promise.reject(new Error(problem))),
       loadSnapshot: () => Promise.resolve(undefined),
       read: () => Promise.resolve([]),
@@ -61,6 +72,6 @@ describe('a replica whose server is unreachable at startup', () => {
     await clock.advance(5_000);
     await replica.close();
 
-    expect(told).toEqual(['nobody listens', 'the password is wrong', undefined, 'advice: upgrade it']);
+    expect(reported).toEqual(['nobody listens', 'the password is wrong', undefined, 'advice: upgrade it']);
   });
 });

@@ -50,7 +50,7 @@ export class SharedLogReplica implements GroupEngine {
     private readonly group: string,
   ) {
     this.log = openUntraced(settings.engine, group);
-    this.watch = new ServerWatch(this.log, settings.clock, (sentence) => this.host?.observer.serverAdvice?.(sentence));
+    this.watch = new ServerWatch(this.log, settings.clock, (message) => this.host?.observer.serverAdvice?.(message));
   }
 
   /**
@@ -144,7 +144,7 @@ export class SharedLogReplica implements GroupEngine {
       if (accepted !== undefined)
         await rejectOtherSecret(this.log, snapshot?.mark, { accepted, group: this.group, server: engine.server });
       health.answered('read', undefined, clock.now());
-      for (const sentence of this.log.advice ?? []) host.observer.serverAdvice?.(sentence);
+      for (const message of this.log.advice ?? []) host.observer.serverAdvice?.(message);
       if (!host.isStopped()) this.takePart(host, snapshot);
       return true;
     } catch (error) {

@@ -71,9 +71,13 @@ export class EtcdAdministrator {
   }
 
   private async call<Answer>(path: string, body: object, headers: Record<string, string> = {}): Promise<Answer> {
-    const answer = await request(`${this.origin}/v3/${path}`, { method: 'POST', headers, body: JSON.stringify(body) });
-    const text = await answer.body.text();
-    if (answer.statusCode !== 200) throw new Error(`${path} returned ${answer.statusCode}: ${text}`);
+    const response = await request(`${this.origin}/v3/${path}`, {
+      method: 'POST',
+      headers,
+      body: JSON.stringify(body),
+    });
+    const text = await response.body.text();
+    if (response.statusCode !== 200) throw new Error(`${path} returned ${response.statusCode}: ${text}`);
     return JSON.parse(text) as Answer;
   }
 }

@@ -3,12 +3,12 @@ import { type AddressInfo } from 'node:net';
 import { request } from 'undici/index.js';
 import type { TestServer } from './server-process.js';
 
-type Answer = { readonly status: number; readonly body: object | string } | 'silence';
+type ProxyResponse = { readonly status: number; readonly body: object | string } | 'silence';
 
 /** A proxy in front of etcd that responds to selected paths itself, to imitate other releases and broken members. */
 export class EtcdProxy {
   /** The proxy's own responses, keyed by the suffix of the path. */
-  readonly answers = new Map<string, Answer>();
+  readonly answers = new Map<string, ProxyResponse>();
   readonly asked: string[] = [];
 
   private constructor(

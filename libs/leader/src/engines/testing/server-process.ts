@@ -203,12 +203,12 @@ function launched({ command, args, folder, user, env }: Program, ready: RegExp):
     });
     endWithThisProcess(child);
     let output = '';
-    const heard = (chunk: Buffer): void => {
+    const onOutput = (chunk: Buffer): void => {
       output += chunk.toString();
       if (ready.test(output)) resolve(child);
     };
-    child.stdout.on('data', heard);
-    child.stderr.on('data', heard);
+    child.stdout.on('data', onOutput);
+    child.stderr.on('data', onOutput);
     child.once('error', reject);
     child.once('exit', (code) => reject(new Error(`${command} ended with ${String(code)}: ${output.slice(-2000)}`)));
   });

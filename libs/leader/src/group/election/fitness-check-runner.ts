@@ -34,11 +34,11 @@ export class FitnessCheckRunner {
       return Promise.resolve(
         `${this.check.name} is not called again until one of its ${this.inFlight} pending calls ends: add a timeout to the operations that it waits for`,
       );
-    const answer = this.begin().finally(() => {
-      if (this.inTime === answer) this.inTime = undefined;
+    const result = this.begin().finally(() => {
+      if (this.inTime === result) this.inTime = undefined;
     });
-    this.inTime = answer;
-    return answer;
+    this.inTime = result;
+    return result;
   }
 
   private begin(): Promise<string | undefined> {
@@ -49,14 +49,14 @@ export class FitnessCheckRunner {
       timer = clock.setTimer(clock.now() + timeoutMs, () => resolve(`${name} did not return within ${timeoutMs} ms`));
     });
     this.inFlight++;
-    const answered = Promise.resolve()
+    const settled = Promise.resolve()
       .then(run)
       .then(
         (isFit) => (isFit ? undefined : `${name} returned false`),
         (error: unknown) => `${name} failed: ${reasonOf(error)}`,
       )
       .finally(() => this.underWay--);
-    return Promise.race([answered, late]).finally(() => timer?.cancel());
+    return Promise.race([settled, late]).finally(() => timer?.cancel());
   }
 }
 

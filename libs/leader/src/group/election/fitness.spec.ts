@@ -54,12 +54,12 @@ describe('Fitness', () => {
     const check = new HeldCheck();
     const { clock, fitness } = setUp(check);
 
-    const asked = Array.from({ length: 1000 }, () => fitness.objection());
+    const checks = Array.from({ length: 1000 }, () => fitness.objection());
     await clock.settle();
     expect(check.ends).toHaveLength(1);
     check.ends[0]?.(false);
 
-    expect(new Set(await Promise.all(asked))).toEqual(new Set(['Database.isReachable returned false']));
+    expect(new Set(await Promise.all(checks))).toEqual(new Set(['Database.isReachable returned false']));
     const next = fitness.objection();
     await clock.settle();
     check.ends[1]?.(true);
@@ -85,9 +85,9 @@ describe('Fitness', () => {
     const check = new HeldCheck();
     const { clock, fitness } = setUp(check);
     for (let count = 1; count <= 50; count++) {
-      const asked = [fitness.objection(), fitness.objection({ fresh: count % 2 === 0 })];
+      const checks = [fitness.objection(), fitness.objection({ fresh: count % 2 === 0 })];
       await clock.advance(timeoutMs);
-      for (const objection of await Promise.all(asked)) expect(objection).toMatch(/did not return|is not called again/);
+      for (const reason of await Promise.all(checks)) expect(reason).toMatch(/did not return|is not called again/);
     }
     expect(check.ends).toHaveLength(callsInFlightMax);
     expect(await fitness.objection()).toBe(
@@ -96,11 +96,11 @@ describe('Fitness', () => {
 
     check.ends[0]?.(true);
     await clock.settle();
-    const asked = fitness.objection();
+    const checks = fitness.objection();
     await clock.settle();
     check.ends.at(-1)?.(true);
 
-    expect([check.ends.length, await asked]).toEqual([callsInFlightMax + 1, undefined]);
+    expect([check.ends.length, await checks]).toEqual([callsInFlightMax + 1, undefined]);
   });
 
   it('does not mistake the late result of a timed-out call for the result of the next call', async () => {

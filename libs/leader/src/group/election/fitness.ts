@@ -10,7 +10,7 @@ export interface FitnessCheck {
 
 /** Calls the application's `@FitToLead` methods to find out whether this replica should lead at present. */
 export class Fitness {
-  private readonly asked = new Map<FitnessCheck, FitnessCheckRunner>();
+  private readonly runners = new Map<FitnessCheck, FitnessCheckRunner>();
 
   /** @param checks - The array may grow later, because an application can load modules while it runs. */
   constructor(
@@ -29,12 +29,12 @@ export class Fitness {
    * With `fresh`, the methods are called again instead of sharing the results of calls that are already running.
    */
   async objection({ fresh = false } = {}): Promise<string | undefined> {
-    const objections = await Promise.all(this.checks.map((check) => this.runnerOf(check).objection({ fresh })));
-    return objections.find((objection) => objection !== undefined);
+    const reasons = await Promise.all(this.checks.map((check) => this.runnerOf(check).objection({ fresh })));
+    return reasons.find((reason) => reason !== undefined);
   }
   private runnerOf(check: FitnessCheck): FitnessCheckRunner {
-    const asked = this.asked.get(check) ?? new FitnessCheckRunner(check, this.settings);
-    this.asked.set(check, asked);
-    return asked;
+    const runners = this.runners.get(check) ?? new FitnessCheckRunner(check, this.settings);
+    this.runners.set(check, runners);
+    return runners;
   }
 }

@@ -23,7 +23,7 @@ export interface LeadershipListener {
  * ended while a hook was running.
  */
 export class Leadership {
-  private wished: number | undefined;
+  private desiredTerm: number | undefined;
   private released = false;
   private term: number | undefined;
   private ready = false;
@@ -40,7 +40,7 @@ export class Leadership {
 
   /** True when every `@OnElected` method has finished, and this replica still leads in the term for which they ran. */
   get isServing(): boolean {
-    return this.ready && !this.released && this.term === this.wished;
+    return this.ready && !this.released && this.term === this.desiredTerm;
   }
 
   /** True between `release` and `readmit`, which is while leadership is being transferred or given up. */
@@ -53,8 +53,8 @@ export class Leadership {
    * none.
    */
   wish(term: number | undefined): void {
-    if (this.wished === term) return;
-    this.wished = term;
+    if (this.desiredTerm === term) return;
+    this.desiredTerm = term;
     if (this.term !== undefined && this.term !== term) this.abort?.abort();
     this.reconcile();
   }
@@ -74,7 +74,7 @@ export class Leadership {
   }
 
   private get target(): number | undefined {
-    return this.released ? undefined : this.wished;
+    return this.released ? undefined : this.desiredTerm;
   }
 
   private reconcile(): void {
@@ -101,7 +101,7 @@ export class Leadership {
       abort.abort();
       this.listener.failed('elected', problem.error);
       // Do not run the hook again for this term. The listener resigns, which causes a new call of `wish`.
-      if (this.wished === term) this.wished = undefined;
+      if (this.desiredTerm === term) this.desiredTerm = undefined;
       return;
     }
     this.ready = true;

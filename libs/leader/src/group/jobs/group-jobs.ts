@@ -184,8 +184,8 @@ export class GroupJobs {
     const rejections = new RejectionLog(ports.clock, (text) => this.warn(text));
     const runtime = new JobRuntime({
       requests: calls.requestLog,
-      rejected: (request, answer) => {
-        rejections.add(request, answer);
+      rejected: (request, response) => {
+        rejections.add(request, response);
         for (const observer of this.observers) observer.rejected?.(request.job);
       },
       instance: config.nodeId,
@@ -207,7 +207,8 @@ export class GroupJobs {
           () => sent(true),
           () => sent(false),
         ),
-      probeOwner: (owner, instance, answer) => void probeOwner(owner, instance).then(answer, () => answer('unknown')),
+      probeOwner: (owner, instance, response) =>
+        void probeOwner(owner, instance).then(response, () => response('unknown')),
       lost: (name, instance, why) =>
         this.warn(`an attempt of ${describe(name)} on ${instance} was interrupted. ${why}`),
       warn: (text) => this.warn(text),
@@ -297,8 +298,8 @@ export class GroupJobs {
   }
 
   /** Waits until the ledger has every change that a leader recorded before the call. Rejects if it cannot. */
-  catchUp(patienceMs?: number): Promise<void> {
-    return this.running.calls.catchUp(patienceMs);
+  catchUp(timeoutMs?: number): Promise<void> {
+    return this.running.calls.catchUp(timeoutMs);
   }
 
   /**
@@ -314,19 +315,19 @@ export class GroupJobs {
     if (scheduler === undefined && replica.leadership.isServing) throw new UnknownJobError(request.job);
     if (scheduler === undefined || replica.storeCondition === 'full') throw replica.notLeader();
     const { clock } = replica.ports;
-    const answer = await new Promise<JobResponse>((resolve) => {
+    const response = await new Promise<JobResponse>((resolve) => {
       const timer = clock.setTimer(clock.now() + timeoutMs, () => resolve({ kind: 'indeterminate' }));
       runtime.request(request, (given) => {
         timer.cancel();
         resolve(given);
       });
     });
-    if (answer.kind === 'recorded')
-      return { index: replica.state.appliedIndex, dueAt: answer.dueAt, replayed: answer.replayed };
+    if (response.kind === 'recorded')
+      return { index: replica.state.appliedIndex, dueAt: response.dueAt, replayed: response.replayed };
     const { term } = scheduler;
-    if (answer.kind === 'indeterminate')
+    if (response.kind === 'indeterminate')
       throw new IndeterminateError(0, term, replica.termLed === term ? 'deadlinePassed' : 'leadershipLost');
-    throw rejectionOf(request, answer) ?? replica.notLeader();
+    throw rejectionOf(request, response) ?? replica.notLeader();
   }
 
   private get running(): Started {

@@ -49,10 +49,10 @@ export class JobCalls {
   }
 
   /** Waits until this replica has applied every job change that a leader recorded before the call. Rejects if it cannot. */
-  async catchUp(patienceMs = readTimeoutMs): Promise<void> {
+  async catchUp(timeoutMs = readTimeoutMs): Promise<void> {
     const { replica, server } = this.ports;
     const { clock } = replica.ports;
-    const deadline = clock.now() + patienceMs;
+    const deadline = clock.now() + timeoutMs;
     // Just after startup, the list is incomplete until a leader has recorded its jobs.
     const needsLeader = server === undefined || replica.status?.role === 'leader' || this.ports.hasUnrecorded();
     const index = needsLeader ? this.indexAtLeader(deadline) : server.readEnd();

@@ -11,7 +11,7 @@ export interface JobRuntimePorts extends SchedulerPorts, RequestFeedPorts {
   readonly requests: RequestSource | undefined;
   /** Sends a report to whichever process leads. */
   send(report: AttemptReport, sent: (isDelivered: boolean) => void): void;
-  probeOwner(owner: SchedulerPorts['owner'], instance: string, answer: (state: OwnerState) => void): void;
+  probeOwner(owner: SchedulerPorts['owner'], instance: string, callback: (state: OwnerState) => void): void;
   lost(name: string, instance: string, why: string): void;
   cameLate(row: StoredRow, end: ReportedEnd): void;
 }
@@ -45,10 +45,10 @@ export class JobRuntime {
   }
 
   /** Passes a request that was not stored to the scheduler, if there is one. */
-  request(...[request, answer]: Parameters<JobScheduler['request']>): void {
+  request(...[request, callback]: Parameters<JobScheduler['request']>): void {
     const receiver = this.feed ?? this.current;
-    if (receiver === undefined) answer({ kind: 'refused', why: 'notLeader' });
-    else receiver.request(request, answer);
+    if (receiver === undefined) callback({ kind: 'refused', why: 'notLeader' });
+    else receiver.request(request, callback);
   }
 
   /** Starts the scheduler. Call it when this process leads and has applied all entries of earlier terms. */

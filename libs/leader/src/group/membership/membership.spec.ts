@@ -156,14 +156,14 @@ describe('Membership', () => {
   it('rejects impossible changes with a reason, and changes nothing', async () => {
     const { cluster, leader, done } = await setUp();
     const first = await leader();
-    const refused: [Promise<void>, RegExp][] = [
+    const rejected: [Promise<void>, RegExp][] = [
       [first.membership.promote('r1'), /r1 is already a voter/],
       [first.membership.promote('r9'), /r9 is not a member/],
       [first.membership.addLearner({ id: 'r1', url: 'http://r1', priority: 1 }), /r1 is already a member/],
       [first.membership.addLearner({ id: 'r 4', url: 'nowhere', priority: -1 }), /id: .*url: .*|priority: .*/],
     ];
 
-    for (const [change, why] of refused) {
+    for (const [change, why] of rejected) {
       await expect(done(change)).rejects.toThrow(MembershipRefusedError);
       await expect(change).rejects.toThrow(why);
       await expect(change).rejects.toMatchObject({ reason: 'impossible', definite: true });

@@ -36,8 +36,8 @@ export class GroupCalls extends HttpMemberCalls {
 
   /** Resolves to true if any HTTP server responds at the member's URL. Never rejects. */
   async isAnswered(member: MemberOptions, timeoutMs: number): Promise<boolean> {
-    const answered = this.call(member, 'GET', `/leader/status?group=${this.name}`, undefined, timeoutMs);
-    return answered.then(
+    const responded = this.call(member, 'GET', `/leader/status?group=${this.name}`, undefined, timeoutMs);
+    return responded.then(
       () => true,
       () => false,
     );
@@ -46,13 +46,15 @@ export class GroupCalls extends HttpMemberCalls {
   async log(member: MemberOptions, after: number): Promise<LogResponse> {
     const path = `/leader/log?group=${this.name}&after=${after}`;
     // A request from the start of the log may return a snapshot of the whole state, so it gets a longer timeout.
-    const answer = parseLogResponse(await this.ask(member, 'GET', path, after === 0 ? stateTimeoutMs : requestTimeoutMs));
-    if (answer === undefined)
+    const response = parseLogResponse(
+      await this.send(member, 'GET', path, after === 0 ? stateTimeoutMs : requestTimeoutMs),
+    );
+    if (response === undefined)
       throw new Error(`${member.url} sent a response that is not the log of group ${this.name}`);
-    const groupId = answer.status.groupId ?? this.groupId;
+    const groupId = response.status.groupId ?? this.groupId;
     this.groupId ??= groupId;
     if (groupId !== this.groupId) throw new Error(`${member.url} belongs to group ${groupId}, not ${this.groupId}`);
-    return answer;
+    return response;
   }
 
   /**
@@ -61,14 +63,14 @@ export class GroupCalls extends HttpMemberCalls {
    */
   async readIndex(leader: MemberOptions, timeoutMs: number): Promise<number> {
     const body = Buffer.from(JSON.stringify({ group: this.name, to: leader.id }));
-    const { index } = (await this.ask(leader, 'POST', '/leader/read-index', timeoutMs, body)) as { index: number };
+    const { index } = (await this.send(leader, 'POST', '/leader/read-index', timeoutMs, body)) as { index: number };
     return index;
   }
 
   /** Makes the leader confirm its leadership, as `readIndex` does, but outside any trace. */
   async prompt(leader: MemberOptions, timeoutMs: number): Promise<void> {
     const body = Buffer.from(JSON.stringify({ group: this.name, to: leader.id }));
-    await this.ask(leader, 'POST', `/leader/read-index?group=${this.name}`, timeoutMs, body);
+    await this.send(leader, 'POST', `/leader/read-index?group=${this.name}`, timeoutMs, body);
   }
 
   async propose(
@@ -78,7 +80,7 @@ export class GroupCalls extends HttpMemberCalls {
   ): Promise<Outcome<unknown>> {
     const head = JSON.stringify({ group: this.name, to: leader.id, ...options });
     const body = Buffer.from(`${head.slice(0, -1)},"command":${commandJson}}`);
-    return (await this.ask(leader, 'POST', '/leader/proposals', options.timeoutMs, body)) as Outcome<unknown>;
+    return (await this.send(leader, 'POST', '/leader/proposals', options.timeoutMs, body)) as Outcome<unknown>;
   }
 
   /**
@@ -93,28 +95,28 @@ export class GroupCalls extends HttpMemberCalls {
     const body = Buffer.from(JSON.stringify({ group: this.name, timeoutMs, requests }));
     const { status, json } = await this.call(leader, 'POST', '/leader/job-requests', body, timeoutMs);
     if (status === 200) return (json as readonly JobReceipt[]).map((result) => leaderErrorFrom(result) ?? result);
-    const refusal = leaderErrorFrom(json);
-    if (refusal === undefined && [400, 404, 413].includes(status)) return undefined;
-    throw refusal ?? new Error(`${leader.url} responded with ${status} to POST /leader/job-requests`);
+    const rejection = leaderErrorFrom(json);
+    if (rejection === undefined && [400, 404, 413].includes(status)) return undefined;
+    throw rejection ?? new Error(`${leader.url} responded with ${status} to POST /leader/job-requests`);
   }
 
   async requestJob(leader: MemberOptions, request: JobRequest, timeoutMs: number): Promise<JobReceipt> {
     const body = Buffer.from(JSON.stringify({ group: this.name, timeoutMs, ...request }));
     const { status, json } = await this.call(leader, 'POST', '/leader/job-requests', body, timeoutMs);
     if (status === 200) return json as JobReceipt;
-    const refusal = leaderErrorFrom(json);
+    const rejection = leaderErrorFrom(json);
     // Release 0.1.2 responds with 400 to fields and kinds that it does not know.
-    if (refusal === undefined && (status === 404 || status === 400))
+    if (rejection === undefined && (status === 404 || status === 400))
       throw new JobRefusedError(request.job, 'earlierRelease');
-    throw refusal ?? new Error(`${leader.url} responded with ${status} to POST /leader/job-requests`);
+    throw rejection ?? new Error(`${leader.url} responded with ${status} to POST /leader/job-requests`);
   }
 
   async report(leader: MemberOptions, report: MemberReport, timeoutMs: number): Promise<void> {
     const body = Buffer.from(JSON.stringify({ group: this.name, report }));
-    await this.ask(leader, 'POST', '/leader/reports', timeoutMs, body);
+    await this.send(leader, 'POST', '/leader/reports', timeoutMs, body);
   }
 
-  private async ask(
+  private async send(
     member: MemberOptions,
     method: 'GET' | 'POST',
     path: string,

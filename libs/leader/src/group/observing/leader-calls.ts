@@ -73,7 +73,7 @@ export async function atLeader<T>(replica: GroupReplica, deadline: number, call:
   const { clock } = replica.ports;
   const began = clock.now();
   let unanswered: LeaderError | undefined;
-  let refusal: unknown;
+  let rejection: unknown;
   while (clock.now() < deadline) {
     const leader = replica.leaderRef();
     const leftMs = Math.ceil(deadline - clock.now());
@@ -83,11 +83,11 @@ export async function atLeader<T>(replica: GroupReplica, deadline: number, call:
     } catch (error) {
       const kind = classifyFailure(error);
       if (kind === 'final') throw error;
-      refusal = error;
+      rejection = error;
       if (kind === 'indeterminate') unanswered = call.unanswered(leader as LeaderRef, error);
       if (unanswered !== undefined && !call.isRepeatable) throw unanswered;
     }
     await new Promise<void>((resolve) => clock.setTimer(Math.min(clock.now() + retryMs, deadline), resolve));
   }
-  throw unanswered ?? new NoLeaderError(replica.config.name, clock.now() - began, { cause: refusal });
+  throw unanswered ?? new NoLeaderError(replica.config.name, clock.now() - began, { cause: rejection });
 }

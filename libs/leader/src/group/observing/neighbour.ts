@@ -46,15 +46,15 @@ export class Neighbour implements FitnessCheck {
 
   private async wouldLead(replica: GroupReplica): Promise<boolean> {
     const { self } = replica.config;
-    const somebody = { ...self, id: anyMember };
-    if (!(await this.calls.isAnswered(somebody, requestTimeoutMs))) return false;
+    const anyone = { ...self, id: anyMember };
+    if (!(await this.calls.isAnswered(anyone, requestTimeoutMs))) return false;
     const deadline = replica.ports.clock.now() + leaderKnownMs;
     await Promise.allSettled([replica.changes.until(() => replica.leaderRef() !== undefined, deadline, 'a leader')]);
     const leader = replica.leaderRef();
     if (leader === undefined) return false;
     // The leader runs the same application, so its URL provides the route prefix.
     const url = splitMemberUrl(self.url).path === '' ? self.url + splitMemberUrl(leader.url).path : self.url;
-    const reply = await this.calls.status({ ...somebody, url }, requestTimeoutMs);
+    const reply = await this.calls.status({ ...anyone, url }, requestTimeoutMs);
     // Comparing the leaders rules out a group of the same name on another server.
     if (reply.kind !== 'status' || reply.status.standalone !== false || reply.status.leader !== leader.id) return false;
     return this.calls.isFit({ ...self, url, id: reply.status.id }, requestTimeoutMs).catch(() => false);

@@ -128,20 +128,20 @@ export class ObserverDriver implements GroupDriver {
     this.isReading = true;
     const before = this.lastIndex;
     try {
-      const answer = await this.ports.read(this.lastIndex);
+      const response = await this.ports.read(this.lastIndex);
       if (this.stopped) return;
-      this.hearing(undefined);
-      this.take(answer);
+      this.noteContact(undefined);
+      this.take(response);
     } catch (error) {
       if (this.stopped) return;
-      this.hearing(error);
+      this.noteContact(error);
     }
     this.isReading = false;
     this.listener.settled();
     this.readLater(this.lastIndex > before);
   }
 
-  private hearing(problem: unknown): void {
+  private noteContact(problem: unknown): void {
     const isSilent = problem !== undefined;
     if (isSilent === this.isSilent) return;
     this.isSilent = isSilent;
@@ -162,13 +162,13 @@ export class ObserverDriver implements GroupDriver {
       this.lastTerm = snapshot.term;
       this.listener.restore(snapshot);
     }
-    const news = entries.filter(({ index }) => index > this.lastIndex);
-    const last = news.at(-1);
+    const unseen = entries.filter(({ index }) => index > this.lastIndex);
+    const last = unseen.at(-1);
     if (last !== undefined) {
-      this.entries = [...this.entries, ...news].slice(-entriesKeptMax);
+      this.entries = [...this.entries, ...unseen].slice(-entriesKeptMax);
       this.lastIndex = last.index;
       this.lastTerm = last.term;
-      this.listener.committed(news);
+      this.listener.committed(unseen);
     }
     if (isNews || hasChanged) this.listener.status(this.status());
   }

@@ -27,10 +27,15 @@ export class ObserverEngine implements GroupEngine {
     const read = (after: number): Promise<LogResponse> => this.read(host.members(), after);
     const first = await this.firstResponse(host, read);
     host.opened();
-    const answers = (problem: unknown): void => {
+    const reportContact = (problem: unknown): void => {
       if (problem !== undefined) host.observer.problem?.('no member currently responds to this observer', problem);
     };
-    const driver = new ObserverDriver(host.config.nodeId, first, { clock: this.clock, read, answers }, host.listener);
+    const driver = new ObserverDriver(
+      host.config.nodeId,
+      first,
+      { clock: this.clock, read, answers: reportContact },
+      host.listener,
+    );
     host.takePart(driver, { lostStore: false });
     driver.start();
   }
@@ -60,9 +65,9 @@ export class ObserverEngine implements GroupEngine {
     const failures: unknown[] = [];
     for (const member of [source, ...others]) {
       try {
-        const answer = await this.calls.log(member, after);
+        const response = await this.calls.log(member, after);
         this.source = member;
-        return answer;
+        return response;
       } catch (error) {
         failures.push(error);
       }

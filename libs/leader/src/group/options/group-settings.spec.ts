@@ -53,7 +53,7 @@ describe('completeGroup', () => {
     );
   });
 
-  const refused: [string, GroupSettings, RegExp][] = [
+  const rejected: [string, GroupSettings, RegExp][] = [
     ['no members', { name: 'main' }, /^members: set this option or LEADER_MEMBERS, .* For a single process/],
     [
       'no word on which of them this is',
@@ -66,7 +66,7 @@ describe('completeGroup', () => {
       /^members: must be a comma-separated list of ID=URL, got "a"/,
     ],
   ];
-  it.each(refused)('rejects %s', (_, settings, why) => {
+  it.each(rejected)('rejects %s', (_, settings, why) => {
     let problems: readonly string[] = [];
 
     try {

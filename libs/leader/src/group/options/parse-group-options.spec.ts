@@ -64,7 +64,7 @@ describe('parseGroupOptions', () => {
     ]);
   });
 
-  const refused: [string, Partial<GroupOptions>, RegExp][] = [
+  const rejected: [string, Partial<GroupOptions>, RegExp][] = [
     [
       'an election timeout that one late heartbeat exceeds',
       { heartbeatIntervalMs: 200 },
@@ -94,7 +94,7 @@ describe('parseGroupOptions', () => {
     ['no members', { members: [], nodeId: 'a' }, /must have 1 to 9 entries, got 0/],
     ['tuning that the engine rejects', { engine: raft({ maxInflightBatches: 0 }) }, /engine: .*maxInflightBatches/],
   ];
-  it.each(refused)('rejects %s', (_, change, why) => {
+  it.each(rejected)('rejects %s', (_, change, why) => {
     expect(problemsOf({ ...good, ...change }).join('\n')).toMatch(why);
   });
 });

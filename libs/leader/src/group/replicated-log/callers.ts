@@ -45,8 +45,8 @@ export class Callers {
   }
 
   /** Settles the read rounds for which the Raft core has confirmed leadership, or has failed to confirm it. */
-  readsResolved(answers: readonly ReadAnswer[]): void {
-    for (const { id, index, term } of answers) {
+  readsResolved(results: readonly ReadAnswer[]): void {
+    for (const { id, index, term } of results) {
       if (index === undefined) this.reads.refused(id, this.settings.notLeader());
       else this.reads.confirmed(id, { index, term });
     }

@@ -93,7 +93,7 @@ export class Flights {
     const flight = this.byIndex.get(index);
     if (flight === undefined) return;
     if (flight.isInternal && flight.place?.term === term) {
-      this.settle(flight, (waiter) => this.answer(waiter, index, term, { kind: 'done', result: undefined }, false));
+      this.settle(flight, (waiter) => this.response(waiter, index, term, { kind: 'done', result: undefined }, false));
       return;
     }
     if (flight.place?.term !== term || applied.kind === 'internal') {
@@ -107,7 +107,7 @@ export class Flights {
     }
     const { index: outcomeIndex, term: outcomeTerm } = applied.kind === 'command' ? applied.entry : applied;
     this.settle(flight, (waiter) =>
-      this.answer(waiter, outcomeIndex, outcomeTerm, applied.outcome, applied.kind === 'replayed' || waiter.joined),
+      this.response(waiter, outcomeIndex, outcomeTerm, applied.outcome, applied.kind === 'replayed' || waiter.joined),
     );
   }
 
@@ -166,7 +166,7 @@ export class Flights {
     );
   }
 
-  private answer(waiter: Waiter, index: number, term: number, outcome: RecordedOutcome, replayed: boolean): void {
+  private response(waiter: Waiter, index: number, term: number, outcome: RecordedOutcome, replayed: boolean): void {
     const durationMs = this.now() - waiter.startedAt;
     if (outcome.kind === 'done') {
       this.ended(replayed ? 'replayed' : 'committed', durationMs);
@@ -182,10 +182,10 @@ export class Flights {
     waiter.reject(error);
   }
 
-  private settle(flight: Flight, tell: (waiter: Waiter) => void): void {
+  private settle(flight: Flight, notify: (waiter: Waiter) => void): void {
     this.forget(flight);
     this.waiting -= flight.waiters.length;
-    for (const waiter of flight.waiters) tell(waiter);
+    for (const waiter of flight.waiters) notify(waiter);
   }
 
   private forget(flight: Flight): void {

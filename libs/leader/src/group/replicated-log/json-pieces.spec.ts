@@ -5,7 +5,7 @@ import { jsonPieces } from './json-pieces.js';
 const written = (value: unknown): string => [...jsonPieces(value)].join('');
 
 /** Generates a random value that covers JSON's special cases, in arrays and objects of all sizes. */
-function drawn(random: () => number, depth: number): unknown {
+function generated(random: () => number, depth: number): unknown {
   const kind = Math.floor(random() * (depth > 3 ? 12 : 16));
   const scalars = [
     ...[
@@ -25,15 +25,15 @@ function drawn(random: () => number, depth: number): unknown {
   ];
   if (kind < scalars.length) return scalars[kind];
   const length = Math.floor(random() ** 4 * (depth === 0 ? 9000 : 3000));
-  const values = Array.from({ length }, () => (random() < 0.001 ? drawn(random, depth + 1) : scalars[length % 12]));
-  values.push(drawn(random, depth + 1));
+  const values = Array.from({ length }, () => (random() < 0.001 ? generated(random, depth + 1) : scalars[length % 12]));
+  values.push(generated(random, depth + 1));
   return kind % 2 === 0 ? values : Object.fromEntries(values.map((value, at) => [at % 3 === 0 ? at : `k${at}`, value]));
 }
 
 describe('JSON in pieces', () => {
   it('equals the output of JSON.stringify for any value', () => {
     for (let seed = 1; seed <= 60; seed++) {
-      const value = [drawn(seededRandom(seed), 0), drawn(seededRandom(-seed), 0)];
+      const value = [generated(seededRandom(seed), 0), generated(seededRandom(-seed), 0)];
 
       expect({ seed, isSame: written(value) === JSON.stringify(value) }).toEqual({ seed, isSame: true });
     }

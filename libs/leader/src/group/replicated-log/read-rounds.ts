@@ -21,7 +21,7 @@ interface Reader {
  * reader's request.
  */
 export class ReadRounds {
-  private boarding: Reader[] = [];
+  private nextRound: Reader[] = [];
   private readonly started = new Map<number, Reader[]>();
   private lastId = 0;
   private waiting = 0;
@@ -45,7 +45,7 @@ export class ReadRounds {
     if (this.waiting >= this.readersMax) return Promise.reject(new BackpressureError('readsMax', this.readersMax));
     this.waiting++;
     this.earliestDeadline = Math.min(this.earliestDeadline, deadline);
-    return new Promise((resolve, reject) => this.boarding.push({ deadline, resolve, reject }));
+    return new Promise((resolve, reject) => this.nextRound.push({ deadline, resolve, reject }));
   }
 
   /**
@@ -53,10 +53,10 @@ export class ReadRounds {
    * readers.
    */
   start(): number | undefined {
-    if (this.boarding.length === 0) return undefined;
+    if (this.nextRound.length === 0) return undefined;
     const id = ++this.lastId;
-    this.started.set(id, this.boarding);
-    this.boarding = [];
+    this.started.set(id, this.nextRound);
+    this.nextRound = [];
     return id;
   }
 
@@ -82,7 +82,7 @@ export class ReadRounds {
         reader.reject(new DeadlineExceededError('a quorum to confirm leadership'));
         return false;
       });
-    this.boarding = keep(this.boarding);
+    this.nextRound = keep(this.nextRound);
     for (const [id, readers] of [...this.started]) {
       const left = keep(readers);
       if (left.length > 0) this.started.set(id, left);
@@ -92,7 +92,7 @@ export class ReadRounds {
 
   abandon(error: LeaderError): void {
     for (const id of [...this.started.keys()]) this.refused(id, error);
-    for (const reader of this.boarding.splice(0)) reader.reject(error);
+    for (const reader of this.nextRound.splice(0)) reader.reject(error);
     this.waiting = 0;
     this.earliestDeadline = Infinity;
   }

@@ -10,7 +10,7 @@ const respondersMax = 64;
 export class OwnerProbe {
   readonly process = systemProcessTable.self();
   /** The boot ids of the processes that have responded at their own URL, and whether their port has closed since. */
-  private readonly answered = new Map<string, { isGone: boolean }>();
+  private readonly responders = new Map<string, { isGone: boolean }>();
 
   /** `self.ownsUrl` is true if a member's URL is certain to reach only that member, as with embedded Raft. */
   constructor(
@@ -19,16 +19,16 @@ export class OwnerProbe {
   ) {}
 
   sighted(bootId: string, { isGone }: { readonly isGone: boolean }): void {
-    this.answered.set(bootId, { isGone });
-    if (this.answered.size > respondersMax) this.answered.delete(this.answered.keys().next().value as string);
+    this.responders.set(bootId, { isGone });
+    if (this.responders.size > respondersMax) this.responders.delete(this.responders.keys().next().value as string);
   }
 
   async hasEnded({ bootId, url, process }: AttemptOwner, instance: string): Promise<boolean> {
     const { id, ownsUrl } = this.self;
     if (process !== undefined && this.canSee(process)) return classifyHolder(process, systemProcessTable) === 'dead';
-    if ((ownsUrl && instance === id) || this.answered.get(bootId)?.isGone === true) return true;
+    if ((ownsUrl && instance === id) || this.responders.get(bootId)?.isGone === true) return true;
     const reply = await this.calls.status({ id: instance, url, priority: 1 }, timeoutMs);
-    if (reply.kind === 'gone') return ownsUrl || this.answered.has(bootId);
+    if (reply.kind === 'gone') return ownsUrl || this.responders.has(bootId);
     if (reply.kind !== 'status' || reply.status.bootId === undefined) return false;
     if (reply.status.bootId === bootId) this.sighted(bootId, { isGone: false });
     return ownsUrl && reply.status.bootId !== bootId;

@@ -43,7 +43,10 @@ export class AppliedLog {
   constructor(private readonly owner: AppliedLogOwner) {
     const { config, ports, user } = owner;
     const held = new HeldParts();
-    this.parts = { held, persistence: new PartPersistence(held, () => (ports.fetchPart ? ports.store.parts : undefined)) };
+    this.parts = {
+      held,
+      persistence: new PartPersistence(held, () => (ports.fetchPart ? ports.store.parts : undefined)),
+    };
     this.state = new AppliedState(user.stateMachine, config.limits, held);
     this.applier = new Applier(this.state, ports.clock, config.limits.applySliceMs, {
       applied: (entry, applied) => this.applied(entry, applied),

@@ -143,18 +143,18 @@ describe('a leader that is slow to apply', () => {
   it('rejects proposals and names the limit when applyBacklogMax entries are waiting', async () => {
     const limits = { applyBacklogMax: 40, backlogBytesMax: 1000 * commandBytes };
     const { clock, leader } = await setUp({ size: 1, limits });
-    const refused: Promise<unknown>[] = [];
+    const rejected: Promise<unknown>[] = [];
     leader.stateMachine.beforeApply = () => {
       const { backlog } = (leader.replica as NonNullable<Member['replica']>).applier;
-      if (backlog === 40) refused.push(leader.log.propose('one more'));
+      if (backlog === 40) rejected.push(leader.log.propose('one more'));
     };
 
     const proposed = Array.from({ length: 100 }, () => leader.log.propose('x'));
     await clock.advance(300);
     await Promise.all(proposed);
 
-    expect(refused).toHaveLength(1);
-    await expect(refused[0]).rejects.toMatchObject({ code: 'BACKPRESSURE', limit: 'applyBacklogMax', value: 40 });
+    expect(rejected).toHaveLength(1);
+    await expect(rejected[0]).rejects.toMatchObject({ code: 'BACKPRESSURE', limit: 'applyBacklogMax', value: 40 });
     await expect(load(clock, leader, 1)).resolves.toMatchObject({ done: 5 });
   });
 });

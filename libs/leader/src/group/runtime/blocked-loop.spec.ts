@@ -31,10 +31,10 @@ describe('an event loop that is blocked for longer than the lease', () => {
     const { election } = cluster.leader as NonNullable<typeof cluster.leader>;
 
     block(600);
-    const answers = [election.isLeader(), election.state().role];
+    const results = [election.isLeader(), election.state().role];
 
     // The role is unchanged, because no event has been processed yet. Only the clock has advanced.
-    expect(answers).toEqual([false, 'leader']);
+    expect(results).toEqual([false, 'leader']);
     await until('a leader again', led);
   }, 60_000);
 });

@@ -192,10 +192,10 @@ describe('a disk that fills up', () => {
     leader.log.propose('lost?').catch(() => undefined);
     await clock.until(() => leader.replica?.storeCondition === 'full', 'the disk to be full');
 
-    const refused = leader.log.propose('x');
+    const rejected = leader.log.propose('x');
 
-    await expect(refused).rejects.toThrow(NotLeaderError);
-    await expect(refused).rejects.toMatchObject({ definite: true });
+    await expect(rejected).rejects.toThrow(NotLeaderError);
+    await expect(rejected).rejects.toMatchObject({ definite: true });
   });
 
   it('keeps a replica from campaigning and from being nominated until there is free space', async () => {

@@ -76,24 +76,23 @@ export function isEmptyStore({ hardState, snapshot, entries, storeId }: StoredSt
  * were empty in step 2, and A finds itself among them.
  */
 export async function decideFirstStart(settings: FirstStartSettings): Promise<FirstStart> {
-  const { others, bootId, clock, ask, isStopped, waiting } = settings;
-  let told = '';
+  const { others, bootId, clock, ask: query, isStopped, waiting } = settings;
+  let reported = '';
   for (let pauseMs = roundPauseMs.first; ; pauseMs = Math.min(pauseMs * 2, roundPauseMs.longest)) {
-    const standings = await Promise.all(
-      others.map((member) => ask(member).catch((): PeerHistory => ({ history: 'unknown', term: 0 }))),
+    const peers = await Promise.all(
+      others.map((member) => query(member).catch((): PeerHistory => ({ history: 'unknown', term: 0 }))),
     );
     if (isStopped()) return { kind: 'stopped' };
-    const term = Math.max(0, ...standings.map((standing) => standing.term)) as Term;
+    const term = Math.max(0, ...peers.map((peer) => peer.term)) as Term;
     // The companion's term is at least that of any election in which this member can have voted with an earlier store.
-    const companion = standings.find(({ beganWith }) => beganWith?.includes(bootId));
+    const companion = peers.find(({ beganWith }) => beganWith?.includes(bootId));
     if (companion?.beganWith !== undefined) return { kind: 'newGroup', term, beganWith: companion.beganWith };
-    const witness = others.find((_, position) => standings[position]?.history === 'some');
+    const witness = others.find((_, position) => peers[position]?.history === 'some');
     if (witness !== undefined) return { kind: 'lostStore', witness: witness.id };
-    const silent = others.filter((_, position) => standings[position]?.history !== 'none').map(({ id }) => id);
-    if (silent.length === 0)
-      return { kind: 'newGroup', term, beganWith: standings.flatMap((standing) => standing.bootId ?? []) };
-    if (told !== silent.join()) waiting(silent);
-    told = silent.join();
+    const silent = others.filter((_, position) => peers[position]?.history !== 'none').map(({ id }) => id);
+    if (silent.length === 0) return { kind: 'newGroup', term, beganWith: peers.flatMap((peer) => peer.bootId ?? []) };
+    if (reported !== silent.join()) waiting(silent);
+    reported = silent.join();
     await new Promise<void>((resolve) => clock.setTimer(clock.now() + pauseMs, resolve));
   }
 }

@@ -20,7 +20,7 @@ class Notes implements StateMachine {
   }
 }
 
-type Says = boolean | (() => Promise<boolean>);
+type Fitness = boolean | (() => Promise<boolean>);
 
 const running: InMemoryCluster<Notes>[] = [];
 
@@ -34,7 +34,7 @@ afterEach(async () => {
 /** Priorities increase with the member's number, so r3 leads as long as it is fit. */
 async function setUp({ stableMs = 0 } = {}) {
   const clock = new ManualClock(1000);
-  const says = new Map<string, Says>();
+  const fitnessById = new Map<string, Fitness>();
   const objections: string[] = [];
   const handOvers: string[] = [];
   const problems: string[] = [];
@@ -46,14 +46,14 @@ async function setUp({ stableMs = 0 } = {}) {
       {
         name: `Database.isReachable of ${id}`,
         run: () => {
-          const answer = says.get(id) ?? true;
-          return typeof answer === 'boolean' ? answer : answer();
+          const response = fitnessById.get(id) ?? true;
+          return typeof response === 'boolean' ? response : response();
         },
       },
     ],
     hooks: (id) => ({ deposed: async () => void handOvers.push(id) }),
     observer: (id) => ({
-      fitness: (objection) => void objections.push(`${id}: ${objection ?? 'fit'}`),
+      fitness: (unfitReason) => void objections.push(`${id}: ${unfitReason ?? 'fit'}`),
       problem: (what) => void problems.push(`${id}: ${what}`),
     }),
   });
@@ -61,13 +61,13 @@ async function setUp({ stableMs = 0 } = {}) {
   await cluster.start();
   const leaderIs = (id: string): Promise<void> => clock.until(() => cluster.leader?.id === id, `${id} to lead`);
   await leaderIs('r3');
-  return { clock, cluster, says, objections, handOvers, problems, leaderIs };
+  return { clock, cluster, says: fitnessById, objections, handOvers, problems, leaderIs };
 }
 
 describe('a leader whose application is not fit to lead', () => {
   it('transfers leadership to the fit member with the highest priority', async () => {
-    const { cluster, clock, says, objections, leaderIs } = await setUp();
-    says.set('r3', false).set('r2', false);
+    const { cluster, clock, says: fitnessById, objections, leaderIs } = await setUp();
+    fitnessById.set('r3', false).set('r2', false);
 
     await leaderIs('r1');
 
@@ -77,35 +77,35 @@ describe('a leader whose application is not fit to lead', () => {
     await written;
   });
 
-  it.each<[string, Says]>([
+  it.each<[string, Fitness]>([
     ['throws', () => Promise.reject(new Error('no route to it'))],
     ['does not settle in time', () => new Promise(() => undefined)],
-  ])('also transfers leadership when the method %s', async (_, answer) => {
-    const { says, leaderIs } = await setUp();
-    says.set('r3', answer);
+  ])('also transfers leadership when the method %s', async (_, response) => {
+    const { says: fitnessById, leaderIs } = await setUp();
+    fitnessById.set('r3', response);
 
     await leaderIs('r2');
   });
 
   it('keeps serving while no member is fit, and transfers leadership once one is', async () => {
-    const { clock, cluster, says, handOvers, leaderIs } = await setUp();
-    for (const id of cluster.ids) says.set(id, false);
+    const { clock, cluster, says: fitnessById, handOvers, leaderIs } = await setUp();
+    for (const id of cluster.ids) fitnessById.set(id, false);
 
     await clock.advance(60_000);
     expect([cluster.leader?.id, cluster.leader?.election.state().term, handOvers]).toEqual(['r3', 1, []]);
 
-    says.set('r1', true);
+    fitnessById.set('r1', true);
     await leaderIs('r1');
   });
 
   it('keeps its leadership when a dependency that all members lacked recovers for all of them', async () => {
-    const { clock, cluster, says, handOvers } = await setUp();
-    for (const id of cluster.ids) says.set(id, false);
+    const { clock, cluster, says: fitnessById, handOvers } = await setUp();
+    for (const id of cluster.ids) fitnessById.set(id, false);
     await clock.advance(5000);
 
     // The others notice first.
-    says.set('r1', true).set('r2', async () => {
-      says.set('r3', true);
+    fitnessById.set('r1', true).set('r2', async () => {
+      fitnessById.set('r3', true);
       return true;
     });
     await clock.advance(30_000);
@@ -122,32 +122,32 @@ describe('while fitness checks are pending', () => {
     const held = (): Promise<boolean> => new Promise((resolve) => open.add(resolve));
     setting.says.set('r1', held).set('r2', held).set('r3', false);
     await setting.clock.until(() => open.size === 2, 'the checks of the other members');
-    const answer = async (isFit: boolean): Promise<void> => {
+    const response = async (isFit: boolean): Promise<void> => {
       for (const resolve of open) resolve(isFit);
       setting.says.set('r1', isFit).set('r2', isFit);
       await setting.clock.settle();
     };
-    return { ...setting, answer };
+    return { ...setting, answer: response };
   }
 
   it('the leader may stop, and then transfers nothing', async () => {
-    const { cluster, clock, answer, objections, problems } = await checkedSuccessors();
+    const { cluster, clock, answer: response, objections, problems } = await checkedSuccessors();
 
     await cluster.stopMember('r3');
-    await answer(true);
+    await response(true);
     await clock.advance(3000);
 
     expect([objections, problems]).toEqual([['r3: Database.isReachable of r3 returned false'], []]);
   });
 
   it('the leader may be deposed, and then transfers nothing, even in its next term', async () => {
-    const { cluster, clock, says, answer, problems } = await checkedSuccessors();
+    const { cluster, clock, says: fitnessById, answer: response, problems } = await checkedSuccessors();
     await cluster.member('r3').election.resign();
-    says.set('r3', true);
+    fitnessById.set('r3', true);
     await clock.until(() => cluster.leader !== undefined, 'a leader');
     const before = { id: cluster.leader?.id, term: cluster.leader?.election.state().term };
 
-    await answer(true);
+    await response(true);
     await clock.advance(500);
 
     expect({ id: cluster.leader?.id, term: cluster.leader?.election.state().term }).toEqual(before);
@@ -155,30 +155,30 @@ describe('while fitness checks are pending', () => {
   });
 
   it('a successor may leave the group: leadership goes to another one', async () => {
-    const { cluster, clock, answer, handOvers, problems, leaderIs } = await checkedSuccessors();
+    const { cluster, clock, answer: response, handOvers, problems, leaderIs } = await checkedSuccessors();
     let isRemoved = false;
     const removed = cluster.member('r3').membership.remove('r2');
     void removed.then(() => (isRemoved = true));
     await clock.until(() => isRemoved, 'r2 to be removed', 500);
     await removed;
 
-    await answer(true);
+    await response(true);
     await leaderIs('r1');
 
     expect([handOvers, problems]).toEqual([['r3'], []]);
   });
 
   it('a late result does not override that of a newer check', async () => {
-    const { clock, cluster, says, objections, handOvers } = await setUp();
-    for (const id of cluster.ids) says.set(id, false);
+    const { clock, cluster, says: fitnessById, objections, handOvers } = await setUp();
+    for (const id of cluster.ids) fitnessById.set(id, false);
     await clock.advance(2500);
     let late: ((isFit: boolean) => void) | undefined;
     // The next check returns late. The check just before the transfer returns immediately.
-    says.set('r3', () => {
-      says.set('r3', true);
+    fitnessById.set('r3', () => {
+      fitnessById.set('r3', true);
       return new Promise((resolve) => (late = resolve));
     });
-    says.set('r2', true);
+    fitnessById.set('r2', true);
     await clock.until(() => objections.at(-1) === 'r3: fit', 'r3 to be fit again');
 
     late?.(false);
@@ -202,12 +202,12 @@ describe('a leader that is not fit to lead while members change', () => {
   }
 
   it('does not transfer leadership to a learner, whatever its priority', async () => {
-    const { clock, cluster, says, leaderIs } = await withNewcomer();
-    says.set('r3', false).set('r2', false).set('r1', false);
+    const { clock, cluster, says: fitnessById, leaderIs } = await withNewcomer();
+    fitnessById.set('r3', false).set('r2', false).set('r1', false);
     await clock.advance(10_000);
     expect(cluster.leader?.id).toBe('r3');
 
-    says.set('r1', true);
+    fitnessById.set('r1', true);
     await leaderIs('r1');
 
     expect(cluster.member('r4').election.state().role).toBe('learner');
@@ -218,7 +218,7 @@ describe('a leader that is not fit to lead while members change', () => {
     ['removes itself', (leader) => leader.remove('r3'), 'r2', ['r1', 'r2']],
     ['removes a follower', (leader) => leader.remove('r2'), 'r1', ['r1', 'r3']],
   ])('and %s: both happen, whichever is first', async (_, change, successor, voters) => {
-    const { clock, cluster, says, problems } = await withNewcomer();
+    const { clock, cluster, says: fitnessById, problems } = await withNewcomer();
     const { membership } = cluster.member('r3');
     let settled = false;
     const changed = change(membership).catch((error: unknown) => {
@@ -226,7 +226,7 @@ describe('a leader that is not fit to lead while members change', () => {
     });
     void changed.then(() => (settled = true));
 
-    says.set('r3', false);
+    fitnessById.set('r3', false);
     await clock.until(() => settled && cluster.leader !== undefined && cluster.leader.id !== 'r3', 'both');
 
     await changed;
@@ -242,14 +242,14 @@ describe('a leader that is not fit to lead while members change', () => {
 
 describe('a higher priority whose application is not fit to lead', () => {
   it('does not receive leadership until it is fit', async () => {
-    const { clock, cluster, says, handOvers, leaderIs } = await setUp({ stableMs: 2000 });
-    says.set('r3', false);
+    const { clock, cluster, says: fitnessById, handOvers, leaderIs } = await setUp({ stableMs: 2000 });
+    fitnessById.set('r3', false);
     await leaderIs('r2');
 
     await clock.advance(120_000);
     expect([cluster.leader?.id, handOvers]).toEqual(['r2', ['r3']]);
 
-    says.set('r3', true);
+    fitnessById.set('r3', true);
     await leaderIs('r3');
   });
 });

@@ -73,7 +73,7 @@ export interface SharedSnapshots {
 export interface DriverListener {
   accepted(proposals: readonly AcceptedProposal[]): void;
   rejected(proposals: readonly RejectedProposal[]): void;
-  reads(answers: readonly ReadAnswer[]): void;
+  reads(results: readonly ReadAnswer[]): void;
   restore(snapshot: Snapshot): void;
   committed(entries: readonly Entry[]): void;
   status(status: RaftStatus): void;

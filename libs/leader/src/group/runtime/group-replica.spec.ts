@@ -105,10 +105,10 @@ describe('a group of three', () => {
     const { clock, cluster } = await setUp();
     await clock.advance(300);
 
-    const refused = cluster.member('r1').log.propose({ note: 'x' });
+    const rejected = cluster.member('r1').log.propose({ note: 'x' });
 
-    await expect(refused).rejects.toThrow(NotLeaderError);
-    await expect(refused).rejects.toMatchObject({
+    await expect(rejected).rejects.toThrow(NotLeaderError);
+    await expect(rejected).rejects.toMatchObject({
       code: 'NOT_LEADER',
       definite: true,
       leader: { id: 'r3', url: 'http://r3.invalid' },
@@ -363,10 +363,10 @@ describe('rejections', () => {
     const waiting = [leader.log.propose({ note: 'a' }), leader.log.propose({ note: 'b' })];
     waiting.forEach((proposal) => proposal.catch(() => undefined));
 
-    const refused = leader.log.propose({ note: 'c' });
+    const rejected = leader.log.propose({ note: 'c' });
 
-    await expect(refused).rejects.toThrow(BackpressureError);
-    await expect(refused).rejects.toMatchObject({ limit: 'proposalsMax', definite: true });
+    await expect(rejected).rejects.toThrow(BackpressureError);
+    await expect(rejected).rejects.toMatchObject({ limit: 'proposalsMax', definite: true });
   });
 
   const unusable: [string, unknown, object, string][] = [

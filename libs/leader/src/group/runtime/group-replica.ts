@@ -58,7 +58,7 @@ export class GroupReplica {
   private lostStore = false;
   private failed = false;
   private opened = false;
-  private refusal: string | undefined;
+  private rejection: string | undefined;
   private reluctant: Reluctance | undefined;
 
   constructor(
@@ -335,11 +335,11 @@ export class GroupReplica {
    * accepted.
    */
   hint(input: Extract<Input, { kind: 'forgetLeader' | 'nominate' }>): string | undefined {
-    this.refusal = undefined;
+    this.rejection = undefined;
     if (this.isOpen && this.driver === undefined) return 'it does not know yet whether its group is new';
     if (input.kind === 'nominate' && this.storeCondition === 'full') return 'its disk is full';
     this.running.submit(input);
-    return this.refusal;
+    return this.rejection;
   }
 
   /** Stops starting elections, but continues to respond to messages. This is the last step before `stop`. */
@@ -360,12 +360,12 @@ export class GroupReplica {
     return {
       accepted: (proposals) => this.callers.accepted(proposals),
       rejected: (proposals) => this.callers.rejected(proposals),
-      reads: (answers) => this.callers.readsResolved(answers),
+      reads: (results) => this.callers.readsResolved(results),
       restore: (snapshot) => this.appliedLog.restore(snapshot),
       committed: (entries) => this.applier.enqueue(entries),
       status: (status) => this.statusChanged(status),
       trace: (event: TraceEvent) => {
-        if (event.kind === 'nominationRefused') this.refusal = event.why;
+        if (event.kind === 'nominationRefused') this.rejection = event.why;
         observer.trace?.(event);
       },
       persisted: (durationMs: number, batch: PersistBatch) => {

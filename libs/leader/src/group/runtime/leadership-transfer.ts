@@ -29,9 +29,9 @@ export class LeadershipTransfer {
   private checkedAt = -Infinity;
   private yielding = false;
   /** The reason why this application should not lead, from the last check during the current leadership. */
-  private objection: string | undefined;
-  private askedAt = -Infinity;
-  private asks = 0;
+  private unfitReason: string | undefined;
+  private checkStartedAt = -Infinity;
+  private checkCount = 0;
   // Each reason has its own backoff, because a failed transfer for a slow disk must not delay a transfer for another
   // reason. The Raft core handles the backoff for priorities.
   private readonly pauses: Partial<Record<HandOverReason, RetryPause>> = {
@@ -47,8 +47,8 @@ export class LeadershipTransfer {
   statusChanged(before: RaftStatus | undefined, { role }: RaftStatus): void {
     if (role === before?.role) return;
     this.hasServed = false;
-    this.objection = undefined;
-    this.askedAt = -Infinity;
+    this.unfitReason = undefined;
+    this.checkStartedAt = -Infinity;
     for (const pause of Object.values(this.pauses)) pause.reset();
   }
 
@@ -78,7 +78,7 @@ export class LeadershipTransfer {
       replica.running.postponeTakeover?.();
       return;
     }
-    const due = replica.running.handOverDue?.({ isFit: this.objection === undefined && !isReluctant });
+    const due = replica.running.handOverDue?.({ isFit: this.unfitReason === undefined && !isReluctant });
     if (due === undefined) return;
     // The backoff after an unsuccessful transfer does not count towards the stable period of a higher priority.
     if (this.pauses[due.reason]?.isOver(now) === false) replica.running.postponeTakeover?.();
@@ -93,22 +93,22 @@ export class LeadershipTransfer {
   private checkOwnFitness(now: number): void {
     const { running, reluctance } = this.replica;
     if (!this.fitness.hasChecks || running.setUnfit !== undefined || reluctance !== undefined) return;
-    if (now - this.askedAt < fitnessIntervalMs) return;
-    this.askedAt = now;
+    if (now - this.checkStartedAt < fitnessIntervalMs) return;
+    this.checkStartedAt = now;
     void this.isUnfit();
   }
 
   private async isUnfit(options?: { readonly fresh: boolean }): Promise<boolean> {
     const term = this.replica.status?.term;
-    const ask = ++this.asks;
-    const objection = await this.fitness.objection(options);
+    const checkNumber = ++this.checkCount;
+    const unfitReason = await this.fitness.objection(options);
     // A late result must not overwrite the result of a check that started after it.
-    const isNewest = ask === this.asks;
-    if (isNewest && this.leads(term) && objection !== this.objection) {
-      this.objection = objection;
-      this.replica.user.observer.fitness?.(objection);
+    const isNewest = checkNumber === this.checkCount;
+    if (isNewest && this.leads(term) && unfitReason !== this.unfitReason) {
+      this.unfitReason = unfitReason;
+      this.replica.user.observer.fitness?.(unfitReason);
     }
-    return objection !== undefined;
+    return unfitReason !== undefined;
   }
 
   private yieldFor({ successors, reason }: HandOver): void {

@@ -272,18 +272,18 @@ describe('decideFirstStart', () => {
   /** Each round uses the next list of responses, and the last list is repeated. `undefined` means no response. */
   async function decide(...rounds: (PeerHistory | undefined)[][]) {
     const clock = new ManualClock();
-    let asked = 0;
-    const ask = (member: GroupMember): Promise<PeerHistory> => {
-      const round = rounds[Math.min(Math.floor(asked++ / others.length), rounds.length - 1)];
-      const standing = round?.[others.indexOf(member)];
-      return standing === undefined ? Promise.reject(new Error('silent')) : Promise.resolve(standing);
+    let requested = 0;
+    const query = (member: GroupMember): Promise<PeerHistory> => {
+      const round = rounds[Math.min(Math.floor(requested++ / others.length), rounds.length - 1)];
+      const peer = round?.[others.indexOf(member)];
+      return peer === undefined ? Promise.reject(new Error('silent')) : Promise.resolve(peer);
     };
     let found: unknown = 'undecided';
     void decideFirstStart({
       others,
       bootId: 'a1',
       clock,
-      ask,
+      ask: query,
       isStopped: () => false,
       waiting: () => undefined,
     }).then((decision) => (found = decision));

@@ -15,9 +15,9 @@ describe('MemberList', () => {
   it('prefers addresses from its own options, and takes a new member’s address from the log', () => {
     const list = new MemberList([{ id: 'a', url: 'http://proxy-to-a', priority: 1 }]);
 
-    const isNews = list.update([member('a', 'http://a-as-the-leader-sees-it'), member('d', 'http://d')]);
+    const hasChanged = list.update([member('a', 'http://a-as-the-leader-sees-it'), member('d', 'http://d')]);
 
-    expect([isNews, list.all.map(({ url }) => url)]).toEqual([true, ['http://proxy-to-a', 'http://d']]);
+    expect([hasChanged, list.all.map(({ url }) => url)]).toEqual([true, ['http://proxy-to-a', 'http://d']]);
   });
 
   it('returns false when nothing has changed', () => {

@@ -44,12 +44,12 @@ async function queryPeersFirst(
   stored: StoredState,
   member: OpeningMember & { readonly ask: NonNullable<RaftPorts['ask']> },
 ): Promise<StoredState | undefined> {
-  const { ports, observer, others, isStopped, begins, ask } = member;
+  const { ports, observer, others, isStopped, begins, ask: query } = member;
   const found = await decideFirstStart({
     others,
     bootId: ports.bootId ?? '',
     clock: ports.clock,
-    ask,
+    ask: query,
     isStopped,
     waiting: (silent) => observer.waitingForMembers?.(silent),
   });

@@ -38,7 +38,7 @@ class Ledger implements StateMachine<string, number> {
 }
 
 /** The results that the callers of one key received, over all attempts. */
-interface Told {
+interface Reported {
   acknowledged?: number;
   maybe: boolean;
   open: boolean;
@@ -46,7 +46,7 @@ interface Told {
 
 class Run {
   readonly clock = new ManualClock(1000);
-  readonly told = new Map<string, Told>();
+  readonly told = new Map<string, Reported>();
   /** The group id that each member has stored in its data directory. */
   readonly groupIds = new Map<string, string>();
   readonly otherGroups: object[] = [];
@@ -161,16 +161,16 @@ class Run {
   }
 
   private propose(key: string, ...at: readonly string[]): void {
-    const told: Told = this.told.get(key) ?? { maybe: false, open: false };
-    this.told.set(key, told);
+    const reported: Reported = this.told.get(key) ?? { maybe: false, open: false };
+    this.told.set(key, reported);
     const target = at.find((id) => this.cluster.member(id).election.state().role === 'leader') ?? (at[0] as string);
-    told.open = true;
+    reported.open = true;
     this.cluster
       .member(target)
       .log.propose(key, { key })
-      .then(({ result }) => (told.acknowledged = result as number))
-      .catch((error: { readonly definite: boolean }) => (told.maybe ||= !error.definite))
-      .finally(() => (told.open = false));
+      .then(({ result }) => (reported.acknowledged = result as number))
+      .catch((error: { readonly definite: boolean }) => (reported.maybe ||= !error.definite))
+      .finally(() => (reported.open = false));
   }
 }
 

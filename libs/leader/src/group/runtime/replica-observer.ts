@@ -15,7 +15,7 @@ export interface ReplicaObserver {
   /** The store has run out of space, or has space again. */
   storage?(condition: StoreCondition): void;
   /** The application is not fit to lead, for the given reason. Undefined means that it is fit again. */
-  fitness?(objection: string | undefined): void;
+  fitness?(unfitReason: string | undefined): void;
   /** The store is empty, and the member cannot determine whether the group is new until these members respond. */
   waitingForMembers?(silent: readonly string[]): void;
   /** This member's store was lost. The member does not vote until it has caught up. */
@@ -28,7 +28,7 @@ export interface ReplicaObserver {
    */
   otherGroup?(found: OtherGroup): void;
   /** A server responds at a member's URL, but it is not a functioning member. */
-  memberRejects?(refusal: MemberRejection): void;
+  memberRejects?(rejection: MemberRejection): void;
   /**
    * The server of a shared log does not respond or rejects writes, for the given reason. Undefined means that it works
    * again.
@@ -37,7 +37,7 @@ export interface ReplicaObserver {
   /**
    * The server of a shared log works, but its operator should change something. Each piece of advice is reported once.
    */
-  serverAdvice?(sentence: string): void;
+  serverAdvice?(message: string): void;
   /** The group has received its permanent id. */
   groupFounded?(groupId: string): void;
   /** A caller's proposal has been settled. */

@@ -11,9 +11,9 @@ const intervalMs = 1000;
  * the leader.
  */
 export class UnfitStepDown {
-  private askedAt = -Infinity;
+  private checkStartedAt = -Infinity;
   private isChecking = false;
-  private objection: string | undefined;
+  private unfitReason: string | undefined;
 
   constructor(
     private readonly replica: GroupReplica,
@@ -29,24 +29,24 @@ export class UnfitStepDown {
   consider(): void {
     const { replica } = this;
     const now = replica.ports.clock.now();
-    if (!this.fitness.hasChecks || this.isChecking || now - this.askedAt < intervalMs) return;
+    if (!this.fitness.hasChecks || this.isChecking || now - this.checkStartedAt < intervalMs) return;
     if (replica.status === undefined || replica.running.setUnfit === undefined) return;
     this.isChecking = true;
-    this.askedAt = now;
-    this.ask()
+    this.checkStartedAt = now;
+    this.check()
       .catch((error: unknown) =>
         replica.user.observer.problem?.('leadership could not be given up (the application is not fit to lead)', error),
       )
       .finally(() => (this.isChecking = false));
   }
 
-  private async ask(): Promise<void> {
+  private async check(): Promise<void> {
     const { replica } = this;
-    const objection = await this.fitness.objection();
+    const unfitReason = await this.fitness.objection();
     if (replica.status === undefined) return;
-    if (objection !== this.objection) replica.user.observer.fitness?.(objection);
-    this.objection = objection;
-    if (objection !== undefined && replica.status.role === 'leader') await handOverLeadership(replica, undefined);
-    if (replica.status !== undefined) replica.running.setUnfit?.(objection !== undefined);
+    if (unfitReason !== this.unfitReason) replica.user.observer.fitness?.(unfitReason);
+    this.unfitReason = unfitReason;
+    if (unfitReason !== undefined && replica.status.role === 'leader') await handOverLeadership(replica, undefined);
+    if (replica.status !== undefined) replica.running.setUnfit?.(unfitReason !== undefined);
   }
 }

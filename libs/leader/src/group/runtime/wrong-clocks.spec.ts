@@ -155,11 +155,11 @@ describe('a wall clock that is wrong', () => {
       await clock.advance(100);
       await write(clock, leader, key);
     }
-    const told: number[] = [];
+    const reported: number[] = [];
 
-    leader.log.committed$({ from: 1 }).subscribe(({ time }) => told.push(time));
+    leader.log.committed$({ from: 1 }).subscribe(({ time }) => reported.push(time));
 
-    expect(told).toEqual(leader.stateMachine.times);
-    expect(told).toHaveLength(3);
+    expect(reported).toEqual(leader.stateMachine.times);
+    expect(reported).toHaveLength(3);
   });
 });

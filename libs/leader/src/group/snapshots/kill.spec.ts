@@ -9,7 +9,7 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 
 const here = (file: string): string => fileURLToPath(new URL(file, import.meta.url));
 /** The test waits only for output lines, never for a fixed time. On a loaded machine, they may take long to arrive. */
-const patienceMs = 600_000;
+const timeoutMs = 600_000;
 
 let folder: string;
 
@@ -54,6 +54,6 @@ describe('a replica that is killed with SIGKILL while it writes the parts of its
       expect(acknowledged).toBeGreaterThanOrEqual(261);
       expect((await readdir(folder)).filter((name) => name.endsWith('.part')).length).toBeGreaterThan(5);
     },
-    patienceMs,
+    timeoutMs,
   );
 });

@@ -11,11 +11,11 @@ import { partNameOf } from '../../log-store/part-name.js';
 const page = Buffer.from('a page that is full');
 
 /** Sets up a replica that receives snapshots, each of which refers to `page` as a part. */
-function follower(answers: readonly (Buffer | Error)[]) {
+function follower(responses: readonly (Buffer | Error)[]) {
   const replica = new DrivenReplica();
   const saved: string[] = [];
   const failures: unknown[] = [];
-  const rest = [...answers];
+  const rest = [...responses];
   const store = {
     recovered: new Map(),
     save: async (parts: ReadonlyMap<string, Uint8Array>) => void saved.push(...parts.keys()),
@@ -25,9 +25,9 @@ function follower(answers: readonly (Buffer | Error)[]) {
   const missing = new MissingParts(held, new PartPersistence(held, () => store), {
     maxSnapshotBytes: 1_000_000,
     fetch: async () => {
-      const answer = rest.shift() ?? new Error('unexpected request');
-      if (answer instanceof Error) throw answer;
-      return answer;
+      const response = rest.shift() ?? new Error('unexpected request');
+      if (response instanceof Error) throw response;
+      return response;
     },
     deliver: (from, request) => void replica.receive(from, request),
     failed: (_from, error) => failures.push(error),
@@ -38,9 +38,9 @@ function follower(answers: readonly (Buffer | Error)[]) {
     restored: () => replica.restored.map(({ index }) => index),
     receive: async (request: SnapshotRequest) => {
       const admitted = missing.admit(toReplicaId('b'), request);
-      const answer = admitted && replica.receive('b', admitted);
+      const response = admitted && replica.receive('b', admitted);
       await new Promise((resolve) => setImmediate(resolve));
-      return answer;
+      return response;
     },
   };
 }
@@ -87,8 +87,8 @@ describe('a snapshot whose parts are missing', () => {
 
     await receive(first);
     await receive(other);
-    const answer = await receive(last);
-    expect([restored(), answer]).toEqual([[], expect.objectContaining({ nextOffset: 0 })]);
+    const response = await receive(last);
+    expect([restored(), response]).toEqual([[], expect.objectContaining({ nextOffset: 0 })]);
     await receive(first);
     await receive(last);
 

@@ -25,9 +25,9 @@ function setUp({ leads = false, cells = 1, newest = (): number | undefined => un
   );
   const taken: { readonly index: number; readonly rows: number }[] = [];
   const failures: unknown[] = [];
-  let looks = 0;
+  let polls = 0;
   const useNewest = async (): Promise<number | undefined> => {
-    looks++;
+    polls++;
     return Promise.resolve().then(newest);
   };
   const driver = {
@@ -57,7 +57,7 @@ function setUp({ leads = false, cells = 1, newest = (): number | undefined => un
     const entryAt = (index: number): Entry => ({ index: index as LogIndex, term: 1 as Term, kind: 'command', data });
     applier.enqueue(Array.from({ length: count }, (_, offset) => entryAt(first + offset)));
   };
-  return { clock, taken, failures, commit, applier, looks: () => looks };
+  return { clock, taken, failures, commit, applier, looks: () => polls };
 }
 
 describe('snapshots that a server keeps for all members', () => {
@@ -96,17 +96,23 @@ describe('snapshots that a server keeps for all members', () => {
   });
 
   it('are not taken if another member has already saved one', async () => {
-    const { clock, taken, commit, looks } = setUp({ newest: () => 90 });
+    const { clock, taken, commit, looks: polls } = setUp({ newest: () => 90 });
 
     commit(everyEntries);
     await clock.settle();
 
-    expect([looks(), taken]).toEqual([1, []]);
+    expect([polls(), taken]).toEqual([1, []]);
   });
 
   it('are postponed while the server does not respond, without querying it constantly', async () => {
     let isAway = true;
-    const { clock, taken, failures, commit, looks } = setUp({
+    const {
+      clock,
+      taken,
+      failures,
+      commit,
+      looks: polls,
+    } = setUp({
       newest: () => {
         if (isAway) throw new Error('away');
         return undefined;
@@ -117,7 +123,7 @@ describe('snapshots that a server keeps for all members', () => {
     await clock.settle();
     commit(1);
     await clock.settle();
-    expect([looks(), taken, failures]).toEqual([1, [], []]);
+    expect([polls(), taken, failures]).toEqual([1, [], []]);
 
     isAway = false;
     await clock.advance(1000);

@@ -36,16 +36,16 @@ describe('classifyHolder', () => {
     ['an earlier version under another name', { pidSpace: undefined, host: 'x' }, gone, 'elsewhere'],
     ['another name on a system without boot ids', { boot: undefined, host: 'x' }, gone, 'elsewhere'],
     ['a Windows process, seen from WSL', onWindows, gone, 'elsewhere'],
-  ])('judges %s', (_, ...[holder, sighting, verdict, evidence]) => {
-    const table = { self: () => self, look: () => sighting };
+  ])('judges %s', (_, ...[holder, lookup, verdict, evidence]) => {
+    const table = { self: () => self, look: () => lookup };
 
-    const judged = classifyHolder(
+    const classified = classifyHolder(
       { pid: 7, host: 'h', started: '7', boot: 'b', pidSpace: 'p', ...holder },
       table,
       evidence,
     );
 
-    expect(judged).toBe(verdict);
+    expect(classified).toBe(verdict);
   });
 
   it('does not look up the pid of a WSL process on Windows', () => {

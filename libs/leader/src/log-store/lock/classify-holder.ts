@@ -47,8 +47,8 @@ export function classifyHolder(
   // locks separately on each machine.
   if (kernelLock === 'free') return 'dead';
   if (sharesPids(holder, self)) return classifyRun(holder, table.look(holder.pid));
-  const sighting = table.search?.(holder);
-  return sighting === undefined ? 'elsewhere' : classifyRun(holder, sighting);
+  const lookup = table.search?.(holder);
+  return lookup === undefined ? 'elsewhere' : classifyRun(holder, lookup);
 }
 
 function isOnWindows({ started, boot, pidSpace }: ProcessIdentity): boolean {
@@ -65,9 +65,8 @@ function sharesPids(holder: ProcessIdentity, self: ProcessIdentity): boolean {
   return holder.pidSpace === undefined ? holder.host === self.host : holder.pidSpace === self.pidSpace;
 }
 
-function classifyRun(holder: ProcessIdentity, sighting: ProcessLookup): Verdict {
-  if (sighting.kind === 'gone') return 'dead';
-  const isSameRun =
-    sighting.started === undefined || holder.started === undefined || sighting.started === holder.started;
+function classifyRun(holder: ProcessIdentity, lookup: ProcessLookup): Verdict {
+  if (lookup.kind === 'gone') return 'dead';
+  const isSameRun = lookup.started === undefined || holder.started === undefined || lookup.started === holder.started;
   return isSameRun ? 'alive' : 'dead';
 }

@@ -66,11 +66,11 @@ describe('takeFolderLock', () => {
     const machine = new Machine();
     await machine.take(11);
 
-    const refusal = machine.take(12);
+    const rejection = machine.take(12);
 
-    await expect(refusal).rejects.toThrow(StoreInUseError);
-    await expect(refusal).rejects.toMatchObject({ holder: { pid: 11, host: 'here' } });
-    await expect(refusal).rejects.toThrow(
+    await expect(rejection).rejects.toThrow(StoreInUseError);
+    await expect(rejection).rejects.toMatchObject({ holder: { pid: 11, host: 'here' } });
+    await expect(rejection).rejects.toThrow(
       /process 11 has held its lock since .* Tests do not need a folder: LeaderTestingModule/,
     );
   });

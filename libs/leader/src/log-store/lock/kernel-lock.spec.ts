@@ -2,7 +2,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
-import { askKernelLock, takeKernelLock } from './kernel-lock.js';
+import { queryKernelLock, takeKernelLock } from './kernel-lock.js';
 
 it('is exclusive until it is released, unless the system has no kernel locks', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'kernel-lock-'));
@@ -10,9 +10,9 @@ it('is exclusive until it is released, unless the system has no kernel locks', a
   await writeFile(path, '');
   try {
     const lock = await takeKernelLock(path);
-    const held = [await askKernelLock(path), await takeKernelLock(path)];
+    const held = [await queryKernelLock(path), await takeKernelLock(path)];
     await lock?.release();
-    const released = await askKernelLock(path);
+    const released = await queryKernelLock(path);
 
     // The lock is undefined if the `flock` program is not installed.
     expect([held, released]).toEqual(

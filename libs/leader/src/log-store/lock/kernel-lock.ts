@@ -28,14 +28,14 @@ export async function takeKernelLock(path: string): Promise<KernelLock | undefin
 }
 
 /** Checks whether a running process holds the lock on this file. Resolves to undefined if that cannot be determined. */
-export async function askKernelLock(path: string): Promise<'held' | 'free' | undefined> {
+export async function queryKernelLock(path: string): Promise<'held' | 'free' | undefined> {
   if (process.platform === 'darwin') return queryOnMac(path);
   const descriptor = await openFile(path);
   if (descriptor === undefined) return undefined;
   try {
     // The probe uses a shared lock, so that processes that probe concurrently do not mistake each other for the holder.
-    const answer = await flock('shared', descriptor);
-    return answer === 'taken' ? 'free' : answer;
+    const result = await flock('shared', descriptor);
+    return result === 'taken' ? 'free' : result;
   } finally {
     await closeFile(descriptor);
   }

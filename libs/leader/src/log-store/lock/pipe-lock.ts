@@ -25,7 +25,7 @@ export async function takePipeLock(): Promise<KernelLock | undefined> {
 }
 
 /** Whether a process on this machine holds the pipe. Resolves to undefined if that cannot be determined. */
-export async function askPipeLock(pipe: string): Promise<'held' | 'free' | undefined> {
+export async function queryPipeLock(pipe: string): Promise<'held' | 'free' | undefined> {
   const socket = connect({ path: pipePrefix + pipe });
   try {
     await once(socket, 'connect');

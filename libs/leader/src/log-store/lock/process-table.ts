@@ -2,10 +2,10 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync, readdirSync, readlinkSync } from 'node:fs';
 import { hostname, uptime } from 'node:os';
 import { errorCodeOf } from '../error-code.js';
-import { askKernelLock, takeKernelLock } from './kernel-lock.js';
+import { queryKernelLock, takeKernelLock } from './kernel-lock.js';
 import type { KernelLock } from './kernel-lock.js';
 import { isOwnDisk } from './own-disk.js';
-import { askPipeLock, takePipeLock } from './pipe-lock.js';
+import { queryPipeLock, takePipeLock } from './pipe-lock.js';
 
 /** Identifies one run of a process. A pid alone is not enough, because pids are reused. */
 export interface ProcessIdentity {
@@ -28,7 +28,8 @@ export interface ProcessIdentity {
  * The current state of a pid. A paused process counts as running. A zombie counts as gone, because it no longer holds
  * any resources.
  */
-export type ProcessLookup = { readonly kind: 'gone' } | { readonly kind: 'running'; readonly started: string | undefined };
+export type ProcessLookup =
+  { readonly kind: 'gone' } | { readonly kind: 'running'; readonly started: string | undefined };
 
 /** Reports which processes are running on this machine. It is an interface so that tests can control the results. */
 export interface ProcessTable {
@@ -56,11 +57,11 @@ export interface ProcessTable {
 
 export const systemProcessTable: ProcessTable = {
   self: () => {
-    const sighting = systemProcessTable.look(process.pid);
+    const lookup = systemProcessTable.look(process.pid);
     return {
       pid: process.pid,
       host: hostname(),
-      started: sighting.kind === 'running' ? sighting.started : undefined,
+      started: lookup.kind === 'running' ? lookup.started : undefined,
       boot: bootId(),
       pidSpace: pidSpace(),
     };
@@ -79,13 +80,15 @@ export const systemProcessTable: ProcessTable = {
   search: ({ pid, started }) => {
     if (pidSpace() !== initialPidSpace) return undefined;
     for (const entry of readdirSync('/proc').filter((name) => /^\d+$/.test(name))) {
-      const sighting = systemProcessTable.look(Number(entry));
-      const isIt = sighting.kind === 'running' && sighting.started === started && innermostPid(entry) === pid;
-      if (isIt) return sighting;
+      const lookup = systemProcessTable.look(Number(entry));
+      const isIt = lookup.kind === 'running' && lookup.started === started && innermostPid(entry) === pid;
+      if (isIt) return lookup;
     }
     return { kind: 'gone' };
   },
-  ...(process.platform === 'win32' ? { takeKernelLock: takePipeLock, askPipeLock } : { takeKernelLock, askKernelLock }),
+  ...(process.platform === 'win32'
+    ? { takeKernelLock: takePipeLock, askPipeLock: queryPipeLock }
+    : { takeKernelLock, askKernelLock: queryKernelLock }),
   isOwnDisk,
   bootedAt: () => Date.now() - uptime() * 1000,
 };

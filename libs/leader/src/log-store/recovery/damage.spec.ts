@@ -215,15 +215,15 @@ describe('recovery of a damaged folder', () => {
     bytes[reading.end + 20] = 0xff;
     disk.overwrite(second, bytes);
 
-    const refusal = recovered(disk);
+    const rejection = recovered(disk);
 
-    await expect(refusal).rejects.toMatchObject({
+    await expect(rejection).rejects.toMatchObject({
       reason: 'checksum',
       path: second,
       offset: reading.end,
       definite: true,
     });
-    await expect(refusal).rejects.toThrow(/Nothing was changed.*it may have voted/);
+    await expect(rejection).rejects.toThrow(/Nothing was changed.*it may have voted/);
   });
 
   it('rejects damage before an intact frame, even if the record of acknowledged bytes was lost', async () => {
@@ -244,10 +244,10 @@ describe('recovery of a damaged folder', () => {
     bytes[last] = 0;
     disk.overwrite(second, bytes);
 
-    const refusal = recovered(disk);
+    const rejection = recovered(disk);
 
-    await expect(refusal).rejects.toMatchObject({ reason: 'checksum', path: second });
-    await expect(refusal).rejects.toThrow(/was acknowledged/);
+    await expect(rejection).rejects.toMatchObject({ reason: 'checksum', path: second });
+    await expect(rejection).rejects.toThrow(/was acknowledged/);
   });
 
   it('rejects an earlier segment whose last frame is gone, even if the indexes of the next segment show no gap', async () => {

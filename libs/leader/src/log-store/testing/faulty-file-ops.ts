@@ -79,8 +79,8 @@ export class FaultyFileOps implements FileOps {
     return this.#call('read', path, () => this.#inner.read(path));
   }
 
-  open(path: string, wish?: OpenFileOptions): Promise<WritableFile> {
-    const granted = this.#canWriteThrough ? wish : undefined;
+  open(path: string, openOptions?: OpenFileOptions): Promise<WritableFile> {
+    const granted = this.#canWriteThrough ? openOptions : undefined;
     return this.#call('open', path, async () => this.#fileOf(path, await this.#inner.open(path, granted)));
   }
 

@@ -31,7 +31,7 @@ export function processFiles(inner: FileOps): { readonly files: FileOps; closeAl
   return {
     files: {
       ...inner,
-      open: (path, wish) => inner.open(path, wish).then(track),
+      open: (path, openOptions) => inner.open(path, openOptions).then(track),
       create: (path) => inner.create(path).then(track),
     },
     closeAll: async () => void (await Promise.all([...openFiles].map((file) => file.close()))),

@@ -109,9 +109,9 @@ export class SimulatedDisk implements FileOps {
   }
 
   /** Simulates a power failure. `lottery` decides which unsynced changes survive. */
-  crash(lottery: CrashRandom = keepNothing): void {
+  crash(random: CrashRandom = keepNothing): void {
     this.kill();
-    const survives = (): boolean => lottery() < 0.5;
+    const survives = (): boolean => random() < 0.5;
     for (const path of new Set([...this.#cachedNames.keys(), ...this.#syncedNames.keys()])) {
       const isChanged = this.#cachedNames.get(path) !== this.#syncedNames.get(path);
       const from = isChanged && survives() ? this.#cachedNames : this.#syncedNames;
@@ -149,8 +149,8 @@ export class SimulatedDisk implements FileOps {
     return Buffer.from(this.#find(path).cached);
   }
 
-  async open(path: string, wish?: OpenFileOptions): Promise<WritableFile> {
-    return this.#fileOf(this.#find(path), this.#canWriteThrough && wish?.writesThrough === true);
+  async open(path: string, openOptions?: OpenFileOptions): Promise<WritableFile> {
+    return this.#fileOf(this.#find(path), this.#canWriteThrough && openOptions?.writesThrough === true);
   }
 
   async create(path: string): Promise<WritableFile> {

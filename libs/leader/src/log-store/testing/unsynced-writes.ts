@@ -25,7 +25,7 @@ export function loseUnsynced(inner: FileOps, options: UnsyncedOptions = {}): Fil
   const { holds = () => true, onHeld = () => undefined } = options;
   const holding = (path: string, file: WritableFile): WritableFile => {
     let held: HeldChange[] = [];
-    const tell = (): void =>
+    const report = (): void =>
       onHeld(
         path,
         held.reduce((sum, change) => sum + bytesOf(change), 0),
@@ -38,7 +38,7 @@ export function loseUnsynced(inner: FileOps, options: UnsyncedOptions = {}): Fil
         // does not exhaust memory.
         if (last?.kind === 'write' && last.offset === offset && last.bytes.byteLength === bytes.byteLength) held.pop();
         held.push({ kind: 'write', offset, bytes: Uint8Array.from(bytes) });
-        tell();
+        report();
         return bytes.byteLength;
       },
       truncate: async (size) => {
@@ -48,7 +48,7 @@ export function loseUnsynced(inner: FileOps, options: UnsyncedOptions = {}): Fil
       syncData: async () => {
         const due = held;
         held = [];
-        tell();
+        report();
         for (const change of due) {
           if (change.kind === 'truncate') await file.truncate(change.size);
           else await writeFully(file, change.bytes, change.offset);

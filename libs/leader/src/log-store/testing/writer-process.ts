@@ -28,17 +28,17 @@ async function main([
   try {
     last = (await store.open()).entries.at(-1)?.index ?? 0;
   } catch (error) {
-    await say(`refused ${error instanceof Error ? error.message : String(error)}`);
+    await print(`refused ${error instanceof Error ? error.message : String(error)}`);
     return;
   }
-  await say(`open ${last}`);
+  await print(`open ${last}`);
   const appender = async (): Promise<never> => {
     for (;;) {
       if (last >= Number(entriesMax)) await new Promise(() => setInterval(() => undefined, 60_000));
       last += 1;
       const mine = last;
       await store.append(batch({ entries: run(mine, mine, 1) }));
-      await say(`${mine}`);
+      await print(`${mine}`);
     }
   };
   await Promise.all(Array.from({ length: Number(appenders) }, appender));
@@ -48,7 +48,7 @@ async function main([
  * Prints a line and resolves when it has been flushed. `writeSync` is not used, because it would throw if a slow reader
  * let the pipe fill up.
  */
-function say(line: string): Promise<unknown> {
+function print(line: string): Promise<unknown> {
   return new Promise((resolve) => process.stdout.write(`${line}\n`, resolve));
 }
 

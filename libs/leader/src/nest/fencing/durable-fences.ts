@@ -74,18 +74,18 @@ export class DurableFences implements FenceStore {
 
   async admit(fence: Fence): Promise<void> {
     const { group, term } = fence;
-    this.refuse(fence);
+    this.reject(fence);
     // Record the term before it is durable, so that calls with a lower term are rejected from now on.
     this.seen.set(group, term);
     while (term > (this.durable.get(group) ?? 0)) await (this.writing ??= this.write());
-    this.refuse(fence);
+    this.reject(fence);
   }
 
   highest(group: string): number {
     return this.seen.get(group) ?? 0;
   }
 
-  private refuse(fence: Fence): void {
+  private reject(fence: Fence): void {
     rejectFence(fence, { highest: this.highest(fence.group), termJumpMax: this.termJumpMax });
   }
 

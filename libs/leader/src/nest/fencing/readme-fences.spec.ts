@@ -69,9 +69,13 @@ class FillingsController {
     // example: fence-sent
     const fence = await this.election.verifyLeader(); // one round trip to a quorum
     const headers = { ...proof, [fenceHeader]: formatFence(fence), 'content-type': 'application/json' };
-    const answer = await fetch(`${warehouse}/shelves/${shelf}`, { method: 'PUT', headers, body: JSON.stringify(body) });
+    const response = await fetch(`${warehouse}/shelves/${shelf}`, {
+      method: 'PUT',
+      headers,
+      body: JSON.stringify(body),
+    });
     // end
-    return { status: answer.status };
+    return { status: response.status };
   }
 }
 
@@ -163,12 +167,12 @@ describe('fences, as the manual shows them', () => {
   };
   const json = { 'content-type': 'application/json' };
   const fill = async (toys: number): Promise<number> => {
-    const answer = await fetch(`${from}/fillings/top`, {
+    const response = await fetch(`${from}/fillings/top`, {
       method: 'POST',
       headers: json,
       body: JSON.stringify({ toys }),
     });
-    return ((await answer.json()) as { status: number }).status;
+    return ((await response.json()) as { status: number }).status;
   };
   const put = async (fence: string, headers: Record<string, string>): Promise<number> =>
     (

@@ -18,7 +18,7 @@ import { FenceMemory } from './fence-memory.js';
 const requireFenceMetadata = Symbol.for('@quorumkit/leader:require-fence');
 
 // Each application has one keeper, regardless of how many modules use the guard. Those modules need no imports.
-const keepers = new WeakMap<ModulesContainer, FenceStore>();
+const fenceStores = new WeakMap<ModulesContainer, FenceStore>();
 
 /** The guard that `@RequireFence` applies. */
 @Injectable()
@@ -50,7 +50,7 @@ export class FenceGuard implements CanActivate {
       );
     }
     try {
-      await this.keeper.admit(fence);
+      await this.fenceStore.admit(fence);
     } catch (error) {
       if (error instanceof StorageFailedError) {
         throw new HttpException(
@@ -96,12 +96,12 @@ export class FenceGuard implements CanActivate {
     return true;
   }
 
-  private get keeper(): FenceStore {
-    const known = keepers.get(this.application);
+  private get fenceStore(): FenceStore {
+    const known = fenceStores.get(this.application);
     if (known !== undefined) return known;
-    const keeper = this.provided(fenceStoreToken) ?? this.provided(groupFenceStoreToken) ?? new FenceMemory();
-    keepers.set(this.application, keeper);
-    return keeper;
+    const fenceStore = this.provided(fenceStoreToken) ?? this.provided(groupFenceStoreToken) ?? new FenceMemory();
+    fenceStores.set(this.application, fenceStore);
+    return fenceStore;
   }
 
   private provided(token: symbol): FenceStore | undefined {

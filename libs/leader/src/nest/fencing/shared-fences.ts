@@ -17,7 +17,7 @@ export class SharedFences implements FenceStore {
   /** For each group, the highest term that this process has seen. Lower terms are rejected. */
   private readonly seen = new Map<string, number>();
   /** For each group, the term that is known to be stored on the server. */
-  private readonly kept = new Map<string, number>();
+  private readonly stored = new Map<string, number>();
   private readonly exchanges = new Map<string, Promise<void>>();
 
   /** @param service - The name under which the server stores the terms that the instances of this service share. */
@@ -33,19 +33,19 @@ export class SharedFences implements FenceStore {
    */
   async admit(fence: Fence): Promise<void> {
     const { group, term } = fence;
-    while (!this.kept.has(group)) await this.exchange(group);
-    this.refuse(fence);
+    while (!this.stored.has(group)) await this.exchange(group);
+    this.reject(fence);
     // Record the term before the server has stored it, so that calls with a lower term are rejected from now on.
     this.seen.set(group, term);
-    while (term > (this.kept.get(group) ?? 0)) await this.exchange(group);
-    this.refuse(fence);
+    while (term > (this.stored.get(group) ?? 0)) await this.exchange(group);
+    this.reject(fence);
   }
 
   highest(group: string): number {
     return this.seen.get(group) ?? 0;
   }
 
-  private refuse(fence: Fence): void {
+  private reject(fence: Fence): void {
     rejectFence(fence, { highest: this.highest(fence.group), termJumpMax: this.termJumpMax });
   }
 
@@ -65,7 +65,7 @@ export class SharedFences implements FenceStore {
       const own = this.highest(group);
       const others = (await log.loadSnapshot())?.mark.slot ?? 0;
       if (own > others) await log.saveSnapshot({ index: 0, term: own, slot: own, after: 'fence' }, new Uint8Array());
-      this.kept.set(group, Math.max(own, others));
+      this.stored.set(group, Math.max(own, others));
       this.seen.set(group, Math.max(this.highest(group), others));
     } catch (cause) {
       const advice = 'Retry when the server is available.';

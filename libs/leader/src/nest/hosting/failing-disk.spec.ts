@@ -13,7 +13,7 @@ const here = (file: string): string => fileURLToPath(new URL(file, import.meta.u
  * Compiling in a child process can be slow on a busy machine. The test waits only for the process to exit, never for a
  * fixed time.
  */
-const patienceMs = 120_000;
+const timeoutMs = 120_000;
 
 let folder: string;
 
@@ -63,6 +63,6 @@ describe('a real process whose disk fails an fsync of the log', () => {
       await store.close();
       expect(entries.filter(({ kind }) => kind === 'command').length).toBeGreaterThanOrEqual(10);
     },
-    patienceMs,
+    timeoutMs,
   );
 });

@@ -78,7 +78,7 @@ export class HostedGroup {
   /** Tracks the members at whose URL something other than that member responds. */
   readonly refusals: MemberRejections;
   private readonly seed = randomInt(2 ** 47);
-  private readonly standings: MemberQueries;
+  private readonly memberQueries: MemberQueries;
   private parsed: GroupConfig;
   private observer: ReplicaObserver | undefined;
   private current: GroupReplica | undefined;
@@ -108,9 +108,9 @@ export class HostedGroup {
     this.jobs = new GroupJobs(() => this.current, name, this.election);
     this.refusals = new MemberRejections(
       () => this.clock.now(),
-      (refusal) => this.observer?.memberRejects?.(refusal),
+      (rejection) => this.observer?.memberRejects?.(rejection),
     );
-    this.standings = new MemberQueries(name, this.config.auth, () => this.peerIdentities, this.refusals);
+    this.memberQueries = new MemberQueries(name, this.config.auth, () => this.peerIdentities, this.refusals);
   }
 
   /** @deprecated Use `peerIdentities`. */
@@ -217,12 +217,12 @@ export class HostedGroup {
       await this.neighbour?.run();
     } else {
       const mayBeCommand = this.isStandalone && config.ports.logStore === undefined;
-      const beside = mayBeCommand ? await colocatedMember(config, this.calls) : undefined;
-      if (beside !== undefined) this.servedBelow(splitMemberUrl(beside).path);
-      this.isCommand ||= beside !== undefined;
+      const colocated = mayBeCommand ? await colocatedMember(config, this.calls) : undefined;
+      if (colocated !== undefined) this.servedBelow(splitMemberUrl(colocated).path);
+      this.isCommand ||= colocated !== undefined;
       await (this.isCommand ? this.observe(user) : this.startOnRaft(user)).catch((error: unknown) => {
-        const refusal = clusterWorkerProblem(error);
-        if (refusal !== undefined) user.observer.problem?.(refusal, error);
+        const rejection = clusterWorkerProblem(error);
+        if (rejection !== undefined) user.observer.problem?.(rejection, error);
         throw error;
       });
     }
@@ -264,8 +264,8 @@ export class HostedGroup {
     const { name, nodeId, members, auth, dataDir, ports } = config;
     const { observer } = user;
     this.folder = ports.logStore === undefined ? new IdentityFile(nodeFileOps, dataDir, name) : undefined;
-    const kept = await this.folder?.read(nodeId);
-    const identity = new GroupIdentity(kept?.groupId, (groupId) => {
+    const stored = await this.folder?.read(nodeId);
+    const identity = new GroupIdentity(stored?.groupId, (groupId) => {
       observer.groupFounded?.(groupId);
       this.storeIdentity(observer, groupId);
     });
@@ -324,10 +324,10 @@ export class HostedGroup {
         bootId: this.bootId,
         ...(http && {
           peerIdentities,
-          ask: (member) => this.standings.ask(member),
-          queryFitness: (member, needs) => this.standings.isFit(member, 2 * config.limits.fitnessTimeoutMs, needs),
+          ask: (member) => this.memberQueries.ask(member),
+          queryFitness: (member, needs) => this.memberQueries.isFit(member, 2 * config.limits.fitnessTimeoutMs, needs),
           reach: (members) => http.reach(members),
-          fetchPart: (member, name) => this.standings.snapshotPart(member, name),
+          fetchPart: (member, name) => this.memberQueries.snapshotPart(member, name),
         }),
       },
       user,
@@ -398,7 +398,7 @@ export class HostedGroup {
     await this.reports?.close();
     await this.jobs.close();
     await this.folder?.idle();
-    await this.standings.close();
+    await this.memberQueries.close();
     await this.calls.close();
   }
 
@@ -484,7 +484,7 @@ export class HostedGroup {
     const all = sharedLog === undefined ? (this.current?.members ?? members) : members;
     const others = all.filter(({ id }) => id !== self.id);
     return Promise.all(
-      others.map(async (member) => ({ id: member.id, commands: await this.standings.commandsOf(member) })),
+      others.map(async (member) => ({ id: member.id, commands: await this.memberQueries.commandsOf(member) })),
     );
   }
 
@@ -504,10 +504,10 @@ export class HostedGroup {
   async fitness(): Promise<ReplicaFitness> {
     const { current } = this;
     if (current?.isOpen !== true) throw new GroupStoppedError(this.config.name);
-    const objection = await current.unfitReason();
+    const unfitReason = await current.unfitReason();
     const { name: group, nodeId: id } = this.config;
     const jobs = !this.jobs.hasJobsOfLeader && { hasJobs: false as const };
-    return { group, id, fit: objection === undefined, why: objection ?? null, ...jobs };
+    return { group, id, fit: unfitReason === undefined, why: unfitReason ?? null, ...jobs };
   }
 
   /** Handles a nomination. Returns the reason if the replica rejects it, and otherwise undefined. */
@@ -530,7 +530,7 @@ export class HostedGroup {
    */
   private async rejectSecondProcess(): Promise<void> {
     const { name, self } = this.config;
-    const boot = await this.standings.processAt(self);
+    const boot = await this.memberQueries.processAt(self);
     if (boot !== undefined && boot !== this.bootId) throw new MemberInUseError(name, self.id, self.url, boot);
   }
 }

@@ -189,20 +189,20 @@ describe('a group in applications with a global prefix and versions in URIs, on 
   it("elects a leader, and its followers respond with 421 and the leader's address", async () => {
     const { id, leaderUrl } = leads.state();
 
-    const answers = await Promise.all(followers().map(({ url }) => post(url, 'here', 1)));
+    const responses = await Promise.all(followers().map(({ url }) => post(url, 'here', 1)));
 
-    expect(answers.map(({ status }) => status)).toEqual([421, 421]);
+    expect(responses.map(({ status }) => status)).toEqual([421, 421]);
     expect(leaderUrl).toBe(`${members.find((member) => member.id === id)?.url}/api`);
-    for (const answer of answers)
-      expect(await answer.json()).toMatchObject({ code: 'NOT_LEADER', leader: { id, url: leaderUrl }, leaderUrl });
+    for (const response of responses)
+      expect(await response.json()).toMatchObject({ code: 'NOT_LEADER', leader: { id, url: leaderUrl }, leaderUrl });
   });
 
   it('handles forwarded requests with their bodies and responses unchanged', async () => {
     const results: unknown[] = [];
 
     for (const { url } of members) {
-      const answer = await post(url, 'anywhere', 1);
-      results.push([answer.status, ((await answer.json()) as { result: unknown }).result]);
+      const response = await post(url, 'anywhere', 1);
+      results.push([response.status, ((await response.json()) as { result: unknown }).result]);
     }
     const form = await post(members[0]?.url ?? '', 'anywhere', 5, 'application/x-www-form-urlencoded');
 
@@ -215,17 +215,17 @@ describe('a group in applications with a global prefix and versions in URIs, on 
   });
 
   it('is healthy for @nestjs/terminus, leader and followers alike', async () => {
-    const answers = await Promise.all(members.map(({ url }) => fetch(`${url}/api/v1/health`)));
+    const responses = await Promise.all(members.map(({ url }) => fetch(`${url}/api/v1/health`)));
 
-    for (const answer of answers)
-      expect([answer.status, await answer.json()]).toMatchObject([
+    for (const response of responses)
+      expect([response.status, await response.json()]).toMatchObject([
         200,
         { status: 'ok', info: { leader: { status: 'up' }, group: { status: 'up', groups: [{ group: 'counter' }] } } },
       ]);
   });
 
   it('reports the leader to the senders of messages that @LeaderOnly rejects', async () => {
-    const answers = await Promise.all(
+    const responses = await Promise.all(
       apps.map(async (app) => {
         const port = await freePort();
         app.connectMicroservice({ transport: Transport.TCP, options: { host: '127.0.0.1', port } });
@@ -233,15 +233,15 @@ describe('a group in applications with a global prefix and versions in URIs, on 
         const client = ClientsModule.register([
           { name: 'client', transport: Transport.TCP, options: { host: '127.0.0.1', port } },
         ]).providers?.[0] as { useValue: ClientProxy };
-        const answer = await firstValueFrom(client.useValue.send('total', {})).catch((error: unknown) => error);
+        const response = await firstValueFrom(client.useValue.send('total', {})).catch((error: unknown) => error);
         await client.useValue.close();
-        return [electionOf(app).state().serving, answer];
+        return [electionOf(app).state().serving, response];
       }),
     );
 
     const { id, leaderUrl: url } = leads.state();
-    for (const [serving, answer] of answers)
-      expect(answer).toEqual(
+    for (const [serving, response] of responses)
+      expect(response).toEqual(
         serving === true ? 'mine to tell' : expect.objectContaining({ code: 'NOT_LEADER', leader: { id, url } }),
       );
   });

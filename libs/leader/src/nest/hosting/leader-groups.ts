@@ -283,21 +283,21 @@ export class LeaderGroups
           );
         else this.logger.log(`[${name}] the disk has free space again`);
       },
-      fitness: (objection) => {
-        if (objection === undefined) this.logger.log(`[${name}] this replica is fit to lead again`);
+      fitness: (unfitReason) => {
+        if (unfitReason === undefined) this.logger.log(`[${name}] this replica is fit to lead again`);
         else if (group.isObserver) return;
         else if (group.config.sharedLog !== undefined)
           this.logger.warn(
-            `[${name}] this replica is not fit to lead (${objection}), and leaves that to others until it is`,
+            `[${name}] this replica is not fit to lead (${unfitReason}), and leaves that to others until it is`,
           );
         else
           this.logger.warn(
-            `[${name}] this replica leads and is not fit to (${objection}); leadership passes to a member that is, where there is one`,
+            `[${name}] this replica leads and is not fit to (${unfitReason}); leadership passes to a member that is, where there is one`,
           );
       },
-      memberRejects: ({ member, url, status, answer }) =>
+      memberRejects: ({ member, url, status, answer: response }) =>
         this.logger.error(
-          `[${name}] member ${member} does not work as one: ${url} answered ${status}: ${answer.replace(/\.$/, '')}. ${adviceAbout(status, group.config.auth)}`,
+          `[${name}] member ${member} does not work as one: ${url} answered ${status}: ${response.replace(/\.$/, '')}. ${adviceAbout(status, group.config.auth)}`,
         ),
       waitingForMembers: (all) => {
         const silent = all.filter((id) => !group.refusals.isRejecting(id));
@@ -319,10 +319,12 @@ export class LeaderGroups
         const server = group.config.sharedLog?.server ?? 'the server';
         if (problem === undefined) this.logger.log(`[${name}] ${server} is available to this group again`);
         else
-          this.logger.warn(`[${name}] ${server} does not take part (${problem}); until it does, the group has no stable leader`);
+          this.logger.warn(
+            `[${name}] ${server} does not take part (${problem}); until it does, the group has no stable leader`,
+          );
       },
-      serverAdvice: (sentence) =>
-        this.logger.warn(`[${name}] ${group.config.sharedLog?.server ?? 'the server'}: ${sentence}`),
+      serverAdvice: (message) =>
+        this.logger.warn(`[${name}] ${group.config.sharedLog?.server ?? 'the server'}: ${message}`),
       groupFounded: (groupId) => this.logger.log(`[${name}] the group's id is ${groupId}`),
       problem: (what, error) => this.logger.error(`[${name}] ${what}: ${messageOf(error)}`),
     };

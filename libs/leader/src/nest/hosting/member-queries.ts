@@ -24,10 +24,10 @@ export class MemberQueries {
     group: string,
     auth: CallAuthenticator | 'none',
     private readonly peerIdentities: () => PeerIdentities | undefined,
-    refusals: MemberRejections,
+    rejections: MemberRejections,
   ) {
     const introduction = (): string | undefined => this.peerIdentities()?.header;
-    this.calls = new HttpMemberCalls(group, auth, introduction, refusals);
+    this.calls = new HttpMemberCalls(group, auth, introduction, rejections);
     this.partCalls = new HttpMemberCalls(group, auth, introduction, undefined, undefined, partResponseBytesMax);
   }
 

@@ -46,20 +46,20 @@ async function freeUrl(): Promise<string> {
 }
 
 /** Creates member n1 of the group with its own data directory, without starting it. */
-const processOfN1 = (members: readonly MemberOptions[], dataDir: string, said: string[]): Promise<INestApplication> =>
-  processOf('n1', members, dataDir, said);
+const processOfN1 = (members: readonly MemberOptions[], dataDir: string, logged: string[]): Promise<INestApplication> =>
+  processOf('n1', members, dataDir, logged);
 
 async function processOf(
   nodeId: string,
   members: readonly MemberOptions[],
   dataDir: string,
-  said: string[],
+  logged: string[],
 ): Promise<INestApplication> {
   @Module({
     imports: [
       LeaderModule.forRoot({
         metrics: false,
-        logger: { log: () => undefined, warn: () => undefined, error: (line: string) => said.push(line) },
+        logger: { log: () => undefined, warn: () => undefined, error: (line: string) => logged.push(line) },
         groups: [{ name: 'counter', nodeId, members, dataDir, auth: 'none', firstStart: 'assumeNew' }],
       }),
     ],
@@ -117,16 +117,16 @@ describe('two processes under one member id', () => {
       { id: 'n2', url: await freeUrl(), priority: 1 },
     ];
     const [n1] = members as [MemberOptions];
-    const said: string[] = [];
-    await listen(await processOfN1(members, join(folder, 'n1'), said), n1);
-    const answers: Response[] = [];
+    const logged: string[] = [];
+    await listen(await processOfN1(members, join(folder, 'n1'), logged), n1);
+    const responses: Response[] = [];
     for (const [position, boot] of ['P', 'P', 'Q', 'P', 'Q', 'P', 'Q'].entries())
-      answers.push(await beat(n1, 'n2', position + 1, { 'x-leader-boot': boot }));
+      responses.push(await beat(n1, 'n2', position + 1, { 'x-leader-boot': boot }));
 
-    expect(answers.map(({ status }) => status)).toEqual(answers.map(() => 200));
-    expect(said.filter((line) => line.includes('TWO PROCESSES ARE MEMBER n2: boots Q and P'))).toHaveLength(1);
+    expect(responses.map(({ status }) => status)).toEqual(responses.map(() => 200));
+    expect(logged.filter((line) => line.includes('TWO PROCESSES ARE MEMBER n2: boots Q and P'))).toHaveLength(1);
     const { bootId } = (await (await fetch(`${n1.url}/leader/status`)).json()) as { bootId: string };
-    expect(answers.at(-1)?.headers.get('x-leader-boot')).toBe(bootId);
+    expect(responses.at(-1)?.headers.get('x-leader-boot')).toBe(bootId);
   });
 });
 
@@ -164,8 +164,8 @@ describe('a member of group a that is called by members of group b', () => {
     const [n1, n2] = members as [MemberOptions, MemberOptions];
     await mkdir(join(folder, 'n1'));
     await writeFile(join(folder, 'n1', 'counter.identity'), '{"format":1,"member":"n1","groupId":"a"}');
-    const said: string[] = [];
-    await listen(await processOfN1(members, join(folder, 'n1'), said), n1);
+    const logged: string[] = [];
+    await listen(await processOfN1(members, join(folder, 'n1'), logged), n1);
     const term = async (): Promise<number> =>
       ((await (await fetch(`${n1.url}/leader/status`)).json()) as { term: number }).term;
     const post = (path: string, group: string, body: object): Promise<Response> =>
@@ -176,12 +176,12 @@ describe('a member of group a that is called by members of group b', () => {
       });
     const nomination = { observedTerm: 0, nominee: 'n2' };
 
-    const refused = await beat(n1, 'n2', 1, { 'x-leader-group': 'b http://elsewhere.invalid' });
+    const rejected = await beat(n1, 'n2', 1, { 'x-leader-group': 'b http://elsewhere.invalid' });
     await beat(n1, 'n2', 2, { 'x-leader-group': 'b http://elsewhere.invalid' });
 
-    expect([refused.status, refused.headers.get('x-leader-group')]).toEqual([403, `a ${n1.url}`]);
+    expect([rejected.status, rejected.headers.get('x-leader-group')]).toEqual([403, `a ${n1.url}`]);
     expect(await term()).toBeLessThan(1000);
-    expect(said.filter((line) => line.includes('ANOTHER GROUP: n2 at http://elsewhere.invalid'))).toHaveLength(1);
+    expect(logged.filter((line) => line.includes('ANOTHER GROUP: n2 at http://elsewhere.invalid'))).toHaveLength(1);
     expect((await post('nominations', 'b', nomination)).status).toBe(409);
     expect((await post('hints', 'b', { term: 1000, leader: 'n2' })).status).toBe(409);
     expect((await post('nominations', 'a', nomination)).status).toBe(200);

@@ -166,7 +166,7 @@ async function listen(group: HostedGroup): Promise<HttpServer> {
     request.on('end', () => {
       const received = group.http?.receive(Buffer.concat(chunks), request.socket) ?? Promise.resolve(undefined);
       received
-        .then((answer) => response.writeHead(answer === undefined ? 204 : 200).end(answer))
+        .then((result) => response.writeHead(result === undefined ? 204 : 200).end(result))
         .catch((error: Error) => response.writeHead(403).end(error.message));
     });
   });

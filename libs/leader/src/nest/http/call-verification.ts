@@ -37,7 +37,7 @@ export class CallVerification {
    * The rejection of each request that failed verification. An authenticator that detects replays must not see the same
    * call twice.
    */
-  private readonly refused = new WeakMap<object, HttpException>();
+  private readonly rejected = new WeakMap<object, HttpException>();
 
   constructor(private readonly groups: LeaderGroups) {}
 
@@ -61,21 +61,21 @@ export class CallVerification {
   judge(message: object, call: MemberCall, body: Uint8Array): 'verified' | 'unjudged' | HttpException {
     const verifiers = this.verifiersOf(call);
     if (verifiers.length === 0) return 'unjudged';
-    const known = this.refused.get(message);
+    const known = this.rejected.get(message);
     if (known !== undefined) return known;
     const { method, headers } = call;
-    let refusal: HttpException | undefined;
+    let rejection: HttpException | undefined;
     for (const verifier of verifiers)
       for (const path of this.pathsOf(call)) {
         try {
           verifier.verify({ method, path, headers, body });
           return 'verified';
         } catch (cause) {
-          refusal ??= cause instanceof HttpException ? cause : new UnverifiedCallError(cause);
+          rejection ??= cause instanceof HttpException ? cause : new UnverifiedCallError(cause);
         }
       }
-    this.refused.set(message, refusal as HttpException);
-    return refusal as HttpException;
+    this.rejected.set(message, rejection as HttpException);
+    return rejection as HttpException;
   }
 
   /**

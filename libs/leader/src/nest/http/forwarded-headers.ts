@@ -66,23 +66,23 @@ export function clientHeaders(request: ClientRequest): IncomingHttpHeaders {
  * Returns the value of `X-Forwarded-For`: the client's address, followed by the proxies that the application trusts.
  */
 function trustedHops(ip: string, claimed: string | string[] | undefined, connectedFrom: string | undefined): string {
-  const way = String(claimed ?? '')
+  const hops = String(claimed ?? '')
     .split(',')
     .map((address) => address.trim());
-  const first = ip === connectedFrom ? -1 : way.lastIndexOf(ip);
-  return first < 0 ? ip : way.slice(first).join(', ');
+  const first = ip === connectedFrom ? -1 : hops.lastIndexOf(ip);
+  return first < 0 ? ip : hops.slice(first).join(', ');
 }
 
 /** Returns the host including its port, which Fastify does not pass to middleware. */
 function hostOf({ host, hostname, headers }: ClientRequest): string | undefined {
   if (host !== undefined) return host;
-  const asked = headers.host ?? (headers[':authority'] as string | undefined);
+  const requestedHost = headers.host ?? (headers[':authority'] as string | undefined);
   const claimed = String(headers['x-forwarded-host'] ?? '')
     .split(',')
     .at(-1)
     ?.trim();
   const isBelieved = (name: string | undefined): boolean => name?.replace(/:\d+$/, '') === hostname;
-  return hostname === undefined || isBelieved(asked) ? asked : isBelieved(claimed) ? claimed : hostname;
+  return hostname === undefined || isBelieved(requestedHost) ? requestedHost : isBelieved(claimed) ? claimed : hostname;
 }
 
 function quoted(text: string): string {

@@ -168,16 +168,16 @@ interface Call {
   readonly from?: string;
 }
 
-interface Answer {
+interface TestResponse {
   readonly status: number | undefined;
   readonly headers: IncomingHttpHeaders;
   readonly text: string;
 }
 
-function call(base: string, { path = '/echo/toy', from, body, ...options }: Call): Promise<Answer> {
+function call(base: string, { path = '/echo/toy', from, body, ...options }: Call): Promise<TestResponse> {
   const { hostname, port } = new URL(base);
   return new Promise((resolve, reject) => {
-    const asked = request(
+    const requested = request(
       { hostname, port, path, agent: false, localAddress: from ?? '127.0.0.1', ...options },
       (response) => {
         const chunks: Buffer[] = [];
@@ -188,15 +188,15 @@ function call(base: string, { path = '/echo/toy', from, body, ...options }: Call
         );
       },
     );
-    asked.on('error', reject);
-    asked.end(body);
+    requested.on('error', reject);
+    requested.end(body);
   });
 }
 
 /** What the leader's handler saw of the request itself. */
-function seenIn({ status, headers, text }: Answer): unknown {
-  const { headers: asked, ...seen } = (text === '' ? {} : JSON.parse(text)) as Partial<Seen>;
-  return { status, type: headers['content-type'], cookie: asked?.cookie, ...seen };
+function seenIn({ status, headers, text }: TestResponse): unknown {
+  const { headers: requested, ...seen } = (text === '' ? {} : JSON.parse(text)) as Partial<Seen>;
+  return { status, type: headers['content-type'], cookie: requested?.cookie, ...seen };
 }
 
 const json = { 'content-type': 'application/json' };
@@ -303,8 +303,8 @@ describe.each(adapters)('a request that a follower on %s has forwarded', (_, ada
         },
       },
     ],
-  ])('looks to the leader like a direct request: %s', async (_name, asked) => {
-    const [direct, forwarded] = await Promise.all([call(leader, asked), call(follower, asked)]);
+  ])('looks to the leader like a direct request: %s', async (_name, requested) => {
+    const [direct, forwarded] = await Promise.all([call(leader, requested), call(follower, requested)]);
 
     expect(seenIn(forwarded)).toEqual(seenIn(direct));
   });
@@ -312,11 +312,11 @@ describe.each(adapters)('a request that a follower on %s has forwarded', (_, ada
   it('is forwarded only if its own handler is decorated', async () => {
     const [own, leads] = [follower, leader].map((url) => ids.get(url));
 
-    const answers = await Promise.all(
+    const responses = await Promise.all(
       ['/toys/mine', '/toys/tux', '/toys/tux/parts'].map((path) => call(follower, { path })),
     );
 
-    expect(answers.map(({ text }) => text)).toEqual([own, leads, own]);
+    expect(responses.map(({ text }) => text)).toEqual([own, leads, own]);
   });
 
   it('gets a response with all cookies and without hop-by-hop headers', async () => {
@@ -339,13 +339,13 @@ describe.each(adapters)('a request that a follower on %s has forwarded', (_, ada
   it.each(['events', 'silence', 'large'])('is aborted on the leader when the client disconnects: %s', async (path) => {
     const { port } = new URL(follower);
     const isLeft = firstValueFrom(left.pipe(filter((name) => name === path)));
-    const asked = request({ port, host: '127.0.0.1', path: `/answers/${path}`, agent: false }).end();
-    const [response] = (await once(asked, 'response')) as [IncomingMessage];
+    const requested = request({ port, host: '127.0.0.1', path: `/answers/${path}`, agent: false }).end();
+    const [response] = (await once(requested, 'response')) as [IncomingMessage];
     if (path === 'events')
       for await (const chunk of response.iterator({ destroyOnReturn: false }))
         if (String(chunk).includes('data: first')) break;
 
-    asked.destroy();
+    requested.destroy();
 
     await isLeft;
   });

@@ -6,17 +6,17 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
  */
 export function holdBody(request: IncomingMessage, bytes: number): Promise<Buffer | undefined> {
   return new Promise((resolve) => {
-    const look = (): void => {
+    const check = (): void => {
       // Reading exactly the available number of bytes does not end the stream, so `unshift` can still restore them.
       const body = request.read(bytes) as Buffer | null;
       if (body === null && !request.destroyed && !request.readableEnded) return;
-      request.off('readable', look).off('close', look);
+      request.off('readable', check).off('close', check);
       resolve(body?.length === bytes ? body : undefined);
     };
     // Register the listener only once. A stream emits `readable` immediately for each new listener if it has any data,
     // even if that is not the whole body.
-    request.on('readable', look).on('close', look);
-    look();
+    request.on('readable', check).on('close', check);
+    check();
   });
 }
 

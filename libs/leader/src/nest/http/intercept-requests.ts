@@ -12,7 +12,7 @@ export interface RequestActions {
 }
 
 /** Intercepts a request. It must call either `pass` or `take`, synchronously or later. */
-export type RequestInterceptor = (request: NodeRequest, response: ServerResponse, ways: RequestActions) => void;
+export type RequestInterceptor = (request: NodeRequest, response: ServerResponse, actions: RequestActions) => void;
 
 interface ExpressLike {
   handle?(request: NodeRequest, response: ServerResponse, next?: unknown): void;

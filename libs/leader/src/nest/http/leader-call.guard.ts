@@ -20,10 +20,10 @@ export class LeaderCallGuard implements CanActivate {
         'The raw request body is required to verify this call: create the application with { rawBody: true }.',
         500,
       );
-    const judgement = this.verification.judge(call.raw ?? call, call, body ?? Buffer.alloc(0));
-    if (judgement === 'verified' || judgement === 'unjudged') return true;
-    if (judgement instanceof UnverifiedCallError)
-      http.getResponse<MemberReply>().header('WWW-Authenticate', judgement.wwwAuthenticate);
-    throw judgement;
+    const verdict = this.verification.judge(call.raw ?? call, call, body ?? Buffer.alloc(0));
+    if (verdict === 'verified' || verdict === 'unjudged') return true;
+    if (verdict instanceof UnverifiedCallError)
+      http.getResponse<MemberReply>().header('WWW-Authenticate', verdict.wwwAuthenticate);
+    throw verdict;
   }
 }

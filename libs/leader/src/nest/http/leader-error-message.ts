@@ -19,14 +19,14 @@ interface WebSocketClient {
 export function respondToMessage(error: LeaderError, host: ArgumentsHost): unknown {
   const { message, extensions } = error;
   const { term } = error as { readonly term?: number };
-  const answer = { status: 'error', message, ...extensions, ...(term !== undefined && { term }) };
+  const response = { status: 'error', message, ...extensions, ...(term !== undefined && { term }) };
   switch (host.getType<string>()) {
     case 'rpc':
-      return throwError(() => answer);
+      return throwError(() => response);
     case 'ws': {
       const client = host.switchToWs().getClient<WebSocketClient>();
-      if (typeof client.readyState === 'number') client.send?.(JSON.stringify({ event: 'exception', data: answer }));
-      else client.emit?.('exception', answer);
+      if (typeof client.readyState === 'number') client.send?.(JSON.stringify({ event: 'exception', data: response }));
+      else client.emit?.('exception', response);
       return undefined;
     }
     case 'graphql':

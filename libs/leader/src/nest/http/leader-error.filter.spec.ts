@@ -19,7 +19,7 @@ import { LeaderTestingModule } from '../../testing/leader-testing.module.js';
 import { LeaderErrorFilter } from './leader-error.filter.js';
 import { freePort } from '../../testing/free-port.js';
 
-const refuse = (): never => {
+const reject = (): never => {
   throw new NotLeaderError('a', { id: 'b', url: 'http://b.example' }, 3);
 };
 
@@ -27,18 +27,18 @@ const refuse = (): never => {
 class FollowerController {
   @Get()
   get(): void {
-    refuse();
+    reject();
   }
 
   @MessagePattern('get')
   message(): void {
-    refuse();
+    reject();
   }
 
   @Get('bound')
   @UseFilters(LeaderErrorFilter)
   bound(): void {
-    refuse();
+    reject();
   }
 }
 
@@ -63,12 +63,12 @@ async function statusesWith(providers: Provider[]): Promise<readonly number[]> {
   const fastify = await NestFactory.create<NestFastifyApplication>(AppModule, new FastifyAdapter(), { logger: false });
   app = fastify;
   await fastify.init();
-  const answers = await Promise.all(['/', '/bound'].map((url) => fastify.inject({ url })));
-  return answers.map(({ statusCode }) => statusCode);
+  const responses = await Promise.all(['/', '/bound'].map((url) => fastify.inject({ url })));
+  return responses.map(({ statusCode }) => statusCode);
 }
 
 describe('errors of this package outside an HTTP request', () => {
-  const told = { code: 'NOT_LEADER', definite: true, leader: { id: 'b', url: 'http://b.example' }, term: 3 };
+  const reported = { code: 'NOT_LEADER', definite: true, leader: { id: 'b', url: 'http://b.example' }, term: 3 };
 
   it('go to the sender of a message', async () => {
     @Module({ imports: [LeaderTestingModule.forGroups()], controllers: [FollowerController] })
@@ -78,11 +78,11 @@ describe('errors of this package outside an HTTP request', () => {
     await service.listen();
     const client = ClientProxyFactory.create(options);
 
-    const answer = await firstValueFrom(client.send('get', {})).catch((error: unknown) => error);
+    const response = await firstValueFrom(client.send('get', {})).catch((error: unknown) => error);
     await client.close();
     await service.close();
 
-    expect(answer).toMatchObject(told);
+    expect(response).toMatchObject(reported);
   });
 
   it.each([
@@ -100,9 +100,9 @@ describe('errors of this package outside an HTTP request', () => {
     const host = new ExecutionContextHost([clientOf(sent)]);
     host.setType('ws');
 
-    new LeaderErrorFilter({} as HttpAdapterHost).catch(new NotLeaderError('a', told.leader, 3), host);
+    new LeaderErrorFilter({} as HttpAdapterHost).catch(new NotLeaderError('a', reported.leader, 3), host);
 
-    expect(sent).toMatchObject([{ event: 'exception', data: told }]);
+    expect(sent).toMatchObject([{ event: 'exception', data: reported }]);
   });
 });
 

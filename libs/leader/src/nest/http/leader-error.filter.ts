@@ -19,8 +19,8 @@ export class LeaderErrorFilter implements ExceptionFilter<LeaderError> {
 
   catch(error: LeaderError, host: ArgumentsHost): unknown {
     if (host.getType() !== 'http') return respondToMessage(error, host);
-    const answer = toHttp(error) as HttpException;
-    this.adapterHost.httpAdapter.reply(host.getArgByIndex(1), answer.getResponse(), answer.getStatus());
+    const response = toHttp(error) as HttpException;
+    this.adapterHost.httpAdapter.reply(host.getArgByIndex(1), response.getResponse(), response.getStatus());
     return undefined;
   }
 }

@@ -53,7 +53,7 @@ function memberIn(state$: BehaviorSubject<ElectionState>, more: Partial<Forwardi
   };
   return listen((request, response) => {
     forwardToLeader(member, request, response)
-      .then((isAnswered) => isAnswered || response.end('here'))
+      .then((isHandled) => isHandled || response.end('here'))
       .catch((error: HttpException) => response.writeHead(error.getStatus()).end(JSON.stringify(error.getResponse())));
   });
 }
@@ -71,16 +71,16 @@ describe('forwardToLeader', () => {
     });
     const url = await follower(`${leader}/behind/proxy`, '/api');
 
-    const answer = await fetch(`${url}/api/toys?a=1`, { method: 'PUT', headers: { 'x-mine': 'tux' }, body: 'raw' });
+    const result = await fetch(`${url}/api/toys?a=1`, { method: 'PUT', headers: { 'x-mine': 'tux' }, body: 'raw' });
 
-    expect([answer.status, answer.headers.get('x-kept')]).toEqual([418, 'yes']);
-    expect(await answer.text()).toBe('PUT /behind/proxy/toys?a=1 tux raw');
+    expect([result.status, result.headers.get('x-kept')]).toEqual([418, 'yes']);
+    expect(await result.text()).toBe('PUT /behind/proxy/toys?a=1 tux raw');
   });
 
   it('responds with 503 when no leader becomes known', async () => {
-    const answer = await fetch(await follower(undefined));
+    const response = await fetch(await follower(undefined));
 
-    expect([answer.status, await answer.json()]).toMatchObject([503, { code: 'NO_LEADER', definite: true }]);
+    expect([response.status, await response.json()]).toMatchObject([503, { code: 'NO_LEADER', definite: true }]);
   });
 
   it('waits for an election to end', async () => {
@@ -94,9 +94,9 @@ describe('forwardToLeader', () => {
   it('responds with 421 when another member forwards to a follower', async () => {
     const second = await memberIn(following('http://127.0.0.1:1', 'c'));
 
-    const answer = await fetch(await memberIn(following(second), { timeoutMs: 30_000 }));
+    const response = await fetch(await memberIn(following(second), { timeoutMs: 30_000 }));
 
-    expect([answer.status, await answer.json()]).toMatchObject([421, { code: 'NOT_LEADER', definite: true }]);
+    expect([response.status, await response.json()]).toMatchObject([421, { code: 'NOT_LEADER', definite: true }]);
     expect(warnings).toEqual([expect.stringContaining('arrived at this follower')]);
   });
 
@@ -105,9 +105,9 @@ describe('forwardToLeader', () => {
     const url = await memberIn(state$, { timeoutMs: 30_000 });
     state$.next(following(url, id).value);
 
-    const answer = await fetch(url);
+    const response = await fetch(url);
 
-    expect([answer.status, await answer.json()]).toMatchObject([503, { definite: true }]);
+    expect([response.status, await response.json()]).toMatchObject([503, { definite: true }]);
     expect(warnings).toEqual([expect.stringContaining('announce the same address')]);
   });
 
@@ -129,8 +129,8 @@ describe('forwardToLeader', () => {
     ['certainly did not arrive', async () => 'http://127.0.0.1:1', 503, true],
     ['may have arrived', () => listen(() => undefined), 504, false],
   ])('reports in its error that the request %s', async (_, leader, status, definite) => {
-    const answer = await fetch(await follower(await leader()), { method: 'POST', body: 'x' });
+    const response = await fetch(await follower(await leader()), { method: 'POST', body: 'x' });
 
-    expect([answer.status, await answer.json()]).toMatchObject([status, { status, definite }]);
+    expect([response.status, await response.json()]).toMatchObject([status, { status, definite }]);
   });
 });

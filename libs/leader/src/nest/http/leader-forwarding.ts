@@ -22,23 +22,23 @@ export async function forwardToLeader(
   incoming: Incoming,
   outgoing: ServerResponse,
 ): Promise<boolean> {
-  const way = await routeToLeader(member, incoming);
-  if (way === undefined) return false;
+  const route = await routeToLeader(member, incoming);
+  if (route === undefined) return false;
   await inSpan(
     `forward ${member.group}`,
     {
       kind: 'client',
-      attributes: { 'leader.group': member.group, 'leader.id': way.leader, 'http.request.method': incoming.method },
+      attributes: { 'leader.group': member.group, 'leader.id': route.leader, 'http.request.method': incoming.method },
       describeResult: () => ({ 'http.response.status_code': outgoing.statusCode }),
     },
-    () => relay(member, way, incoming, outgoing),
+    () => relay(member, route, incoming, outgoing),
   );
   return true;
 }
 
 async function relay(
   member: ForwardingMember,
-  way: LeaderRoute,
+  route: LeaderRoute,
   incoming: Incoming,
   outgoing: ServerResponse,
 ): Promise<void> {
@@ -46,19 +46,19 @@ async function relay(
   const gone = new AbortController();
   outgoing.once('close', () => gone.abort());
   const started = performance.now();
-  let answer: Dispatcher.ResponseData;
+  let response: Dispatcher.ResponseData;
   try {
     // Pass the origin and path separately. A URL would resolve `..` segments, which the local router matched literally.
-    answer = await sendInTrace((trace) =>
-      way.dispatcher.request({
-        origin: way.origin,
-        path: way.path,
+    response = await sendInTrace((trace) =>
+      route.dispatcher.request({
+        origin: route.origin,
+        path: route.path,
         method: incoming.method as Dispatcher.HttpMethod,
         headers: {
           ...endToEnd(incoming.headers),
           ...described,
           ...clientHeaders(incoming),
-          ...way.headers,
+          ...route.headers,
           ...trace,
         },
         body,
@@ -71,12 +71,12 @@ async function relay(
   } catch (cause) {
     if (neverArrived.has(String((cause as NodeJS.ErrnoException).code)))
       throw toHttp(new NoLeaderError(member.group, performance.now() - started, { cause }));
-    throw unknownOutcome(way.leader, cause);
+    throw unknownOutcome(route.leader, cause);
   }
-  outgoing.writeHead(answer.statusCode, endToEnd(answer.headers));
+  outgoing.writeHead(response.statusCode, endToEnd(response.headers));
   // The first event may come much later than the headers.
   outgoing.flushHeaders();
-  await pipeline(answer.body, outgoing).catch(() => outgoing.destroy());
+  await pipeline(response.body, outgoing).catch(() => outgoing.destroy());
 }
 
 function unknownOutcome(leader: string, cause: unknown): HttpException {

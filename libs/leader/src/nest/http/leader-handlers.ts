@@ -64,7 +64,7 @@ export class LeaderHandlers {
     const nomination = parseNomination(body);
     const group = this.find(nomination.group);
     this.checkMember(group, 'nominee', nomination.nominee);
-    return mapErrors(() => answer(group, group.nominated(nomination)));
+    return mapErrors(() => respond(group, group.nominated(nomination)));
   }
 
   /**
@@ -83,7 +83,7 @@ export class LeaderHandlers {
         : leader === hint.leader
           ? undefined
           : `this replica has received no message from leader ${hint.leader}`;
-    return answer(group, why);
+    return respond(group, why);
   }
 
   /** Transfers leadership, and responds when another member has become the leader. */
@@ -96,7 +96,7 @@ export class LeaderHandlers {
     } catch (error) {
       throw toHttp(error);
     }
-    return answer(group, undefined);
+    return respond(group, undefined);
   }
 
   private find(name: string | undefined): HostedGroup {
@@ -118,7 +118,7 @@ export class LeaderHandlers {
   }
 }
 
-function answer(group: HostedGroup, why: string | undefined): HintResponse {
+function respond(group: HostedGroup, why: string | undefined): HintResponse {
   const { id, term, role, leader } = group.status();
   return { id, accepted: why === undefined, why: why ?? null, term, role, leader };
 }

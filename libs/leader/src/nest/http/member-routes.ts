@@ -21,7 +21,7 @@ interface RouteRequest {
   readonly socket: Socket;
 }
 
-type RouteHandler = (question: RouteRequest) => unknown;
+type RouteHandler = (request: RouteRequest) => unknown;
 
 /**
  * Implements this package's routes. They are called from Nest's router, from `VerifiedCalls` in front of that router,
@@ -29,7 +29,7 @@ type RouteHandler = (question: RouteRequest) => unknown;
  */
 @Injectable()
 export class MemberRoutes {
-  private readonly answers: ReadonlyMap<string, RouteHandler>;
+  private readonly handlers: ReadonlyMap<string, RouteHandler>;
   private readonly peers: PeerMessages;
 
   constructor(private readonly groups: LeaderGroups) {
@@ -37,7 +37,7 @@ export class MemberRoutes {
     const membership = new MembershipHandlers(groups);
     const observers = new ObserverHandlers(groups);
     this.peers = new PeerMessages(groups);
-    this.answers = new Map<string, RouteHandler>([
+    this.handlers = new Map<string, RouteHandler>([
       ['GET /leader/status', ({ query }) => leader.status(query.group)],
       ['GET /leader/fitness', ({ query }) => leader.fitness(query.group)],
       ['GET /leader/snapshot-part', ({ query }) => leader.snapshotPart(query.group, query.name)],
@@ -60,7 +60,7 @@ export class MemberRoutes {
 
   /** @param route - The method and path, without any prefix that the application or a proxy has added. */
   has(route: string): boolean {
-    return this.answers.has(route) || groupOfMessage(route) !== undefined;
+    return this.handlers.has(route) || groupOfMessage(route) !== undefined;
   }
 
   /**
@@ -71,24 +71,24 @@ export class MemberRoutes {
   async answer(route: string, call: MemberCall, reply: MemberReply): Promise<void> {
     // A proxy that keeps reusing its connection would keep the application's server from closing.
     if (this.groups.memberStreams.posted.isDraining) reply.header('connection', 'close');
-    const answer = this.answers.get(route);
-    if (answer === undefined) return this.peers.answer(groupOfMessage(route) ?? '', call, reply);
+    const handler = this.handlers.get(route);
+    if (handler === undefined) return this.peers.answer(groupOfMessage(route) ?? '', call, reply);
     const query = (call.query ?? {}) as RouteRequest['query'];
     const body = route.startsWith('POST') ? await contentOf(call) : undefined;
     rejectOtherGroup(this.groups.find(groupNamedIn(query, body)), call.headers[groupHeader], call.method);
     const socket = (call.raw ?? call).socket as Socket;
     reply.header(serviceCallsHeader, '1');
-    sendJson(reply, 200, await continueTrace(call.headers, () => answer({ query, body, socket })));
+    sendJson(reply, 200, await continueTrace(call.headers, () => handler({ query, body, socket })));
   }
 
   /**
    * Runs `answer` on a plain Node response and converts its errors into HTTP responses, because no framework does that
    * here.
    */
-  async serve(response: ServerResponse, answer: (reply: MemberReply) => Promise<void>): Promise<void> {
+  async serve(response: ServerResponse, handler: (reply: MemberReply) => Promise<void>): Promise<void> {
     const reply = new NodeReply(response);
     try {
-      await answer(reply);
+      await handler(reply);
     } catch (error) {
       // The caller closed the connection and aborted its request, so no response can be sent.
       if (response.destroyed && (error as NodeJS.ErrnoException).code === 'ECONNRESET') return;

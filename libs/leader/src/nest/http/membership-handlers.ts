@@ -16,7 +16,7 @@ export class MembershipHandlers {
 
   /** Returns the members according to this replica's log. */
   members(group?: string): MembersResponse {
-    return answer(this.find(group));
+    return respond(this.find(group));
   }
 
   /**
@@ -31,7 +31,7 @@ export class MembershipHandlers {
     } catch (error) {
       throw toHttp(error);
     }
-    return answer(group);
+    return respond(group);
   }
 
   private find(name: string | undefined): HostedGroup {
@@ -46,7 +46,7 @@ export class MembershipHandlers {
   }
 }
 
-function answer(group: HostedGroup): MembersResponse {
+function respond(group: HostedGroup): MembersResponse {
   try {
     return { group: group.config.name, members: group.membership.members() };
   } catch (error) {

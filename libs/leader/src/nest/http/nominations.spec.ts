@@ -54,8 +54,8 @@ describe('nominations while the leader is alive', () => {
         const member = group.members[number % 3] as NominatedMember;
         const response = await member.post(bodies[number % bodies.length] as object);
         const { accepted } = (await response.json()) as { accepted?: boolean };
-        const answer = `${response.status}${accepted === undefined ? '' : accepted ? ' accepted' : ' refused'}`;
-        tally.set(answer, (tally.get(answer) ?? 0) + 1);
+        const result = `${response.status}${accepted === undefined ? '' : accepted ? ' accepted' : ' refused'}`;
+        tally.set(result, (tally.get(result) ?? 0) + 1);
       }
     };
     await Promise.all(Array.from({ length: inFlight }, send));
@@ -89,8 +89,8 @@ describe('nominations while the leader is alive', () => {
     // The nominations leave no trace: no log entry, no peer message other than those for the proposals, and no waiting
     // caller.
     expect(leader.election.state().lastLogIndex - lastLogIndex).toBe(results.length);
-    const said = new Set(group.members.flatMap(({ sent }) => [...sent]));
-    for (const kind of ['preVoteRequest', 'voteRequest', 'timeoutNowRequest']) expect(said).not.toContain(kind);
+    const logged = new Set(group.members.flatMap(({ sent }) => [...sent]));
+    for (const kind of ['preVoteRequest', 'voteRequest', 'timeoutNowRequest']) expect(logged).not.toContain(kind);
   }, 60_000);
 });
 
@@ -169,13 +169,13 @@ describe('nominations when the leader is gone', () => {
     // n1 cannot win alone, so each nomination finds it in the same state.
     group.silenced.add('n2');
 
-    const answers = [];
-    for (let count = 0; count < 20; count++) answers.push(await first.nominate(Number.MAX_SAFE_INTEGER, 'n1'));
+    const responses = [];
+    for (let count = 0; count < 20; count++) responses.push(await first.nominate(Number.MAX_SAFE_INTEGER, 'n1'));
     group.silenced.delete('n2');
     await until('n1 to lead', () => group.leader([first, second]) === first);
 
-    expect(answers.map(({ accepted }) => accepted)).toEqual([true, ...Array.from({ length: 19 }, () => false)]);
-    expect(answers.at(-1)?.why).toBe('nominated less than 60000 ms ago');
+    expect(responses.map(({ accepted }) => accepted)).toEqual([true, ...Array.from({ length: 19 }, () => false)]);
+    expect(responses.at(-1)?.why).toBe('nominated less than 60000 ms ago');
     expect(terms([first, second])).toEqual([term + 1, term + 1]);
   }, 120_000);
 

@@ -32,7 +32,7 @@ export class ObserverHandlers {
   log(name: string | undefined, after = '0'): Promise<LogPart & { readonly status: ReplicaStatus }> {
     const index = Number(after);
     if (!Number.isSafeInteger(index) || index < 0) throw badRequest(['after: must be a log index']);
-    return answering(() => {
+    return withHttpErrors(() => {
       const group = this.find(name);
       return { status: group.status(), ...logBehind(index, openReplicaOf(group)) };
     });
@@ -43,7 +43,7 @@ export class ObserverHandlers {
    */
   readIndex(body: unknown): Promise<{ readonly index: number }> {
     const { group, to } = parseLeaderQuery(body);
-    return answering(async () => {
+    return withHttpErrors(async () => {
       const replica = openReplicaOf(this.find(group));
       if (replica.config.nodeId !== to || replica.status?.role !== 'leader') throw replica.notLeader();
       const { index } = await replica.confirmLeadership(replica.ports.clock.now() + replica.config.limits.deadlineMs);
@@ -54,7 +54,7 @@ export class ObserverHandlers {
   /** Proposes the caller's command. Replicas other than the leader respond with 421. */
   propose(body: unknown): Promise<Outcome<unknown>> {
     const { group: name, to, command, timeoutMs, key, needs } = parseProposal(body);
-    return answering(() => {
+    return withHttpErrors(() => {
       const group = this.find(name);
       const replica = openReplicaOf(group);
       if (replica.config.nodeId !== to) throw replica.notLeader();
@@ -83,7 +83,7 @@ export class ObserverHandlers {
   /** Receives another member's report about its jobs. Replicas other than the leader respond with 421. */
   report(body: unknown): Promise<object> {
     const { group: name, report } = parseReportCall(body);
-    return answering(() => {
+    return withHttpErrors(() => {
       const group = this.find(name);
       const replica = openReplicaOf(group);
       if (!group.jobs.received(report)) throw replica.notLeader();
@@ -92,7 +92,7 @@ export class ObserverHandlers {
   }
 
   private take({ group: name, timeoutMs, ...request }: JobCall): Promise<JobReceipt> {
-    return answering(() => {
+    return withHttpErrors(() => {
       const group = this.find(name);
       if (!this.groups.acceptsJobRequests(group)) throw new JobRefusedError(request.job, 'noSecret');
       return group.jobs.take(openReplicaOf(group), request, timeoutMs);
@@ -120,13 +120,13 @@ function openReplicaOf({ replica, config }: HostedGroup): GroupReplica {
  * Runs `answer` and converts a `LeaderError` into an HTTP error that includes the error's fields, so that the caller
  * can reconstruct it.
  */
-async function answering<T>(answer: () => T | Promise<T>): Promise<T> {
+async function withHttpErrors<T>(handler: () => T | Promise<T>): Promise<T> {
   try {
-    return await answer();
+    return await handler();
   } catch (error) {
-    const refusal = toHttp(error);
-    if (!(error instanceof LeaderError) || !(refusal instanceof HttpException)) throw error;
-    const body = { ...(refusal.getResponse() as object), fields: fieldsOf(error) };
-    throw new HttpException(body, refusal.getStatus(), { cause: error });
+    const rejection = toHttp(error);
+    if (!(error instanceof LeaderError) || !(rejection instanceof HttpException)) throw error;
+    const body = { ...(rejection.getResponse() as object), fields: fieldsOf(error) };
+    throw new HttpException(body, rejection.getStatus(), { cause: error });
   }
 }

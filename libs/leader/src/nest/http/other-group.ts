@@ -5,11 +5,11 @@ import type { HostedGroup } from '../hosting/hosted-group.js';
  * Rejects a mutating call that is meant for another group. Peer messages are checked by the transport instead, because
  * it knows their sender.
  *
- * @param speaker - The value of the `x-leader-group` header, which identifies the caller's group.
+ * @param sender - The value of the `x-leader-group` header, which identifies the caller's group.
  */
-export function rejectOtherGroup(group: HostedGroup | undefined, speaker: unknown, method: string): void {
-  if (speaker === undefined) return;
-  const other = group?.peerIdentities?.called('a caller from outside', speaker, undefined);
+export function rejectOtherGroup(group: HostedGroup | undefined, sender: unknown, method: string): void {
+  if (sender === undefined) return;
+  const other = group?.peerIdentities?.called('a caller from outside', sender, undefined);
   // A read-only call is served, because its response identifies the group.
   if (other === undefined || method === 'GET') return;
   throw new HttpException(

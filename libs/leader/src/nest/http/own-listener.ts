@@ -82,7 +82,7 @@ export class OwnListener implements OnApplicationBootstrap, OnApplicationShutdow
 
   private async listen({ host, port }: Place): Promise<Server> {
     const server = createServer(
-      (request, response) => void this.routes.serve(response, (reply) => this.answer(request, reply)),
+      (request, response) => void this.routes.serve(response, (reply) => this.respond(request, reply)),
     );
     this.groups.memberStreams.openAt(server);
     await new Promise<void>((resolve, reject) => {
@@ -100,15 +100,15 @@ export class OwnListener implements OnApplicationBootstrap, OnApplicationShutdow
     return server;
   }
 
-  private async answer(request: IncomingMessage, reply: MemberReply): Promise<void> {
+  private async respond(request: IncomingMessage, reply: MemberReply): Promise<void> {
     const { method, url = '' } = request;
     const { pathname } = new URL(url, 'http://member');
     const route = `${method} ${this.withoutBasePath(pathname)}`;
     if (!this.routes.has(route)) throw new HttpException(`There is no route ${method} ${pathname}.`, 404);
     const body = await bytesIn(request);
     const call = callIn(request, groupOfMessage(route), body);
-    const judgement = this.verification.judge(request, call, body);
-    if (judgement instanceof HttpException) throw judgement;
+    const verdict = this.verification.judge(request, call, body);
+    if (verdict instanceof HttpException) throw verdict;
     await this.routes.answer(route, call, reply);
   }
 

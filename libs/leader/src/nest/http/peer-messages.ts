@@ -15,27 +15,27 @@ export class PeerMessages {
     const group = this.groups.find(name);
     const http = group?.http;
     if (group === undefined || http === undefined) {
-      refuse(reply, 404, 'This process has no such group.');
+      reject(reply, 404, 'This process has no such group.');
       return;
     }
     const body = await readBody(request);
     if (body === undefined || body.length === 0) {
-      refuse(reply, 400, 'The body must have the type application/octet-stream.');
+      reject(reply, 400, 'The body must have the type application/octet-stream.');
       return;
     }
     try {
-      const { [bootHeader]: boot, [groupHeader]: speaker } = request.headers;
-      const answer = await http.receive(body, request.raw?.socket ?? request.socket, boot, speaker);
+      const { [bootHeader]: boot, [groupHeader]: sender } = request.headers;
+      const response = await http.receive(body, request.raw?.socket ?? request.socket, boot, sender);
       introduce(reply, group);
-      if (answer === undefined) reply.status(204).send();
+      if (response === undefined) reply.status(204).send();
       else {
         reply.header('content-type', 'application/octet-stream');
-        reply.status(200).send(answer);
+        reply.status(200).send(response);
       }
     } catch (error) {
       introduce(reply, group);
-      if (error instanceof MalformedMessageError) refuse(reply, 400, error.message);
-      else if (error instanceof WrongPeerError) refuse(reply, 403, error.message);
+      if (error instanceof MalformedMessageError) reject(reply, 400, error.message);
+      else if (error instanceof WrongPeerError) reject(reply, 403, error.message);
       else throw error;
     }
   }
@@ -46,7 +46,7 @@ function introduce(reply: MemberReply, group: HostedGroup): void {
   if (group.peerIdentities !== undefined) reply.header(groupHeader, group.peerIdentities.header);
 }
 
-function refuse(reply: MemberReply, status: number, detail: string): void {
+function reject(reply: MemberReply, status: number, detail: string): void {
   reply.header('content-type', 'application/problem+json');
   reply.status(status).send(JSON.stringify({ type: 'about:blank', title: 'Peer message refused', status, detail }));
 }

@@ -151,10 +151,10 @@ describe.each([
     const place = { baseUrl: 'http://127.0.0.1', path: '/stream', socketPath, openTimeoutMs: 30_000 };
     const caller = new StreamCaller({ ...place, secret: stream.secret, parties, now: () => 0 });
 
-    const refusal = await caller.open();
+    const rejection = await caller.open();
     caller.close();
 
-    expect(refusal).toBeUndefined();
+    expect(rejection).toBeUndefined();
   });
 });
 

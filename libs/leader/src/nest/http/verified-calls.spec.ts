@@ -103,7 +103,7 @@ async function groupOf(count: number, auth: CallAuthenticator | 'none', name = '
   }));
 }
 
-const refusing = { canActivate: () => Promise.reject(new UnauthorizedException('no key')) };
+const rejecting = { canActivate: () => Promise.reject(new UnauthorizedException('no key')) };
 const wrapping = {
   intercept: (_: unknown, next: CallHandler) => next.handle().pipe(map((data: unknown) => ({ data }))),
 };
@@ -118,15 +118,15 @@ class Hiding {
     throw new Error('nobody is told');
   }
 }
-const refuse = (_: IncomingMessage, response: ServerResponse): unknown => response.writeHead(403).end('no token');
+const reject = (_: IncomingMessage, response: ServerResponse): unknown => response.writeHead(403).end('no token');
 
 const everything: readonly (readonly [string, Bound])[] = [
-  ['a guard', { providers: [{ provide: APP_GUARD, useValue: refusing }] }],
-  ['a guard of useGlobalGuards', { bind: (app) => app.useGlobalGuards(refusing) }],
+  ['a guard', { providers: [{ provide: APP_GUARD, useValue: rejecting }] }],
+  ['a guard of useGlobalGuards', { bind: (app) => app.useGlobalGuards(rejecting) }],
   ['an interceptor that wraps responses', { providers: [{ provide: APP_INTERCEPTOR, useValue: wrapping }] }],
   ['a pipe', { providers: [{ provide: APP_PIPE, useValue: strict }] }],
   ['a filter', { providers: [{ provide: APP_FILTER, useClass: Hiding }] }],
-  ['middleware', { bind: (app) => app.use(refuse) }],
+  ['middleware', { bind: (app) => app.use(reject) }],
   [
     'a parser of every body, with a small limit',
     {
@@ -143,7 +143,7 @@ const everything: readonly (readonly [string, Bound])[] = [
     {
       bind: (app, kind) => {
         const framework = app.getHttpAdapter().getInstance() as Framework;
-        if (kind === 'Express') framework.use(refuse);
+        if (kind === 'Express') framework.use(reject);
         else framework.addHook('onRequest', (_, reply) => reply.status(403).send('no token'));
       },
     },
@@ -158,13 +158,13 @@ async function ask(
 ): Promise<readonly [number, unknown]> {
   const [member] = group.members as readonly { readonly url: string }[];
   const type = path.startsWith('/raft') ? 'application/octet-stream' : 'application/json';
-  const answer = await fetch(`${member?.url}${path}`, {
+  const response = await fetch(`${member?.url}${path}`, {
     method,
     headers: { 'content-type': type, ...headers },
     ...(body !== undefined && { body }),
   });
-  const text = await answer.text();
-  return [answer.status, text.startsWith('{') ? JSON.parse(text) : text];
+  const text = await response.text();
+  return [response.status, text.startsWith('{') ? JSON.parse(text) : text];
 }
 
 describe.each(['Express', 'Fastify'] as const)('a call that the group has verified, on %s', (kind) => {
@@ -173,13 +173,13 @@ describe.each(['Express', 'Fastify'] as const)('a call that the group has verifi
     await start(kind, [group], bound);
     const body = JSON.stringify({ term: 0, leader: 'n1' });
 
-    const answers = [
+    const responses = [
       await ask(group, ['GET', '/leader/status?group=g']),
       await ask(group, ['POST', '/leader/hints'], { body }),
       await ask(group, ['POST', '/raft/g/messages'], { body: 'no message, but a long one' }),
     ];
 
-    expect(answers).toMatchObject([
+    expect(responses).toMatchObject([
       [200, { group: 'g', id: 'n1' }],
       [200, { id: 'n1', accepted: expect.any(Boolean) }],
       [400, { title: 'Peer message refused' }],
@@ -199,10 +199,10 @@ function macOf(method: string, path: string, body: Uint8Array): string {
   return createHmac('sha256', secret).update(`${method} ${path}\n`).update(body).digest('hex');
 }
 
-async function until<T>(what: string, look: () => T | undefined | false): Promise<T> {
+async function until<T>(what: string, check: () => T | undefined | false): Promise<T> {
   const deadline = performance.now() + 30_000;
   for (;;) {
-    const found = look();
+    const found = check();
     if (found !== undefined && found !== false) return found;
     if (performance.now() > deadline) throw new Error(`waited 30 s until ${what}`);
     await new Promise((resolve) => setTimeout(resolve, 5));
@@ -246,32 +246,32 @@ describe.each(['Express', 'Fastify'] as const)('a call that the group has not ve
     await start(kind, [group], { providers: [{ provide: APP_GUARD, useValue: watching }] });
     const bodies = [{ term: 1 }, { leader: 'x'.repeat(60_000) }, { leader: 'x'.repeat(70_000) }];
 
-    const answers = [];
+    const responses = [];
     for (const body of bodies)
-      answers.push(await ask(group, ['POST', '/leader/hints'], { body: JSON.stringify(body) }));
+      responses.push(await ask(group, ['POST', '/leader/hints'], { body: JSON.stringify(body) }));
 
-    expect(answers.map(([status]) => status)).toEqual([403, 403, 403]);
+    expect(responses.map(([status]) => status)).toEqual([403, 403, 403]);
     expect(seen).toEqual(bodies);
   });
 
   it("receives the authenticator's challenge, if there is one", async () => {
-    const refused: unknown[] = [];
+    const rejected: unknown[] = [];
     const asking: CallAuthenticator = {
       sign: ({ refusedWith = '' }) => ({ 'x-number': refusedWith }),
       verify: ({ headers }) => {
         if (headers['x-number'] === 'Number 7') return;
-        refused.push(headers['x-number']);
+        rejected.push(headers['x-number']);
         throw Object.assign(new Error('the number has changed'), { wwwAuthenticate: 'Number 7' });
       },
     };
     const [group] = (await groupOf(1, asking)) as [GroupSettings];
-    await start(kind, [group], { providers: [{ provide: APP_GUARD, useValue: refusing }] });
+    await start(kind, [group], { providers: [{ provide: APP_GUARD, useValue: rejecting }] });
     const { url } = (group.members as readonly { url: string }[])[0] ?? { url: '' };
 
-    const answer = await fetch(`${url}/leader/status`);
+    const response = await fetch(`${url}/leader/status`);
 
-    expect([answer.status, answer.headers.get('www-authenticate')]).toEqual([401, 'Number 7']);
-    expect(refused).toHaveLength(1);
+    expect([response.status, response.headers.get('www-authenticate')]).toEqual([401, 'Number 7']);
+    expect(rejected).toHaveLength(1);
   });
 
   it('is passed to the authenticator only once', async () => {
@@ -299,9 +299,12 @@ it.each(['Express', 'Fastify'] as const)(
     const [member] = group.members as readonly { readonly url: string }[];
 
     const headers = { origin: 'http://dashboard.test', 'x-leader-secret': secret };
-    const answer = await fetch(`${member?.url}/leader/status`, { headers });
+    const response = await fetch(`${member?.url}/leader/status`, { headers });
 
-    expect([answer.status, answer.headers.get('access-control-allow-origin')]).toEqual([200, 'http://dashboard.test']);
+    expect([response.status, response.headers.get('access-control-allow-origin')]).toEqual([
+      200,
+      'http://dashboard.test',
+    ]);
   },
 );
 
@@ -341,7 +344,7 @@ describe('a group that cannot authenticate its members', () => {
   it.each<readonly [string, Bound, RegExp]>([
     [
       'refuses them',
-      { providers: [{ provide: APP_GUARD, useValue: refusing }] },
+      { providers: [{ provide: APP_GUARD, useValue: rejecting }] },
       /answered 401: no key\. .* set LEADER_SECRET on all members/,
     ],
     [

@@ -40,12 +40,12 @@ export class VerifiedCalls implements OnModuleInit {
     // Despite its type, `httpAdapter` is null in an application without HTTP.
     if (!httpAdapter || !this.verification.isPossible) return;
     const { basePath } = this.groups;
-    interceptRequests(httpAdapter, (request, response, ways) => {
+    interceptRequests(httpAdapter, (request, response, actions) => {
       const { method, url = '', headers } = request;
       const [path = ''] = url.split('?', 1);
       const route = path.startsWith(`${basePath}/`) ? `${method} ${path.slice(basePath.length)}` : '';
-      if (!this.routes.has(route) || headers.origin !== undefined) ways.pass();
-      else void this.receive(route, request, response, ways);
+      if (!this.routes.has(route) || headers.origin !== undefined) actions.pass();
+      else void this.receive(route, request, response, actions);
     });
   }
 
@@ -53,24 +53,29 @@ export class VerifiedCalls implements OnModuleInit {
    * Verifies a call, and serves it or passes it on. If no body has to be read, the decision is synchronous, so the
    * application receives the request untouched.
    */
-  private async receive(route: string, request: NodeRequest, response: ServerResponse, ways: RequestActions): Promise<void> {
+  private async receive(
+    route: string,
+    request: NodeRequest,
+    response: ServerResponse,
+    actions: RequestActions,
+  ): Promise<void> {
     const group = groupOfMessage(route);
     const head = callIn(request, group);
     const isHeld = request.method === 'POST' && (group === undefined || this.verification.needsBody(head));
     const held = isHeld ? await this.hold(request) : nothing;
-    if (held === undefined) return ways.pass();
+    if (held === undefined) return actions.pass();
     const call = isHeld ? callIn(request, group, held) : head;
 
-    const judgement = this.verification.judge(request, call, held);
+    const verdict = this.verification.judge(request, call, held);
     // Respond with the challenge here, because the caller cannot sign its calls correctly without it.
-    const isChallenged = judgement instanceof UnverifiedCallError && judgement.isChallenge;
-    if (judgement !== 'verified' && !isChallenged) {
+    const isChallenged = verdict instanceof UnverifiedCallError && verdict.isChallenge;
+    if (verdict !== 'verified' && !isChallenged) {
       if (held.length > 0) await giveBack(request, response, held);
-      return ways.pass();
+      return actions.pass();
     }
-    ways.take();
+    actions.take();
     await this.routes.serve(response, async (reply) => {
-      if (judgement !== 'verified') throw judgement;
+      if (verdict !== 'verified') throw verdict;
       const body = group !== undefined && !isHeld ? await bytesIn(request) : call.body;
       await this.routes.answer(route, { ...call, body }, reply);
     });

@@ -96,10 +96,10 @@ function activityOf(job: JobStatus, { hasLeader, handler = job }: TableContext):
 function activitiesOf(job: JobStatus, counts: ScheduleCounts, context: TableContext): Markup {
   const { running, waiting, overrunning, waitingFor, waitingSince } = counts;
   if (running + waiting + overrunning === 0) return none;
-  const circumstances = { hasLeader: context.hasLeader(job.group), job };
+  const waitContext = { hasLeader: context.hasLeader(job.group), job };
   const reasons = (Object.entries(waitingFor) as [WaitReason, number][])
     .filter(([, count]) => count > 0)
-    .map(([reason, count]) => `${numberOf(count)} ${explainWait(reason, circumstances)}`);
+    .map(([reason, count]) => `${numberOf(count)} ${explainWait(reason, waitContext)}`);
   const overruns = describeOverruns(overrunning);
   return markup`${[
     badgeOf(job, 'running', context),

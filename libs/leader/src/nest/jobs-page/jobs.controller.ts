@@ -166,11 +166,11 @@ function booleanOf(parameter: string, text: string | undefined): boolean | undef
   return text === undefined ? undefined : text === 'true';
 }
 
-async function responseTo<T>({ url, headers }: Request, answer: (query: Query) => Promise<T>): Promise<T> {
+async function responseTo<T>({ url, headers }: Request, handler: (query: Query) => Promise<T>): Promise<T> {
   // Parse the query here, because the application's query parser may produce arrays and objects, or may be disabled.
   const query = Object.fromEntries(new URLSearchParams(url.replace(/^[^?]*/, '')));
   try {
-    return await continueTrace(headers, () => answer(query));
+    return await continueTrace(headers, () => handler(query));
   } catch (error) {
     throw toHttp(error);
   }
@@ -179,9 +179,9 @@ async function responseTo<T>({ url, headers }: Request, answer: (query: Query) =
 async function sendJson(
   request: Request,
   reply: MemberReply,
-  answer: (query: Query) => Promise<unknown>,
+  handler: (query: Query) => Promise<unknown>,
 ): Promise<void> {
-  send(reply, 'application/json', JSON.stringify(await responseTo(request, answer)));
+  send(reply, 'application/json', JSON.stringify(await responseTo(request, handler)));
 }
 
 function send(reply: MemberReply, type: string, body: string): void {

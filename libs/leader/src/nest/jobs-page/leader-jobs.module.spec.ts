@@ -122,11 +122,11 @@ describe.each([
   let app: INestApplication;
   let origin: string;
 
-  const ask = (route: string, headers: Record<string, string> = {}): Promise<Response> => {
+  const request = (route: string, headers: Record<string, string> = {}): Promise<Response> => {
     const [method, path = ''] = route.split(' ');
     return fetch(`${origin}/api/admin/jobs${path}`, { method, headers: { authorization: 'admin', ...headers } });
   };
-  const json = async (route: string): Promise<unknown> => (await ask(route)).json();
+  const json = async (route: string): Promise<unknown> => (await request(route)).json();
 
   beforeAll(async () => {
     const imports = [
@@ -150,21 +150,21 @@ describe.each([
   it.each(['GET', 'GET /list', 'GET /history', 'POST /run', 'POST /pause', 'POST /resume'])(
     'guards %s',
     async (route) => {
-      expect((await ask(route, { authorization: 'guest' })).status).toBe(403);
+      expect((await request(route, { authorization: 'guest' })).status).toBe(403);
     },
   );
 
   it('runs once for a key', async () => {
-    const answers = [await json(`POST /run?${report}&key=k`), await json(`POST /run?${report}&key=k`)];
+    const responses = [await json(`POST /run?${report}&key=k`), await json(`POST /run?${report}&key=k`)];
 
-    expect(answers).toMatchObject([{ replayed: false }, { replayed: true }]);
+    expect(responses).toMatchObject([{ replayed: false }, { replayed: true }]);
     expect(await json(`GET /history?${report}&limit=5`)).toMatchObject([{ key: 'k' }]);
   });
 
   it('rejects a run between pause and resume', async () => {
-    await ask(`POST /pause?${report}`);
+    await request(`POST /pause?${report}`);
     const whilePaused = [await json('GET /list?group=mail'), await json(`POST /run?${report}`)];
-    await ask(`POST /resume?${report}`);
+    await request(`POST /resume?${report}`);
 
     expect(whilePaused).toMatchObject([[{ paused: true }], { status: 409, code: 'JOB_REFUSED' }]);
     expect(await json('GET /list?group=mail')).toMatchObject([{ paused: false }]);
@@ -176,7 +176,7 @@ describe.each([
   ])('pauses with the query %p as held: %p', async (query, held) => {
     const response = await json(`POST /pause?${report}${query}`);
     const [job] = await app.get(LeaderJobs).list({ group: 'mail' });
-    await ask(`POST /resume?${report}`);
+    await request(`POST /resume?${report}`);
 
     expect(response).toEqual({ paused: true, held });
     expect([job?.paused, job?.held]).toEqual([true, held]);
@@ -204,7 +204,7 @@ describe.each([
     ['GET ?name=none', 404],
     [`GET /run?${report}`, 404],
   ])('responds to %s with %i', async (route, status) => {
-    expect((await ask(route)).status).toBe(status);
+    expect((await request(route)).status).toBe(status);
   });
 
   it.each<Record<string, string>>([
@@ -214,11 +214,11 @@ describe.each([
     { origin: 'http://other.test', 'x-forwarded-host': 'other.test' },
     { origin: 'http://other.test', cookie: 'leader-jobs-token=a', 'leader-jobs-token': 'b' },
   ])('rejects actions from a page that sends %j', async (headers) => {
-    const answers = await Promise.all(
-      ['run', 'pause', 'resume'].map((action) => ask(`POST /${action}?${report}`, headers)),
+    const responses = await Promise.all(
+      ['run', 'pause', 'resume'].map((action) => request(`POST /${action}?${report}`, headers)),
     );
 
-    expect(answers.map(({ status }) => status)).toEqual([403, 403, 403]);
+    expect(responses.map(({ status }) => status)).toEqual([403, 403, 403]);
   });
 
   it('accepts actions from its own page, even behind a proxy', async () => {
@@ -228,16 +228,16 @@ describe.each([
       { origin: 'http://shop.test', cookie: 'x=1; leader-jobs-token=a', 'leader-jobs-token': 'a' },
     ];
 
-    for (const headers of pages) expect((await ask(`POST /resume?${report}`, headers)).status).toBe(200);
+    for (const headers of pages) expect((await request(`POST /resume?${report}`, headers)).status).toBe(200);
   });
 
   it('escapes names, keys, errors and search terms', async () => {
     const name = encodeURIComponent(oddName);
-    await ask(`POST /run?name=${name}&key=%3Ci%3E`);
+    await request(`POST /run?name=${name}&key=%3Ci%3E`);
     while ((await app.get(LeaderJobs).history(oddName))[0]?.outcome !== 'failed') await sleep(2);
 
     for (const query of [`name=${name}`, `search=${name}`]) {
-      const page = await (await ask(`GET ?${query}`)).text();
+      const page = await (await request(`GET ?${query}`)).text();
       expect(page).toContain('&#60;i&#62;no paper');
       expect(page).not.toContain('<i>');
     }

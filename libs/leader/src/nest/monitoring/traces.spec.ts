@@ -130,9 +130,9 @@ describe.each([
     const traceId = '1234'.repeat(8);
     const headers = { 'content-type': 'application/json', traceparent: `00-${traceId}-${'56'.repeat(8)}-01` };
 
-    const answer = await fetch(`${otherUrl}/echo`, { method: 'POST', headers, body: '{"text":"hello"}' });
+    const response = await fetch(`${otherUrl}/echo`, { method: 'POST', headers, body: '{"text":"hello"}' });
 
-    const { index } = (await answer.json()) as { index: number };
+    const { index } = (await response.json()) as { index: number };
     const [forwarded, command] = [await ended('forward main'), await ended('propose main')];
     expect(ancestry(command)).toEqual(['forward main', 'propose main']);
     expect(command.spanContext().traceId).toBe(traceId);

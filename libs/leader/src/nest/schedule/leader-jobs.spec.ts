@@ -366,12 +366,12 @@ it.each([
 describe('LeaderJobs', () => {
   it('runs once for a key, even with concurrent requests and after a restart', async () => {
     await start([everyTenSeconds()]);
-    const ask = () => jobs.run('report', { key: 'ticket-4711' });
+    const request = () => jobs.run('report', { key: 'ticket-4711' });
 
-    const [first, second] = await finished(Promise.all([ask(), ask()]));
+    const [first, second] = await finished(Promise.all([request(), request()]));
     await stop();
     await start([everyTenSeconds()]);
-    const third = await finished(ask());
+    const third = await finished(request());
 
     const replay = { key: 'ticket-4711', dueAt: first.dueAt, replayed: true };
     expect([first.replayed, second, third]).toMatchObject([false, replay, { ...replay, outcome: 'done' }]);
@@ -394,11 +394,11 @@ describe('LeaderJobs', () => {
   it('queues 16 runs, and rejects more', async () => {
     await start([everyTenSeconds({}, () => sleep(100))]);
 
-    const asked = await finished(Promise.allSettled(Array.from({ length: 17 }, () => jobs.run('report'))));
+    const requested = await finished(Promise.allSettled(Array.from({ length: 17 }, () => jobs.run('report'))));
     const atOnce = calls.length;
     await clock.advance(2000);
 
-    expect(asked.at(-1)).toMatchObject({ reason: { code: 'JOB_REFUSED', reason: 'tooManyWaiting' } });
+    expect(requested.at(-1)).toMatchObject({ reason: { code: 'JOB_REFUSED', reason: 'tooManyWaiting' } });
     expect([atOnce, calls.length]).toEqual([1, 16]);
   });
 

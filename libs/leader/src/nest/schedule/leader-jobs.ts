@@ -134,10 +134,10 @@ export class LeaderJobs {
    * @throws `IndeterminateError` if it is unknown whether the run was recorded. Retry with the same `key`.
    */
   async run(name: string, { key = randomUUID(), id, dueAt: given, group }: RunOptions = {}): Promise<RequestedRun> {
-    const wished = given === undefined ? undefined : instantOf('dueAt', given);
-    if (this.groupsCalled(group).some(({ clock }) => (wished ?? 0) > clock.epochMs() + clockSkewMsMax))
+    const requested = given === undefined ? undefined : instantOf('dueAt', given);
+    if (this.groupsCalled(group).some(({ clock }) => (requested ?? 0) > clock.epochMs() + clockSkewMsMax))
       throw new InvalidJobRequestError('dueAt is in the future: use schedule() with at for a later run');
-    const request = { kind: 'run', job: name, id, key, dueAt: wished, trace: currentStorableTrace() } as const;
+    const request = { kind: 'run', job: name, id, key, dueAt: requested, trace: currentStorableTrace() } as const;
     const { dueAt, replayed } = await this.request(request, group);
     const rows = this.groupsCalled(group).flatMap(({ jobs }) => jobs.history(request) ?? []);
     const { outcome = null, reason = null } = rows.find((row) => row.key === key) ?? {};

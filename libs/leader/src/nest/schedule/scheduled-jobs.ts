@@ -75,7 +75,7 @@ export class ScheduledJobs {
    * recorded run is awaited if it is reacting to its aborted signal and `@OnDeposed` methods are about to tear down the
    * resources that it uses.
    */
-  async ended(patienceMs: number, { tearsDown = false } = {}): Promise<void> {
+  async ended(timeoutMs: number, { tearsDown = false } = {}): Promise<void> {
     const { jobs } = this.host;
     const isAwaited = ({ run, abort }: Call): boolean =>
       !run.recorded || !jobs.outlastLeadership || (tearsDown && abort.isAborted && abort.isUsed);
@@ -83,13 +83,13 @@ export class ScheduledJobs {
     const runs = this.jobs.flatMap(awaited).map(async ({ ended }) => ended);
     if (runs.length === 0 && this.recorded.size === 0) return;
     await this.within(
-      patienceMs,
+      timeoutMs,
       Promise.all(runs).then(() => jobs.flush()),
     );
     const names = this.jobs.filter((job) => awaited(job).length > 0).map(({ name }) => name);
     if (names.length > 0)
       this.logger.warn(
-        `${names.join(', ')} still ${names.length === 1 ? 'runs' : 'run'} ${patienceMs} ms after leadership ended, and may overlap with a run on the next leader: end a run when its signal is aborted`,
+        `${names.join(', ')} still ${names.length === 1 ? 'runs' : 'run'} ${timeoutMs} ms after leadership ended, and may overlap with a run on the next leader: end a run when its signal is aborted`,
       );
   }
 
@@ -108,10 +108,10 @@ export class ScheduledJobs {
     await Promise.all(waits);
   }
 
-  private within(patienceMs: number, work: Promise<unknown>): Promise<void> {
+  private within(timeoutMs: number, work: Promise<unknown>): Promise<void> {
     const { clock } = this.host;
     return new Promise((resolve) => {
-      const timer = clock.setTimer(clock.now() + patienceMs, resolve);
+      const timer = clock.setTimer(clock.now() + timeoutMs, resolve);
       void work.then(() => {
         timer.cancel();
         resolve();
@@ -165,10 +165,10 @@ export class ScheduledJobs {
   }
 
   private add(method: ScheduledMethod): JobRunner {
-    const wished = method.registeredAs ?? method.name;
+    const requested = method.registeredAs ?? method.name;
     // Add a numeric suffix, so that two providers of the same class have distinct job names.
-    let name = wished;
-    for (let count = 2; this.host.jobs.declares(name); count++) name = `${wished} ${count}`;
+    let name = requested;
+    for (let count = 2; this.host.jobs.declares(name); count++) name = `${requested} ${count}`;
     const job = new JobRunner(method, name, this.host, this.logger);
     this.jobs.push(job);
     if (isRecorded(method)) this.recorded.set(name, job);

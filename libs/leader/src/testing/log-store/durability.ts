@@ -53,7 +53,9 @@ export const durability: LogStoreBehaviours = {
     else assertState(state, { term: 2, votedFor: 'b', entries: [...run(1, 1, 1), ...run(2, 4, 2)] });
   },
 
-  'acknowledges in call order, and uses one sync for all batches appended during the previous sync': async (storage) => {
+  'acknowledges in call order, and uses one sync for all batches appended during the previous sync': async (
+    storage,
+  ) => {
     const store = storage.newStore();
     await store.open();
     const before = storage.commits();

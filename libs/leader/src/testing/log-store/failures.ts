@@ -5,28 +5,29 @@ import { assertState, batch, plain, range, run, vote } from './stored-state.js';
 
 /** Tests that a store rejects invalid batches, and how it behaves when the disk fails. */
 export const failures: LogStoreBehaviours = {
-  'rejects all appends after a failed sync, reports the failure once, and preserves earlier acknowledged batches': async (storage) => {
-    const failures: StorageFailedError[] = [];
-    const store = storage.newStore((error) => failures.push(error));
-    await store.open();
-    await store.append(batch({ hardState: vote(1, 'a'), entries: run(1, 1, 1) }));
-    storage.failNextSync('EIO');
+  'rejects all appends after a failed sync, reports the failure once, and preserves earlier acknowledged batches':
+    async (storage) => {
+      const failures: StorageFailedError[] = [];
+      const store = storage.newStore((error) => failures.push(error));
+      await store.open();
+      await store.append(batch({ hardState: vote(1, 'a'), entries: run(1, 1, 1) }));
+      storage.failNextSync('EIO');
 
-    const failed = store.append(batch({ entries: run(2, 2, 1) }));
-    await assert.rejects(failed, (error) => {
-      assert(error instanceof StorageFailedError);
-      assert.deepEqual([error.code, error.definite, error.reason], ['STORAGE_FAILED', false, 'io']);
-      return true;
-    });
-    await assert.rejects(store.append(batch({ entries: run(3, 3, 1) })), StorageFailedError);
-    assert.equal(failures.length, 1);
-    await storage.crash();
+      const failed = store.append(batch({ entries: run(2, 2, 1) }));
+      await assert.rejects(failed, (error) => {
+        assert(error instanceof StorageFailedError);
+        assert.deepEqual([error.code, error.definite, error.reason], ['STORAGE_FAILED', false, 'io']);
+        return true;
+      });
+      await assert.rejects(store.append(batch({ entries: run(3, 3, 1) })), StorageFailedError);
+      assert.equal(failures.length, 1);
+      await storage.crash();
 
-    const state = await storage.newStore().open();
-    assert.deepEqual(state.hardState, vote(1, 'a'));
-    assert.deepEqual(state.entries.slice(0, 1).map(plain), run(1, 1, 1).map(plain));
-    assert(state.entries.length <= 2);
-  },
+      const state = await storage.newStore().open();
+      assert.deepEqual(state.hardState, vote(1, 'a'));
+      assert.deepEqual(state.entries.slice(0, 1).map(plain), run(1, 1, 1).map(plain));
+      assert(state.entries.length <= 2);
+    },
 
   'rejects all batches that are queued behind a failed sync': async (storage) => {
     const store = storage.newStore();

@@ -9,10 +9,10 @@ afterEach(async () => {
 });
 
 /** Starts a server that sends the same response to every request. */
-async function startMember(answer: object, statusCode = 200): Promise<string> {
+async function startMember(result: object, statusCode = 200): Promise<string> {
   const server: Server = createServer((_request, response) => {
     response.statusCode = statusCode;
-    response.end(JSON.stringify(answer));
+    response.end(JSON.stringify(result));
   });
   const port = await freePort();
   await new Promise<void>((resolve) => server.listen(port, '127.0.0.1', resolve));
@@ -52,8 +52,8 @@ describe('HttpMemberCalls', () => {
       { commitIndex: undefined, appliedIndex: undefined, storage: undefined },
     ],
     [{}, { commitIndex: undefined, appliedIndex: undefined, storage: undefined }],
-  ])('returns the state of the log, as far as the member reports it: %j', async (said, expected) => {
-    const url = await startMember({ ...status, ...said });
+  ])('returns the state of the log, as far as the member reports it: %j', async (logged, expected) => {
+    const url = await startMember({ ...status, ...logged });
 
     expect(await newCalls().status({ id: 'a', url, priority: 1 }, 5000)).toMatchObject({
       kind: 'status',
@@ -76,11 +76,11 @@ describe('HttpMemberCalls', () => {
   it('keeps connections to a bounded number of members, and evicts the least recently used', async () => {
     const url = await startMember(status);
     const calls = newCalls();
-    const ask = (id: string): ReturnType<HttpMemberCalls['status']> => calls.status({ id, url, priority: 1 }, 5000);
+    const request = (id: string): ReturnType<HttpMemberCalls['status']> => calls.status({ id, url, priority: 1 }, 5000);
 
     for (let number = 1; number <= 200; number++) {
-      expect((await ask('a')).kind).toBe('status');
-      await ask(`other-${number}`);
+      expect((await request('a')).kind).toBe('status');
+      await request(`other-${number}`);
     }
 
     expect(calls.peers).toBe(64);
@@ -90,8 +90,8 @@ describe('HttpMemberCalls', () => {
     ['is fit', 200, { id: 'a', fit: true }, true],
     ['is not fit', 200, { id: 'a', fit: false, why: 'no catalog' }, false],
     ['is of a release that does not know the question: it has no objections', 404, { statusCode: 404 }, true],
-  ])('reports that a member %s', async (_what, statusCode, answer, expected) => {
-    const url = await startMember(answer, statusCode);
+  ])('reports that a member %s', async (_what, statusCode, response, expected) => {
+    const url = await startMember(response, statusCode);
 
     expect(await newCalls().isFit({ id: 'a', url, priority: 1 }, 5000)).toBe(expected);
   });
@@ -100,8 +100,8 @@ describe('HttpMemberCalls', () => {
     ['of another member', 200, { id: 'b', fit: true }],
     ['without a result', 200, { id: 'a' }],
     ['that failed', 500, { id: 'a', fit: true }],
-  ])('rejects a response %s to a fitness request', async (_what, statusCode, answer) => {
-    const url = await startMember(answer, statusCode);
+  ])('rejects a response %s to a fitness request', async (_what, statusCode, response) => {
+    const url = await startMember(response, statusCode);
 
     await expect(newCalls().isFit({ id: 'a', url, priority: 1 }, 5000)).rejects.toThrow(
       `it responded with ${statusCode} and a body that is not the fitness of a`,

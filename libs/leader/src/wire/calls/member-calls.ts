@@ -64,9 +64,9 @@ export class HttpMemberCalls implements MemberCalls {
     private readonly group: string,
     private readonly auth: CallAuthenticator | 'none',
     private readonly introduction: () => string | undefined = () => undefined,
-    private readonly refusals?: MemberRejections,
+    private readonly rejections?: MemberRejections,
     private readonly disconnected?: () => void,
-    private readonly answerBytesMax = responseBytesMaxDefault,
+    private readonly responseBytesMax = responseBytesMaxDefault,
   ) {}
 
   async status(member: MemberOptions, timeoutMs: number): Promise<MemberReply> {
@@ -75,10 +75,10 @@ export class HttpMemberCalls implements MemberCalls {
       const { status, json, text } = await this.call(member, 'GET', path, undefined, timeoutMs);
       const parsed = status === 200 ? parseMemberStatus(member.id, json) : undefined;
       if (parsed !== undefined) {
-        this.refusals?.answered(member.id);
+        this.rejections?.answered(member.id);
         return { kind: 'status', status: parsed };
       }
-      this.refusals?.refused({ member: member.id, url: member.url + path, status, answer: summarizeBody(text) });
+      this.rejections?.refused({ member: member.id, url: member.url + path, status, answer: summarizeBody(text) });
       return { kind: 'silent', why: rejectionIn(status, json, `a body that is not the status of ${member.id}`) };
     } catch (error) {
       const { code, message } = error as NodeJS.ErrnoException;
@@ -201,7 +201,7 @@ export class HttpMemberCalls implements MemberCalls {
         pipelining: 1,
         connectTimeout: 1000,
         keepAliveTimeout: 60_000,
-        maxResponseSize: this.answerBytesMax,
+        maxResponseSize: this.responseBytesMax,
       });
     if (existing === undefined && this.disconnected !== undefined) pool.on('disconnect', this.disconnected);
     // Reinsert the pool, so that the map's first entry is always the least recently used.

@@ -26,9 +26,9 @@ describe('settledConfigurationOf', () => {
 
 describe('parseSettledConfiguration', () => {
   it('accepts a valid configuration from another process unchanged', () => {
-    const said = settledConfigurationOf({ commitIndex, pendingChange: undefined, members: inTheLog });
+    const logged = settledConfigurationOf({ commitIndex, pendingChange: undefined, members: inTheLog });
 
-    expect(parseSettledConfiguration(JSON.parse(JSON.stringify(said)))).toEqual({ asOfIndex: 40, members: [a, d] });
+    expect(parseSettledConfiguration(JSON.parse(JSON.stringify(logged)))).toEqual({ asOfIndex: 40, members: [a, d] });
   });
 
   it('accepts two members at one address, because a new member may reuse the address of one that is leaving', () => {
@@ -63,7 +63,7 @@ describe('parseSettledConfiguration', () => {
     });
   });
 
-  const refused: [string, unknown, RegExp][] = [
+  const rejected: [string, unknown, RegExp][] = [
     ['nothing', null, /asOfIndex/],
     ['a list', [a], /asOfIndex/],
     ['a negative index', { asOfIndex: -1, members: [a] }, /asOfIndex: .* got -1/],
@@ -86,7 +86,7 @@ describe('parseSettledConfiguration', () => {
     ['a member that is none', { asOfIndex: 1, members: ['a'] }, /members\[0\]\.id/],
     ['learners only', { asOfIndex: 1, members: [d] }, /at least one must be a voter/],
   ];
-  it.each(refused)('rejects %s', (_, value, problem) => {
+  it.each(rejected)('rejects %s', (_, value, problem) => {
     expect(parseSettledConfiguration(value)).toEqual({ problem: expect.stringMatching(problem) });
   });
 });

@@ -17,11 +17,11 @@ export interface Introduction {
 }
 
 const headerLengthMax = 2200;
-const nobody = '-';
+const noGroup = '-';
 
 /** The format is `ID URL`, or `ID? URL` while the id is not settled, or `- URL` if there is no id. */
-export function encodeIntroduction({ groupId = nobody, isSettled, url }: Introduction): string {
-  return `${groupId}${isSettled || groupId === nobody ? '' : '?'}${url === undefined ? '' : ` ${url}`}`;
+export function encodeIntroduction({ groupId = noGroup, isSettled, url }: Introduction): string {
+  return `${groupId}${isSettled || groupId === noGroup ? '' : '?'}${url === undefined ? '' : ` ${url}`}`;
 }
 
 /** Returns undefined if the header is missing or invalid. */
@@ -30,6 +30,6 @@ export function parseIntroduction(header: unknown): Introduction | undefined {
   const [name = '', url] = header.split(' ', 2);
   const isSettled = !name.endsWith('?');
   const groupId = isSettled ? name : name.slice(0, -1);
-  if (groupId === nobody) return { groupId: undefined, isSettled: false, url };
+  if (groupId === noGroup) return { groupId: undefined, isSettled: false, url };
   return isGroupId(groupId) ? { groupId, isSettled, url } : undefined;
 }

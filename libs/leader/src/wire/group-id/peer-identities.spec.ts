@@ -8,16 +8,16 @@ const peerUrl = 'http://127.0.0.1:8092';
 const otherUrl = 'http://127.0.0.1:9092';
 
 function member(groupId: string | undefined) {
-  const told: OtherGroup[] = [];
+  const reported: OtherGroup[] = [];
   let now = 0;
   const identity = new GroupIdentity(groupId);
   const peerIdentities = new PeerIdentities(
     identity,
     ownUrl,
     () => now,
-    (found) => told.push(found),
+    (found) => reported.push(found),
   );
-  return { peerIdentities, told, pass: (ms: number) => void (now += ms) };
+  return { peerIdentities, told: reported, pass: (ms: number) => void (now += ms) };
 }
 
 describe('a member of group a', () => {
@@ -46,33 +46,33 @@ describe('a member of group a', () => {
   });
 
   it('reports another group immediately, and then once a minute', () => {
-    const { peerIdentities, told, pass } = member('a');
+    const { peerIdentities, told: reported, pass } = member('a');
 
     for (let second = 0; second < 120; second++) {
       peerIdentities.called('n2', `b ${otherUrl}`, peerUrl);
       pass(1000);
     }
 
-    expect(told).toEqual([
+    expect(reported).toEqual([
       { peer: 'n2', url: otherUrl, theirs: 'b', own: 'a' },
       { peer: 'n2', url: otherUrl, theirs: 'b', own: 'a' },
     ]);
-    expect(describeOtherGroup(told[0] as OtherGroup, 'n1')).toContain(
+    expect(describeOtherGroup(reported[0] as OtherGroup, 'n1')).toContain(
       `n2 at ${otherUrl} belongs to group b, this is n1 of group a.`,
     );
   });
 
   it('does not report a member that is about to learn the id, but reports one that never does', () => {
-    const { peerIdentities, told, pass } = member('a');
+    const { peerIdentities, told: reported, pass } = member('a');
 
     peerIdentities.called('n2', `- ${otherUrl}`, peerUrl);
     pass(9000);
     peerIdentities.called('n2', `- ${otherUrl}`, peerUrl);
-    expect(told).toEqual([]);
+    expect(reported).toEqual([]);
 
     pass(1000);
     peerIdentities.called('n2', `- ${otherUrl}`, peerUrl);
-    expect(told).toEqual([{ peer: 'n2', url: otherUrl, theirs: undefined, own: 'a' }]);
+    expect(reported).toEqual([{ peer: 'n2', url: otherUrl, theirs: undefined, own: 'a' }]);
   });
 });
 

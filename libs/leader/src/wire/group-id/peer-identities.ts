@@ -34,19 +34,19 @@ const certainAfterMs = 10_000;
  * that do not.
  */
 export class PeerIdentities {
-  private readonly heard = new Map<string, PeerIdentity>();
-  private readonly met = new Map<string, { readonly since: number; reportedAt: number }>();
+  private readonly identities = new Map<string, PeerIdentity>();
+  private readonly otherGroups = new Map<string, { readonly since: number; reportedAt: number }>();
 
   /**
    * @param url - The URL of this member.
    * @param now - Returns monotonic time in ms.
-   * @param tell - Called for each other group that is detected, and again once a minute while the contact continues.
+   * @param report - Called for each other group that is detected, and again once a minute while the contact continues.
    */
   constructor(
     readonly own: GroupIdentity,
     private readonly url: string,
     private readonly now: () => number,
-    private readonly tell: (found: OtherGroup) => void,
+    private readonly report: (found: OtherGroup) => void,
   ) {}
 
   /** The value of the `x-leader-group` header that this member sends. */
@@ -57,12 +57,12 @@ export class PeerIdentities {
 
   /** Whether `peer` runs a release that has group ids, judging by its last message. */
   knowsIds(peer: string): boolean {
-    return this.heard.get(peer)?.introduction !== undefined;
+    return this.identities.get(peer)?.introduction !== undefined;
   }
 
   /** The settled group id that `peer` has reported, if any. */
   groupOf(peer: string): string | undefined {
-    const introduction = this.heard.get(peer)?.introduction;
+    const introduction = this.identities.get(peer)?.introduction;
     return introduction?.isSettled === true ? introduction.groupId : undefined;
   }
 
@@ -78,7 +78,7 @@ export class PeerIdentities {
     const { own } = this;
     if (theirs !== undefined && own.isSettled && theirs.groupId !== own.id) {
       const isElsewhere = knownUrl !== undefined && theirs.url !== undefined && theirs.url !== knownUrl;
-      if (theirs.isSettled || isElsewhere) return this.stranger(peer, theirs, knownUrl);
+      if (theirs.isSettled || isElsewhere) return this.reportOtherGroup(peer, theirs, knownUrl);
     }
     this.remember(peer, header, theirs);
     return undefined;
@@ -94,34 +94,34 @@ export class PeerIdentities {
     const theirs = this.introductionIn(peer, header);
     const { own } = this;
     if (theirs?.isSettled === true && theirs.groupId !== own.id && (own.isSettled || isRejection))
-      return this.stranger(peer, { ...theirs, url }, url);
+      return this.reportOtherGroup(peer, { ...theirs, url }, url);
     this.remember(peer, header, theirs);
     return undefined;
   }
 
-  private stranger(peer: string, theirs: Introduction, knownUrl: string | undefined): OtherGroup {
+  private reportOtherGroup(peer: string, theirs: Introduction, knownUrl: string | undefined): OtherGroup {
     const found = { peer, url: theirs.url ?? knownUrl, theirs: theirs.groupId, own: this.own.id };
     const key = `${peer} ${found.theirs}`;
     const now = this.now();
-    if (this.met.size >= peersMax && !this.met.has(key)) this.met.clear();
-    const meeting = this.met.get(key) ?? { since: now, reportedAt: -Infinity };
-    this.met.set(key, meeting);
-    const isCertain = (this.own.isSettled && theirs.isSettled) || now - meeting.since >= certainAfterMs;
-    if (isCertain && now - meeting.reportedAt >= reportAgainMs) {
-      meeting.reportedAt = now;
-      this.tell(found);
+    if (this.otherGroups.size >= peersMax && !this.otherGroups.has(key)) this.otherGroups.clear();
+    const contact = this.otherGroups.get(key) ?? { since: now, reportedAt: -Infinity };
+    this.otherGroups.set(key, contact);
+    const isCertain = (this.own.isSettled && theirs.isSettled) || now - contact.since >= certainAfterMs;
+    if (isCertain && now - contact.reportedAt >= reportAgainMs) {
+      contact.reportedAt = now;
+      this.report(found);
     }
     return found;
   }
 
   private introductionIn(peer: string, header: unknown): Introduction | undefined {
-    const known = this.heard.get(peer);
+    const known = this.identities.get(peer);
     return known !== undefined && known.header === header ? known.introduction : parseIntroduction(header);
   }
 
   private remember(peer: string, header: unknown, introduction: Introduction | undefined): void {
-    const known = this.heard.get(peer);
-    if (known === undefined ? this.heard.size < peersMax : known.header !== header)
-      this.heard.set(peer, { header, introduction });
+    const known = this.identities.get(peer);
+    if (known === undefined ? this.identities.size < peersMax : known.header !== header)
+      this.identities.set(peer, { header, introduction });
   }
 }

@@ -16,10 +16,10 @@ export function signatureOf(
 export function signatureAfterRejection(
   auth: CallAuthenticator | 'none',
   call: PlainCall,
-  refusal: CallHeaders,
+  rejection: CallHeaders,
 ): Record<string, string> | undefined {
   if (auth === 'none') return undefined;
-  const refusedWith = [refusal['www-authenticate'] ?? ''].flat().join(', ');
+  const refusedWith = [rejection['www-authenticate'] ?? ''].flat().join(', ');
   const signature = auth.sign({ ...call, isRepeatable: true, refusedWith });
   return Object.keys(signature).length === 0 ? undefined : signature;
 }

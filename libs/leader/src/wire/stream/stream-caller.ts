@@ -148,7 +148,7 @@ export class StreamCaller {
     this.stream?.destroy();
   }
 
-  private openWhenDue(report?: (refusal: StreamRejection | undefined) => void): void {
+  private openWhenDue(report?: (rejection: StreamRejection | undefined) => void): void {
     const { now, baseUrl, path, socketPath, parties, openTimeoutMs = openTimeoutMsDefault } = this.options;
     if (this.opening !== undefined || now() < this.openAgainAt) return;
     const callerNonce = newNonce();
@@ -163,8 +163,8 @@ export class StreamCaller {
       },
     });
     this.opening = request;
-    const failed = (pauseMs: number, refusal: StreamRejection): void => {
-      report?.(refusal);
+    const failed = (pauseMs: number, rejection: StreamRejection): void => {
+      report?.(rejection);
       this.opening = undefined;
       this.openAgainAt = now() + pauseMs;
       request.destroy();
@@ -186,7 +186,12 @@ export class StreamCaller {
   }
 
   private opened(callerNonce: string, { headers }: IncomingMessage, socket: Duplex, early: Buffer): boolean {
-    const { secret, parties, answerBytesMax = responseBytesMaxDefault, sendsAtOnce = false } = this.options;
+    const {
+      secret,
+      parties,
+      answerBytesMax: responseBytesMax = responseBytesMaxDefault,
+      sendsAtOnce = false,
+    } = this.options;
     const hostNonce = headers[nonceHeader];
     if (!isNonce(hostNonce)) return false;
     const keys = sessionKeys(secret, parties, { callerNonce, hostNonce });
@@ -197,11 +202,11 @@ export class StreamCaller {
       early,
       sendKey: keys.toHost,
       receiveKey: keys.toCaller,
-      frameBytesMax: answerBytesMax,
+      frameBytesMax: responseBytesMax,
       schedule: sendsAtOnce ? afterPromises : (write) => setImmediate(write),
       frame: ({ kind, id, head, body }) => {
         // The connection was opened with tracing suppressed, which the callers' code must not inherit.
-        if (kind === 'answer') outsideTrace(() => this.answered(id, head, body as Buffer));
+        if (kind === 'answer') outsideTrace(() => this.responded(id, head, body as Buffer));
         else if (kind === 'leaving') this.left();
       },
       closed: (error) => {
@@ -217,7 +222,7 @@ export class StreamCaller {
     return true;
   }
 
-  private answered(id: number, head: string, body: Buffer): void {
+  private responded(id: number, head: string, body: Buffer): void {
     const reply = this.replies.get(id);
     // The call was cancelled while its response was in flight.
     if (reply === undefined) return;

@@ -62,9 +62,9 @@ export class StreamHost {
    */
   async drain(graceMs: number): Promise<void> {
     this.isDraining = true;
-    const cut = setTimeout(() => this.streams.forEach((stream) => stream.destroy()), graceMs);
+    const timeout = setTimeout(() => this.streams.forEach((stream) => stream.destroy()), graceMs);
     await Promise.all([...this.streams].map((stream) => stream.leave()));
-    clearTimeout(cut);
+    clearTimeout(timeout);
   }
 
   /**
@@ -72,10 +72,10 @@ export class StreamHost {
    * the `upgrade` listener receives all of them and hands the others back.
    */
   private serveOthersAsRequests(server: UpgradeFilteringServer): void {
-    const asked = server.shouldUpgradeCallback;
-    if (asked === undefined) return;
+    const previous = server.shouldUpgradeCallback;
+    if (previous === undefined) return;
     server.shouldUpgradeCallback = (request) =>
-      isForStream(request) || (server.listenerCount('upgrade') > 1 && asked.call(server, request));
+      isForStream(request) || (server.listenerCount('upgrade') > 1 && previous.call(server, request));
   }
 
   /**
@@ -101,10 +101,10 @@ export class StreamHost {
     socket.on('error', () => socket.destroy());
     const service = this.serviceAt(request.url ?? '');
     const { [callerHeader]: caller, [nonceHeader]: callerNonce } = request.headers;
-    if (service === undefined) refuse(socket, 404);
-    else if (this.isDraining || this.streams.size >= streamsMax) refuse(socket, 503);
+    if (service === undefined) reject(socket, 404);
+    else if (this.isDraining || this.streams.size >= streamsMax) reject(socket, 503);
     else if (typeof caller !== 'string' || caller.length > callerLengthMax || !isNonce(callerNonce))
-      refuse(socket, 400);
+      reject(socket, 400);
     else this.open(service, { caller, callerNonce, keyHint: request.headers[keyHintHeader] }, socket, early);
   }
 
@@ -147,7 +147,7 @@ function isForStream({ headers }: IncomingMessage): boolean {
   return headers.upgrade === streamProtocol;
 }
 
-function refuse(socket: Duplex, status: number): void {
+function reject(socket: Duplex, status: number): void {
   socket.end(`HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\nContent-Length: 0\r\nConnection: close\r\n\r\n`, () =>
     socket.destroy(),
   );

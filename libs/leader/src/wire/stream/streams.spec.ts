@@ -55,10 +55,10 @@ async function until(condition: () => boolean): Promise<void> {
 
 const call = (caller: StreamCaller, head: string, body = Buffer.alloc(0)): Promise<string> =>
   new Promise((resolve, reject) =>
-    caller.call(head, body, { answered: (answer, bytes) => resolve(`${answer} ${bytes.length}`), failed: reject }),
+    caller.call(head, body, { answered: (response, bytes) => resolve(`${response} ${bytes.length}`), failed: reject }),
   );
 
-const echo = ({ head, body, caller, answer }: HostedCall): void => answer(`${head} of ${caller}`, body);
+const echo = ({ head, body, caller, answer: response }: HostedCall): void => response(`${head} of ${caller}`, body);
 
 describe('a stream between two processes', () => {
   it('carries large and small calls, and delivers responses in any order', async () => {
@@ -94,11 +94,13 @@ describe('a stream between two processes', () => {
     const { server, baseUrl } = await listen();
     const served: string[] = [];
     serveAt(server, ({ head }) => served.push(head));
-    const answered = new Promise((resolve) => server.on('connection', (socket: Socket) => socket.on('close', resolve)));
+    const responded = new Promise((resolve) =>
+      server.on('connection', (socket: Socket) => socket.on('close', resolve)),
+    );
     const { caller } = callerOf(baseUrl, more);
 
     expect(caller.isReady).toBe(false);
-    await answered;
+    await responded;
 
     expect([caller.isReady, served]).toEqual([false, []]);
   });
@@ -120,21 +122,21 @@ describe('a stream between two processes', () => {
   });
 
   it('is attempted again only after a delay if the peer does not upgrade', async () => {
-    let asked = 0;
-    const { baseUrl } = await listen(createServer((_, response) => response.writeHead(404).end(void (asked += 1))));
+    let requested = 0;
+    const { baseUrl } = await listen(createServer((_, response) => response.writeHead(404).end(void (requested += 1))));
     const { caller, time } = callerOf(baseUrl);
-    const ask = (): boolean => caller.isReady;
+    const request = (): boolean => caller.isReady;
 
-    expect(ask()).toBe(false);
-    await until(() => asked === 1 && !(caller as unknown as { opening?: unknown }).opening);
+    expect(request()).toBe(false);
+    await until(() => requested === 1 && !(caller as unknown as { opening?: unknown }).opening);
     time.now += 9_000;
-    ask();
+    request();
     await new Promise((resolve) => setImmediate(resolve));
-    expect(asked).toBe(1);
+    expect(requested).toBe(1);
     time.now += 1_001;
-    ask();
+    request();
 
-    await until(() => asked === 2);
+    await until(() => requested === 2);
   });
 
   it('fails all its calls when it breaks, and is reopened', async () => {
@@ -161,14 +163,14 @@ describe('a stream between two processes', () => {
     const host = serveAt(server, (each) => held.push(each));
     const { caller } = callerOf(baseUrl);
     await until(() => caller.isReady);
-    const answer = call(caller, 'last');
+    const response = call(caller, 'last');
     await until(() => held.length === 1);
 
     const drained = host.drain(60_000);
     await until(() => !caller.isReady);
     held.forEach(echo);
 
-    expect(await answer).toBe('last of a 0');
+    expect(await response).toBe('last of a 0');
     await drained;
   });
 
@@ -180,9 +182,9 @@ describe('a stream between two processes', () => {
     const { caller } = callerOf(baseUrl);
     await until(() => caller.isReady);
 
-    const answers: Promise<string>[] = [];
+    const responses: Promise<string>[] = [];
     for (let count = 0; count < 6; count++) {
-      answers.push(call(caller, String(count)));
+      responses.push(call(caller, String(count)));
       // Send the calls in separate batches, because all calls of one batch are served regardless of the limit.
       await new Promise((resolve) => setTimeout(resolve, 2));
     }
@@ -191,7 +193,7 @@ describe('a stream between two processes', () => {
       await new Promise((resolve) => setImmediate(resolve));
     }
 
-    expect(await Promise.all(answers)).toHaveLength(6);
+    expect(await Promise.all(responses)).toHaveLength(6);
     expect(most).toBeLessThan(6);
   });
 
@@ -201,8 +203,8 @@ describe('a stream between two processes', () => {
     serveAt(server, (each) => (each.head === 'long' ? held.push(each) : echo(each)));
     const { caller } = callerOf(baseUrl);
     await until(() => caller.isReady);
-    let heard = 0;
-    const id = caller.call('long', Buffer.alloc(0), { answered: () => (heard += 1), failed: () => (heard += 1) });
+    let received = 0;
+    const id = caller.call('long', Buffer.alloc(0), { answered: () => (received += 1), failed: () => (received += 1) });
     await until(() => held.length === 1);
 
     caller.cancel(id);
@@ -210,7 +212,7 @@ describe('a stream between two processes', () => {
     held.forEach(echo);
     await call(caller, 'behind its answer');
 
-    expect([heard, caller.inFlight]).toEqual([0, 0]);
+    expect([received, caller.inFlight]).toEqual([0, 0]);
   });
 });
 
@@ -225,7 +227,7 @@ describe('a server with streams', () => {
     serveAt(server, echo);
     const body = method === 'POST' ? 'x'.repeat(100_000) : '';
 
-    const answer = await new Promise<string>((resolve, reject) => {
+    const result = await new Promise<string>((resolve, reject) => {
       const headers = { connection: 'Upgrade, HTTP2-Settings', upgrade: 'h2c', 'http2-settings': 'AAMAAABkAAQAAP__' };
       const sent = request(`${baseUrl}/anything`, { method, headers }, (response: IncomingMessage) => {
         let text = '';
@@ -236,7 +238,7 @@ describe('a server with streams', () => {
       sent.end(body);
     });
 
-    expect(answer).toBe(`${method} /anything ${body.length}`);
+    expect(result).toBe(`${method} /anything ${body.length}`);
   });
 
   it('serves a request over HTTPS that offers a foreign protocol [needs OpenSSL]', async () => {
@@ -258,12 +260,12 @@ describe('a server with streams', () => {
       headers: { connection: 'Upgrade', upgrade: 'h2c' },
     };
 
-    const answer = await new Promise((resolve, reject) => {
+    const result = await new Promise((resolve, reject) => {
       const sent = https.request(baseUrl.replace('http', 'https'), options, (response) => resolve(textOf(response)));
       sent.on('error', reject).end('x'.repeat(100_000));
     });
 
-    expect(answer).toBe('100000');
+    expect(result).toBe('100000');
   });
 
   it('is opened directly when the global agent uses a proxy', async () => {
@@ -283,18 +285,18 @@ describe('a server with streams', () => {
 
   it('hides stream requests from listeners that reject unknown protocols, as WebSocket gateways do', async () => {
     const { server, baseUrl } = await listen();
-    const refused: unknown[] = [];
-    const refuse = ({ headers }: IncomingMessage, socket: Socket): unknown =>
-      refused.push(headers.upgrade) && socket.end('HTTP/1.1 400 Bad Request\r\n\r\n');
-    server.on('upgrade', refuse);
+    const rejected: unknown[] = [];
+    const reject = ({ headers }: IncomingMessage, socket: Socket): unknown =>
+      rejected.push(headers.upgrade) && socket.end('HTTP/1.1 400 Bad Request\r\n\r\n');
+    server.on('upgrade', reject);
     serveAt(server, echo);
-    server.on('upgrade', refuse);
+    server.on('upgrade', reject);
     const { caller } = callerOf(baseUrl);
 
     await until(() => caller.isReady);
 
     expect(await call(caller, 'first')).toBe('first of a 0');
-    expect(refused).toEqual([]);
+    expect(rejected).toEqual([]);
   });
 
   it('leaves other protocols to their own listeners', async () => {

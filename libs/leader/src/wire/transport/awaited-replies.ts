@@ -49,10 +49,10 @@ export class AwaitedReplies {
 
   private dropStale(): void {
     const now = this.now();
-    for (const [requestId, { since, answer }] of this.awaiting) {
+    for (const [requestId, { since, answer: response }] of this.awaiting) {
       if (this.awaiting.size < this.limits.countMax && now - since < this.limits.patienceMs) return;
       this.awaiting.delete(requestId);
-      answer(undefined);
+      response(undefined);
     }
   }
 }

@@ -23,7 +23,7 @@ async function listen(
     request.on('end', () => {
       ofTransport()
         ?.receive(Buffer.concat(chunks), request.socket, request.headers[bootHeader])
-        .then((answer) => response.writeHead(answer === undefined ? 204 : 200).end(answer))
+        .then((result) => response.writeHead(result === undefined ? 204 : 200).end(result))
         .catch((error: Error) => response.writeHead(403).end(error.message));
     });
   });
@@ -76,11 +76,11 @@ describe('HttpPeerTransport', () => {
       message: { kind: 'heartbeatRequest', requestId: 1, term: 1 as Term, commitIndex: 0 as LogIndex },
     });
 
-  const refused: [string, Buffer, RegExp][] = [
+  const rejected: [string, Buffer, RegExp][] = [
     ['itself as a sender', heartbeat('a', 'a'), /from "a", which is this replica/],
     ['a message for another member', heartbeat('b', 'c'), /for "c", but this is a/],
   ];
-  it.each(refused)('rejects %s', async (_, body, why) => {
+  it.each(rejected)('rejects %s', async (_, body, why) => {
     const { transports, dispose } = await threeMembers();
 
     const received = transports.get('a')?.receive(body, undefined);
@@ -93,17 +93,17 @@ describe('HttpPeerTransport', () => {
   it('accepts messages from a limited number of unknown senders, because its log may be behind', async () => {
     const { transports, dispose } = await threeMembers();
     const a = transports.get('a') as HttpPeerTransport;
-    const heard: string[] = [];
-    a.open({ message: (from) => void heard.push(from), peerGone: () => undefined, dropped: () => undefined });
-    const answered = a.receive(heartbeat('z', 'a'), undefined);
+    const received: string[] = [];
+    a.open({ message: (from) => void received.push(from), peerGone: () => undefined, dropped: () => undefined });
+    const onResponse = a.receive(heartbeat('z', 'a'), undefined);
     a.send({
       from: 'a' as ReplicaId,
       to: 'z' as ReplicaId,
       message: { kind: 'heartbeatResponse', requestId: 1, term: 1 as Term },
     });
 
-    expect((await answered)?.length).toBeGreaterThan(10);
-    expect(heard).toEqual(['z']);
+    expect((await onResponse)?.length).toBeGreaterThan(10);
+    expect(received).toEqual(['z']);
     for (let count = 1; count < 32; count++) void a.receive(heartbeat(`z${count}`, 'a'), undefined);
     await expect(a.receive(heartbeat('one too many', 'a'), undefined)).rejects.toThrow(WrongPeerError);
     await dispose();
@@ -223,8 +223,8 @@ describe('HttpPeerTransport', () => {
     ['no request at all: it is one itself', {}, { kind: 'heartbeatRequest', commitIndex: 0 as LogIndex }],
   ];
   it.each(foreign)('ignores a response that belongs to %s', async (_, envelope, message) => {
-    const answer = { kind: 'heartbeatResponse', requestId: 1, term: 1 as Term, ...message } as Message;
-    const body = encodeEnvelope({ from: 'b' as ReplicaId, to: 'a' as ReplicaId, message: answer, ...envelope });
+    const result = { kind: 'heartbeatResponse', requestId: 1, term: 1 as Term, ...message } as Message;
+    const body = encodeEnvelope({ from: 'b' as ReplicaId, to: 'a' as ReplicaId, message: result, ...envelope });
     const server = createServer((request, response) => {
       request.resume().on('end', () => response.writeHead(200).end(body));
     });
@@ -260,12 +260,12 @@ describe('HttpPeerTransport', () => {
   it('reports when the address of a member leads to another group, and ignores responses from there', async () => {
     const server = createServer((request, response) => {
       request.resume().on('end', () => {
-        const answer = {
+        const result = {
           from: 'b',
           to: 'a',
           message: { kind: 'heartbeatResponse', requestId: 1, term: 9 },
         } as Envelope;
-        response.writeHead(200, { [groupHeader]: 'theirs http://b.invalid' }).end(encodeEnvelope(answer));
+        response.writeHead(200, { [groupHeader]: 'theirs http://b.invalid' }).end(encodeEnvelope(result));
       });
     });
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
@@ -288,12 +288,12 @@ describe('HttpPeerTransport', () => {
       bootId: 'a',
       peerIdentities,
     });
-    const heard = await new Promise<string>((resolve) => {
+    const received = await new Promise<string>((resolve) => {
       a.open({ message: resolve, peerGone: resolve, dropped: ({ why }) => resolve(why) });
       a.send(decodeEnvelope(heartbeat('a', 'b')));
     });
 
-    expect(heard).toBe(`${url} belongs to group theirs`);
+    expect(received).toBe(`${url} belongs to group theirs`);
     expect(found).toEqual([{ peer: 'b', url, theirs: 'theirs', own: 'ours' }]);
     await a.close();
     await stop(server);
@@ -336,18 +336,18 @@ describe('HttpPeerTransport', () => {
       });
       await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
       const a = transportOfA(`http://127.0.0.1:${(server.address() as AddressInfo).port}`);
-      let answers = 0;
+      let responses = 0;
       a.open(receiver);
 
-      for (let requestId = 1; found.length === 0 && answers < 100; requestId++) {
+      for (let requestId = 1; found.length === 0 && responses < 100; requestId++) {
         void a.receive(heartbeat('b', 'a'), undefined, 'Q');
         a.send({
           from: 'a' as ReplicaId,
           to: 'b' as ReplicaId,
           message: { kind: 'heartbeatRequest', requestId, term: 1 as Term, commitIndex: 0 as LogIndex },
         });
-        while (calls.length === answers) await new Promise((resolve) => setImmediate(resolve));
-        answers = calls.length;
+        while (calls.length === responses) await new Promise((resolve) => setImmediate(resolve));
+        responses = calls.length;
       }
 
       expect(found).toEqual([{ peer: 'b', boots: expect.arrayContaining(['P', 'Q']) }]);

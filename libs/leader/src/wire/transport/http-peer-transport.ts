@@ -74,7 +74,7 @@ interface Peer {
 
 const heartbeatsInFlightMax = 2;
 const unknownPeersMax = 32;
-const answerBytesMax = 64 * 1024;
+const responseBytesMax = 64 * 1024;
 
 /**
  * Sends Raft messages as `POST /raft/:group/messages` over keep-alive connections. The response to a request message is
@@ -90,7 +90,7 @@ export class HttpPeerTransport implements PeerTransport {
    * Callers that this replica does not know as members. They may still be members, because this replica's log may lack
    * recent membership changes.
    */
-  private readonly strangers = new Map<string, AwaitedReplies>();
+  private readonly unknownPeers = new Map<string, AwaitedReplies>();
   private readonly path: string;
   private readonly processes: PeerProcesses;
   private receiver: PeerReceiver | undefined;
@@ -136,7 +136,7 @@ export class HttpPeerTransport implements PeerTransport {
   }
 
   ignore(from: ReplicaId, requestId: number): void {
-    this.answer(from, requestId, undefined);
+    this.response(from, requestId, undefined);
   }
 
   /**
@@ -176,28 +176,28 @@ export class HttpPeerTransport implements PeerTransport {
         `The message is from ${from} of group ${other.theirs ?? 'without an id'}, but this is ${this.options.self} of group ${other.own}. Check the URLs of the members.`,
       );
     if (this.receiver === undefined || this.closed) return undefined;
-    this.heard(from, boot);
+    this.noteSender(from, boot);
     if (socket !== undefined && peer !== undefined) this.watch(peer, socket);
-    const answer = (peer?.awaited ?? this.unknownPeerReplies(from)).expect(message.requestId);
+    const response = (peer?.awaited ?? this.unknownPeerReplies(from)).expect(message.requestId);
     this.receiver.message(from, message);
-    return answer;
+    return response;
   }
 
   async close(): Promise<void> {
     this.closed = true;
     for (const { awaited } of this.peers.values()) awaited.resolveAllEmpty();
-    for (const awaited of this.strangers.values()) awaited.resolveAllEmpty();
+    for (const awaited of this.unknownPeers.values()) awaited.resolveAllEmpty();
     await Promise.all([...this.peers.values()].flatMap(({ control, data }) => [control.close(), data.close()]));
   }
 
   private sendResponse(envelope: Envelope, requestId: number): void {
-    if (!this.answer(envelope.to, requestId, encodeEnvelope(envelope)))
+    if (!this.response(envelope.to, requestId, encodeEnvelope(envelope)))
       this.drop(envelope, 'no request is waiting for this response any more');
   }
 
-  private answer(to: string, requestId: number, body: Buffer | undefined): boolean {
+  private response(to: string, requestId: number, body: Buffer | undefined): boolean {
     const waits = this.peers.get(to)?.awaited.answer(requestId, body) ?? false;
-    return waits || (this.strangers.get(to)?.answer(requestId, body) ?? false);
+    return waits || (this.unknownPeers.get(to)?.answer(requestId, body) ?? false);
   }
 
   /**
@@ -205,14 +205,14 @@ export class HttpPeerTransport implements PeerTransport {
    * the number of such senders.
    */
   private unknownPeerReplies(from: string): AwaitedReplies {
-    const known = this.strangers.get(from);
+    const known = this.unknownPeers.get(from);
     if (known !== undefined) return known;
-    if (this.strangers.size >= unknownPeersMax)
+    if (this.unknownPeers.size >= unknownPeersMax)
       throw new WrongPeerError(
         `${JSON.stringify(from)} is not a member of group ${this.options.group}, and ${unknownPeersMax} other non-members have already called. Check that all members have the same member list.`,
       );
     const awaited = this.newReplies();
-    this.strangers.set(from, awaited);
+    this.unknownPeers.set(from, awaited);
     return awaited;
   }
 
@@ -225,7 +225,7 @@ export class HttpPeerTransport implements PeerTransport {
     const now = (): number => options.clock.now();
     const { origin, path: basePath } = splitMemberUrl(member.url);
     const path = basePath + this.path;
-    const lane = { baseUrl: origin, path, connectTimeoutMs: 1000, answerBytesMax, now };
+    const lane = { baseUrl: origin, path, connectTimeoutMs: 1000, answerBytesMax: responseBytesMax, now };
     const { controlInFlightMax = 4, dataInFlightMax = 4, controlTimeoutMs = 1000, dataTimeoutMs = 5000 } = options;
     const { group, self, streamSecret: secret } = options;
     const stream = secret && {
@@ -238,7 +238,10 @@ export class HttpPeerTransport implements PeerTransport {
       id: member.id as ReplicaId,
       url: member.url,
       path,
-      control: new PeerChannel({ ...lane, inFlightMax: controlInFlightMax, requestTimeoutMs: controlTimeoutMs }, stream),
+      control: new PeerChannel(
+        { ...lane, inFlightMax: controlInFlightMax, requestTimeoutMs: controlTimeoutMs },
+        stream,
+      ),
       data: new PeerChannel({ ...lane, inFlightMax: dataInFlightMax, requestTimeoutMs: dataTimeoutMs }, stream),
       awaited: this.newReplies(),
       parked: undefined,
@@ -269,7 +272,7 @@ export class HttpPeerTransport implements PeerTransport {
     peer.parked = newer;
   }
 
-  private post(peer: Peer, way: PeerChannel, envelope: Envelope): void {
+  private post(peer: Peer, channel: PeerChannel, envelope: Envelope): void {
     const body = encodeEnvelope(envelope);
     const { auth, bootId, peerIdentities } = this.options;
     const call = { method: 'POST', path: peer.path, receiver: peer.id, body };
@@ -280,31 +283,31 @@ export class HttpPeerTransport implements PeerTransport {
       ...(group !== undefined && { [groupHeader]: group }),
     };
     let couldSignAgain = false;
-    way.post(
+    channel.post(
       {
         body,
         head: writeSender({ bootId, group }),
         headers: () => ({ ...headers, ...signatureOf(auth, call) }),
       },
       {
-        refused: (answer) => {
+        refused: (response) => {
           couldSignAgain = true;
-          const signature = signatureAfterRejection(auth, call, answer);
+          const signature = signatureAfterRejection(auth, call, response);
           return signature && { ...headers, ...signature };
         },
-        answered: (status, answer, { [bootHeader]: boot, [groupHeader]: theirs }) => {
+        answered: (status, response, { [bootHeader]: boot, [groupHeader]: theirs }) => {
           this.unpark(peer);
           const other = peerIdentities?.answered(peer.id, theirs, peer.url, status === 403);
           if (other !== undefined) {
             this.drop(envelope, `${peer.url} belongs to group ${other.theirs}`);
             return;
           }
-          this.heard(peer.id, boot);
+          this.noteSender(peer.id, boot);
           // A later message overtook this one while the peer's challenge was being learned, so it was not signed again.
           // This 401 does not indicate an authentication problem.
           if (status === 401 && !couldSignAgain)
             this.drop(envelope, `${peer.id} responded with 401, and a later message is in flight`);
-          else this.answered(peer, envelope, status, answer);
+          else this.onResponse(peer, envelope, status, response);
         },
         failed: (error) => {
           this.unpark(peer);
@@ -321,13 +324,13 @@ export class HttpPeerTransport implements PeerTransport {
     this.post(peer, peer.control, parked);
   }
 
-  private answered(peer: Peer, request: Envelope, status: number, body: Buffer): void {
+  private onResponse(peer: Peer, request: Envelope, status: number, body: Buffer): void {
     if (this.closed) return;
     if (status !== 200 && status !== 204) {
-      const answer = summarizeBody(body.toString('utf8'));
-      this.drop(request, `${peer.id} responded with ${status}: ${answer}`);
+      const response = summarizeBody(body.toString('utf8'));
+      this.drop(request, `${peer.id} responded with ${status}: ${response}`);
       const url = new URL(peer.path, peer.url).href;
-      this.options.refusals?.refused({ member: peer.id, url, status, answer });
+      this.options.refusals?.refused({ member: peer.id, url, status, answer: response });
       return;
     }
     this.options.refusals?.answered(peer.id);
@@ -349,7 +352,7 @@ export class HttpPeerTransport implements PeerTransport {
     else this.suspect(peer);
   }
 
-  private heard(from: string, boot: unknown): void {
+  private noteSender(from: string, boot: unknown): void {
     const found = this.processes.heard(from, boot);
     if (found !== undefined) this.options.onSecondProcess?.(found);
   }

@@ -19,32 +19,32 @@ const unavailable = 503;
  * lasts.
  */
 export class MemberRejections {
-  private readonly refusing = new Map<string, { readonly status: number; readonly reportedAt: number }>();
+  private readonly rejecting = new Map<string, { readonly status: number; readonly reportedAt: number }>();
 
   /** @param now - Returns monotonic time in ms. */
   constructor(
     private readonly now: () => number,
-    private readonly tell: (refusal: MemberRejection) => void,
+    private readonly report: (rejection: MemberRejection) => void,
   ) {}
 
   isRejecting(member: string): boolean {
-    return this.refusing.has(member);
+    return this.rejecting.has(member);
   }
 
-  refused(refusal: MemberRejection): void {
-    const { member, status } = refusal;
+  refused(rejection: MemberRejection): void {
+    const { member, status } = rejection;
     if (status === unavailable) return;
-    const known = this.refusing.get(member);
+    const known = this.rejecting.get(member);
     const now = this.now();
     if (known?.status === status && now - known.reportedAt < reportAgainMs) return;
-    if (known === undefined && this.refusing.size >= membersMax) return;
-    this.refusing.set(member, { status, reportedAt: now });
-    this.tell(refusal);
+    if (known === undefined && this.rejecting.size >= membersMax) return;
+    this.rejecting.set(member, { status, reportedAt: now });
+    this.report(rejection);
   }
 
   /** Records that the member has responded normally. */
   answered(member: string): void {
-    this.refusing.delete(member);
+    this.rejecting.delete(member);
   }
 }
 

@@ -156,13 +156,13 @@ describe('message codec', () => {
     );
   });
 
-  const refused: [string, Buffer, RegExp][] = [
+  const rejected: [string, Buffer, RegExp][] = [
     ['nothing at all', Buffer.alloc(0), /ends after 0 bytes/],
     ['another protocol', Buffer.from('GET / HTTP/1.1'), /does not start with Q/],
     ['another version', Buffer.of(0x51, 3, 0), /version 3 is not supported/],
     ['an unknown kind', Buffer.of(0x51, 1, 99), /unknown message kind/],
   ];
-  it.each(refused)('says why it refuses %s', (_, bytes, why) => {
+  it.each(rejected)('says why it refuses %s', (_, bytes, why) => {
     expect(() => decodeEnvelope(bytes)).toThrow(why);
   });
 });

@@ -29,9 +29,10 @@ export class PeerChannel {
     private readonly options: LaneOptions,
     stream: Omit<StreamCallerOptions, 'now' | 'baseUrl' | 'answerBytesMax'> | undefined,
   ) {
-    const { baseUrl, now, answerBytesMax } = options;
+    const { baseUrl, now, answerBytesMax: responseBytesMax } = options;
     this.lane = new PeerLane(options);
-    this.stream = stream && new StreamCaller({ ...stream, baseUrl, now, answerBytesMax, sendsAtOnce: true });
+    this.stream =
+      stream && new StreamCaller({ ...stream, baseUrl, now, answerBytesMax: responseBytesMax, sendsAtOnce: true });
   }
 
   get inFlight(): number {
@@ -52,10 +53,10 @@ export class PeerChannel {
     const sent = { at: this.options.now() };
     this.sentAt.add(sent);
     stream.call(head, body, {
-      answered: (responseHead, answer) => {
+      answered: (responseHead, response) => {
         this.sentAt.delete(sent);
         const { status, headers: responseHeaders } = readResponseHead(responseHead);
-        reply.answered(status, answer, responseHeaders);
+        reply.answered(status, response, responseHeaders);
       },
       failed: (error) => {
         this.sentAt.delete(sent);

@@ -86,10 +86,10 @@ describe('PeerLane', () => {
     expect(lane.inFlight).toBe(0);
   });
 
-  const refuse = ({ response }: Arrived): unknown => response.writeHead(401, { 'www-authenticate': 'Test' }).end();
+  const reject = ({ response }: Arrived): unknown => response.writeHead(401, { 'www-authenticate': 'Test' }).end();
 
   it('resends requests once after a 401, with new signatures and in order', async () => {
-    onceArrived(3, () => arrived.forEach(refuse));
+    onceArrived(3, () => arrived.forEach(reject));
 
     const statuses = await Promise.all([post('1', 'second'), post('2', 'second'), post('3', 'second')]);
 
@@ -98,7 +98,7 @@ describe('PeerLane', () => {
   });
 
   it('returns a second 401 to the caller, or the first one if there is no better signature', async () => {
-    onArrival = () => refuse(arrived.at(-1) as Arrived);
+    onArrival = () => reject(arrived.at(-1) as Arrived);
 
     expect([await post('1', 'second'), await post('2')]).toEqual([401, 401]);
     expect(sent()).toEqual(['1 first', '1 second', '2 first']);

@@ -22,7 +22,7 @@ export interface LaneReply {
    * Called after a 401 response. Returns the headers with which to resend the request once, or undefined to accept the
    * 401 as the result.
    */
-  refused?(answer: CallHeaders): Record<string, string> | undefined;
+  refused?(response: CallHeaders): Record<string, string> | undefined;
 }
 
 interface LaneRequest {
@@ -93,11 +93,11 @@ export class PeerLane {
     const landed = (): void => {
       if (client === this.client) this.sentAt.shift();
     };
-    const answered = (status: number, answer: CallHeaders, bytes: Buffer): void => {
+    const onResponse = (status: number, response: CallHeaders, bytes: Buffer): void => {
       landed();
       if (status !== 401) this.latestSinceRejection = 0;
-      else if (this.resend(request, answer)) return;
-      reply.answered(status, bytes, answer);
+      else if (this.resend(request, response)) return;
+      reply.answered(status, bytes, response);
     };
     const failed = (error: Error): void => {
       landed();
@@ -107,14 +107,14 @@ export class PeerLane {
     sendInBackground((trace) =>
       client.dispatch(
         { path, method: 'POST', headers: { ...headers, ...trace }, body, idempotent: true, blocking: false },
-        new ReplyCollector(answered, failed),
+        new ReplyCollector(onResponse, failed),
       ),
     );
   }
 
-  private resend(request: LaneRequest, refusal: CallHeaders): boolean {
+  private resend(request: LaneRequest, rejection: CallHeaders): boolean {
     if (request.isRepeated || request.number < this.latestSinceRejection) return false;
-    const headers = request.reply.refused?.(refusal);
+    const headers = request.reply.refused?.(rejection);
     if (headers === undefined) return false;
     this.latestSinceRejection = request.number;
     this.send({ ...request, headers, isRepeated: true });
@@ -122,14 +122,14 @@ export class PeerLane {
   }
 
   private connect(): Client {
-    const { baseUrl, inFlightMax, connectTimeoutMs, answerBytesMax } = this.options;
+    const { baseUrl, inFlightMax, connectTimeoutMs, answerBytesMax: responseBytesMax } = this.options;
     return new Client(baseUrl, {
       pipelining: inFlightMax,
       connectTimeout: connectTimeoutMs,
       headersTimeout: 0,
       bodyTimeout: 0,
       keepAliveTimeout: 60_000,
-      maxResponseSize: answerBytesMax,
+      maxResponseSize: responseBytesMax,
     });
   }
 }
@@ -148,7 +148,7 @@ class ReplyCollector implements Dispatcher.DispatchHandler {
   private rest: Buffer[] | undefined;
 
   constructor(
-    private readonly answered: (status: number, headers: CallHeaders, body: Buffer) => void,
+    private readonly onResponse: (status: number, headers: CallHeaders, body: Buffer) => void,
     private readonly failed: (error: Error) => void,
   ) {}
 
@@ -172,7 +172,7 @@ class ReplyCollector implements Dispatcher.DispatchHandler {
 
   onResponseEnd(): void {
     const first = this.first ?? Buffer.alloc(0);
-    this.answered(this.status, this.headers, this.rest === undefined ? first : Buffer.concat([first, ...this.rest]));
+    this.onResponse(this.status, this.headers, this.rest === undefined ? first : Buffer.concat([first, ...this.rest]));
   }
 
   // The callback is deferred, because undici is in the middle of failing a whole queue, and the callback may send again

@@ -35,9 +35,9 @@ describe('PeerProcesses', () => {
   it('tracks each member separately', () => {
     const processes = new PeerProcesses(() => 0);
 
-    const told = ['b', 'c', 'b', 'c', 'b', 'c', 'b', 'c'].map((peer) => processes.heard(peer, `of ${peer}`));
+    const reported = ['b', 'c', 'b', 'c', 'b', 'c', 'b', 'c'].map((peer) => processes.heard(peer, `of ${peer}`));
 
-    expect(told.every((each) => each === undefined)).toBe(true);
+    expect(reported.every((each) => each === undefined)).toBe(true);
   });
 
   it('does not mind who says nothing about itself, nor how much somebody makes up', () => {

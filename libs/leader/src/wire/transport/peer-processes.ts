@@ -45,19 +45,19 @@ export class PeerProcesses {
   heard(peer: string, boot: unknown): SecondProcess | undefined {
     // Earlier releases do not send a boot id.
     if (typeof boot !== 'string' || boot.length > bootLengthMax) return undefined;
-    const speaker = this.senders.get(peer);
-    if (speaker?.boot === boot) return undefined;
-    if (speaker === undefined) {
+    const sender = this.senders.get(peer);
+    if (sender?.boot === boot) return undefined;
+    if (sender === undefined) {
       if (this.senders.size < peersMax) this.senders.set(peer, newSender(boot));
       return undefined;
     }
-    const isBack = speaker.before.includes(boot);
-    const other = speaker.boot;
-    speaker.before = [other, ...speaker.before.filter((each) => each !== boot)].slice(0, trackedBootsMax);
-    speaker.boot = boot;
-    speaker.turnsBack = isBack ? speaker.turnsBack + 1 : 0;
-    if (speaker.turnsBack < turnsBackMin || this.now() - speaker.reportedAt < reportAgainMs) return undefined;
-    speaker.reportedAt = this.now();
+    const isBack = sender.before.includes(boot);
+    const other = sender.boot;
+    sender.before = [other, ...sender.before.filter((each) => each !== boot)].slice(0, trackedBootsMax);
+    sender.boot = boot;
+    sender.turnsBack = isBack ? sender.turnsBack + 1 : 0;
+    if (sender.turnsBack < turnsBackMin || this.now() - sender.reportedAt < reportAgainMs) return undefined;
+    sender.reportedAt = this.now();
     return { peer, boots: [boot, other] };
   }
 }

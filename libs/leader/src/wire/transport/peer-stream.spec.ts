@@ -36,7 +36,7 @@ async function members(withStreams: readonly string[] = ['a', 'b', 'c']) {
         transports
           .get(id)
           ?.receive(Buffer.concat(chunks), request.socket, request.headers[bootHeader])
-          .then((answer) => response.writeHead(answer === undefined ? 204 : 200).end(answer))
+          .then((result) => response.writeHead(result === undefined ? 204 : 200).end(result))
           .catch((error: Error) => response.writeHead(403).end(error.message));
       });
     });
@@ -96,8 +96,8 @@ async function exchange(
 ): Promise<void> {
   const [a, b] = [transports.get('a'), transports.get('b')] as [HttpPeerTransport, HttpPeerTransport];
   const quiet = { peerGone: () => undefined, dropped: () => undefined };
-  let answered = 0;
-  a.open({ ...quiet, message: () => (answered += 1) });
+  let onResponse = 0;
+  a.open({ ...quiet, message: () => (onResponse += 1) });
   b.open({
     ...quiet,
     message: (to, { requestId, term }) =>
@@ -105,7 +105,7 @@ async function exchange(
   });
   for (let requestId = 1; single.streamed === 0 && single.calls < callsMax; requestId++) {
     a.send({ from: 'a' as ReplicaId, to: 'b' as ReplicaId, message: { ...heartbeat, requestId } });
-    while (answered < requestId) await new Promise((resolve) => setTimeout(resolve, 1));
+    while (onResponse < requestId) await new Promise((resolve) => setTimeout(resolve, 1));
   }
 }
 

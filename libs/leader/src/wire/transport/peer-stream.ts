@@ -63,12 +63,19 @@ export interface PeerStreamHost {
  * Creates the service that receives other members' messages from streams. `PeerMessagesController` does the same for
  * plain HTTP calls.
  */
-export function peerStreamService({ group, self, secret, transport, speaker, failed }: PeerStreamHost): StreamService {
+export function peerStreamService({
+  group,
+  self,
+  secret,
+  transport,
+  speaker: sender,
+  failed,
+}: PeerStreamHost): StreamService {
   const serve = async ({ caller, connection, head, body }: HostedCall): Promise<[number, (Buffer | undefined)?]> => {
     try {
       const { bootId, group: theirs } = readSender(head);
-      const answer = await transport()?.receive(body, connection as Socket, bootId, theirs, caller);
-      return answer === undefined ? [204] : [200, answer];
+      const response = await transport()?.receive(body, connection as Socket, bootId, theirs, caller);
+      return response === undefined ? [204] : [200, response];
     } catch (error) {
       if (error instanceof MalformedMessageError) return [400, Buffer.from(error.message)];
       if (error instanceof WrongPeerError) return [403, Buffer.from(error.message)];
@@ -81,7 +88,7 @@ export function peerStreamService({ group, self, secret, transport, speaker, fai
     host: self,
     secret,
     serve: (call) => {
-      void serve(call).then(([status, answer]) => call.answer(`${status} ${writeSender(speaker())}`, answer));
+      void serve(call).then(([status, response]) => call.answer(`${status} ${writeSender(sender())}`, response));
     },
   };
 }

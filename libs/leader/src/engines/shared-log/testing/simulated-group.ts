@@ -88,7 +88,7 @@ export class SimulatedGroup {
   private nextProposal = 0;
   private outage = { from: Infinity, until: 0 };
   private readonly acknowledged = new Map<string, AppliedCommand>();
-  private readonly refused = new Set<string>();
+  private readonly rejected = new Set<string>();
   /** For each read, the highest index that had been acknowledged when the read was requested. */
   private readonly readsRequested = new Map<number, number>();
   private acknowledgedIndex = 0;
@@ -121,7 +121,7 @@ export class SimulatedGroup {
     return {
       violations: [...this.violations],
       acknowledged: this.acknowledged.size,
-      refused: this.refused.size,
+      refused: this.rejected.size,
       terms: this.leaders.size,
       restores: this.restores,
     };
@@ -279,7 +279,7 @@ export class SimulatedGroup {
   private perform(process: Process, effects: MemberEffects): void {
     for (const { id, index, term } of effects.accepted) process.proposals.set(id, { index, term });
     for (const { id } of effects.rejected) {
-      if (process.proposals.delete(id)) this.refused.add(this.texts.get(id) as string);
+      if (process.proposals.delete(id)) this.rejected.add(this.texts.get(id) as string);
     }
     if (effects.restore !== undefined) {
       this.restores++;
@@ -305,24 +305,25 @@ export class SimulatedGroup {
 
   private call(process: Process, call: LogCall, extraMs: number): void {
     const isDown = this.now >= this.outage.from && this.now < this.outage.until;
-    const draw = this.now < faultsEndAt ? this.random() : 0.5;
-    const arrivesMs = extraMs + 1 + 10 * this.random() + (draw < 0.03 ? 800 * this.random() : 0);
-    const isLost = isDown || draw > 0.97;
-    const isResponseLost = draw > 0.9;
+    const roll = this.now < faultsEndAt ? this.random() : 0.5;
+    const arrivesMs = extraMs + 1 + 10 * this.random() + (roll < 0.03 ? 800 * this.random() : 0);
+    const isLost = isDown || roll > 0.97;
+    const isResponseLost = roll > 0.9;
     const sent = this.isRepeat(call) ? this.withNewId(call) : call;
     const failure: LogInput =
       call.kind === 'append' ? { kind: 'appendCompleted', id: call.id, outcome: 'unknown' } : { kind: 'readFailed' };
     let isSettled = false;
-    const settle = (answer: LogInput): void => {
+    const settle = (response: LogInput): void => {
       if (isSettled) return;
       isSettled = true;
-      this.input(process, answer);
+      this.input(process, response);
     };
     this.after(callLimitMs, () => settle(failure));
     if (isLost) return;
     this.after(arrivesMs, () => {
-      const answer = this.log.answer(sent);
-      const own = answer.kind === 'appendCompleted' && call.kind === 'append' ? { ...answer, id: call.id } : answer;
+      const response = this.log.answer(sent);
+      const own =
+        response.kind === 'appendCompleted' && call.kind === 'append' ? { ...response, id: call.id } : response;
       if (!isResponseLost) this.after(1 + 10 * this.random(), () => settle(own));
     });
   }
@@ -344,11 +345,11 @@ export class SimulatedGroup {
 
   private apply(process: Process, entry: Entry): void {
     const text = entry.kind === 'command' ? Buffer.from(entry.data).toString() : `(${entry.kind})`;
-    const said = `${entry.term as Term} ${text}`;
+    const description = `${entry.term as Term} ${text}`;
     const before = this.history.get(entry.index);
-    if (before !== undefined && before !== said)
-      this.violate(`index ${entry.index} is "${before}" and, at ${process.name}, "${said}"`);
-    this.history.set(entry.index, said);
+    if (before !== undefined && before !== description)
+      this.violate(`index ${entry.index} is "${before}" and, at ${process.name}, "${description}"`);
+    this.history.set(entry.index, description);
     if (entry.kind !== 'command') return;
     if (process.applied.some((each) => each.text === text)) this.violate(`"${text}" was applied twice`);
     const command = { index: entry.index, term: entry.term, text };
@@ -384,7 +385,7 @@ export class SimulatedGroup {
       const texts = new Set(applied.map(({ text }) => text));
       for (const text of this.acknowledged.keys())
         if (!texts.has(text)) this.violate(`"${text}" was acknowledged, and ${name} does not have it`);
-      for (const text of texts) if (this.refused.has(text)) this.violate(`"${text}" was rejected, but ${name} has it`);
+      for (const text of texts) if (this.rejected.has(text)) this.violate(`"${text}" was rejected, but ${name} has it`);
     }
     if (!alive.some(({ member }) => member.status().role === 'leader')) this.violate('there is no leader at the end');
   }

@@ -109,49 +109,49 @@ export interface JobDecision {
 }
 
 /** Decides what to record about one job now. All of the leader's earlier decisions must have been applied. */
-export function decideJob(leader: DecidingLeader, news: JobInputs): JobDecision {
+export function decideJob(leader: DecidingLeader, inputs: JobInputs): JobDecision {
   const { ledger, now } = leader;
-  const { name, declared, handler } = news;
+  const { name, declared, handler } = inputs;
   const { id } = targetOf(name);
   const recorded = ledger.jobs.get(name);
-  const draft = new JobDraft(recorded ?? { state: firstState(leader, news), history: [] }, now, handler);
+  const draft = new JobDraft(recorded ?? { state: firstState(leader, inputs), history: [] }, now, handler);
   if (recorded === undefined && id === undefined && declared !== undefined) draft.follow(declared.schedule);
 
   draft.evaluate();
   if (draft.state.problem === undefined && now < draft.state.settledAt - correctionMs) draft.rewind();
   settlePause(draft);
-  settleAttempt(draft, news);
-  if (id === undefined) takeOver(draft, leader, news);
+  settleAttempt(draft, inputs);
+  if (id === undefined) takeOver(draft, leader, inputs);
   else if (draft.state.problem === undefined) endReplacedRuns(draft);
   if (declared !== undefined) adoptPolicy(draft, declared.policy);
-  settleDueTimes(draft, news);
+  settleDueTimes(draft, inputs);
 
   const context = {
-    ...{ ledger, isDeclared: declared !== undefined, hasRoom: news.hasRoom },
+    ...{ ledger, isDeclared: declared !== undefined, hasRoom: inputs.hasRoom },
     hasHandler: id !== undefined && (declared !== undefined || handler?.isHandler === true),
     catchUpMs: declared?.policy.catchUpMs ?? unknownCatchUpMs,
   };
-  const answers = news.requests.map((request) => decideRequest(draft, request, context));
-  settleDueTimes(draft, news);
-  const expiresAt = endLateRuns(draft, news);
-  const ready = readyRow(draft, news);
-  if (ready !== undefined && news.hasSlot && !news.isBusy)
+  const responses = inputs.requests.map((request) => decideRequest(draft, request, context));
+  settleDueTimes(draft, inputs);
+  const expiresAt = endLateRuns(draft, inputs);
+  const ready = readyRow(draft, inputs);
+  if (ready !== undefined && inputs.hasSlot && !inputs.isBusy)
     draft.start(ready, leader.instance, { owner: leader.owner, start: leader.entry });
-  if (news.isOverrunning !== (draft.state.isOverrunning === true))
-    draft.set({ isOverrunning: news.isOverrunning || undefined });
+  if (inputs.isOverrunning !== (draft.state.isOverrunning === true))
+    draft.set({ isOverrunning: inputs.isOverrunning || undefined });
   if (id !== undefined) markRetirement(draft);
 
   const isRemoved =
-    news.requests.some(({ kind }, offset) => kind === 'remove' && answers[offset]?.kind === 'recorded') ||
+    inputs.requests.some(({ kind }, offset) => kind === 'remove' && responses[offset]?.kind === 'recorded') ||
     (id !== undefined && declared === undefined && handler === undefined) ||
     (recorded === undefined && draft.state.isUnscheduled === true) ||
     now >= forgottenAt(draft.state);
   const { rows, withdrawAfter, started, dropped } = draft;
   const state = isRemoved ? null : draft.state;
   const change = state === (recorded?.state ?? null) ? undefined : { name, state, rows, withdrawAfter };
-  const needsSlot = ready !== undefined && !news.hasSlot && !news.isBusy;
-  const isBlocked = ready !== undefined && news.isOverrunning;
-  return { change, started, answers, needsSlot, isBlocked, expiresAt, dropped };
+  const needsSlot = ready !== undefined && !inputs.hasSlot && !inputs.isBusy;
+  const isBlocked = ready !== undefined && inputs.isOverrunning;
+  return { change, started, answers: responses, needsSlot, isBlocked, expiresAt, dropped };
 }
 
 /** Returns the first record of a handler whose method the leader may lack. Its schedules cannot exist without one. */

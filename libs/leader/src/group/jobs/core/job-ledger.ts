@@ -54,7 +54,7 @@ export interface JobsSnapshot {
 
 /** The replicated record of a group's jobs. It only stores the leaders' decisions, and never reads a clock. */
 export class JobLedger {
-  private readonly kept = new Map<string, LedgerJob>();
+  private readonly ledgerJobs = new Map<string, LedgerJob>();
   private keys = new Map<string, number>();
   private position = { term: 0, previousTerm: 0, sequence: 0 };
   private bytes = 0;
@@ -65,7 +65,7 @@ export class JobLedger {
   private readonly results = new Map<string, readonly JobResponse[]>();
 
   get jobs(): ReadonlyMap<string, RecordedJob> {
-    return this.kept;
+    return this.ledgerJobs;
   }
 
   /** The job coverage that the leader of the newest term has published. */
@@ -123,8 +123,8 @@ export class JobLedger {
   /** Returns undefined for a group without recorded jobs. The result is valid only until the next call of `apply`. */
   snapshot(): JobsSnapshot | undefined {
     const { requestsApplied: applied } = this;
-    if (this.kept.size === 0 && this.published === undefined && applied === undefined) return undefined;
-    const jobs = [...this.kept].map(([name, { state, history }]) => ({ name, state, history }));
+    if (this.ledgerJobs.size === 0 && this.published === undefined && applied === undefined) return undefined;
+    const jobs = [...this.ledgerJobs].map(([name, { state, history }]) => ({ name, state, history }));
     const position = applied === undefined ? [] : [[`${applied.log} ${positionRecord}`, applied.slot] as const];
     return { ...this.position, jobs, keys: [...this.keys, ...position], coverage: this.published };
   }
@@ -136,7 +136,7 @@ export class JobLedger {
     const [key, slot = 0] = keys.findLast(isPosition) ?? [];
     this.requestsApplied = key === undefined ? undefined : { log: key.split(' ', 1)[0] as string, slot };
     this.keys = new Map(keys.filter((each) => !isPosition(each)));
-    this.kept.clear();
+    this.ledgerJobs.clear();
     this.bytes = 0;
     this.schedules = 0;
     this.published = snapshot?.coverage;
@@ -145,14 +145,14 @@ export class JobLedger {
 
   private noteApplied({ log, slot, results }: AppliedRequests): void {
     this.requestsApplied = { log, slot };
-    for (const { id, answers } of results) this.results.set(id, answers);
+    for (const { id, answers: responses } of results) this.results.set(id, responses);
     while (this.results.size > resultsMax) this.results.delete(this.results.keys().next().value as string);
   }
 
   private change({ name, state, rows, withdrawAfter }: JobChange): void {
     if (state === null) {
-      this.bytes -= this.kept.get(name)?.bytes ?? 0;
-      if (this.kept.delete(name) && targetOf(name).id !== undefined) this.schedules--;
+      this.bytes -= this.ledgerJobs.get(name)?.bytes ?? 0;
+      if (this.ledgerJobs.delete(name) && targetOf(name).id !== undefined) this.schedules--;
       return;
     }
     const job = this.keep(name, state);
@@ -167,16 +167,16 @@ export class JobLedger {
   }
 
   private keep(name: string, state: JobState): LedgerJob {
-    if (!this.kept.has(name) && targetOf(name).id !== undefined) this.schedules++;
-    const job = this.kept.get(name) ?? { state, history: [], bytes: 0 };
+    if (!this.ledgerJobs.has(name) && targetOf(name).id !== undefined) this.schedules++;
+    const job = this.ledgerJobs.get(name) ?? { state, history: [], bytes: 0 };
     job.state = state;
-    this.kept.set(name, job);
+    this.ledgerJobs.set(name, job);
     return job;
   }
 
   /** Shortens the largest histories to a common size. */
   private trimTo(bytes: number): void {
-    const jobs = [...this.kept.values()].sort((one, other) => one.bytes - other.bytes);
+    const jobs = [...this.ledgerJobs.values()].sort((one, other) => one.bytes - other.bytes);
     let left = bytes;
     let share = Infinity;
     for (const [offset, job] of jobs.entries()) {

@@ -48,11 +48,12 @@ export type JobRequest = JobTarget & { readonly caller?: JobCaller | undefined }
     RunRequest | CancelRequest | ScheduleRequest | PauseRequest | { readonly kind: 'resume' | 'unschedule' | 'remove' }
   );
 
-type Refusal = 'unknown' | 'paused' | 'tooManyWaiting' | 'tooManySchedules' | 'needsId' | 'declared' | 'notLeader';
+type RejectionReason =
+  'unknown' | 'paused' | 'tooManyWaiting' | 'tooManySchedules' | 'needsId' | 'declared' | 'notLeader';
 
 export type JobResponse =
   | { readonly kind: 'recorded'; readonly dueAt: number; readonly replayed: boolean }
-  | { readonly kind: 'refused'; readonly why: Refusal }
+  | { readonly kind: 'refused'; readonly why: RejectionReason }
   /** The leader cannot evaluate a stored request. */
   | { readonly kind: 'invalid'; readonly problem: string }
   /** The outcome is unknown, because the term ended or the request timed out while its entry was in flight. */
@@ -89,11 +90,11 @@ export function decideRequest(draft: JobDraft, request: JobRequest, context: Req
   if (request.kind === 'schedule') return schedule(draft, request, context);
   if (request.kind === 'unschedule') return unschedule(draft);
   if (request.kind === 'cancel') return cancel(draft, request);
-  if (draft.state.isUnscheduled) return refused('unknown');
+  if (draft.state.isUnscheduled) return rejected('unknown');
   if (request.kind === 'run') return run(draft, request, context);
   if (request.kind === 'remove') {
     const isOffered = context.ledger.coverage?.lacks.includes(request.job) === true;
-    return context.isDeclared || isOffered ? refused('declared') : recorded(draft);
+    return context.isDeclared || isOffered ? rejected('declared') : recorded(draft);
   }
 
   const { now, state } = draft;
@@ -112,10 +113,10 @@ function run(draft: JobDraft, request: RunRequest & JobRequest, { ledger, isDecl
     ledger.dueAtOf({ job: recordName(request), key }) ??
     [...state.open, ...draft.rows].find((row) => row.key === key)?.dueAt;
   if (earlier !== undefined) return { kind: 'recorded', dueAt: earlier, replayed: true };
-  if (state.isHandler) return refused('needsId');
-  if (!isDeclared && !(request.id !== undefined && request.caller?.declaresHandler)) return refused('unknown');
-  if (draft.isPaused) return refused('paused');
-  if (state.open.length >= openRowsMax) return refused('tooManyWaiting');
+  if (state.isHandler) return rejected('needsId');
+  if (!isDeclared && !(request.id !== undefined && request.caller?.declaresHandler)) return rejected('unknown');
+  if (draft.isPaused) return rejected('paused');
+  if (state.open.length >= openRowsMax) return rejected('tooManyWaiting');
   draft.enqueue({ dueAt, key, trace });
   return { kind: 'recorded', dueAt, replayed: false };
 }
@@ -131,9 +132,9 @@ function cancel(draft: JobDraft, { dueAt, key }: CancelRequest): JobResponse {
 
 function schedule(draft: JobDraft, request: ScheduleRequest & JobRequest, context: RequestContext): JobResponse {
   const { schedule: next, data, caller } = request;
-  if (!context.hasHandler && !caller?.declaresHandler) return refused('unknown');
+  if (!context.hasHandler && !caller?.declaresHandler) return rejected('unknown');
   const needsRoom = draft.state.retiredAt !== undefined && changesDueTimes(draft, next);
-  if (needsRoom && !context.hasRoom) return refused('tooManySchedules');
+  if (needsRoom && !context.hasRoom) return rejected('tooManySchedules');
   replaceSchedule(draft, { schedule: next, data, isOwn: caller?.isRunning === true, catchUpMs: context.catchUpMs });
   return recorded(draft);
 }
@@ -148,6 +149,6 @@ function recorded({ now }: JobDraft, { replayed = false } = {}): JobResponse {
   return { kind: 'recorded', dueAt: now, replayed };
 }
 
-function refused(why: Refusal): JobResponse {
+function rejected(why: RejectionReason): JobResponse {
   return { kind: 'refused', why };
 }

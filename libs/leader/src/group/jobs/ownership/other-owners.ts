@@ -23,7 +23,7 @@ interface OtherOwnersPorts {
   readonly clock: Clock;
   readonly ledger: JobLedger;
   readonly bootId: string;
-  probeOwner(owner: AttemptOwner, instance: string, answer: (state: OwnerState) => void): void;
+  probeOwner(owner: AttemptOwner, instance: string, callback: (state: OwnerState) => void): void;
   /** Called when there is new information about the record's running attempt. */
   changed(name: string): void;
   /** The record's running attempt is about to be recorded as interrupted. */

@@ -14,13 +14,13 @@ export class RejectionLog {
     private readonly warn: (text: string) => void,
   ) {}
 
-  add(request: JobRequest, answer: JobResponse): void {
+  add(request: JobRequest, response: JobResponse): void {
     const now = this.clock.now();
     if (now >= this.secondEndsAt) [this.secondEndsAt, this.count] = [now + 1000, 0];
     if (++this.count > linesPerSecondMax) return;
     const { kind, job, id } = request;
     const call = `${kind}(${JSON.stringify(job)}${id === undefined ? '' : `, id ${JSON.stringify(id)}`})`;
     const limit = this.count === linesPerSecondMax ? ' Further rejections in this second are only counted.' : '';
-    this.warn(`the stored request ${call} was rejected: ${rejectionOf(request, answer)?.message}${limit}`);
+    this.warn(`the stored request ${call} was rejected: ${rejectionOf(request, response)?.message}${limit}`);
   }
 }

@@ -7,9 +7,9 @@ import {
 import type { JobResponse, JobRequest } from '../core/job-request.js';
 
 /** Returns the error for a leader's rejection of a request, or undefined if the response is not a final rejection. */
-export function rejectionOf({ kind, job, id }: JobRequest, answer: JobResponse): LeaderError | undefined {
-  if (answer.kind === 'invalid') return new InvalidJobRequestError(answer.problem);
-  if (answer.kind !== 'refused' || answer.why === 'notLeader') return undefined;
-  if (answer.why !== 'unknown') return new JobRefusedError(job, answer.why);
+export function rejectionOf({ kind, job, id }: JobRequest, response: JobResponse): LeaderError | undefined {
+  if (response.kind === 'invalid') return new InvalidJobRequestError(response.problem);
+  if (response.kind !== 'refused' || response.why === 'notLeader') return undefined;
+  if (response.why !== 'unknown') return new JobRefusedError(job, response.why);
   return new UnknownJobError(job, kind === 'schedule' ? { needsHandler: true } : { id });
 }

@@ -25,7 +25,7 @@ export interface RequestFeedPorts {
   readonly clock: Clock;
   readonly ledger: JobLedger;
   /** Called when the rejection of a stored request is committed, if its caller may have stopped waiting. */
-  rejected(request: JobRequest, answer: JobResponse): void;
+  rejected(request: JobRequest, response: JobResponse): void;
 }
 
 interface Place {
@@ -73,7 +73,7 @@ export class RequestFeed {
     this.isOver = true;
     this.source.watch(undefined);
     this.timer?.cancel();
-    for (const [, answer] of this.deferred.splice(0)) answer({ kind: 'refused', why: 'notLeader' });
+    for (const [, response] of this.deferred.splice(0)) response({ kind: 'refused', why: 'notLeader' });
   }
 
   private wake(): void {
@@ -117,21 +117,24 @@ export class RequestFeed {
     // The caller may run a later release, with requests that this one does not know.
     const invalid = new Map(stored.flatMap((request) => problemOf(request)));
     const valid = stored.filter((request) => !invalid.has(request));
-    const responseTo = (request: JobRequest, answers: readonly JobResponse[]): JobResponse =>
-      invalid.get(request) ?? (answers[valid.indexOf(request)] as JobResponse);
+    const responseTo = (request: JobRequest, responses: readonly JobResponse[]): JobResponse =>
+      invalid.get(request) ?? (responses[valid.indexOf(request)] as JobResponse);
     this.scheduler.decideTogether({
       requests: valid,
-      receipt: (answers) => ({
+      receipt: (responses) => ({
         log: last.log,
         slot: last.slot,
-        results: batches.map(({ id, requests }) => ({ id, answers: requests.map((each) => responseTo(each, answers)) })),
+        results: batches.map(({ id, requests }) => ({
+          id,
+          answers: requests.map((each) => responseTo(each, responses)),
+        })),
       }),
-      applied: (answers) => {
+      applied: (responses) => {
         const now = this.ports.clock.epochMs();
         const late = batches.filter(({ slot, storedAt }) => slot <= place.backlogEnd || now - storedAt > awaitedMs);
         for (const request of late.flatMap(({ requests }) => requests)) {
-          const answer = responseTo(request, answers);
-          if (answer.kind !== 'recorded') this.ports.rejected(request, answer);
+          const response = responseTo(request, responses);
+          if (response.kind !== 'recorded') this.ports.rejected(request, response);
         }
         this.source.applied(place.next, last.slot);
         place.next = last.slot + 1;

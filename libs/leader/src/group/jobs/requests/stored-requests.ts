@@ -134,12 +134,16 @@ export class StoredRequests {
     });
   }
 
-  /** @param answer - Undefined if no leader has decided the request yet. */
-  private async receiptOf(request: JobRequest, answer: JobResponse | undefined, isCertain: boolean): Promise<JobReceipt> {
+  /** @param response - Undefined if no leader has decided the request yet. */
+  private async receiptOf(
+    request: JobRequest,
+    response: JobResponse | undefined,
+    isCertain: boolean,
+  ): Promise<JobReceipt> {
     const { status, state } = this.replica;
-    if (answer?.kind === 'recorded')
-      return { index: state.appliedIndex, dueAt: answer.dueAt, replayed: answer.replayed };
-    if (answer !== undefined) throw rejectionOf(request, answer) ?? new UnknownJobError(request.job);
+    if (response?.kind === 'recorded')
+      return { index: state.appliedIndex, dueAt: response.dueAt, replayed: response.replayed };
+    if (response !== undefined) throw rejectionOf(request, response) ?? new UnknownJobError(request.job);
     if (!isCertain) throw new IndeterminateError(0, status?.term ?? 0, 'deadlinePassed', this.replica.leaderRef());
     const earlier =
       request.kind === 'run' ? state.jobs.dueAtOf({ job: recordName(request), key: request.key }) : undefined;

@@ -67,11 +67,11 @@ function group(stored?: object) {
     });
     runtime.lead(++term);
   };
-  const request = (asked: JobRequest): JobResponse | undefined => {
-    let answer: JobResponse | undefined;
-    runtime?.scheduler?.request(asked, (given) => (answer = given));
+  const request = (requested: JobRequest): JobResponse | undefined => {
+    let response: JobResponse | undefined;
+    runtime?.scheduler?.request(requested, (given) => (response = given));
     advance(1);
-    return answer;
+    return response;
   };
   return { advance, lead, request, calls, warnings, record: () => ledger.jobs.get(name) };
 }
@@ -128,24 +128,24 @@ it('stores the schedule of a handler that only the caller declares, and runs it 
   const scheduling = { kind: 'schedule', ...target, schedule: once(10), data: '1' } as const;
   lead('withoutHandler');
 
-  const answers = [request(scheduling), request({ ...scheduling, caller: { declaresHandler: true } })];
+  const responses = [request(scheduling), request({ ...scheduling, caller: { declaresHandler: true } })];
   advance(5000);
   lead('serving');
   advance(10);
 
-  expect([answers, calls]).toMatchObject([[{ why: 'unknown' }, { kind: 'recorded' }], ['1']]);
+  expect([responses, calls]).toMatchObject([[{ why: 'unknown' }, { kind: 'recorded' }], ['1']]);
 });
 
 describe('a leader that does not serve yet', () => {
   it.each<JobRequest>([
     { kind: 'schedule', ...target, schedule: once(900_000) },
     { kind: 'unschedule', ...target },
-  ])('cancels an overdue one-off run on $kind', (asked) => {
+  ])('cancels an overdue one-off run on $kind', (requested) => {
     const { advance, lead, request, calls, record } = group({ schedule: once(1000) });
     advance(5000);
     lead('notServing');
 
-    request(asked);
+    request(requested);
     lead('serving');
     advance(10);
 

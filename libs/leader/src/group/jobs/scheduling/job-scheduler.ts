@@ -67,16 +67,16 @@ export interface SchedulerPorts {
 interface StoredRequests {
   readonly requests: readonly JobRequest[];
   /** Returns what the entry records about the requests. */
-  receipt(answers: readonly JobResponse[]): AppliedRequests;
-  applied(answers: readonly JobResponse[]): void;
+  receipt(responses: readonly JobResponse[]): AppliedRequests;
+  applied(responses: readonly JobResponse[]): void;
 }
 
-interface Asked {
+interface PendingRequest {
   readonly request: JobRequest;
-  readonly answer: (answer: JobResponse) => void;
+  readonly answer: (response: JobResponse) => void;
 }
 
-type Decided = JobDecision & { readonly name: string; readonly asked: readonly Asked[] };
+type Decided = JobDecision & { readonly name: string; readonly asked: readonly PendingRequest[] };
 
 /** The decisions that go into one entry. */
 interface Round {
@@ -103,7 +103,7 @@ export class JobScheduler {
   private stored: StoredRequests | undefined;
   private readonly agenda: JobAgenda;
   private readonly warnings: SchedulerWarnings;
-  private readonly asked = new Map<string, Asked[]>();
+  private readonly pendingRequests = new Map<string, PendingRequest[]>();
   private readonly whenIdle: (() => void)[] = [];
   private pending:
     { readonly entry: JobsEntry; readonly decided: readonly Decided[]; readonly applied: () => void } | undefined;
@@ -151,14 +151,14 @@ export class JobScheduler {
     this.wake();
   }
 
-  request(request: JobRequest, answer: Asked['answer']): void {
+  request(request: JobRequest, response: PendingRequest['answer']): void {
     const { jobs, ledger } = this.ports;
     const name = recordName(request);
-    const waiting = this.asked.get(name) ?? [];
+    const waiting = this.pendingRequests.get(name) ?? [];
     const isKnown = jobs.has(request.job) || ledger.jobs.has(request.job) || request.caller?.declaresHandler;
-    if (!isKnown) return answer({ kind: 'refused', why: 'unknown' });
-    if (waiting.length >= requestsMax) return answer({ kind: 'refused', why: 'tooManyWaiting' });
-    this.asked.set(name, [...waiting, { request, answer }]);
+    if (!isKnown) return response({ kind: 'refused', why: 'unknown' });
+    if (waiting.length >= requestsMax) return response({ kind: 'refused', why: 'tooManyWaiting' });
+    this.pendingRequests.set(name, [...waiting, { request, answer: response }]);
     this.review(name);
   }
 
@@ -187,11 +187,12 @@ export class JobScheduler {
     this.isOver = true;
     this.warnings.flush();
     this.timer?.cancel();
-    for (const { name, started, asked } of this.pending?.decided ?? []) {
+    for (const { name, started, asked: pendingRequests } of this.pending?.decided ?? []) {
       if (started !== undefined) this.own.skip(name, started);
-      for (const { answer } of asked) answer({ kind: 'indeterminate' });
+      for (const { answer: response } of pendingRequests) response({ kind: 'indeterminate' });
     }
-    for (const { answer } of [...this.asked.values()].flat()) answer({ kind: 'refused', why: 'notLeader' });
+    for (const { answer: response } of [...this.pendingRequests.values()].flat())
+      response({ kind: 'refused', why: 'notLeader' });
     for (const done of this.whenIdle.splice(0)) done();
   }
 
@@ -214,18 +215,21 @@ export class JobScheduler {
     const now = clock.epochMs();
     this.fillAgenda(now);
     const id = { term: this.term, sequence: this.sequence + 1 };
-    const asked = (stored?.requests ?? []).map((request): Asked => ({ request, answer: () => undefined }));
-    const decided = this.decideRound({ ledger, entry: id, instance, owner, now }, asked);
+    const pendingRequests = (stored?.requests ?? []).map((request): PendingRequest => ({
+      request,
+      answer: () => undefined,
+    }));
+    const decided = this.decideRound({ ledger, entry: id, instance, owner, now }, pendingRequests);
     // Even a request that changes nothing goes through the log, so that a deposed leader cannot respond from stale
     // state.
     if (decided.length > 0 || coverage !== undefined || stored !== undefined) {
-      const answers = responsesTo(asked, decided);
+      const responses = responsesTo(pendingRequests, decided);
       const changes = decided.flatMap(({ change }) => change ?? []);
-      const entry = { ...id, changes, coverage, requests: stored?.receipt(answers) };
+      const entry = { ...id, changes, coverage, requests: stored?.receipt(responses) };
       this.sequence++;
       this.coverage = undefined;
       if (stored !== undefined) this.stored = undefined;
-      this.pending = { entry, decided, applied: () => stored?.applied(answers) };
+      this.pending = { entry, decided, applied: () => stored?.applied(responses) };
       return this.append(entry);
     }
     if (!agenda.isEmpty) return this.wake();
@@ -247,21 +251,21 @@ export class JobScheduler {
   }
 
   /** @param required - Requests that must be decided in this round. */
-  private decideRound(leader: DecidingLeader, required: readonly Asked[]): readonly Decided[] {
+  private decideRound(leader: DecidingLeader, required: readonly PendingRequest[]): readonly Decided[] {
     const { agenda } = this;
-    for (const asked of required) {
-      const name = recordName(asked.request);
-      this.asked.set(name, [...(this.asked.get(name) ?? []), asked]);
+    for (const pendingRequests of required) {
+      const name = recordName(pendingRequests.request);
+      this.pendingRequests.set(name, [...(this.pendingRequests.get(name) ?? []), pendingRequests]);
     }
     const handlers = [...this.ports.jobs].flatMap(([job, { handler }]) => (handler ? { job, handler } : []));
-    const held = new Set(handlers.flatMap(({ job }) => (this.asked.has(job) ? job : [])));
+    const held = new Set(handlers.flatMap(({ job }) => (this.pendingRequests.has(job) ? job : [])));
     const round: Round = { leader, held, decided: [], bytes: 0 };
     if (this.isPausing) return this.decideInitialPause(round);
     const isBelow = (factor: number): boolean =>
       round.decided.length < factor * changesMax && round.bytes < factor * entryBytesMax;
 
     for (let name = agenda.surplus; name !== undefined && isBelow(0.5); name = agenda.surplus) {
-      if (this.asked.has(name)) break;
+      if (this.pendingRequests.has(name)) break;
       const change = { name, state: null, rows: [] };
       this.note(round, { name, change, started: undefined, answers: [], asked: [], needsSlot: false });
     }
@@ -295,8 +299,8 @@ export class JobScheduler {
     const paused = names.filter((name) => initialPause.pauses(name));
     if (paused.length > 0) initialPause.announce(paused);
     for (const job of paused) {
-      const pause: Asked = { request: { kind: 'pause', job, hold: true }, answer: () => undefined };
-      this.asked.set(job, [pause, ...(this.asked.get(job) ?? [])]);
+      const pause: PendingRequest = { request: { kind: 'pause', job, hold: true }, answer: () => undefined };
+      this.pendingRequests.set(job, [pause, ...(this.pendingRequests.get(job) ?? [])]);
     }
     for (const name of names) this.decide(round, name, (change) => initialPause.marked(name, change, ledger));
     return round.decided;
@@ -308,9 +312,9 @@ export class JobScheduler {
     const method = jobs.get(job);
     const declared = id === undefined || method?.handler !== undefined ? method : undefined;
     const limits = id === undefined ? undefined : declared?.handler;
-    const asked = this.asked.get(name) ?? [];
-    this.asked.delete(name);
-    const needsHandler = asked.some(
+    const pendingRequests = this.pendingRequests.get(name) ?? [];
+    this.pendingRequests.delete(name);
+    const needsHandler = pendingRequests.some(
       ({ request }) => request.kind === 'schedule' && (declared !== undefined || request.caller?.declaresHandler),
     );
     if (needsHandler && this.handlerIn(round, job) === undefined) this.addHandler(round, job);
@@ -322,9 +326,9 @@ export class JobScheduler {
       ...this.updateOfAttempt(name, runningRowOf(ledger.jobs.get(name)?.state), round.leader.now),
       isBusy: this.own.isBusy(name) || declared?.isFired === true,
       hasSlot: limits === undefined || (!round.held.has(job) && this.agenda.slotsOf(job).mayStart(name, limits)),
-      requests: asked.map(({ request }) => request),
+      requests: pendingRequests.map(({ request }) => request),
     });
-    this.note(round, { ...decision, change: amend(decision.change), name, asked });
+    this.note(round, { ...decision, change: amend(decision.change), name, asked: pendingRequests });
   }
 
   /** Returns the handler's state after the decisions that the round has made so far. */
@@ -343,7 +347,11 @@ export class JobScheduler {
     return { now, isBusy: this.own.isBusy(name), isOverrunning: this.own.isOverrunning(name) };
   }
 
-  private updateOfAttempt(name: string, running: StoredRow | undefined, now: number): ReturnType<OtherOwners['updateOf']> {
+  private updateOfAttempt(
+    name: string,
+    running: StoredRow | undefined,
+    now: number,
+  ): ReturnType<OtherOwners['updateOf']> {
     if (running === undefined) return { ended: undefined, runningAt: -Infinity };
     if (running.ownership?.owner.bootId !== this.ports.owner.bootId) return this.others.updateOf(name, running, now);
     const ended = this.own.endOf(name, running.ownership.start);
@@ -351,11 +359,11 @@ export class JobScheduler {
   }
 
   private note(round: Round, decided: Decided): void {
-    const { name, change, asked } = decided;
+    const { name, change, asked: pendingRequests } = decided;
     const state = change === undefined ? (this.ports.ledger.jobs.get(name)?.state ?? null) : change.state;
     this.agenda.decided(name, state, decided, this.callOf(name, round.leader.now));
     this.warnings.evaluated(name, state?.problem);
-    if (change === undefined && asked.length === 0) return;
+    if (change === undefined && pendingRequests.length === 0) return;
     round.decided.push(decided);
     round.bytes += bytesOf(change?.rows ?? []) + bytesOf(state?.open ?? []) + 2 * (state?.data?.length ?? 0);
   }
@@ -372,12 +380,12 @@ export class JobScheduler {
     // Wait for the lease. Without it, every start would be skipped and decided again, as fast as the log can commit.
     if (!this.ports.holdsLease()) return this.after(tryAgainMs, () => this.act());
     this.pending = undefined;
-    for (const { name, change, started, answers, asked, dropped = 0 } of decided) {
+    for (const { name, change, started, answers: responses, asked: pendingRequests, dropped = 0 } of decided) {
       this.warnings.dropped(name, dropped);
       for (const row of change?.rows ?? []) this.ports.recorded(name, row);
       if (change?.state === null || change?.state.isHandler) this.reviewSchedulesOf(name);
       if (started !== undefined) this.call(name, started, dataOf(started, change?.state));
-      answers.forEach((answer, offset) => asked[offset]?.answer(answer));
+      responses.forEach((response, offset) => pendingRequests[offset]?.answer(response));
     }
     applied();
     this.step();
@@ -411,10 +419,10 @@ export class JobScheduler {
   }
 }
 
-function responsesTo(asked: readonly Asked[], decided: readonly Decided[]): readonly JobResponse[] {
-  if (asked.length === 0) return [];
-  const answers = new Map(decided.flatMap((each) => each.asked.map((one, offset) => [one, each.answers[offset]])));
-  return asked.map((one) => answers.get(one) as JobResponse);
+function responsesTo(pendingRequests: readonly PendingRequest[], decided: readonly Decided[]): readonly JobResponse[] {
+  if (pendingRequests.length === 0) return [];
+  const responses = new Map(decided.flatMap((each) => each.asked.map((one, offset) => [one, each.answers[offset]])));
+  return pendingRequests.map((one) => responses.get(one) as JobResponse);
 }
 
 function notServing(job: DeclaredJob | undefined): DeclaredJob | undefined {

@@ -23,7 +23,7 @@ export interface Call {
 }
 
 /** What has really happened to one job or schedule. */
-interface Truth {
+interface Expected {
   readonly job: PlannedJob;
   readonly calls: Call[];
   readonly schedules: { readonly from: number; readonly schedule: Schedule }[];
@@ -52,18 +52,18 @@ export class JobChecks {
   mayForgetKeys = false;
   /** The same ledger without a limit on the history. */
   private readonly everything = new JobLedger();
-  private readonly truths = new Map<string, Truth>();
+  private readonly expectations = new Map<string, Expected>();
 
   constructor(private readonly plan: JobPlan) {
     this.ownership = new OwnershipChecks(plan, this.ledger);
     this.progress = new ProgressChecks(plan, this.ledger);
-    for (const { name } of plan.jobs) this.truth(name);
+    for (const { name } of plan.jobs) this.expectation(name);
   }
 
   committed(term: number, entry: JobsEntry | undefined, now: number): void {
     const changes = entry === undefined || this.ledger.hasApplied(entry) ? [] : entry.changes;
     for (const [name, { state }] of entry === undefined ? this.ledger.jobs : [])
-      if (state.ranUnrecorded) this.truth(name).unrecordedAt = now;
+      if (state.ranUnrecorded) this.expectation(name).unrecordedAt = now;
     for (const change of changes) {
       this.ownership.committed(change);
       this.schedules.committed(change, { hasHistory: !this.mayForgetKeys });
@@ -75,24 +75,24 @@ export class JobChecks {
     }));
     this.everything.apply(term, entry && { ...entry, changes: unlimited ?? [] });
     for (const { name, state } of changes) {
-      const truth = this.truth(name);
-      if (state !== null && !isDeepStrictEqual(truth.schedules.at(-1)?.schedule, state.schedule))
-        truth.schedules.push({ from: state.settledAt, schedule: state.schedule });
+      const expectation = this.expectation(name);
+      if (state !== null && !isDeepStrictEqual(expectation.schedules.at(-1)?.schedule, state.schedule))
+        expectation.schedules.push({ from: state.settledAt, schedule: state.schedule });
     }
   }
 
   acknowledged(name: string, key: string): void {
-    this.truth(name).acknowledgedKeys.add(key);
+    this.expectation(name).acknowledgedKeys.add(key);
   }
 
   /** Records a pause, which lasts from the response to the pause request until a resume is requested. */
   paused(name: string, span: Span): void {
-    this.truth(name).pauses.push(span);
+    this.expectation(name).pauses.push(span);
   }
 
   called(call: Call, caller: { readonly leads: boolean }): void {
     const { name, run } = call;
-    const { job, calls, unrecordedAt = 0 } = this.truth(name);
+    const { job, calls, unrecordedAt = 0 } = this.expectation(name);
     const state = this.ledger.jobs.get(name)?.state;
     const must = assertionsOn(name, run);
     const isWithin = ({ from, until }: Span): boolean => run.dueAt > from && run.dueAt < until;
@@ -110,7 +110,7 @@ export class JobChecks {
       must(this.plan.clocks === 'years off' || last <= run.dueAt, 'Attempts', 'was retried after a later time had run');
       must(run.attempt > 1 || run.dueAt > unrecordedAt, 'Attempts', 'may have run without a record');
       const wasPaused =
-        this.plan.clocks === 'exact' && [job.name, name].some((each) => this.truth(each).pauses.some(isWithin));
+        this.plan.clocks === 'exact' && [job.name, name].some((each) => this.expectation(each).pauses.some(isWithin));
       must(!wasPaused || isOneOff, 'Paused', 'was caught up after a pause');
       const lateMs = (run.startedAt ?? 0) - run.dueAt;
       const heldUntil = Math.max(state?.heldUntil ?? 0, this.ledger.jobs.get(job.name)?.state.heldUntil ?? 0);
@@ -145,24 +145,25 @@ export class JobChecks {
   atRest(calm: Span): Record<string, number> {
     const counts: Record<string, number> = {};
     this.schedules.atRest();
-    for (const [name, truth] of this.truths) {
+    for (const [name, expectation] of this.expectations) {
       const { id } = targetOf(name);
       if (id === brokenId) continue;
       const { state, history = [] } = this.everything.jobs.get(name) ?? {};
       for (const row of state?.open ?? []) assertionsOn(name, row)(false, 'One Outcome', 'has no final outcome');
       if (isOneOffId(id)) checkOnce(name, state?.schedule, history);
-      else checkDueTimes(truth, history, calm.until);
+      else checkDueTimes(expectation, history, calm.until);
       // Schedules compete for slots and a blocking job stalls the others, so these may run less often.
       const isHindered = this.plan.jobs.some(({ blocks }) => blocks);
-      const runs = truth.job.handler === undefined && !isHindered ? [truth] : [...this.truths.values()];
+      const runs =
+        expectation.job.handler === undefined && !isHindered ? [expectation] : [...this.expectations.values()];
       const hasRun = runs.some(({ calls }) => calls.some(({ at }) => at >= calm.from));
-      if (nextDueTime(truth, calm.from) < calm.until && !hasRun)
+      if (nextDueTime(expectation, calm.from) < calm.until && !hasRun)
         throw new GuaranteeViolation('In Time', `job ${name} has not run since the faults ended`);
       for (const row of history) {
-        if (!isOneOffId(id) || row === history.findLast((each) => isSameRun(each, row))) checkOutcome(truth, row);
+        if (!isOneOffId(id) || row === history.findLast((each) => isSameRun(each, row))) checkOutcome(expectation, row);
         counts[row.reason ?? row.outcome] = (counts[row.reason ?? row.outcome] ?? 0) + 1;
       }
-      for (const key of truth.acknowledgedKeys) {
+      for (const key of expectation.acknowledgedKeys) {
         const { length } = history.filter((row) => row.key === key);
         if (length === 0 || (length > 1 && !this.mayForgetKeys))
           throw new GuaranteeViolation('Once a Key', `job ${name} has ${length} runs for ${key}`);
@@ -171,11 +172,17 @@ export class JobChecks {
     return counts;
   }
 
-  private truth(name: string): Truth {
+  private expectation(name: string): Expected {
     const job = this.plan.jobs.find((each) => each.name === targetOf(name).job) as PlannedJob;
-    const truth = this.truths.get(name) ?? { job, calls: [], schedules: [], acknowledgedKeys: new Set(), pauses: [] };
-    this.truths.set(name, truth);
-    return truth;
+    const expectation = this.expectations.get(name) ?? {
+      job,
+      calls: [],
+      schedules: [],
+      acknowledgedKeys: new Set(),
+      pauses: [],
+    };
+    this.expectations.set(name, expectation);
+    return expectation;
   }
 }
 
@@ -188,30 +195,33 @@ function checkOnce(name: string, schedule: Schedule | undefined, history: readon
     assertionsOn(name, row)(rows.findLast(({ dueAt }) => dueAt === row.dueAt) === row, 'One Outcome', 'has two rows');
 }
 
-function checkDueTimes(truth: Truth, history: readonly StoredRow[], through: number): void {
+function checkDueTimes(expectation: Expected, history: readonly StoredRow[], through: number): void {
   const rows = history.filter(({ key }) => key === undefined).sort((one, other) => one.dueAt - other.dueAt);
-  const begin = truth.schedules[0]?.from ?? 0;
+  const begin = expectation.schedules[0]?.from ?? 0;
   let covered = -Infinity;
   const noGapBefore = (instant: number): void => {
-    const due = nextDueTime(truth, Math.max(begin, covered));
+    const due = nextDueTime(expectation, Math.max(begin, covered));
     if (due < Math.min(instant, through))
-      throw new GuaranteeViolation('One Outcome', `${new Date(due).toISOString()} of job ${truth.job.name} has no row`);
+      throw new GuaranteeViolation(
+        'One Outcome',
+        `${new Date(due).toISOString()} of job ${expectation.job.name} has no row`,
+      );
   };
   for (const row of rows) {
-    const must = assertionsOn(truth.job.name, row);
+    const must = assertionsOn(expectation.job.name, row);
     must(row.dueAt > covered, 'One Outcome', 'has two rows');
-    must(nextDueTime(truth, row.dueAt - 1) === row.dueAt, 'One Outcome', 'was never due');
+    must(nextDueTime(expectation, row.dueAt - 1) === row.dueAt, 'One Outcome', 'was never due');
     noGapBefore(row.dueAt);
     covered = row.lastDueAt ?? row.dueAt;
     if (row.count === undefined) continue;
     must(row.count <= 1000, 'In Time', `held the leader up while it counted ${row.count} times`);
-    const stepMs = nextDueTime(truth, row.dueAt) - row.dueAt;
+    const stepMs = nextDueTime(expectation, row.dueAt) - row.dueAt;
     must(covered === row.dueAt + (row.count - 1) * stepMs, 'One Outcome', `does not stand for ${row.count} times`);
   }
   noGapBefore(Infinity);
 }
 
-function checkOutcome({ job, calls }: Truth, row: StoredRow): void {
+function checkOutcome({ job, calls }: Expected, row: StoredRow): void {
   const must = assertionsOn(job.name, row);
   const through = row.lastDueAt ?? row.dueAt;
   const last = calls.findLast(({ run }) => run.key === row.key && run.dueAt >= row.dueAt && run.dueAt <= through);
@@ -220,7 +230,7 @@ function checkOutcome({ job, calls }: Truth, row: StoredRow): void {
     must(last?.run.attempt === row.attempt && last.hasReturned, 'True Outcome', 'is done, and no such call returned');
 }
 
-function nextDueTime({ schedules }: Truth, after: number): number {
+function nextDueTime({ schedules }: Expected, after: number): number {
   for (const [offset, { from, schedule }] of schedules.entries()) {
     if (schedule.kind === 'once') continue;
     const [seconds = '', , hours] = schedule.kind === 'cron' ? schedule.expression.split(' ') : [];

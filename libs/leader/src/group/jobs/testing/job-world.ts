@@ -105,7 +105,7 @@ class JobWorld implements SimulatedEnvironment {
   }
 
   stall(process: SimulatedProcess, forMs: number): void {
-    this.hinder(process, 'freeze', forMs);
+    this.disrupt(process, 'freeze', forMs);
   }
 
   private strike(
@@ -126,7 +126,7 @@ class JobWorld implements SimulatedEnvironment {
       case 'freeze':
       case 'cut':
       case 'fullDisk':
-        return this.hinder(process, fault.kind, fault.forMs);
+        return this.disrupt(process, fault.kind, fault.forMs);
       case 'handOver':
         return this.handOver();
       case 'snapshot':
@@ -170,7 +170,7 @@ class JobWorld implements SimulatedEnvironment {
     else process.member.setTimer(this.time.now + 50, () => this.stop(process, forMs));
   }
 
-  private hinder(process: SimulatedProcess, how: 'freeze' | 'cut' | 'fullDisk', forMs: number): void {
+  private disrupt(process: SimulatedProcess, how: 'freeze' | 'cut' | 'fullDisk', forMs: number): void {
     const { time } = this;
     const { member, boot } = process;
     const leader = this.leader?.process === process ? this.leader : undefined;
@@ -263,9 +263,9 @@ class JobWorld implements SimulatedEnvironment {
     }
     if (request.kind === 'unschedule') checks.schedules.removalRequested(name);
     checks.progress.requested(request, origin + time.now);
-    this.leader?.process.runtime.scheduler?.request(request, (answer) => {
-      checks.schedules.responded(request, answer);
-      if (answer.kind !== 'recorded') return;
+    this.leader?.process.runtime.scheduler?.request(request, (response) => {
+      checks.schedules.responded(request, response);
+      if (response.kind !== 'recorded') return;
       if (request.kind === 'run') checks.acknowledged(name, request.key);
       if (request.kind !== 'pause') return;
       pause.from = Math.min(pause.from, origin + time.now);

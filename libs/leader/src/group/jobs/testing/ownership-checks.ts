@@ -16,7 +16,7 @@ export interface Boot {
 }
 
 /** An owner that was unreachable for less than this must not be declared silent. */
-const patienceMs = 25_000;
+const timeoutMs = 25_000;
 
 /** Checks that an attempt belongs to its process for as long as that is alive and reachable. */
 export class OwnershipChecks {
@@ -43,7 +43,7 @@ export class OwnershipChecks {
     this.calls = this.calls.filter(({ hasSettled, boot }) => hasSettled !== true && boot.endedAt === undefined);
     // After a timeout, only the owner knows that the method still runs.
     const running = this.calls.filter(
-      ({ boot, abortedBy }) => boot === call.boot || (abortedBy !== 'timeout' && boot.unreachableMs < patienceMs),
+      ({ boot, abortedBy }) => boot === call.boot || (abortedBy !== 'timeout' && boot.unreachableMs < timeoutMs),
     );
     must(!running.some(({ name }) => name === call.name), 'No Overlap', 'was called while the last call went on');
     const { job } = targetOf(call.name);
@@ -64,7 +64,7 @@ export class OwnershipChecks {
       (row) => row.dueAt === running.dueAt && row.key === running.key,
     );
     const isInterrupted = after?.attempt === running.attempt && after.outcome === 'interrupted';
-    const mayBe = wasKilled || unreachableMs >= patienceMs;
+    const mayBe = wasKilled || unreachableMs >= timeoutMs;
     assertionsOn(name, running)(
       !isInterrupted || mayBe,
       'Ownership',

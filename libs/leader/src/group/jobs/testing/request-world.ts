@@ -48,9 +48,9 @@ export class RequestWorld {
       time.runUntil(time.now + random.pick([0, 100, 1500]));
     }
     time.runUntil(time.now + 8000);
-    demand(model.slot === stored.length, `only ${model.slot} of ${stored.length} slots were applied`);
+    check(model.slot === stored.length, `only ${model.slot} of ${stored.length} slots were applied`);
     for (const [name, { state }] of this.ledger.jobs)
-      demand(state.data === model.data.get(targetOf(name).id), `${name} does not have the data of its last request`);
+      check(state.data === model.data.get(targetOf(name).id), `${name} does not have the data of its last request`);
   }
 
   private store(): void {
@@ -99,7 +99,7 @@ export class RequestWorld {
       ...{ holdsLease: () => true, recorded: nothing, rejected: nothing, lost: nothing, cameLate: nothing },
       warn: nothing,
       send: nothing,
-      probeOwner: (_, __, answer) => member.defer(() => answer('dead')),
+      probeOwner: (_, __, response) => member.defer(() => response('dead')),
       append: (entry, over) => {
         // The leader may be killed after its entry is committed, but before it has learned of that.
         this.later(() => {
@@ -115,7 +115,7 @@ export class RequestWorld {
     runtime.lead(term);
     // An instance of the previous release calls the leader directly. The request must not overtake the backlog.
     runtime.request({ kind: 'cancel', job: 'h', id: 'user-1', dueAt: 1 }, () =>
-      demand(this.model.slot >= this.backlog, 'a direct request has overtaken the stored ones'),
+      check(this.model.slot >= this.backlog, 'a direct request has overtaken the stored ones'),
     );
   }
 
@@ -143,28 +143,31 @@ export class RequestWorld {
   private commit(term: number, entry?: JobsEntry): void {
     this.log.push(entry === undefined ? { term } : { term, entry });
     this.ledger.apply(term, entry);
-    for (const { id, answers } of entry?.requests?.results ?? []) {
+    for (const { id, answers: responses } of entry?.requests?.results ?? []) {
       const batch = this.stored[this.model.slot++];
-      demand(id === batch?.id, `${id} was applied instead of ${batch?.id}`);
-      for (const [offset, request] of (batch?.requests ?? []).entries()) this.decided(request, answers[offset]);
+      check(id === batch?.id, `${id} was applied instead of ${batch?.id}`);
+      for (const [offset, request] of (batch?.requests ?? []).entries()) this.decided(request, responses[offset]);
     }
   }
 
-  private decided(request: JobRequest, answer: JobResponse | undefined): void {
+  private decided(request: JobRequest, response: JobResponse | undefined): void {
     const { model } = this;
     const { kind, id } = request;
     const isAccepted = kind !== 'run' || (model.data.has(id) && !model.isPaused);
-    demand((answer?.kind === 'recorded') === isAccepted, `${kind} of ${id} has the result ${JSON.stringify(answer)}`);
+    check(
+      (response?.kind === 'recorded') === isAccepted,
+      `${kind} of ${id} has the result ${JSON.stringify(response)}`,
+    );
     if (request.kind === 'schedule') model.data.set(id, request.data);
     if (kind === 'unschedule') model.data.delete(id);
     if (kind === 'pause' || kind === 'resume') model.isPaused = kind === 'pause';
   }
 
   private called({ name }: StartedAttempt): void {
-    demand(this.model.slot >= this.backlog, `${name} started before the requests of earlier terms were applied`);
+    check(this.model.slot >= this.backlog, `${name} started before the requests of earlier terms were applied`);
   }
 }
 
-function demand(holds: boolean, otherwise: string): void {
+function check(holds: boolean, otherwise: string): void {
   if (!holds) throw new GuaranteeViolation('Stored Requests', otherwise);
 }

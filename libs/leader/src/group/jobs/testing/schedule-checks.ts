@@ -16,11 +16,14 @@ export class ScheduleChecks {
 
   constructor(private readonly ledger: JobLedger) {}
 
-  responded(request: JobRequest, answer: JobResponse): void {
+  responded(request: JobRequest, response: JobResponse): void {
     if (request.kind !== 'schedule') return;
-    if (answer.kind === 'refused' && answer.why === 'unknown')
-      throw new GuaranteeViolation('Last Request', `${request.id} was rejected although the caller declares its handler`);
-    if (answer.kind === 'recorded') this.stored.add(recordName(request));
+    if (response.kind === 'refused' && response.why === 'unknown')
+      throw new GuaranteeViolation(
+        'Last Request',
+        `${request.id} was rejected although the caller declares its handler`,
+      );
+    if (response.kind === 'recorded') this.stored.add(recordName(request));
   }
 
   /** A schedule that is removed in the entry that creates it leaves no record. */

@@ -11,8 +11,8 @@ export class Timeline {
   /** The pending events in reverse order, so the next one is at the end. */
   private readonly events: { readonly at: number; readonly run: () => void }[] = [];
 
-  at(wished: number, run: () => void): void {
-    const at = Math.max(wished, this.now);
+  at(dueAt: number, run: () => void): void {
+    const at = Math.max(dueAt, this.now);
     this.events.splice(this.events.findLastIndex((event) => event.at > at) + 1, 0, { at, run });
   }
 

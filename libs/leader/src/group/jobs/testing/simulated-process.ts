@@ -60,7 +60,7 @@ export class SimulatedProcess {
       append: (entry, over) => this.term?.append(entry, over),
       holdsLease: () => this.term?.leads === true && world.time.now >= member.frozenUntil,
       send: (report, sent) => this.send(report, sent),
-      probeOwner: (owner, _, answer) => this.probeOwner(owner, answer),
+      probeOwner: (owner, _, callback) => this.probeOwner(owner, callback),
       recorded: () => undefined,
       requests: undefined,
       rejected: () => undefined,
@@ -143,13 +143,13 @@ export class SimulatedProcess {
     });
   }
 
-  private probeOwner({ bootId }: AttemptOwner, answer: (state: OwnerState) => void): void {
+  private probeOwner({ bootId }: AttemptOwner, callback: (state: OwnerState) => void): void {
     const { time, random, checks } = this.world;
     const { endedAt, isEndDetectable } = checks.ownership.boot(bootId);
     this.member.setTimer(time.now + random.integer(1, 50), () => {
       this.readMail();
-      if (!this.isConnected) answer('unknown');
-      else answer(endedAt !== undefined && isEndDetectable ? 'dead' : 'maybeAlive');
+      if (!this.isConnected) callback('unknown');
+      else callback(endedAt !== undefined && isEndDetectable ? 'dead' : 'maybeAlive');
     });
   }
 
@@ -170,7 +170,7 @@ export class SimulatedProcess {
 
   private runnable(job: PlannedJob, schedule: Schedule): RunnableJob {
     const { policy, handler, runMsMax, failureShare } = job;
-    const { random, time, checks, say } = this.world;
+    const { random, time, checks, say: print } = this.world;
     const servedMs = () => (this.servingSince === undefined ? undefined : time.now - this.servingSince);
     return {
       ...{ schedule, policy, handler, isStopped: false },
@@ -180,7 +180,7 @@ export class SimulatedProcess {
       call: ({ name, row: run, data }, settled) => {
         const call: Call = { name, run, data, at: origin + time.now, boot: this.boot, hasReturned: false };
         const runMs = random.integer(0, runMsMax);
-        say?.(`${this.member.id} calls ${name} for ${run.key ?? run.dueAt - origin}, attempt ${run.attempt}`);
+        print?.(`${this.member.id} calls ${name} for ${run.key ?? run.dueAt - origin}, attempt ${run.attempt}`);
         checks.called(call, { leads: this.term?.leads === true && this.servingSince !== undefined });
         const hangs = targetOf(name).id === hungId && policy.timeoutMs !== undefined;
         this.busy.add(call);

@@ -43,15 +43,15 @@ async function main([dataDir = '']: readonly string[]): Promise<void> {
     app.get<Election>(electionToken('diary')).state$.pipe(filter(({ serving }) => serving === true)),
   );
   const { text } = app.get(Diary);
-  await say(`open ${JSON.stringify(text)}`);
+  await print(`open ${JSON.stringify(text)}`);
   for (let number = text.split('\n').length; ; number++) {
     await log.propose(`${number}\n`);
-    await say(`${number}`);
+    await print(`${number}`);
   }
 }
 
 /** Resolves when the line has been written to stdout. `writeSync` would throw if a slow reader let the pipe fill up. */
-function say(line: string): Promise<unknown> {
+function print(line: string): Promise<unknown> {
   return new Promise((resolve) => process.stdout.write(`${line}\n`, resolve));
 }
 

@@ -40,9 +40,9 @@ export class PostedCalls {
    */
   async drain(graceMs: number): Promise<void> {
     this.isDraining = true;
-    const cut = setTimeout(() => this.open.forEach((respond) => respond({ kind: 'pending' })), graceMs);
+    const timeout = setTimeout(() => this.open.forEach((respond) => respond({ kind: 'pending' })), graceMs);
     await Promise.all(this.open.keys());
-    clearTimeout(cut);
+    clearTimeout(timeout);
   }
 
   private async serve(group: HostedGroup, call: ServiceCall, connection: Duplex): Promise<ServiceResponse> {

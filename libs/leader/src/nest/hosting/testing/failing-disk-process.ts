@@ -33,7 +33,7 @@ class Counter {
 }
 
 // The write is synchronous, so a printed line is not lost even if the process exits immediately afterwards.
-const say = (line: string): void => void writeSync(1, `${line}\n`);
+const print = (line: string): void => void writeSync(1, `${line}\n`);
 
 async function main([dataDir = '', code = 'EIO']: readonly string[]): Promise<void> {
   let disk: FaultyFileOps | undefined;
@@ -68,10 +68,10 @@ async function main([dataDir = '', code = 'EIO']: readonly string[]): Promise<vo
     if (count === 11 && disk !== undefined) {
       let failed = false;
       disk.plan = ({ operation, path }) => {
-        if (failed) say(`afterwards ${operation}`);
+        if (failed) print(`afterwards ${operation}`);
         if (failed || operation !== 'syncData' || !path.endsWith('.wal')) return undefined;
         failed = true;
-        say('failing');
+        print('failing');
         return { kind: 'fail', code };
       };
     }
@@ -79,10 +79,10 @@ async function main([dataDir = '', code = 'EIO']: readonly string[]): Promise<vo
       await log.propose(count);
     } catch (error) {
       // Exit code 1 is reserved for the group itself, which must end the process before it rejects any proposal.
-      say(`refused ${String(error)}`);
+      print(`refused ${String(error)}`);
       process.exit(3);
     }
-    say(`acknowledged ${count}`);
+    print(`acknowledged ${count}`);
   }
   process.exit(0);
 }
