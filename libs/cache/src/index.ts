@@ -1,14 +1,18 @@
 export { KeyvMissingError } from './cache-manager/keyv-missing-error.js';
-export type { CallAuthenticator } from './calls/call-authenticator.js';
+export type { CallAuthenticator, CallAuthentication, IncomingCall, OutgoingCall } from './calls/call-authenticator.js';
 export { CacheOptionsError } from './calls/options-error.js';
 export { cacheGroup, wholeCollection, type CacheKey } from './core/cache-key.js';
-export type { EvictionPolicy, Slots } from './core/slots/slots.js';
+export type { EvictionPolicy, Slots, Evicted } from './core/slots/slots.js';
 export type { Version } from './core/version.js';
-export { CacheInvalidationModule, type CacheInvalidationOptions } from './invalidation/cache-invalidation.module.js';
-export { createRawInvalidation } from './invalidation/raw-invalidation.js';
+export {
+  CacheInvalidationModule,
+  type CacheInvalidationOptions,
+  type CacheInvalidationAsyncOptions,
+} from './invalidation/cache-invalidation.module.js';
+export { createRawInvalidation, type RawInvalidationOptions } from './invalidation/raw-invalidation.js';
 export { LeaseRenewer } from './lease/lease-renewer.js';
-export { CachePublisherModule } from './publishing/cache-publisher.module.js';
-export { CachePublisher } from './publishing/cache-publisher.js';
+export { CachePublisherModule, type CachePublisherAsyncOptions } from './publishing/cache-publisher.module.js';
+export { CachePublisher, type Acknowledged, type Committed, type MutatedKeys } from './publishing/cache-publisher.js';
 export type { LeaseRecord } from './publishing/lease-record.js';
 export { UnusableCacheKeyError } from './protocol/unusable-key-error.js';
 export {
@@ -17,15 +21,26 @@ export {
   PublisherStoppedError,
   UnusableSequenceError,
 } from './publishing/publisher-errors.js';
-export type { CachePublisherOptions } from './publishing/publisher-options.js';
+export type { CachePublisherOptions, AcknowledgementMode } from './publishing/publisher-options.js';
 export { CacheInterceptor } from './interceptor/cache.interceptor.js';
-export type { CacheMismatch, CoherentCacheOptions } from './serving/cache-options.js';
+export type {
+  CacheMismatch,
+  CoherentCacheOptions,
+  KeepingOptions,
+  OwnDataCacheOptions,
+} from './serving/cache-options.js';
 export type { CacheExplanation, CacheStats } from './serving/cache-report.js';
 export { FastPathRefusedError, UnknownFastRouteError } from './fast-path/fast-path-errors.js';
 export { formatMinimumVersion } from './interceptor/minimum-version.js';
-export { createRawFastPath } from './fast-path/raw-fast-path.js';
-export { Cached, type CachedOptions, type CachedRequest } from './interceptor/cached.decorator.js';
-export { CoherentCacheModule } from './module/coherent-cache.module.js';
+export { createRawFastPath, type RawFastRoute } from './fast-path/raw-fast-path.js';
+export {
+  Cached,
+  type CachedOptions,
+  type CachedRequest,
+  type RouteParams,
+  type RouteQuery,
+} from './interceptor/cached.decorator.js';
+export { CoherentCacheModule, type CoherentCacheAsyncOptions } from './module/coherent-cache.module.js';
 export {
   CacheOverloadedError,
   FillTimeoutError,
@@ -34,9 +49,20 @@ export {
   UnversionedValueError,
 } from './serving/cache-errors.js';
 export { CoherentCache } from './serving/coherent-cache.service.js';
-export type { Load } from './serving/read-through.js';
+export type { Load, LookUp, Served } from './serving/read-through.js';
 export { SecondCacheError } from './module/one-cache.js';
 export { UncacheableRouteError } from './module/route-check.js';
-export { absent, versioned } from './serving/loaded.js';
+export {
+  absent,
+  versioned,
+  Absent,
+  Versioned,
+  type Loaded,
+  type LoadedDetails,
+  type Unwrapped,
+} from './serving/loaded.js';
+export { evictionPolicies, type EvictionPolicyName } from './core/slots/eviction.js';
+export type { PastOutcome } from './serving/past-requests.js';
+export type { HttpResponse, HttpCall, HttpCaller } from './calls/http-caller.js';
 
 export * from './deprecated.js';

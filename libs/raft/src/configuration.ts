@@ -11,6 +11,7 @@ import { invariant } from './invariant.js';
  */
 export type MemberKind = 'voter' | 'learner' | 'returning';
 
+/** A member of a group's configuration. */
 export interface Member {
   readonly id: ReplicaId;
   readonly kind: MemberKind;

@@ -54,16 +54,19 @@ export interface PersistBatch {
   readonly snapshot: Snapshot | undefined;
 }
 
+/** A message that may be sent only when the batch with the number `after` is durable. */
 export interface DeferredEnvelope extends Envelope {
   readonly after: number;
 }
 
+/** A proposal that the leader has appended to its log. It is not necessarily committed yet. */
 export interface AcceptedProposal {
   readonly id: number;
   readonly index: LogIndex;
   readonly term: Term;
 }
 
+/** The reason why a proposal was not appended to the log. */
 export type RejectionReason = 'notLeader' | 'transferring' | 'backpressure' | MembershipRejection;
 
 /**
@@ -79,6 +82,7 @@ export type RejectionReason = 'notLeader' | 'transferring' | 'backpressure' | Me
  */
 export type MembershipRejection = 'changePending' | 'notCommittedInTerm' | 'notCaughtUp' | 'noQuorum' | 'impossible';
 
+/** A proposal that was not appended to the log. */
 export interface RejectedProposal {
   readonly id: number;
   readonly reason: RejectionReason;

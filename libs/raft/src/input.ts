@@ -80,6 +80,7 @@ export type Input =
  */
 export type HandOverReason = 'slowDisk' | 'unfit' | 'priority';
 
+/** Data to append to the log. The effects refer to the proposal by its `id`. */
 export interface Proposal {
   readonly id: number;
   readonly data: Uint8Array;

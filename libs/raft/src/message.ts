@@ -11,9 +11,11 @@ import type { LogIndex, ReplicaId, Term } from './ids.js';
  */
 export type Message = RequestMessage | ResponseMessage;
 
+/** Any request that one replica sends to another. */
 export type RequestMessage =
   PreVoteRequest | VoteRequest | AppendRequest | HeartbeatRequest | SnapshotRequest | TimeoutNowRequest;
 
+/** Any response to a `RequestMessage`. */
 export type ResponseMessage =
   PreVoteResponse | VoteResponse | AppendResponse | HeartbeatResponse | SnapshotResponse | TimeoutNowResponse;
 
@@ -42,6 +44,7 @@ export interface PreVoteRequest extends Addressed {
   readonly lastLogTerm: Term;
 }
 
+/** The response to a `PreVoteRequest`. */
 export interface PreVoteResponse extends ResponseFields {
   readonly kind: 'preVoteResponse';
   readonly granted: boolean;
@@ -59,6 +62,7 @@ export interface VoteRequest extends Addressed {
   readonly leadershipTransfer: boolean;
 }
 
+/** The response to a `VoteRequest`. */
 export interface VoteResponse extends ResponseFields {
   readonly kind: 'voteResponse';
   readonly granted: boolean;
@@ -73,6 +77,7 @@ export interface AppendRequest extends Addressed {
   readonly commitIndex: LogIndex;
 }
 
+/** The response to an `AppendRequest`. */
 export interface AppendResponse extends ResponseFields {
   readonly kind: 'appendResponse';
   /**
@@ -99,6 +104,7 @@ export interface HeartbeatRequest extends Addressed {
   readonly storeId?: number | undefined;
 }
 
+/** The response to a `HeartbeatRequest`. */
 export interface HeartbeatResponse extends ResponseFields {
   readonly kind: 'heartbeatResponse';
 }
@@ -120,6 +126,7 @@ export interface SnapshotRequest extends Addressed {
   readonly configuration?: Configuration | undefined;
 }
 
+/** The response to a `SnapshotRequest`. */
 export interface SnapshotResponse extends ResponseFields {
   readonly kind: 'snapshotResponse';
   /**
@@ -134,6 +141,7 @@ export interface TimeoutNowRequest extends Addressed {
   readonly kind: 'timeoutNowRequest';
 }
 
+/** The response to a `TimeoutNowRequest`. */
 export interface TimeoutNowResponse extends ResponseFields {
   readonly kind: 'timeoutNowResponse';
 }

@@ -31,7 +31,7 @@ const cases: readonly Case[] = [
   ['allows a name from an internal entry point', tool, "export { SystemClock } from '@quorumkit/leader/internal';"],
   ['rejects a deprecated import', tool, "import { SystemClock as _C } from '@quorumkit/leader';", deprecated],
   ['rejects a deprecated re-export', tool, "export { SystemClock } from '@quorumkit/leader';", deprecated],
-  ['rejects a deprecated type', tool, "import type { Gate as _G } from '@quorumkit/cache/testing';", 'Gate is dep'],
+  ['rejects a deprecated type', tool, "import type { StoreTrace as _S } from '@quorumkit/leader';", 'StoreTrace is'],
   ['rejects a deprecated member', tool, "import * as a from '@quorumkit/leader'; new a.SystemClock();", deprecated],
   [
     'rejects a deprecated dynamic import',

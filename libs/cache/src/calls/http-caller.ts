@@ -1,3 +1,4 @@
+/** A request that an `HttpCaller` sends. */
 export interface HttpCall {
   readonly method: 'DELETE' | 'POST' | 'PUT';
   /** The path and query, relative to the base URL. */
@@ -8,6 +9,7 @@ export interface HttpCall {
   readonly timeoutMs: number;
 }
 
+/** The response to an `HttpCall`. */
 export interface HttpResponse {
   readonly status: number;
   readonly headers: Readonly<Record<string, string | string[] | undefined>>;

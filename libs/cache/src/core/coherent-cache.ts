@@ -209,6 +209,7 @@ export function passThrough<V>(
   return { kind: 'pass', ticket, role: 'queued', because };
 }
 
+/** The result of applying an invalidation to a cache. */
 export interface InvalidateOutcome {
   /**
    * The effect of the invalidation:

@@ -55,10 +55,6 @@ export {
   type CacheLimits,
   /** @deprecated Internal, and not part of the supported API. */
   type CoherentCacheState,
-  /** @deprecated Internal, and not part of the supported API. */
-  type Entry,
-  /** @deprecated Internal, and not part of the supported API. */
-  type EntryScope,
 } from './cache-state.js';
 export {
   /** @deprecated Internal, and not part of the supported API. */
@@ -83,14 +79,10 @@ export {
   settleLane,
   /** @deprecated Internal, and not part of the supported API. */
   type FillDecision,
-  /** @deprecated Internal, and not part of the supported API. */
-  type InvalidateOutcome,
-  /** @deprecated Internal, and not part of the supported API. */
+  /** @deprecated Use `RetentionOptions`. */
   type RetentionOptions as KeepTerms,
   /** @deprecated Internal, and not part of the supported API. */
   type LoadResult,
-  /** @deprecated Internal, and not part of the supported API. */
-  type MissReason,
   /** @deprecated Internal, and not part of the supported API. */
   type ServeDecision,
 } from './coherent-cache.js';
@@ -134,17 +126,9 @@ export {
 } from './ledger-state.js';
 export {
   /** @deprecated Internal, and not part of the supported API. */
-  evictionPolicies,
-  /** @deprecated Internal, and not part of the supported API. */
-  type EvictionPolicyName,
-} from './slots/eviction.js';
-export {
-  /** @deprecated Internal, and not part of the supported API. */
   SieveSlots,
 } from './slots/sieve-slots.js';
 export type {
-  /** @deprecated Internal, and not part of the supported API. */
-  Evicted,
   /** @deprecated Import it from `@quorumkit/cache`. */
   EvictionPolicy,
   /** @deprecated Import it from `@quorumkit/cache`. */

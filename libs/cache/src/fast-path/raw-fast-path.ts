@@ -10,6 +10,7 @@ import { FastPathRefusedError, UnknownFastRouteError } from './fast-path-errors.
 import { findHit, writeHit, type RouteResponse, type WrittenHit } from './hit.js';
 import { RouteSurvey, type CachedRoute, type SkippedStep } from './route-survey.js';
 
+/** A route that `createRawFastPath` serves. */
 export interface RawFastRoute {
   /**
    * The part of the URL before the name, such as `/products/`, or `/api/v1/products/` with a global prefix and URI

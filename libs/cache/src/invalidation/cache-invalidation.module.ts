@@ -19,6 +19,7 @@ export interface CacheInvalidationOptions {
   readonly auth: CallAuthentication;
 }
 
+/** The options of `CacheInvalidationModule.forRootAsync`. */
 export interface CacheInvalidationAsyncOptions extends Pick<ModuleMetadata, 'imports'> {
   readonly inject?: FactoryProvider['inject'];
   readonly useFactory: (...injected: never[]) => CacheInvalidationOptions | Promise<CacheInvalidationOptions>;

@@ -5,6 +5,7 @@ import type { CoherentCache } from '../serving/coherent-cache.service.js';
 import { applyInvalidation, isCapable } from './apply-invalidation.js';
 import { invalidationHeaders, parseInvalidation, type InvalidationRequest } from './invalidation-request.js';
 
+/** The options of `createRawInvalidation`. */
 export interface RawInvalidationOptions {
   /**
    * Throws if a call is not authentic. Pass the function that verifies every call on this listener: `auth.verify`, or

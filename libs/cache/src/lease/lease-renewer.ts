@@ -61,6 +61,7 @@ export class LeaseRenewer implements OnApplicationBootstrap, OnApplicationShutdo
   private lastEpoch: number | undefined;
   private wake: () => void = () => undefined;
 
+  /** @internal */
   constructor(
     private readonly runtime: CacheRuntime,
     private readonly owner: HttpCaller,

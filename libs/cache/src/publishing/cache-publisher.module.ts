@@ -10,6 +10,7 @@ import type { CachePublisherOptions, PublisherConfig } from './publisher-options
 import { SubscriberCalls } from './subscriber-calls.js';
 import { PUBLISHER_CONFIG, SubscribersController } from './subscribers.controller.js';
 
+/** The options of `CachePublisherModule.forRootAsync`. */
 export interface CachePublisherAsyncOptions extends Pick<ModuleMetadata, 'imports'> {
   readonly inject?: FactoryProvider['inject'];
   readonly useFactory: (...injected: never[]) => CachePublisherOptions | Promise<CachePublisherOptions>;

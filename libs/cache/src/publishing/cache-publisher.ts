@@ -47,6 +47,7 @@ export interface Committed<T> {
   readonly result: T;
 }
 
+/** The result of `CachePublisher.mutate`: the committed write and its version. */
 export interface Acknowledged<T> extends Committed<T> {
   /**
    * The version of the write. Return it to the client that requested the write (see `formatMinimumVersion`), so that
@@ -109,6 +110,7 @@ export class CachePublisher implements OnApplicationShutdown {
   private cancelShrink: Cancel = () => undefined;
   private readonly stalls: StallWatch;
 
+  /** @internal */
   constructor(private readonly parts: PublisherParts) {
     this.stalls = new StallWatch(parts.scheduler);
   }
@@ -264,7 +266,11 @@ export class CachePublisher implements OnApplicationShutdown {
     await this.counted(() => this.publish(listOf(keys), sequence, mode));
   }
 
-  /** Registers a subscriber's session. The module's controller calls this method for `POST /subscribers`. */
+  /**
+   * Registers a subscriber's session. The module's controller calls this method for `POST /subscribers`.
+   *
+   * @internal
+   */
   subscribe(facts: SubscriberFacts): SubscribeDecision & { readonly epoch: number } {
     const ledger = this.openedLedger();
     const decision = subscribe(ledger, facts, this.parts.scheduler.now());
@@ -274,6 +280,8 @@ export class CachePublisher implements OnApplicationShutdown {
 
   /**
    * Handles a subscriber's heartbeat. The module's controller calls this method for `PUT /subscribers/:id/heartbeat`.
+   *
+   * @internal
    */
   heartbeat(beat: Heartbeat): HeartbeatDecision & { readonly epoch: number } {
     const ledger = this.openedLedger();

@@ -44,7 +44,10 @@ import { ReadThrough, type Load, type LookUp, type Served } from './read-through
 export class CoherentCache {
   private readonly readThrough: ReadThrough;
 
-  /** @param runtime - The state that the package's components share. It is not meant for applications. */
+  /**
+   * @param runtime - The state that the package's components share. It is not meant for applications.
+   * @internal
+   */
   constructor(readonly runtime: CacheRuntime) {
     this.readThrough = new ReadThrough(runtime);
   }

@@ -84,6 +84,10 @@ export interface FollowedDatabase {
 
 /** The result of `followPostgres()` from `@quorumkit/cache/postgres`. */
 export interface DatabaseSource {
-  /** Returns a provider with lifecycle hooks. `CoherentCacheModule` calls this method, and applications should not. */
+  /**
+   * Returns a provider with lifecycle hooks. `CoherentCacheModule` calls this method, and applications should not.
+   *
+   * @internal
+   */
   follow(runtime: CacheRuntime): FollowedDatabase;
 }

@@ -48,6 +48,8 @@ export interface AcrossInstances {
   /**
    * Sets `runtime.instances`, and returns a provider with lifecycle hooks. `CoherentCacheModule` calls this method, and
    * applications should not.
+   *
+   * @internal
    */
   join(runtime: CacheRuntime, application: ModuleRef): object;
 }

@@ -10,6 +10,7 @@ import { CoherentCache } from '../serving/coherent-cache.service.js';
 import { parseCacheOptions } from '../serving/parse-cache-options.js';
 import { holdLease } from './hold-lease.js';
 
+/** The options of a cache for tests. */
 export interface TestingCacheOptions extends Partial<CoherentCacheOptions> {
   readonly scheduler?: Scheduler;
   /** The epoch of the lease that the cache holds from the start. The default is 1. */

@@ -1,12 +1,8 @@
 // Names that a release exported from `@quorumkit/cache/testing` and that are not supported. They must keep working.
 
 export type {
-  /** @deprecated Internal, and not part of the supported API. */
+  /** @deprecated Use `HttpResponse`. */
   HttpResponse as HttpAnswer,
-  /** @deprecated Internal, and not part of the supported API. */
-  HttpCall,
-  /** @deprecated Internal, and not part of the supported API. */
-  HttpCaller,
 } from '../calls/http-caller.js';
 export {
   /** @deprecated Internal, and not part of the supported API. */
@@ -14,10 +10,6 @@ export {
   /** @deprecated Internal, and not part of the supported API. */
   type PoolCallerOptions,
 } from '../calls/pool-caller.js';
-export type {
-  /** @deprecated Internal, and not part of the supported API. */
-  Scheduler,
-} from '../calls/scheduler.js';
 export type {
   /** @deprecated Internal, and not part of the supported API. */
   InstanceGroup,
@@ -34,14 +26,6 @@ export {
   /** @deprecated Internal, and not part of the supported API. */
   type Endpoint as CallDesk,
 } from './callers-in-memory.js';
-export type {
-  /** @deprecated Internal, and not part of the supported API. */
-  TestingCacheOptions,
-} from './coherent-cache-testing.module.js';
-export type {
-  /** @deprecated Internal, and not part of the supported API. */
-  Gate,
-} from './gate.js';
 export {
   /** @deprecated Internal, and not part of the supported API. */
   createInstanceInMemory,
@@ -80,7 +64,3 @@ export {
   /** @deprecated Internal, and not part of the supported API. */
   type SimulationReport,
 } from './simulation/sim-world.js';
-export type {
-  /** @deprecated Internal, and not part of the supported API. */
-  SuiteRunner,
-} from './slots/describe-slots.js';

@@ -2,6 +2,7 @@ import type { CallAuthenticator } from '../wire/signing/call-authenticator.js';
 import type { MemberOptions, GroupMember } from '../primitives/member.js';
 import type { FailureKind } from '../wire/calls/classify-failure.js';
 
+/** The member that a `LeaderDirectory` has found to be the leader, and the term in which it leads. */
 export interface Leader {
   readonly id: string;
   readonly url: string;
@@ -67,6 +68,7 @@ export interface LeaderDirectoryOptions {
   readonly trace?: (event: DirectoryEvent) => void;
 }
 
+/** An event that a `LeaderDirectory` passes to its `trace` option. */
 export type DirectoryEvent =
   | { readonly kind: 'adopted'; readonly leader: Leader; readonly searchedMs: number }
   /**
@@ -87,6 +89,7 @@ export type DirectoryEvent =
   /** A request to one member failed. The directory takes the missing response into account in its decision. */
   | { readonly kind: 'memberFailed'; readonly member: string; readonly what: string; readonly why: string };
 
+/** The options of `LeaderDirectory.call`. */
 export interface CallOptions {
   /** The deadline of the call in ms, on the time scale of `performance.now()`. The default is 5 s from now. */
   readonly deadline?: number;

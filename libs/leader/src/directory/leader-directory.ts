@@ -14,6 +14,7 @@ import type { MemberReport } from '../wire/calls/member-status.js';
 import { type DirectorySettings, parseDirectoryOptions } from './parse-directory-options.js';
 import type { Search } from './search.js';
 
+/** The dependencies of a `LeaderDirectory` that a test can replace. */
 export interface DirectoryPorts {
   readonly clock: Clock;
   readonly calls: MemberCalls;

@@ -60,6 +60,7 @@ export function isOutOfSpace(error: unknown): error is StorageFailedError {
   return error instanceof StorageFailedError && error.reason === 'diskFull' && !error.duringSync;
 }
 
+/** The kind of damage that a `StorageDamagedError` reports. */
 export type DamageReason =
   /** A checksum does not match, in a place where a crash cannot explain the mismatch. */
   | 'checksum'

@@ -28,11 +28,13 @@ export interface FileOps {
   syncFolder(path: string): Promise<void>;
 }
 
+/** The options of `FileOps.open`. */
 export interface OpenFileOptions {
   /** Requests write-through mode, in which a durable write needs one disk operation instead of a write and a sync. */
   readonly writesThrough?: boolean;
 }
 
+/** A file that `FileOps` has opened for writing. */
 export interface WritableFile {
   /**
    * If true, the bytes of a `write` are durable when its promise resolves. Other changes still need `syncData`. A write

@@ -11,6 +11,7 @@ import { leaderDirectoryToken } from './tokens.js';
 import type { LeaderDirectoryOptions } from '../directory/directory-options.js';
 import { LeaderDirectory } from '../directory/leader-directory.js';
 
+/** The options of `LeaderDirectoryModule.forRootAsync`. */
 export interface LeaderDirectoryAsyncOptions {
   readonly inject?: (InjectionToken | OptionalFactoryDependency)[];
   readonly useFactory: (...args: never[]) => LeaderDirectoryOptions | Promise<LeaderDirectoryOptions>;

@@ -28,6 +28,7 @@ export interface Clock {
   defer(run: () => void): void;
 }
 
+/** A timer that was set on a `Clock`. */
 export interface Timer {
   cancel(): void;
 }

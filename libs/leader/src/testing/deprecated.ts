@@ -1,27 +1,5 @@
 // Names that a release exported from `@quorumkit/leader/testing` and that are not supported. They must keep working.
 
-export type {
-  /** @deprecated Internal, and not part of the supported API. */
-  ClusterMember,
-  /** @deprecated Internal, and not part of the supported API. */
-  InMemoryClusterOptions,
-  /** @deprecated Internal, and not part of the supported API. */
-  MemberStorage,
-} from './in-memory-cluster.js';
-export {
-  /** @deprecated Internal, and not part of the supported API. */
-  InMemoryNetwork,
-} from './in-memory-network.js';
-export type {
-  /** @deprecated Internal, and not part of the supported API. */
-  LogStoreUnderTest,
-  /** @deprecated Internal, and not part of the supported API. */
-  TestRunner,
-} from './log-store-conformance.js';
-export type {
-  /** @deprecated Internal, and not part of the supported API. */
-  TransportsUnderTest,
-} from './peer-transport-conformance.js';
 export {
   /** @deprecated Internal, and not part of the supported API. */
   MemoryLogStore,
@@ -58,10 +36,6 @@ export {
   /** @deprecated Internal, and not part of the supported API. */
   loseUnsynced,
 } from '../log-store/testing/unsynced-writes.js';
-export type {
-  /** @deprecated Internal, and not part of the supported API. */
-  SharedLogsUnderTest,
-} from './shared-log-conformance.js';
 export {
   /** @deprecated Internal, and not part of the supported API. */
   hasEtcd,

@@ -19,6 +19,7 @@ import { GroupReplica } from '../group/runtime/group-replica.js';
 import type { ReplicaObserver } from '../group/runtime/replica-observer.js';
 import { InMemoryNetwork } from './in-memory-network.js';
 
+/** The options of an `InMemoryCluster`. */
 export interface InMemoryClusterOptions<M extends StateMachine> {
   /**
    * The number of voters. Their ids are `r1`, `r2` and so on, and their priorities are 1, 2 and so on. The default is
@@ -64,6 +65,7 @@ export interface MemberStorage {
   crash(): void;
 }
 
+/** One member of an `InMemoryCluster`. */
 export interface ClusterMember<M extends StateMachine> {
   readonly id: string;
   readonly election: Election;

@@ -1,9 +1,15 @@
 export { ManualClock } from './manual-clock.js';
 export { freePort } from './free-port.js';
-export { InMemoryCluster } from './in-memory-cluster.js';
-export { describeLogStore } from './log-store-conformance.js';
-export { describePeerTransport } from './peer-transport-conformance.js';
+export {
+  InMemoryCluster,
+  type ClusterMember,
+  type InMemoryClusterOptions,
+  type MemberStorage,
+} from './in-memory-cluster.js';
+export { describeLogStore, type LogStoreUnderTest, type TestRunner } from './log-store-conformance.js';
+export { describePeerTransport, type TransportsUnderTest } from './peer-transport-conformance.js';
 export { LeaderTestingModule } from './leader-testing.module.js';
-export { describeSharedLog } from './shared-log-conformance.js';
+export { describeSharedLog, type SharedLogsUnderTest } from './shared-log-conformance.js';
+export { InMemoryNetwork } from './in-memory-network.js';
 
 export * from './deprecated.js';

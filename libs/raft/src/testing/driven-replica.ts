@@ -10,6 +10,7 @@ import { createRaft, entriesOf, nextDeadline, statusOf, step, type Raft } from '
 import type { TraceEvent } from '../trace.js';
 import { bytesOf } from './text-bytes.js';
 
+/** The options of a `DrivenReplica`. */
 export interface DrivenOptions {
   /**
    * The names of all voters, with this replica first. By default, their priorities decrease in this order. The default

@@ -5,6 +5,7 @@ import { invariant } from '../invariant.js';
 import type { Prng } from '../prng.js';
 import type { VirtualClock } from './virtual-clock.js';
 
+/** The behaviour of a simulated disk. */
 export interface DiskConditions {
   /** The minimum duration of an fsync. Each fsync takes a random time between this and `syncMaxMs`. */
   readonly syncMinMs: number;

@@ -24,6 +24,7 @@ export interface Observation {
   readonly results: readonly unknown[];
 }
 
+/** The parts of the simulation that a `SimulatedReplica` uses. */
 export interface ReplicaEnvironment {
   readonly clock: VirtualClock;
   readonly prng: Prng;

@@ -8,4 +8,5 @@ export const evictionPolicies = Object.freeze({
   sieve: <K, V>(capacity: number) => new SieveSlots<K, V>(capacity),
 }) satisfies Record<string, EvictionPolicy>;
 
+/** The name of a built-in eviction policy. */
 export type EvictionPolicyName = keyof typeof evictionPolicies;

@@ -1,5 +1,6 @@
 import { readOptionFile } from './option-file.js';
 
+/** The name and password of an etcd user. */
 export interface EtcdCredentials {
   readonly username: string;
   readonly password: string;

@@ -1,3 +1,3 @@
 export { etcd, type EtcdOptions } from './etcd.js';
-
-export * from './deprecated.js';
+export type { EtcdCredentials, EtcdPasswordFile } from './etcd-credentials.js';
+export type { EtcdTls } from './etcd-gateway.js';

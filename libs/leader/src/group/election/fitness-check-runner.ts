@@ -55,7 +55,7 @@ export class FitnessCheckRunner {
         (isFit) => (isFit ? undefined : `${name} returned false`),
         (error: unknown) => `${name} failed: ${reasonOf(error)}`,
       )
-      .finally(() => this.underWay--);
+      .finally(() => this.inFlight--);
     return Promise.race([settled, late]).finally(() => timer?.cancel());
   }
 }

@@ -1,5 +1,6 @@
 import type { GroupMember } from '../../primitives/member.js';
 
+/** The options of a membership change. */
 export interface ChangeOptions {
   /**
    * A point in time in ms, on the scale of `performance.now()`. Defaults to `limits.deadlineMs` (5 s) after the call.

@@ -165,7 +165,7 @@ export class ObserverDriver implements GroupDriver {
     const unseen = entries.filter(({ index }) => index > this.lastIndex);
     const last = unseen.at(-1);
     if (last !== undefined) {
-      this.entries = [...this.entries, ...unseen].slice(-entriesKeptMax);
+      this.entries = [...this.entries, ...unseen].slice(-retainedEntriesMax);
       this.lastIndex = last.index;
       this.lastTerm = last.term;
       this.listener.committed(unseen);

@@ -1,6 +1,7 @@
 import type { Observable } from 'rxjs';
 import type { CommittedEntry } from './state-machine.js';
 
+/** The options of `ReplicatedLog.propose`. */
 export interface ProposeOptions {
   /**
    * An idempotency key of 1–255 visible ASCII characters. If a command with this key has already been applied, the

@@ -3,6 +3,7 @@ import { DurableFences } from './durable-fences.js';
 import { FenceMemory } from './fence-memory.js';
 import { fenceStoreToken } from './fence-store-token.js';
 
+/** The options of `FencesModule.forRoot`. */
 export interface FencesModuleOptions {
   /**
    * The directory of `fences.json`, which is created if it is missing. Only one process may use it at a time. With

@@ -2,6 +2,7 @@ import { SetMetadata } from '@nestjs/common';
 
 export const forwardToLeaderMetadata = Symbol.for('@quorumkit/leader:forward-to-leader');
 
+/** The options of `@ForwardToLeader()`. */
 export interface ForwardOptions {
   /** How long to wait for the leader to begin its response, in ms. Default: 30000. */
   readonly timeoutMs?: number;

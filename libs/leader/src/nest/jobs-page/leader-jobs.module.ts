@@ -10,6 +10,7 @@ import {
 import { InvalidOptionsError } from '../../primitives/errors/leader-errors.js';
 import { JobsController } from './jobs.controller.js';
 
+/** The options of `LeaderJobsModule.forRoot`. */
 export interface LeaderJobsModuleOptions {
   /** The path of the page, relative to the application's global prefix. Default: `jobs`. */
   readonly path?: string;

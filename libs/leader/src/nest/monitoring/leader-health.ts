@@ -4,6 +4,7 @@ import type { Obstacle } from '../../wire/calls/member-status.js';
 import type { HostedGroup } from '../hosting/hosted-group.js';
 import { LeaderGroups } from '../hosting/leader-groups.js';
 
+/** The health of this process's replica of one group. */
 export interface GroupHealth {
   readonly group: string;
   /**

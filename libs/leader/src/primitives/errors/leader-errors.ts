@@ -4,6 +4,7 @@ export interface LeaderRef {
   readonly url: string;
 }
 
+/** The values of `LeaderError.code`. */
 export type LeaderErrorCode =
   | 'NOT_LEADER'
   | 'NO_LEADER'
@@ -102,6 +103,7 @@ export class NoLeaderError extends LeaderError {
   }
 }
 
+/** The reason of a `ProposalRejectedError`. */
 export type ProposalRejection = 'tooLarge' | 'overwritten' | 'notEncodable' | 'deadlinePassed' | 'noStateMachine';
 
 /** The command was rejected: it has not taken effect and never will. `reason` gives the cause. HTTP 503. */
@@ -377,6 +379,7 @@ export class UnknownJobError extends LeaderError {
   }
 }
 
+/** The reason of a `JobRefusedError`. */
 export type JobRefusal =
   | 'paused'
   | 'tooManyWaiting'

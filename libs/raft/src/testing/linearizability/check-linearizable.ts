@@ -1,5 +1,6 @@
 import type { Model, Operation } from './model.js';
 
+/** The result of `checkLinearizable`. */
 export type Verdict =
   | { readonly kind: 'linearizable' }
   /** The history is not linearizable. No valid order explains `operation`, which belongs to `key`. */

@@ -3,6 +3,7 @@ import { generateFaults, recipes, type Recipe } from './generate-faults.js';
 import { calmNetwork, type NetworkConditions } from '../simulated-network.js';
 import type { GroupPlan, SchedulePlan } from './plan.js';
 
+/** The limits within which a random plan is generated. */
 export interface DrawLimits {
   /** The duration of the fault phase, in virtual ms. By default, it is chosen at random between 1500 and 6000. */
   readonly faultsMs?: number;
@@ -78,7 +79,10 @@ const aroundElections: readonly Recipe[] = [
  * Chooses the recipes and their frequency. A quarter of the schedules have a fault every few milliseconds, so that many
  * faults occur during an election.
  */
-function generateMix(prng: Prng, group: GroupPlan): { readonly recipes: readonly Recipe[]; readonly meanPauseMs: number } {
+function generateMix(
+  prng: Prng,
+  group: GroupPlan,
+): { readonly recipes: readonly Recipe[]; readonly meanPauseMs: number } {
   const meanPauseMs = prng.chance(0.25) ? prng.between(5, 60) : prng.between(60, 500);
   if (prng.chance(0.2)) {
     return { recipes: ['electionStorm', ...aroundElections.filter(() => prng.chance(0.5))], meanPauseMs };

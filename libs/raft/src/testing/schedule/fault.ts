@@ -70,8 +70,10 @@ export type Fault =
   | { readonly kind: 'flipBit'; readonly victim: Victim; readonly place: number }
   | { readonly kind: 'changeMembership'; readonly change: MembershipChange['kind']; readonly member: Victim };
 
+/** The kinds of fault that a plan can contain. */
 export type FaultKind = Fault['kind'];
 
+/** A fault, and the virtual time in ms at which it is injected. */
 export interface TimedFault {
   readonly atMs: number;
   readonly fault: Fault;

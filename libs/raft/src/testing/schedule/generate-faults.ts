@@ -2,6 +2,7 @@ import type { Prng } from '../../prng.js';
 import type { NetworkConditions } from '../simulated-network.js';
 import type { Direction, Fault, TimedFault, Victim } from './fault.js';
 
+/** The names of the fault patterns from which random plans are generated. */
 export const recipes = [
   'kill',
   'killLeader',

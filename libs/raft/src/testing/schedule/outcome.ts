@@ -24,6 +24,7 @@ export interface ScheduleReport {
   readonly events: Readonly<Partial<Record<TraceEvent['kind'], number>>>;
 }
 
+/** The violation with which a simulated run failed. */
 export interface ScheduleFailure {
   /**
    * The name of the violated property, such as that of a checker, `Liveness` or `Linearizability`. If the core or the
@@ -34,6 +35,7 @@ export interface ScheduleFailure {
   readonly atMs: number;
 }
 
+/** The result of `runPlan`. */
 export interface ScheduleOutcome {
   readonly report: ScheduleReport;
   readonly failure: ScheduleFailure | undefined;

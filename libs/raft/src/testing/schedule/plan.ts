@@ -32,6 +32,7 @@ export interface SchedulePlan {
   readonly outage?: { readonly fault: 'kill' | 'partition'; readonly includesLeader: boolean };
 }
 
+/** The part of a plan that describes the simulated group. */
 export interface GroupPlan {
   /** The priorities of the initial voters, one per replica. */
   readonly priorities: readonly number[];

@@ -2,6 +2,7 @@ import type { ScheduleOutcome } from './outcome.js';
 import type { SchedulePlan } from './plan.js';
 import type { TimedFault } from './fault.js';
 
+/** The result of `shrinkPlan`: a smaller plan that still fails. */
 export interface ShrunkPlan {
   readonly plan: SchedulePlan;
   readonly outcome: ScheduleOutcome;

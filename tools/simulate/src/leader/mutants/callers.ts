@@ -161,8 +161,8 @@ export const callers = mutantsIn('libs/leader/src', { source, breaks: 'Bounds' }
     edits: [
       [
         'group/replicated-log/read-rounds.ts',
-        'this.boarding.push({ deadline, resolve, reject })',
-        '([...this.started.values()].at(-1) ?? this.boarding).push({ deadline, resolve, reject })',
+        'this.nextRound.push({ deadline, resolve, reject })',
+        '([...this.started.values()].at(-1) ?? this.nextRound).push({ deadline, resolve, reject })',
       ],
     ],
   },

@@ -45,7 +45,7 @@ export const directory = mutantsIn('libs/leader/src', { source, breaks: 'Livenes
     sentence: 'A partitioned caller nominates a candidate although the leader is working.',
     rule: 'A caller nominates no member while a majority is in contact with a leader.',
     where: 'directory/decide-leader',
-    edits: [['directory/decide-leader.ts', 'if (willing.length < majority)', 'if (false)']],
+    edits: [['directory/decide-leader.ts', 'if (leaderless.length < majority)', 'if (false)']],
   },
   {
     name: 'nominated-with-a-short-log',
@@ -76,7 +76,7 @@ export const directory = mutantsIn('libs/leader/src', { source, breaks: 'Livenes
     sentence: 'An old list of members replaces a newer one.',
     rule: 'A list of members is never replaced by an older one.',
     where: 'directory/known-members',
-    edits: [['directory/known-members.ts', 'if (told.asOfIndex <= known.asOfIndex) return known;', '']],
+    edits: [['directory/known-members.ts', 'if (reported.asOfIndex <= known.asOfIndex) return known;', '']],
   },
   {
     name: 'change-told-too-early',

@@ -40,7 +40,7 @@ export const fences = mutantsIn('libs/leader/src', { source, breaks: 'Fencing' }
     edits: [
       [
         'nest/fencing/durable-fences.ts',
-        'await (this.writing ??= this.write());\n    this.refuse(fence);',
+        'await (this.writing ??= this.write());\n    this.reject(fence);',
         'await (this.writing ??= this.write());',
       ],
     ],

@@ -192,7 +192,7 @@ export const leadership = mutantsIn('libs/leader/src', { source, breaks: 'One Le
     rule: 'A leader whose application is not fit to lead transfers leadership.',
     breaks: 'Liveness',
     where: 'group/runtime/fitness',
-    edits: [['group/runtime/leadership-transfer.ts', 'isFit: this.objection === undefined', 'isFit: true']],
+    edits: [['group/runtime/leadership-transfer.ts', 'isFit: this.unfitReason === undefined', 'isFit: true']],
   },
   {
     name: 'unfit-successor-is-chosen',

@@ -9,7 +9,7 @@ export const peers = mutantsIn('libs/leader/src', { source, breaks: 'Identity' }
     sentence: 'A member accepts unauthenticated calls.',
     rule: 'Calls that the authenticator rejects change nothing.',
     where: 'nest/leader.module › reject calls that the authenticator',
-    edits: [['nest/http/call-verification.ts', 'return refusal as HttpException;', "return 'verified';"]],
+    edits: [['nest/http/call-verification.ts', 'return rejection as HttpException;', "return 'verified';"]],
   },
   {
     name: 'calls-unsigned',
@@ -54,7 +54,7 @@ export const peers = mutantsIn('libs/leader/src', { source, breaks: 'Identity' }
     rule: 'The number of unknown senders that a member responds to is limited.',
     breaks: 'Bounds',
     where: 'wire/transport/http-peer-transport',
-    edits: [['wire/transport/http-peer-transport.ts', 'if (this.strangers.size >= unknownPeersMax)', 'if (false)']],
+    edits: [['wire/transport/http-peer-transport.ts', 'if (this.unknownPeers.size >= unknownPeersMax)', 'if (false)']],
   },
   {
     name: 'stuck-connection-kept',
@@ -121,8 +121,8 @@ export const peers = mutantsIn('libs/leader/src', { source, breaks: 'Identity' }
     edits: [
       [
         'wire/transport/peer-processes.ts',
-        'speaker.turnsBack = isBack ? speaker.turnsBack + 1 : 0;',
-        'speaker.turnsBack = 0 * Number(isBack);',
+        'sender.turnsBack = isBack ? sender.turnsBack + 1 : 0;',
+        'sender.turnsBack = 0 * Number(isBack);',
       ],
     ],
   },
@@ -134,8 +134,8 @@ export const peers = mutantsIn('libs/leader/src', { source, breaks: 'Identity' }
     edits: [
       [
         'wire/transport/peer-processes.ts',
-        'speaker.turnsBack = isBack ? speaker.turnsBack + 1 : 0;',
-        'speaker.turnsBack = speaker.turnsBack + 1 + 0 * Number(isBack);',
+        'sender.turnsBack = isBack ? sender.turnsBack + 1 : 0;',
+        'sender.turnsBack = sender.turnsBack + 1 + 0 * Number(isBack);',
       ],
     ],
   },
@@ -157,7 +157,7 @@ export const peers = mutantsIn('libs/leader/src', { source, breaks: 'Identity' }
     sentence: 'One member’s status is attributed to another member.',
     rule: 'A status from the wrong member is treated as no response.',
     where: 'directory/decide-leader, wire/calls/member-calls',
-    edits: [['wire/calls/member-status.ts', "(id !== anybody && rest['id'] !== id) ||", '']],
+    edits: [['wire/calls/member-status.ts', "(id !== anyMember && rest['id'] !== id) ||", '']],
   },
   {
     name: 'other-group-heard',

@@ -26,11 +26,7 @@ export const starts = mutantsIn('libs/leader/src', { source, breaks: 'Durability
     rule: 'One member with a log proves that the group exists.',
     where: 'group/runtime/lost-stores',
     edits: [
-      [
-        'group/runtime/first-start.ts',
-        "standings[position]?.history === 'some'",
-        'standings[position]?.history === undefined',
-      ],
+      ['group/runtime/first-start.ts', "peers[position]?.history === 'some'", 'peers[position]?.history === undefined'],
     ],
   },
   {
@@ -55,13 +51,13 @@ export const starts = mutantsIn('libs/leader/src', { source, breaks: 'Durability
     edits: [
       [
         'group/runtime/first-start.ts',
-        'others.map((member) => ask(member).catch(',
-        "others.map((member) => (seen.get(member) ?? ask(member).then((told) => (told.history === 'none' && seen.set(member, Promise.resolve(told)), told))).catch(",
+        'others.map((member) => query(member).catch(',
+        "others.map((member) => (seen.get(member) ?? query(member).then((peer) => (peer.history === 'none' && seen.set(member, Promise.resolve(peer)), peer))).catch(",
       ],
       [
         'group/runtime/first-start.ts',
-        "  let told = '';",
-        "  let told = '';\n  const seen = new Map<GroupMember, Promise<PeerHistory>>();",
+        "  let reported = '';",
+        "  let reported = '';\n  const seen = new Map<GroupMember, Promise<PeerHistory>>();",
       ],
     ],
   },
