@@ -51,7 +51,7 @@ const runMutants = mutantsIn('libs/leader/dist/group/jobs', shared, [
       [
         'core/job-ledger.js',
         'if (state === null) {',
-        'if (state === null || (!this.kept.has(name) && this.position.previousTerm > 0)) {',
+        'if (state === null || (!this.ledgerJobs.has(name) && this.position.previousTerm > 0)) {',
       ],
     ],
   },
@@ -146,7 +146,7 @@ const runMutants = mutantsIn('libs/leader/dist/group/jobs', shared, [
     sentence: 'A retry starts while the method that timed out still runs.',
     rule: 'After a timeout, no attempt starts until the method has returned or thrown.',
     breaks: 'No Overlap',
-    edits: [['core/decide-job.js', '&& news.hasSlot && !news.isBusy', '&& news.hasSlot']],
+    edits: [['core/decide-job.js', '&& inputs.hasSlot && !inputs.isBusy', '&& inputs.hasSlot']],
   },
   {
     name: 'retry-after-next-time',
@@ -324,7 +324,7 @@ const runMutants = mutantsIn('libs/leader/dist/group/jobs', shared, [
     sentence: 'A schedule starts in the entry that pauses its handler.',
     rule: 'The schedules of a handler with a pending request do not start.',
     breaks: 'Paused',
-    edits: [['scheduling/job-scheduler.js', 'this.asked.has(job) ? job : []', '[]']],
+    edits: [['scheduling/job-scheduler.js', 'this.pendingRequests.has(job) ? job : []', '[]']],
   },
 ]);
 
