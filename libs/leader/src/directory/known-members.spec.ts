@@ -1,19 +1,19 @@
 import { describe, expect, it } from '@jest/globals';
 import type { GroupMember } from '../primitives/member.js';
-import { everybodyIn, type KnownMembers, learnMembers, membersAtFirst, votersIn } from './known-members.js';
+import { allMembersOf, type KnownMembers, learnMembers, membersAtFirst, votersIn } from './known-members.js';
 
 const configured = [1, 2, 3].map((number) => ({ id: `r${number}`, url: `http://proxy:${number}`, priority: number }));
 
 /** Builds a member list from a string such as `r4 r5:learner`. */
-function membersOf(words: string): readonly GroupMember[] {
-  return words.split(' ').map((word) => {
+function membersOf(text: string): readonly GroupMember[] {
+  return text.split(' ').map((word) => {
     const [id = '', kind = 'voter'] = word.split(':');
     return { id, url: `http://${id}`, priority: Number(id.slice(1)), kind: kind as GroupMember['kind'] };
   });
 }
 
-const learn = (known: KnownMembers, asOfIndex: number, words: string): KnownMembers =>
-  learnMembers(known, { asOfIndex, members: membersOf(words) });
+const learn = (known: KnownMembers, asOfIndex: number, text: string): KnownMembers =>
+  learnMembers(known, { asOfIndex, members: membersOf(text) });
 const idsOf = (members: readonly { readonly id: string }[]): string => members.map(({ id }) => id).join(' ');
 
 describe('the members that a directory knows', () => {
@@ -32,18 +32,18 @@ describe('the members that a directory knows', () => {
   });
 
   it('keep the configured address, and take the priority of the group', () => {
-    const told = { id: 'r2', url: 'http://r2', priority: 77, kind: 'voter' as const };
+    const reported = { id: 'r2', url: 'http://r2', priority: 77, kind: 'voter' as const };
 
-    expect(learnMembers(first, { asOfIndex: 10, members: [told] }).members).toEqual([
-      { ...told, url: 'http://proxy:2' },
+    expect(learnMembers(first, { asOfIndex: 10, members: [reported] }).members).toEqual([
+      { ...reported, url: 'http://proxy:2' },
     ]);
   });
 
   const older: [string, number][] = [
     ['a replica that lags', 9],
-    ['a removed replica, which knows as much as it was told last', 19],
+    ['a removed replica whose configuration is outdated', 19],
     ['a joining replica that has no log yet', 0],
-    ['somebody who says the same moment', 20],
+    ['a member that reports the same index', 20],
   ];
   it.each(older)('do not change after a report from %s', (_, asOfIndex) => {
     const known = learn(first, 20, 'r3 r4 r5');
@@ -63,8 +63,8 @@ describe('the members that a directory knows', () => {
       [31, 'r2 r3 r4'],
     ];
 
-    const ends = permutationsOf(history).map((told) =>
-      told.reduce((known, [index, words]) => learn(known, index, words), first),
+    const ends = permutationsOf(history).map((reported) =>
+      reported.reduce((known, [index, text]) => learn(known, index, text), first),
     );
 
     expect(new Set(ends.map(({ asOfIndex, members }) => `${asOfIndex}: ${idsOf(members)}`))).toEqual(
@@ -89,15 +89,15 @@ describe('the members that a directory knows', () => {
   it('are each queried once, along with the configured ones, which may know more if all others are gone', () => {
     const known = learn(first, 20, 'r3 r4:learner r5');
 
-    expect(idsOf(everybodyIn(known))).toBe('r3 r4 r5 r1 r2');
-    expect(everybodyIn(known).find(({ id }) => id === 'r1')).toEqual(configured[0]);
+    expect(idsOf(allMembersOf(known))).toBe('r3 r4 r5 r1 r2');
+    expect(allMembersOf(known).find(({ id }) => id === 'r1')).toEqual(configured[0]);
   });
 
   it('do not accumulate: a member that is neither in the group nor configured is dropped', () => {
     let known = first;
     for (let round = 1; round <= 100; round++) known = learn(known, round, `r${round + 3} r${round + 4}`);
 
-    expect(idsOf(everybodyIn(known))).toBe('r103 r104 r1 r2 r3');
+    expect(idsOf(allMembersOf(known))).toBe('r103 r104 r1 r2 r3');
   });
 });
 

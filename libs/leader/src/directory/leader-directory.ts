@@ -9,11 +9,12 @@ import type { Attempt, CallOptions, Leader, LeaderDirectoryOptions } from './dir
 import { LeaderSearch, type Random } from './leader-search.js';
 import { LeaderWaiters } from './leader-waiters.js';
 import { HttpMemberCalls, type MemberCalls } from '../wire/calls/member-calls.js';
-import { MemberQuestions } from './member-questions.js';
+import { StatusProbes } from './status-probes.js';
 import type { MemberReport } from '../wire/calls/member-status.js';
 import { type DirectorySettings, parseDirectoryOptions } from './parse-directory-options.js';
 import type { Search } from './search.js';
 
+/** The dependencies of a `LeaderDirectory` that a test can replace. */
 export interface DirectoryPorts {
   readonly clock: Clock;
   readonly calls: MemberCalls;
@@ -59,12 +60,12 @@ export class LeaderDirectory {
   private readonly settings: DirectorySettings;
   private readonly clock: Clock;
   private readonly calls: MemberCalls;
-  private readonly questions: MemberQuestions;
+  private readonly probes: StatusProbes;
   private readonly search: Search;
   private readonly waiters: LeaderWaiters;
   private readonly known = new BehaviorSubject<Leader | undefined>(undefined);
   /** Set while `known` may be wrong. Responses to requests that were sent before it was set do not clear it. */
-  private doubt: { readonly leader: Leader } | undefined;
+  private suspicion: { readonly leader: Leader } | undefined;
   private newestTerm = 0;
   private adoptions = 0;
   private searching = false;
@@ -84,14 +85,13 @@ export class LeaderDirectory {
   constructor(options: LeaderDirectoryOptions, ports: Partial<DirectoryPorts> = {}) {
     this.settings = parseDirectoryOptions(options);
     this.clock = ports.clock ?? new SystemClock();
-    this.calls =
-      ports.calls ?? new HttpMemberCalls(this.settings.group, this.settings.auth, () => this.questions.groupId);
-    this.questions = new MemberQuestions(this.settings, this.calls, this.settings.trace);
-    const { settings, questions, calls, clock } = this;
+    this.calls = ports.calls ?? new HttpMemberCalls(this.settings.group, this.settings.auth, () => this.probes.groupId);
+    this.probes = new StatusProbes(this.settings, this.calls, this.settings.trace);
+    const { settings, probes, calls, clock } = this;
     this.search =
       settings.addresses.length > 0
-        ? new AddressSearch(settings, questions, calls, clock, settings.trace)
-        : new LeaderSearch(settings, questions, calls, clock, ports.random ?? Math.random, settings.trace);
+        ? new AddressSearch(settings, probes, calls, clock, settings.trace)
+        : new LeaderSearch(settings, probes, calls, clock, ports.random ?? Math.random, settings.trace);
     this.waiters = new LeaderWaiters(this.settings.group, this.clock);
   }
 
@@ -129,7 +129,7 @@ export class LeaderDirectory {
    * may be outdated.
    */
   members(): readonly GroupMember[] {
-    return this.questions.known.members;
+    return this.probes.known.members;
   }
 
   /**
@@ -146,7 +146,7 @@ export class LeaderDirectory {
     this.surveying ??= Promise.all(
       // These requests are not shared with the search, because a request that was sent before the leader became
       // suspected must not clear that suspicion.
-      this.members().map(async (member) => ({ member, reply: await this.questions.askApart(member) })),
+      this.members().map(async (member) => ({ member, reply: await this.probes.probeSeparately(member) })),
     ).finally(() => (this.surveying = undefined));
     return this.surveying;
   }
@@ -162,7 +162,7 @@ export class LeaderDirectory {
    */
   async ensureLeader(options: { readonly deadline?: number; readonly signal?: AbortSignal } = {}): Promise<Leader> {
     const leader = this.known.value;
-    if (leader !== undefined && this.doubt === undefined) return leader;
+    if (leader !== undefined && this.suspicion === undefined) return leader;
     if (this.closed) throw new NoLeaderError(this.settings.group, 0);
     if (this.waiters.size >= this.settings.callsMax) throw new BackpressureError('callsMax', this.settings.callsMax);
     this.beginSearch();
@@ -176,8 +176,8 @@ export class LeaderDirectory {
    */
   reportFailure(leader: Leader, error: unknown): void {
     if (this.closed || !isSame(this.known.value, leader)) return;
-    if (this.doubt === undefined) this.showLossLater();
-    this.doubt = { leader };
+    if (this.suspicion === undefined) this.showLossLater();
+    this.suspicion = { leader };
     this.settings.trace({ kind: 'doubted', leader, why: error instanceof Error ? error.message : String(error) });
     this.beginSearch();
   }
@@ -197,7 +197,7 @@ export class LeaderDirectory {
 
   private async check(): Promise<void> {
     const leader = this.known.value;
-    if (leader === undefined || this.doubt !== undefined) {
+    if (leader === undefined || this.suspicion !== undefined) {
       this.beginSearch();
       return;
     }
@@ -206,7 +206,7 @@ export class LeaderDirectory {
       this.reportFailure(leader, new Error('it is no longer a member'));
       return;
     }
-    const reply = await this.questions.ask(member);
+    const reply = await this.probes.ask(member);
     if (reply.kind !== 'status') this.reportFailure(leader, new Error(`the heartbeat failed: ${reply.why}`));
     else if (reply.status.role !== 'leader' || reply.status.term !== leader.term)
       this.reportFailure(leader, new Error(`it is ${reply.status.role} in term ${reply.status.term}`));
@@ -314,7 +314,7 @@ export class LeaderDirectory {
       .find(
         () => this.newestTerm,
         () => this.acceptance(),
-        () => this.doubt?.leader.id,
+        () => this.suspicion?.leader.id,
       )
       .then((leader) => {
         this.searching = false;
@@ -327,15 +327,15 @@ export class LeaderDirectory {
    * responses of that round may predate the failure, so they cannot confirm that leader.
    */
   private acceptance(): (leader: Leader) => boolean {
-    const doubt = this.doubt;
-    return (leader) => this.doubt === doubt || !isSame(this.doubt?.leader, leader);
+    const suspicion = this.suspicion;
+    return (leader) => this.suspicion === suspicion || !isSame(this.suspicion?.leader, leader);
   }
 
   private adopt(leader: Leader): void {
     if (this.closed) return;
     this.adoptions++;
     this.newestTerm = leader.term;
-    this.doubt = undefined;
+    this.suspicion = undefined;
     if (!isSame(this.known.value, leader)) this.known.next(leader);
     this.waiters.found(leader);
   }

@@ -2,9 +2,9 @@ import type { MemberOptions } from '../primitives/member.js';
 import type { Clock } from '../primitives/clock.js';
 import { type LeaderDecision, decideLeader } from './decide-leader.js';
 import type { DirectoryEvent, Leader } from './directory-options.js';
-import { everybodyIn, votersIn } from './known-members.js';
+import { allMembersOf, votersIn } from './known-members.js';
 import type { MemberCalls } from '../wire/calls/member-calls.js';
-import type { MemberQuestions } from './member-questions.js';
+import type { StatusProbes } from './status-probes.js';
 import type { MemberReply } from '../wire/calls/member-status.js';
 import type { Search } from './search.js';
 
@@ -27,7 +27,7 @@ const settleMs = 60;
  * The delay before the first nomination. Replicas that detect a dead leader themselves elect a new one within this
  * time, and a nomination would only disrupt that election.
  */
-const patienceMs = 60;
+const waitMs = 60;
 /** The time for which a nominee is skipped after it has rejected the nomination or has failed to become the leader. */
 const passOverMs = 1000;
 /** The poll interval starts to grow after this many rounds in which no member has come back online. */
@@ -53,14 +53,14 @@ export class LeaderSearch implements Search {
   private readonly passedOver = new Map<string, number>();
   /** The ids of the members for which the last request failed with "connection refused". */
   private readonly gone = new Set<string>();
-  private roundsWithoutNews = 0;
+  private unchangedRounds = 0;
   private nominatedAt = -Infinity;
   private leaderlessSince: number | undefined;
   private cancelled = false;
 
   constructor(
     private readonly settings: SearchSettings,
-    private readonly questions: MemberQuestions,
+    private readonly probes: StatusProbes,
     private readonly calls: MemberCalls,
     private readonly clock: Clock,
     private readonly random: Random,
@@ -80,16 +80,16 @@ export class LeaderSearch implements Search {
     const lateRounds: Round[] = [];
     const nextRound = async (): Promise<Round> => {
       const isAcceptable = beginRound();
-      const decision = await this.ask(newestTerm(), (late) => (lateRounds[0] = { isAcceptable, decision: late }));
+      const decision = await this.probe(newestTerm(), (late) => (lateRounds[0] = { isAcceptable, decision: late }));
       return { isAcceptable, decision };
     };
-    for (this.roundsWithoutNews = 0; !this.cancelled; this.roundsWithoutNews++) {
+    for (this.unchangedRounds = 0; !this.cancelled; this.unchangedRounds++) {
       const { isAcceptable, decision } = lateRounds.pop() ?? (await nextRound());
       if (this.cancelled) return undefined;
       if (decision.kind === 'adopt') {
         const leader = this.leaderOf(decision);
         if (leader !== undefined && isAcceptable(leader)) {
-          this.tell(decision);
+          this.notifyUnaware(decision);
           this.trace({ kind: 'adopted', leader, searchedMs: this.clock.now() - startedAt });
           return leader;
         }
@@ -100,7 +100,7 @@ export class LeaderSearch implements Search {
       }
       await this.sleep(
         this.settings.pollIntervalMs *
-          Math.min(pollGrowth ** Math.max(0, this.roundsWithoutNews - quickRounds), pollGrowthMax),
+          Math.min(pollGrowth ** Math.max(0, this.unchangedRounds - quickRounds), pollGrowthMax),
       );
     }
     return undefined;
@@ -115,12 +115,12 @@ export class LeaderSearch implements Search {
    * other decision waits until all voters have replied or `settleMs` has passed. Members that are discovered through a
    * reply are queried in the same round.
    */
-  private ask(newestTerm: number, onLateLeader: (decision: LeaderDecision) => void): Promise<LeaderDecision> {
-    const asked = new Set<string>();
+  private probe(newestTerm: number, onLateLeader: (decision: LeaderDecision) => void): Promise<LeaderDecision> {
+    const queried = new Set<string>();
     const replies = new Map<string, MemberReply>();
     return new Promise((resolve) => {
       const decide = (): LeaderDecision =>
-        decideLeader({ voters: votersIn(this.questions.known), replies, newestTerm, believedMs });
+        decideLeader({ voters: votersIn(this.probes.known), replies, newestTerm, believedMs });
       const conclude = (decision: LeaderDecision): void => {
         isConcluded = true;
         timer.cancel();
@@ -130,28 +130,27 @@ export class LeaderSearch implements Search {
         if (reply.kind !== 'status')
           this.trace({ kind: 'memberFailed', member: member.id, what: 'status', why: reply.why });
         if (reply.kind === 'gone') this.gone.add(member.id);
-        else if (this.gone.delete(member.id)) this.roundsWithoutNews = 0;
+        else if (this.gone.delete(member.id)) this.unchangedRounds = 0;
         replies.set(member.id, reply);
         if (isConcluded) {
           const late = decide();
           if (late.kind === 'adopt') onLateLeader(late);
           return;
         }
-        askEverybody();
+        probeAll();
         const early = decide();
-        if (early.kind === 'adopt' || votersIn(this.questions.known).every(({ id }) => replies.has(id)))
-          conclude(early);
+        if (early.kind === 'adopt' || votersIn(this.probes.known).every(({ id }) => replies.has(id))) conclude(early);
       };
-      const askEverybody = (): void => {
-        for (const member of everybodyIn(this.questions.known)) {
-          if (asked.has(member.id)) continue;
-          asked.add(member.id);
-          void this.questions.ask(member).then((reply) => replied(member, reply));
+      const probeAll = (): void => {
+        for (const member of allMembersOf(this.probes.known)) {
+          if (queried.has(member.id)) continue;
+          queried.add(member.id);
+          void this.probes.ask(member).then((reply) => replied(member, reply));
         }
       };
       let isConcluded = false;
       const timer = this.clock.setTimer(this.clock.now() + settleMs, () => conclude(decide()));
-      askEverybody();
+      probeAll();
     });
   }
 
@@ -160,7 +159,7 @@ export class LeaderSearch implements Search {
     this.leaderlessSince ??= now;
     const { nominationIntervalMs } = this.settings;
     const pauseMs = nominationIntervalMs * (1 + this.random() / 2);
-    if (now - this.leaderlessSince < patienceMs || now - this.nominatedAt < pauseMs) return;
+    if (now - this.leaderlessSince < waitMs || now - this.nominatedAt < pauseMs) return;
     for (const [id, until] of this.passedOver) if (until <= now) this.passedOver.delete(id);
     for (const nominee of decision.candidates) {
       if (this.passedOver.has(nominee)) continue;
@@ -180,7 +179,7 @@ export class LeaderSearch implements Search {
   ): Promise<boolean> {
     const { probeTimeoutMs } = this.settings;
     const nomination = { observedTerm, nominee, ...(suspect !== undefined && { suspect }) };
-    const others = votersIn(this.questions.known).filter(({ id }) => id !== nominee && reachable.includes(id));
+    const others = votersIn(this.probes.known).filter(({ id }) => id !== nominee && reachable.includes(id));
     await Promise.all(others.map((member) => this.calls.nominate(member, nomination, probeTimeoutMs)));
     const member = this.voter(nominee);
     if (member === undefined || this.cancelled) return false;
@@ -194,7 +193,7 @@ export class LeaderSearch implements Search {
     return reply.kind === 'accepted';
   }
 
-  private tell({ leader, term, unaware }: Extract<LeaderDecision, { kind: 'adopt' }>): void {
+  private notifyUnaware({ leader, term, unaware }: Extract<LeaderDecision, { kind: 'adopt' }>): void {
     for (const id of unaware) {
       const member = this.voter(id);
       if (member === undefined) continue;
@@ -211,7 +210,7 @@ export class LeaderSearch implements Search {
 
   /** Returns the voter with this id, or undefined if a later reply has shown that the member is no longer a voter. */
   private voter(id: string): MemberOptions | undefined {
-    return votersIn(this.questions.known).find((member) => member.id === id);
+    return votersIn(this.probes.known).find((member) => member.id === id);
   }
 
   private sleep(ms: number): Promise<void> {

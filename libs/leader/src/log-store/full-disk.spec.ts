@@ -65,7 +65,7 @@ function watch(promise: Promise<void>): { settled: boolean } {
 }
 
 describe('a disk that is full', () => {
-  it('delays what is appended until there is space, and tells when it begins and ends', async () => {
+  it('delays appends until there is space, and reports when the condition begins and ends', async () => {
     const { files, store, conditions, failures, recovered, tryAgain } = await setUp();
     await store.append(batch({ entries: run(1, 1, 1) }));
     files.plan = full;
@@ -209,14 +209,14 @@ describe('a disk that is full', () => {
     const { disk, files, store, failures } = await setUp();
     await store.append(batch({ entries: run(1, 1, 1) }));
     files.plan = full;
-    const refused = expect(store.append(batch({ entries: run(2, 2, 1) }))).rejects.toMatchObject({
+    const rejected = expect(store.append(batch({ entries: run(2, 2, 1) }))).rejects.toMatchObject({
       reason: 'diskFull',
     });
     await turns();
 
     await store.close();
 
-    await refused;
+    await rejected;
     expect(failures).toEqual([]);
     expect((await storeOn(disk).open()).entries).toHaveLength(1);
   });

@@ -10,7 +10,7 @@ export const grpcCodes = {
 } as const;
 
 /** The context that determines which advice an error message gives. */
-export interface EtcdCircumstances {
+export interface EtcdErrorContext {
   readonly endpoint: EtcdEndpoint;
   /** The username in the credentials, if there are any. */
   readonly username: string | undefined;
@@ -43,24 +43,24 @@ export class EtcdError extends Error {
 }
 
 /** Creates the error for a response with an unsuccessful HTTP status. */
-export function refusedCall(status: number, text: string, circumstances: EtcdCircumstances): EtcdError {
+export function rejectedCallError(status: number, text: string, context: EtcdErrorContext): EtcdError {
   const { problem, code } = problemIn(text);
-  const advice = code === undefined && status === 404 ? noJsonInterface : adviceOn(problem, circumstances);
-  return new EtcdError(circumstances.endpoint, `responded with ${status}: ${problem}${advice && `. ${advice}`}`, code);
+  const advice = code === undefined && status === 404 ? noJsonInterface : adviceOn(problem, context);
+  return new EtcdError(context.endpoint, `responded with ${status}: ${problem}${advice && `. ${advice}`}`, code);
 }
 
 /** Creates the error for a request that failed on every member. Members with the same problem share one sentence. */
 export function failureOfAll(failures: readonly EtcdError[]): Error {
   const problems = [...new Set(failures.map(({ problem }) => problem))];
-  const sentences = problems.map((problem) => {
+  const descriptions = problems.map((problem) => {
     const members = failures.filter((failure) => failure.problem === problem);
     return `etcd at ${members.map(({ endpoint }) => nameOf(endpoint)).join(', ')} ${problem}`;
   });
-  return new Error(sentences.join('; '), { cause: failures[0] });
+  return new Error(descriptions.join('; '), { cause: failures[0] });
 }
 
 /** Whether etcd rejected a call because of its token. Such a call had no effect, and may succeed with a new token. */
-export function isTokenRefusal(problem: string): boolean {
+export function isTokenRejection(problem: string): boolean {
   return /invalid auth token|revision of auth store is old|user name is empty/.test(problem);
 }
 
@@ -80,7 +80,7 @@ function problemIn(text: string): { readonly problem: string; readonly code?: nu
   }
 }
 
-function adviceOn(problem: string, { username, keys }: EtcdCircumstances): string {
+function adviceOn(problem: string, { username, keys }: EtcdErrorContext): string {
   if (isStorageFull(problem))
     return 'Its storage is full: compact and defragment it, or raise its quota, then disarm the alarm';
   if (problem.includes('invalid user ID or password'))
@@ -112,13 +112,13 @@ export function whileConnecting(error: Error): Error {
  */
 export function failedConnection(
   cause: unknown,
-  circumstances: EtcdCircumstances & { readonly wasReached: boolean; readonly callMs: number },
+  context: EtcdErrorContext & { readonly wasReached: boolean; readonly callMs: number },
 ): EtcdError {
-  const problem = `does not respond: ${whyNoAnswer(cause, circumstances)}`;
-  return new EtcdError(circumstances.endpoint, problem, undefined, { cause });
+  const problem = `does not respond: ${whyNoResponse(cause, context)}`;
+  return new EtcdError(context.endpoint, problem, undefined, { cause });
 }
 
-function whyNoAnswer(
+function whyNoResponse(
   cause: unknown,
   { endpoint, hasCertificate, wasReached, callMs }: Parameters<typeof failedConnection>[1],
 ): string {

@@ -71,9 +71,9 @@ export class EtcdGateway {
    * @throws EtcdError if a member returns an error that applies to the whole cluster.
    * @throws Error if no member responded successfully in time. The call may still have taken effect.
    */
-  async call<Answer>(path: string, body: object): Promise<Answer> {
+  async call<Body>(path: string, body: object): Promise<Body> {
     const signal = AbortSignal.timeout(this.options.callMs);
-    return this.firstOf((member) => member.call<Answer>(path, body, signal));
+    return this.firstOf((member) => member.call<Body>(path, body, signal));
   }
 
   async close(): Promise<void> {
@@ -84,38 +84,38 @@ export class EtcdGateway {
     return this.members[(this.turn + offset) % this.members.length] as EtcdMember;
   }
 
-  private firstOf<Answer>(ask: (member: EtcdMember) => Promise<Answer>): Promise<Answer> {
+  private firstOf<Body>(send: (member: EtcdMember) => Promise<Body>): Promise<Body> {
     const order = this.members.map((_, offset) => this.memberAt(offset));
     const failures: EtcdError[] = [];
-    return new Promise<Answer>((resolve, reject) => {
-      let patience: NodeJS.Timeout | undefined;
+    return new Promise<Body>((resolve, reject) => {
+      let fallbackTimer: NodeJS.Timeout | undefined;
       let isSettled = false;
       const settle = (how: () => void): void => {
         if (isSettled) return;
         isSettled = true;
-        clearTimeout(patience);
+        clearTimeout(fallbackTimer);
         how();
       };
-      const askNext = (): void => {
-        clearTimeout(patience);
+      const tryNext = (): void => {
+        clearTimeout(fallbackTimer);
         const member = order.shift();
         if (member === undefined || isSettled) return;
-        if (order.length > 0) patience = setTimeout(askNext, this.options.patienceMs);
-        ask(member).then(
-          (answer) =>
+        if (order.length > 0) fallbackTimer = setTimeout(tryNext, this.options.patienceMs);
+        send(member).then(
+          (response) =>
             settle(() => {
               this.turn = this.members.indexOf(member);
-              resolve(answer);
+              resolve(response);
             }),
           (error: EtcdError) => {
             failures.push(error);
             if (error.isOfCluster) settle(() => reject(error));
             else if (failures.length === this.members.length) settle(() => reject(failureOfAll(failures)));
-            else askNext();
+            else tryNext();
           },
         );
       };
-      askNext();
+      tryNext();
     });
   }
 }

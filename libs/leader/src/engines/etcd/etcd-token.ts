@@ -4,7 +4,7 @@ import { EtcdError } from './etcd-error.js';
  * How long to wait before a rejected password is sent again, in ms. Checking a password is deliberately expensive for
  * etcd.
  */
-const refusedAgainMs = 1000;
+const rejectedAgainMs = 1000;
 
 /**
  * Caches the authentication token that one etcd member has issued to this process. Each member issues its own tokens. A
@@ -22,14 +22,14 @@ export class EtcdToken {
     const taken = this.take();
     this.current = taken;
     taken.catch((error: unknown) => {
-      if (error instanceof EtcdError && error.isOfCluster) setTimeout(() => this.drop(taken), refusedAgainMs).unref();
+      if (error instanceof EtcdError && error.isOfCluster) setTimeout(() => this.drop(taken), rejectedAgainMs).unref();
       else this.drop(taken);
     });
     return taken;
   }
 
   /** Discards a token that etcd has rejected. If a newer token has been requested since, that one is kept. */
-  drop(refused = this.current): void {
-    if (this.current === refused) this.current = undefined;
+  drop(rejected = this.current): void {
+    if (this.current === rejected) this.current = undefined;
   }
 }

@@ -10,8 +10,8 @@ import type {
   StoredSnapshot,
 } from '../../log-store/shared-log.js';
 import { Barriers } from './barriers.js';
-import { KeptSlots } from './kept-slots.js';
-import { refuseTooLarge } from '../shared-log/snapshot-too-large-error.js';
+import { DurableSlots } from './durable-slots.js';
+import { rejectTooLarge } from '../shared-log/snapshot-too-large-error.js';
 import { awaitedStandby } from './awaited-standby.js';
 import { adviceOn, type OpeningOptions, openLog, splitLogOf } from './log-opening.js';
 import { PostgresConnection, PrimaryServer } from './postgres-connection.js';
@@ -30,14 +30,12 @@ export interface PostgresLogOptions extends OpeningOptions {
   readonly maxSnapshotBytes: number;
 }
 
-/** The channel whose payload is the name of a group with new slots. Older releases listen only on this channel. */
-const newsChannel = 'quorumkit_log';
 /** The channel whose payload identifies a group, followed by its last durable slot. */
-const keptChannel = 'quorumkit_kept';
+const durableChannel = 'quorumkit_kept';
 /** Appends within this period are announced in a single notification, in ms. */
-const tellEveryMs = 5;
+const notifyEveryMs = 5;
 /** How long after its last append a side log keeps its writer's connection open, in ms. */
-const writerKeptMs = 60_000;
+const writerIdleMs = 60_000;
 
 /**
  * Stores a group's log in three PostgreSQL tables, using two connections. The writer appends and waits for durable
@@ -52,12 +50,12 @@ export class PostgresLog implements SharedLog {
   private readonly tables: PostgresTables;
   private readonly barriers: Barriers;
   private readonly primary = new PrimaryServer();
-  private readonly kept = new KeptSlots();
+  private readonly durable = new DurableSlots();
   private readonly temporary: TemporaryConnections;
   private readonly slots: PostgresSlots;
   private readonly snapshots: PostgresSnapshots;
   private appendedAt = -Infinity;
-  private telling = false;
+  private isNotifying = false;
   private closed = false;
 
   constructor(
@@ -73,7 +71,7 @@ export class PostgresLog implements SharedLog {
       primary,
       settings: 'SET synchronous_commit = on',
       // A member must always be ready to claim its group's log. A side log, whose name has a dot, is often only read.
-      staysOpen: () => !group.includes('.') || performance.now() < this.appendedAt + writerKeptMs,
+      staysOpen: () => !group.includes('.') || performance.now() < this.appendedAt + writerIdleMs,
     });
     this.reader = new PostgresConnection({
       ...options,
@@ -124,8 +122,8 @@ export class PostgresLog implements SharedLog {
       // with only a warning.
       if (rowCount !== 1 || this.writer.warning !== undefined) await this.barriers.pass(this.writer, client);
       if (!isThere) return 'refused';
-      this.kept.note(slot);
-      this.tell();
+      this.durable.note(slot);
+      this.notify();
       return 'appended';
     });
     return appending.catch((error: unknown) => this.explain(error));
@@ -136,10 +134,10 @@ export class PostgresLog implements SharedLog {
       const { started } = this.primary;
       const slots = await this.reportingLoss(this.slots.read(from, slotsMax));
       if (started !== this.primary.started) continue;
-      if (!this.kept.cover(slots)) await this.vouchFor(slots).catch((error: unknown) => this.explain(error));
+      if (!this.durable.cover(slots)) await this.ensureDurable(slots).catch((error: unknown) => this.explain(error));
       // If another server has taken over, its durable slots prove nothing about those read from the old one, so read
       // again.
-      if (started === this.primary.started && this.kept.cover(slots)) return slots;
+      if (started === this.primary.started && this.durable.cover(slots)) return slots;
     }
   }
 
@@ -158,7 +156,7 @@ export class PostgresLog implements SharedLog {
   }
 
   async saveSnapshot(mark: Mark, state: Uint8Array): Promise<void> {
-    refuseTooLarge(state, this.options.maxSnapshotBytes);
+    rejectTooLarge(state, this.options.maxSnapshotBytes);
     await this.reportingLoss(this.snapshots.save(mark, state));
   }
 
@@ -207,39 +205,38 @@ export class PostgresLog implements SharedLog {
     return found.id === id;
   }
 
-  private async vouchFor(slots: readonly Slot[]): Promise<void> {
-    this.kept.note((await this.reader.use((client) => this.barriers.passAlone(client))) ?? 0);
-    await this.kept.tidings(slots);
-    if (!this.kept.cover(slots))
-      this.kept.note(await this.reader.use((client) => this.barriers.pass(this.reader, client)));
+  private async ensureDurable(slots: readonly Slot[]): Promise<void> {
+    this.durable.note((await this.reader.use((client) => this.barriers.passAlone(client))) ?? 0);
+    await this.durable.awaitNotification(slots);
+    if (!this.durable.cover(slots))
+      this.durable.note(await this.reader.use((client) => this.barriers.pass(this.reader, client)));
   }
 
   private async listen(client: Client): Promise<void> {
-    client.on('notification', ({ channel, payload = '' }) => {
-      const isOurs = channel === keptChannel ? payload.startsWith(this.keptPrefix) : payload === this.options.group;
-      if (!isOurs) return;
-      if (channel === keptChannel) this.kept.note(Number(payload.slice(this.keptPrefix.length)));
+    client.on('notification', ({ payload = '' }) => {
+      if (!payload.startsWith(this.payloadPrefix)) return;
+      this.durable.note(Number(payload.slice(this.payloadPrefix.length)));
       for (const wake of this.wakes) wake();
     });
-    await client.query(`LISTEN ${newsChannel}; LISTEN ${keptChannel}`);
+    await client.query(`LISTEN ${durableChannel}`);
   }
 
   /** The prefix includes the table's qualified name, because other schemas may have groups with the same name. */
-  private get keptPrefix(): string {
+  private get payloadPrefix(): string {
     return `${this.tables.log} ${this.options.group} `;
   }
 
-  private tell(): void {
-    if (this.telling || this.closed) return;
-    this.telling = true;
+  private notify(): void {
+    if (this.isNotifying || this.closed) return;
+    this.isNotifying = true;
     setTimeout(() => {
-      this.telling = false;
+      this.isNotifying = false;
       if (this.closed) return;
-      const news = [keptChannel, `${this.keptPrefix}${this.kept.newest}`, newsChannel, this.options.group];
+      const payload = `${this.payloadPrefix}${this.durable.newest}`;
       // A notification is only a hint. A member that misses it polls the log soon afterwards.
       this.reader
-        .use((client) => client.query('SELECT pg_notify($1, $2), pg_notify($3, $4)', news))
+        .use((client) => client.query('SELECT pg_notify($1, $2)', [durableChannel, payload]))
         .catch(() => undefined);
-    }, tellEveryMs).unref();
+    }, notifyEveryMs).unref();
   }
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { ManualClock } from '../../testing/manual-clock.js';
-import { runsUnderWayMax } from './asked-check.js';
+import { callsInFlightMax } from './fitness-check-runner.js';
 import { Fitness } from './fitness.js';
 
 const timeoutMs = 1000;
@@ -34,7 +34,7 @@ describe('Fitness', () => {
       Object.assign(Object.create(null), { code: 7 }),
       '[Object: null prototype] { code: 7 }',
     ],
-    ['more than anybody reads', new Error('x'.repeat(100_000)), `${'x'.repeat(500)}…`],
+    ['a very long message', new Error('x'.repeat(100_000)), `${'x'.repeat(500)}…`],
   ])('counts a method as unfit if it throws %s', async (_, thrown, why) => {
     const { fitness } = setUp(throwing(thrown));
 
@@ -54,12 +54,12 @@ describe('Fitness', () => {
     const check = new HeldCheck();
     const { clock, fitness } = setUp(check);
 
-    const asked = Array.from({ length: 1000 }, () => fitness.objection());
+    const checks = Array.from({ length: 1000 }, () => fitness.objection());
     await clock.settle();
     expect(check.ends).toHaveLength(1);
     check.ends[0]?.(false);
 
-    expect(new Set(await Promise.all(asked))).toEqual(new Set(['Database.isReachable returned false']));
+    expect(new Set(await Promise.all(checks))).toEqual(new Set(['Database.isReachable returned false']));
     const next = fitness.objection();
     await clock.settle();
     check.ends[1]?.(true);
@@ -85,22 +85,22 @@ describe('Fitness', () => {
     const check = new HeldCheck();
     const { clock, fitness } = setUp(check);
     for (let count = 1; count <= 50; count++) {
-      const asked = [fitness.objection(), fitness.objection({ fresh: count % 2 === 0 })];
+      const checks = [fitness.objection(), fitness.objection({ fresh: count % 2 === 0 })];
       await clock.advance(timeoutMs);
-      for (const objection of await Promise.all(asked)) expect(objection).toMatch(/did not return|is not called again/);
+      for (const reason of await Promise.all(checks)) expect(reason).toMatch(/did not return|is not called again/);
     }
-    expect(check.ends).toHaveLength(runsUnderWayMax);
+    expect(check.ends).toHaveLength(callsInFlightMax);
     expect(await fitness.objection()).toBe(
       'Database.isReachable is not called again until one of its 8 pending calls ends: add a timeout to the operations that it waits for',
     );
 
     check.ends[0]?.(true);
     await clock.settle();
-    const asked = fitness.objection();
+    const checks = fitness.objection();
     await clock.settle();
     check.ends.at(-1)?.(true);
 
-    expect([check.ends.length, await asked]).toEqual([runsUnderWayMax + 1, undefined]);
+    expect([check.ends.length, await checks]).toEqual([callsInFlightMax + 1, undefined]);
   });
 
   it('does not mistake the late result of a timed-out call for the result of the next call', async () => {

@@ -3,17 +3,17 @@ import type { Member } from '@quorumkit/raft/internal';
 import type { MemberStatus } from '../../wire/calls/member-status.js';
 import type { Clock, Timer } from '../../primitives/clock.js';
 import type { DriverListener, GroupDriver, GroupInput } from '../runtime/group-driver.js';
-import type { LogAnswer } from './log-answer.js';
+import type { LogResponse } from './log-response.js';
 
 /** The poll interval in ms, with and without a waiting caller. */
 const pollMs = { awaited: 10, idle: 250 };
 /** The number of entries that stay in memory for `committed$`. */
-const entriesKeptMax = 4096;
+const retainedEntriesMax = 4096;
 
 export interface ObserverDriverPorts {
   readonly clock: Clock;
   /** Fetches the entries that a member has applied after this index. Rejects within seconds if no member responds. */
-  readonly read: (after: number) => Promise<LogAnswer>;
+  readonly read: (after: number) => Promise<LogResponse>;
   /** Called with the error when the members stop responding, and with undefined when one responds again. */
   readonly answers: (problem: unknown) => void;
 }
@@ -23,7 +23,7 @@ export class ObserverDriver implements GroupDriver {
   private entries: readonly Entry[] = [];
   private lastIndex = 0;
   private lastTerm = 0;
-  private heardAt: number;
+  private contactAt: number;
   private members: readonly Member[] = [];
   private isReading = false;
   private isSilent = false;
@@ -33,11 +33,11 @@ export class ObserverDriver implements GroupDriver {
 
   constructor(
     private readonly id: string,
-    private readonly first: LogAnswer,
+    private readonly first: LogResponse,
     private readonly ports: ObserverDriverPorts,
     private readonly listener: DriverListener,
   ) {
-    this.heardAt = ports.clock.now();
+    this.contactAt = ports.clock.now();
     this.seen = first.status;
     this.members = membersIn(first.status) ?? [];
   }
@@ -79,7 +79,7 @@ export class ObserverDriver implements GroupDriver {
   }
 
   leaderContactAgeMs(): number {
-    return this.ports.clock.now() - this.heardAt + this.seen.leaderContactAgeMs;
+    return this.ports.clock.now() - this.contactAt + this.seen.leaderContactAgeMs;
   }
 
   get unwrittenBytes(): number {
@@ -128,20 +128,20 @@ export class ObserverDriver implements GroupDriver {
     this.isReading = true;
     const before = this.lastIndex;
     try {
-      const answer = await this.ports.read(this.lastIndex);
+      const response = await this.ports.read(this.lastIndex);
       if (this.stopped) return;
-      this.hearing(undefined);
-      this.take(answer);
+      this.noteContact(undefined);
+      this.take(response);
     } catch (error) {
       if (this.stopped) return;
-      this.hearing(error);
+      this.noteContact(error);
     }
     this.isReading = false;
     this.listener.settled();
     this.readLater(this.lastIndex > before);
   }
 
-  private hearing(problem: unknown): void {
+  private noteContact(problem: unknown): void {
     const isSilent = problem !== undefined;
     if (isSilent === this.isSilent) return;
     this.isSilent = isSilent;
@@ -149,9 +149,9 @@ export class ObserverDriver implements GroupDriver {
     this.listener.status(this.status());
   }
 
-  private take({ status, snapshot, entries }: LogAnswer): void {
+  private take({ status, snapshot, entries }: LogResponse): void {
     const isNews = status.term !== this.seen.term || status.leader !== this.seen.leader;
-    this.heardAt = this.ports.clock.now();
+    this.contactAt = this.ports.clock.now();
     this.seen = status;
     const members = membersIn(status);
     const hasChanged = members !== undefined && JSON.stringify(members) !== JSON.stringify(this.members);
@@ -162,13 +162,13 @@ export class ObserverDriver implements GroupDriver {
       this.lastTerm = snapshot.term;
       this.listener.restore(snapshot);
     }
-    const news = entries.filter(({ index }) => index > this.lastIndex);
-    const last = news.at(-1);
+    const unseen = entries.filter(({ index }) => index > this.lastIndex);
+    const last = unseen.at(-1);
     if (last !== undefined) {
-      this.entries = [...this.entries, ...news].slice(-entriesKeptMax);
+      this.entries = [...this.entries, ...unseen].slice(-retainedEntriesMax);
       this.lastIndex = last.index;
       this.lastTerm = last.term;
-      this.listener.committed(news);
+      this.listener.committed(unseen);
     }
     if (isNews || hasChanged) this.listener.status(this.status());
   }

@@ -64,7 +64,7 @@ describe('parseGroupOptions', () => {
     ]);
   });
 
-  const refused: [string, Partial<GroupOptions>, RegExp][] = [
+  const rejected: [string, Partial<GroupOptions>, RegExp][] = [
     [
       'an election timeout that one late heartbeat exceeds',
       { heartbeatIntervalMs: 200 },
@@ -92,9 +92,9 @@ describe('parseGroupOptions', () => {
       /only a scheme, host, port and path/,
     ],
     ['no members', { members: [], nodeId: 'a' }, /must have 1 to 9 entries, got 0/],
-    ['tuning that the engine refuses', { engine: raft({ maxInflightBatches: 0 }) }, /engine: .*maxInflightBatches/],
+    ['tuning that the engine rejects', { engine: raft({ maxInflightBatches: 0 }) }, /engine: .*maxInflightBatches/],
   ];
-  it.each(refused)('rejects %s', (_, change, why) => {
+  it.each(rejected)('rejects %s', (_, change, why) => {
     expect(problemsOf({ ...good, ...change }).join('\n')).toMatch(why);
   });
 });

@@ -117,7 +117,7 @@ describe('a leader whose disk hangs while its followers commit', () => {
 });
 
 describe('a follower that is slow to apply', () => {
-  it('takes no more entries than it may keep in memory, is sent the rest later, and applies everything', async () => {
+  it('accepts no more entries than its memory limit allows, receives the rest later, and applies everything', async () => {
     const maxBatchBytes = 50 * commandBytes;
     const { clock, dropped, leader } = await setUp({ tuning: { maxBatchBytes } });
     running.network.delayMs = 0;
@@ -143,24 +143,24 @@ describe('a leader that is slow to apply', () => {
   it('rejects proposals and names the limit when applyBacklogMax entries are waiting', async () => {
     const limits = { applyBacklogMax: 40, backlogBytesMax: 1000 * commandBytes };
     const { clock, leader } = await setUp({ size: 1, limits });
-    const refused: Promise<unknown>[] = [];
+    const rejected: Promise<unknown>[] = [];
     leader.stateMachine.beforeApply = () => {
       const { backlog } = (leader.replica as NonNullable<Member['replica']>).applier;
-      if (backlog === 40) refused.push(leader.log.propose('one more'));
+      if (backlog === 40) rejected.push(leader.log.propose('one more'));
     };
 
     const proposed = Array.from({ length: 100 }, () => leader.log.propose('x'));
     await clock.advance(300);
     await Promise.all(proposed);
 
-    expect(refused).toHaveLength(1);
-    await expect(refused[0]).rejects.toMatchObject({ code: 'BACKPRESSURE', limit: 'applyBacklogMax', value: 40 });
+    expect(rejected).toHaveLength(1);
+    await expect(rejected[0]).rejects.toMatchObject({ code: 'BACKPRESSURE', limit: 'applyBacklogMax', value: 40 });
     await expect(load(clock, leader, 1)).resolves.toMatchObject({ done: 5 });
   });
 });
 
 describe('callers', () => {
-  it('that read are refused by name when too many wait', async () => {
+  it('that read are rejected with the name of the limit when too many reads are waiting', async () => {
     const { clock, leader } = await setUp({ limits: { readsMax: 2 } });
     const read = (): Promise<number> => leader.log.read(() => 1, { consistency: 'linearizable' });
     const waiting = Promise.allSettled([read(), leader.election.verifyLeader()]);

@@ -43,7 +43,7 @@ export interface GroupDriver {
    * Keeps this member from seeking leadership while its application is not fit to lead. Only engines whose members do
    * not know each other implement this method. With the other engines, the leader looks for a fit successor.
    */
-  standAside?(aside: boolean): void;
+  setUnfit?(isUnfit: boolean): void;
   /**
    * Sets whether this member lets others claim leadership first. Only for engines whose members do not know each other.
    */
@@ -73,7 +73,7 @@ export interface SharedSnapshots {
 export interface DriverListener {
   accepted(proposals: readonly AcceptedProposal[]): void;
   rejected(proposals: readonly RejectedProposal[]): void;
-  reads(answers: readonly ReadAnswer[]): void;
+  reads(results: readonly ReadAnswer[]): void;
   restore(snapshot: Snapshot): void;
   committed(entries: readonly Entry[]): void;
   status(status: RaftStatus): void;

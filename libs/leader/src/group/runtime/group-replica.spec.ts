@@ -105,10 +105,10 @@ describe('a group of three', () => {
     const { clock, cluster } = await setUp();
     await clock.advance(300);
 
-    const refused = cluster.member('r1').log.propose({ note: 'x' });
+    const rejected = cluster.member('r1').log.propose({ note: 'x' });
 
-    await expect(refused).rejects.toThrow(NotLeaderError);
-    await expect(refused).rejects.toMatchObject({
+    await expect(rejected).rejects.toThrow(NotLeaderError);
+    await expect(rejected).rejects.toMatchObject({
       code: 'NOT_LEADER',
       definite: true,
       leader: { id: 'r3', url: 'http://r3.invalid' },
@@ -177,7 +177,7 @@ describe('a group of three', () => {
     await write(clock, elected, 'kept');
 
     cluster.network.heal();
-    await clock.until(() => rejection !== undefined, 'an answer');
+    await clock.until(() => rejection !== undefined, 'a result');
 
     expect([IndeterminateError, ProposalRejectedError]).toContain((rejection as Error).constructor);
     await clock.advance(1000);
@@ -363,10 +363,10 @@ describe('rejections', () => {
     const waiting = [leader.log.propose({ note: 'a' }), leader.log.propose({ note: 'b' })];
     waiting.forEach((proposal) => proposal.catch(() => undefined));
 
-    const refused = leader.log.propose({ note: 'c' });
+    const rejected = leader.log.propose({ note: 'c' });
 
-    await expect(refused).rejects.toThrow(BackpressureError);
-    await expect(refused).rejects.toMatchObject({ limit: 'proposalsMax', definite: true });
+    await expect(rejected).rejects.toThrow(BackpressureError);
+    await expect(rejected).rejects.toMatchObject({ limit: 'proposalsMax', definite: true });
   });
 
   const unusable: [string, unknown, object, string][] = [
@@ -376,7 +376,7 @@ describe('rejections', () => {
     ['a command above the limit', { note: 'x'.repeat(300) }, {}, 'tooLarge'],
     ['a deadline in the past', { note: 'a' }, { deadline: 1 }, 'deadlinePassed'],
   ];
-  it.each(unusable)('refuses %s', async (_, command, options, reason) => {
+  it.each(unusable)('rejects %s', async (_, command, options, reason) => {
     const { leader } = await setUp({ limits: { commandBytesMax: 200 } });
 
     await expect(leader.log.propose(command, options)).rejects.toMatchObject({ code: 'PROPOSAL_REJECTED', reason });

@@ -37,19 +37,19 @@ export async function openingOf(stored: StoredState, member: OpeningMember): Pro
     return { kind: 'ready', stored: await prepared(stored, { kind: 'lostStore', witness: 'its group' }, member) };
   }
   if (ports.ask === undefined || config.firstStart === 'assumeNew') return { kind: 'ready', stored };
-  return { kind: 'asking', prepared: askFirst(stored, { ...member, ask: ports.ask }) };
+  return { kind: 'asking', prepared: queryPeersFirst(stored, { ...member, ask: ports.ask }) };
 }
 
-async function askFirst(
+async function queryPeersFirst(
   stored: StoredState,
   member: OpeningMember & { readonly ask: NonNullable<RaftPorts['ask']> },
 ): Promise<StoredState | undefined> {
-  const { ports, observer, others, isStopped, begins, ask } = member;
+  const { ports, observer, others, isStopped, begins, ask: query } = member;
   const found = await decideFirstStart({
     others,
     bootId: ports.bootId ?? '',
     clock: ports.clock,
-    ask,
+    ask: query,
     isStopped,
     waiting: (silent) => observer.waitingForMembers?.(silent),
   });

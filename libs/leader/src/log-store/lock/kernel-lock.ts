@@ -28,14 +28,14 @@ export async function takeKernelLock(path: string): Promise<KernelLock | undefin
 }
 
 /** Checks whether a running process holds the lock on this file. Resolves to undefined if that cannot be determined. */
-export async function askKernelLock(path: string): Promise<'held' | 'free' | undefined> {
-  if (process.platform === 'darwin') return askOnMac(path);
+export async function queryKernelLock(path: string): Promise<'held' | 'free' | undefined> {
+  if (process.platform === 'darwin') return queryOnMac(path);
   const descriptor = await openFile(path);
   if (descriptor === undefined) return undefined;
   try {
     // The probe uses a shared lock, so that processes that probe concurrently do not mistake each other for the holder.
-    const answer = await flock('shared', descriptor);
-    return answer === 'taken' ? 'free' : answer;
+    const result = await flock('shared', descriptor);
+    return result === 'taken' ? 'free' : result;
   } finally {
     await closeFile(descriptor);
   }
@@ -50,12 +50,12 @@ async function takeOnMac(path: string): Promise<KernelLock | undefined> {
   const release = (): Promise<void> => closeFile(descriptor);
   // Verify that the lock took effect. On a file system that ignores the flags, the holder would otherwise appear to be
   // dead.
-  if ((await askOnMac(path)) === 'held') return { release };
+  if ((await queryOnMac(path)) === 'held') return { release };
   await release();
   return undefined;
 }
 
-async function askOnMac(path: string): Promise<'held' | 'free' | undefined> {
+async function queryOnMac(path: string): Promise<'held' | 'free' | undefined> {
   try {
     const descriptor = await openFile(path, macFlags.shared);
     if (descriptor === undefined) return undefined;

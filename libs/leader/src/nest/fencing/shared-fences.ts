@@ -1,8 +1,8 @@
 import type { Fence } from '../../group/election/election.js';
 import type { SharedLogEngine } from '../../log-store/shared-log.js';
 import { StorageFailedError } from '../../log-store/errors.js';
-import type { FenceKeeper } from './fence-keeper.js';
-import { refuseFence, termJumpMaxDefault } from './refuse-fence.js';
+import type { FenceStore } from './fence-store.js';
+import { rejectFence, termJumpMaxDefault } from './reject-fence.js';
 
 /**
  * Stores the highest term seen for each group on the server that stores this service's own log, for processes that have
@@ -13,11 +13,11 @@ import { refuseFence, termJumpMaxDefault } from './refuse-fence.js';
  * the snapshot with the highest slot. Two instances can therefore write concurrently without one lowering the other's
  * term.
  */
-export class SharedFences implements FenceKeeper {
+export class SharedFences implements FenceStore {
   /** For each group, the highest term that this process has seen. Lower terms are rejected. */
   private readonly seen = new Map<string, number>();
   /** For each group, the term that is known to be stored on the server. */
-  private readonly kept = new Map<string, number>();
+  private readonly stored = new Map<string, number>();
   private readonly exchanges = new Map<string, Promise<void>>();
 
   /** @param service - The name under which the server stores the terms that the instances of this service share. */
@@ -28,31 +28,31 @@ export class SharedFences implements FenceKeeper {
   ) {}
 
   /**
-   * @throws `StaleFenceError` or `ImplausibleFenceError`, as described in `FenceKeeper`.
+   * @throws `StaleFenceError` or `ImplausibleFenceError`, as described in `FenceStore`.
    * @throws `StorageFailedError` while the server is unavailable. The call must not be served in that case.
    */
   async admit(fence: Fence): Promise<void> {
     const { group, term } = fence;
-    while (!this.kept.has(group)) await this.exchange(group);
-    this.refuse(fence);
+    while (!this.stored.has(group)) await this.exchange(group);
+    this.reject(fence);
     // Record the term before the server has stored it, so that calls with a lower term are rejected from now on.
     this.seen.set(group, term);
-    while (term > (this.kept.get(group) ?? 0)) await this.exchange(group);
-    this.refuse(fence);
+    while (term > (this.stored.get(group) ?? 0)) await this.exchange(group);
+    this.reject(fence);
   }
 
   highest(group: string): number {
     return this.seen.get(group) ?? 0;
   }
 
-  private refuse(fence: Fence): void {
-    refuseFence(fence, { highest: this.highest(fence.group), termJumpMax: this.termJumpMax });
+  private reject(fence: Fence): void {
+    rejectFence(fence, { highest: this.highest(fence.group), termJumpMax: this.termJumpMax });
   }
 
   /** Synchronizes the group's term with the server. Concurrent callers share the exchange that is already in flight. */
   private exchange(group: string): Promise<void> {
-    const underWay = this.exchanges.get(group);
-    if (underWay !== undefined) return underWay;
+    const inFlight = this.exchanges.get(group);
+    if (inFlight !== undefined) return inFlight;
     const exchange = this.exchangeOnce(group).finally(() => this.exchanges.delete(group));
     this.exchanges.set(group, exchange);
     return exchange;
@@ -65,7 +65,7 @@ export class SharedFences implements FenceKeeper {
       const own = this.highest(group);
       const others = (await log.loadSnapshot())?.mark.slot ?? 0;
       if (own > others) await log.saveSnapshot({ index: 0, term: own, slot: own, after: 'fence' }, new Uint8Array());
-      this.kept.set(group, Math.max(own, others));
+      this.stored.set(group, Math.max(own, others));
       this.seen.set(group, Math.max(this.highest(group), others));
     } catch (cause) {
       const advice = 'Retry when the server is available.';

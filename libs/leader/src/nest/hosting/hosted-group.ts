@@ -19,7 +19,7 @@ import { GroupMembership } from '../../group/membership/group-membership.js';
 import { settledConfigurationOf } from '../../wire/calls/settled-configuration.js';
 import { GroupCalls } from '../../group/observing/group-calls.js';
 import { LeaderCalls } from '../../group/observing/leader-calls.js';
-import { memberBeside } from '../../group/observing/member-beside.js';
+import { colocatedMember } from '../../group/observing/colocated-member.js';
 import { Neighbour } from '../../group/observing/neighbour.js';
 import { ObserverEngine } from '../../group/observing/observer-engine.js';
 import { partsOf } from '../../group/replicated-log/applied-state.js';
@@ -37,14 +37,14 @@ import type { ReplicaObserver } from '../../group/runtime/replica-observer.js';
 import type { ReplicaUser } from '../../group/runtime/replica-ports.js';
 import { SharedLogReplica } from '../../engines/shared-log/shared-log-replica.js';
 import { HttpPeerTransport } from '../../wire/transport/http-peer-transport.js';
-import { MemberRefusals } from '../../wire/transport/member-refusals.js';
+import { MemberRejections } from '../../wire/transport/member-rejections.js';
 import { encodeExport } from '../../engines/moving/exported-state.js';
 import { peerStreamSecret } from '../../wire/transport/peer-stream.js';
-import { isBesideThis, processSocketOf } from '../http/process-socket.js';
+import { isColocated, processSocketOf } from '../http/process-socket.js';
 import { catchUpAtStart } from './catch-up-at-start.js';
 import { GroupShutdown } from './group-shutdown.js';
-import { MemberStandings } from './member-standings.js';
-import { refusalOfWorker } from './one-of-a-cluster.js';
+import { MemberQueries } from './member-queries.js';
+import { clusterWorkerProblem } from './cluster-worker.js';
 import type { ReplicaFitness, ReplicaStatus } from './replica-status.js';
 import { withRestoreAdvice } from './restore-advice.js';
 
@@ -76,9 +76,9 @@ export class HostedGroup {
   private sharedLog: SharedLogReplica | undefined;
   private folder: IdentityFile | undefined;
   /** Tracks the members at whose URL something other than that member responds. */
-  readonly refusals: MemberRefusals;
+  readonly refusals: MemberRejections;
   private readonly seed = randomInt(2 ** 47);
-  private readonly standings: MemberStandings;
+  private readonly memberQueries: MemberQueries;
   private parsed: GroupConfig;
   private observer: ReplicaObserver | undefined;
   private current: GroupReplica | undefined;
@@ -106,11 +106,11 @@ export class HostedGroup {
     );
     this.membership = new GroupMembership(() => this.current, name);
     this.jobs = new GroupJobs(() => this.current, name, this.election);
-    this.refusals = new MemberRefusals(
+    this.refusals = new MemberRejections(
       () => this.clock.now(),
-      (refusal) => this.observer?.memberRefuses?.(refusal),
+      (rejection) => this.observer?.memberRejects?.(rejection),
     );
-    this.standings = new MemberStandings(name, this.config.auth, () => this.peerIdentities, this.refusals);
+    this.memberQueries = new MemberQueries(name, this.config.auth, () => this.peerIdentities, this.refusals);
   }
 
   /** @deprecated Use `peerIdentities`. */
@@ -162,7 +162,7 @@ export class HostedGroup {
   async leaderSocket(): Promise<string | undefined> {
     const bootId = this.leaderBehindOwnUrl;
     if (bootId === undefined || bootId === this.bootId) return undefined;
-    return (await isBesideThis(bootId)) ? processSocketOf(bootId) : undefined;
+    return (await isColocated(bootId)) ? processSocketOf(bootId) : undefined;
   }
 
   /** Whether a failover of the log's server could lose acknowledged writes; undefined if that is not known. */
@@ -217,12 +217,12 @@ export class HostedGroup {
       await this.neighbour?.run();
     } else {
       const mayBeCommand = this.isStandalone && config.ports.logStore === undefined;
-      const beside = mayBeCommand ? await memberBeside(config, this.calls) : undefined;
-      if (beside !== undefined) this.servedBelow(splitMemberUrl(beside).path);
-      this.isCommand ||= beside !== undefined;
+      const colocated = mayBeCommand ? await colocatedMember(config, this.calls) : undefined;
+      if (colocated !== undefined) this.servedBelow(splitMemberUrl(colocated).path);
+      this.isCommand ||= colocated !== undefined;
       await (this.isCommand ? this.observe(user) : this.startOnRaft(user)).catch((error: unknown) => {
-        const refusal = refusalOfWorker(error);
-        if (refusal !== undefined) user.observer.problem?.(refusal, error);
+        const rejection = clusterWorkerProblem(error);
+        if (rejection !== undefined) user.observer.problem?.(rejection, error);
         throw error;
       });
     }
@@ -264,10 +264,10 @@ export class HostedGroup {
     const { name, nodeId, members, auth, dataDir, ports } = config;
     const { observer } = user;
     this.folder = ports.logStore === undefined ? new IdentityFile(nodeFileOps, dataDir, name) : undefined;
-    const kept = await this.folder?.read(nodeId);
-    const identity = new GroupIdentity(kept?.groupId, (groupId) => {
+    const stored = await this.folder?.read(nodeId);
+    const identity = new GroupIdentity(stored?.groupId, (groupId) => {
       observer.groupFounded?.(groupId);
-      this.keepIdentity(observer, groupId);
+      this.storeIdentity(observer, groupId);
     });
     const peerIdentities = new PeerIdentities(
       identity,
@@ -292,7 +292,7 @@ export class HostedGroup {
             controlTimeoutMs: config.raft.electionTimeoutMaxMs,
           })
         : undefined;
-    if (this.http !== undefined) await this.refuseSecondProcess();
+    if (this.http !== undefined) await this.rejectSecondProcess();
     const transport = ports.transport ?? (this.http as HttpPeerTransport);
     const { decorate } = ports;
     const files = decorate?.files?.(nodeFileOps);
@@ -324,16 +324,16 @@ export class HostedGroup {
         bootId: this.bootId,
         ...(http && {
           peerIdentities,
-          ask: (member) => this.standings.ask(member),
-          askFitness: (member, needs) => this.standings.isFit(member, 2 * config.limits.fitnessTimeoutMs, needs),
+          ask: (member) => this.memberQueries.ask(member),
+          queryFitness: (member, needs) => this.memberQueries.isFit(member, 2 * config.limits.fitnessTimeoutMs, needs),
           reach: (members) => http.reach(members),
-          fetchPart: (member, name) => this.standings.snapshotPart(member, name),
+          fetchPart: (member, name) => this.memberQueries.snapshotPart(member, name),
         }),
       },
       user,
     );
     await this.run(replica);
-    this.keepIdentity(observer, identity.isSettled ? identity.id : undefined);
+    this.storeIdentity(observer, identity.isSettled ? identity.id : undefined);
   }
 
   private async run(replica: GroupReplica): Promise<void> {
@@ -356,7 +356,7 @@ export class HostedGroup {
   }
 
   // The write is not awaited. If the disk rejects writes, the log store reports the same failure.
-  private keepIdentity(observer: ReplicaObserver, groupId: string | undefined): void {
+  private storeIdentity(observer: ReplicaObserver, groupId: string | undefined): void {
     this.folder
       ?.write({ member: this.config.nodeId, groupId, bootId: this.bootId, url: this.config.self.url })
       .catch((error: unknown) =>
@@ -398,7 +398,7 @@ export class HostedGroup {
     await this.reports?.close();
     await this.jobs.close();
     await this.folder?.idle();
-    await this.standings.close();
+    await this.memberQueries.close();
     await this.calls.close();
   }
 
@@ -484,7 +484,7 @@ export class HostedGroup {
     const all = sharedLog === undefined ? (this.current?.members ?? members) : members;
     const others = all.filter(({ id }) => id !== self.id);
     return Promise.all(
-      others.map(async (member) => ({ id: member.id, commands: await this.standings.commandsOf(member) })),
+      others.map(async (member) => ({ id: member.id, commands: await this.memberQueries.commandsOf(member) })),
     );
   }
 
@@ -504,10 +504,10 @@ export class HostedGroup {
   async fitness(): Promise<ReplicaFitness> {
     const { current } = this;
     if (current?.isOpen !== true) throw new GroupStoppedError(this.config.name);
-    const objection = await current.objectionToLeading();
+    const unfitReason = await current.unfitReason();
     const { name: group, nodeId: id } = this.config;
     const jobs = !this.jobs.hasJobsOfLeader && { hasJobs: false as const };
-    return { group, id, fit: objection === undefined, why: objection ?? null, ...jobs };
+    return { group, id, fit: unfitReason === undefined, why: unfitReason ?? null, ...jobs };
   }
 
   /** Handles a nomination. Returns the reason if the replica rejects it, and otherwise undefined. */
@@ -528,9 +528,9 @@ export class HostedGroup {
    * The check is best effort. It misses a process that is paused or starts at the same moment. In that case, the other
    * members receive messages from both processes and log an error.
    */
-  private async refuseSecondProcess(): Promise<void> {
+  private async rejectSecondProcess(): Promise<void> {
     const { name, self } = this.config;
-    const boot = await this.standings.processAt(self);
+    const boot = await this.memberQueries.processAt(self);
     if (boot !== undefined && boot !== this.bootId) throw new MemberInUseError(name, self.id, self.url, boot);
   }
 }

@@ -29,7 +29,7 @@ import { mikroOrmWarning } from './mikro-orm-warning.js';
 import { requireNestInternals } from './nest-internals.js';
 import { acceptRawBodies } from './raw-body.js';
 import { describeOtherGroup } from '../../wire/group-id/describe-other-group.js';
-import { refuseSecondModule } from './single-module.js';
+import { rejectSecondModule } from './single-module.js';
 import { describeTrace } from './trace-line.js';
 import { type GroupUserCode, UserCode } from './user-code.js';
 
@@ -59,9 +59,9 @@ export class LeaderGroups
   private readonly knownProviders = new WeakSet<object>();
   /** The hooks and jobs of each group that has begun to start, by group name. */
   private readonly work = new Map<string, LeaderWork>();
-  private tellStarted: () => void = () => undefined;
+  private signalStarted: () => void = () => undefined;
   /** Resolves when all groups of this process have started and begun to contact the other members. */
-  readonly started = new Promise<void>((resolve) => (this.tellStarted = resolve));
+  readonly started = new Promise<void>((resolve) => (this.signalStarted = resolve));
 
   constructor(
     @Inject(leaderOptionsToken) readonly options: LeaderModuleOptions,
@@ -71,7 +71,7 @@ export class LeaderGroups
     private readonly application: ApplicationConfig,
     modules: ModulesContainer,
   ) {
-    refuseSecondModule(modules, LeaderGroups);
+    rejectSecondModule(modules, LeaderGroups);
     const names = options.groups.map(({ name }) => name);
     const problems = names
       .filter((name, position) => names.indexOf(name) !== position)
@@ -153,7 +153,7 @@ export class LeaderGroups
       this.work.set(name, new LeaderWork({ ...first, fitness }, limits.hookTimeoutMs / 2));
     }
     for (const group of this.all) await this.startGroup(group, codes.get(group.config.name) as GroupUserCode);
-    this.tellStarted();
+    this.signalStarted();
     const open = (): void => {
       for (const group of this.all) {
         group.replica?.allowServing();
@@ -279,28 +279,28 @@ export class LeaderGroups
       storage: (condition) => {
         if (condition === 'full')
           this.logger.error(
-            `[${name}] the disk is full: this replica takes nothing and does not lead until there is space in ${group.config.dataDir}`,
+            `[${name}] the disk is full: this replica accepts no entries and does not lead until there is space in ${group.config.dataDir}`,
           );
         else this.logger.log(`[${name}] the disk has free space again`);
       },
-      fitness: (objection) => {
-        if (objection === undefined) this.logger.log(`[${name}] this replica is fit to lead again`);
+      fitness: (unfitReason) => {
+        if (unfitReason === undefined) this.logger.log(`[${name}] this replica is fit to lead again`);
         else if (group.isObserver) return;
         else if (group.config.sharedLog !== undefined)
           this.logger.warn(
-            `[${name}] this replica is not fit to lead (${objection}), and leaves that to others until it is`,
+            `[${name}] this replica is not fit to lead (${unfitReason}), and leaves that to others until it is`,
           );
         else
           this.logger.warn(
-            `[${name}] this replica leads and is not fit to (${objection}); leadership passes to a member that is, where there is one`,
+            `[${name}] this replica leads and is not fit to (${unfitReason}); leadership passes to a member that is, where there is one`,
           );
       },
-      memberRefuses: ({ member, url, status, answer }) =>
+      memberRejects: ({ member, url, status, answer: response }) =>
         this.logger.error(
-          `[${name}] member ${member} does not work as one: ${url} answered ${status}: ${answer.replace(/\.$/, '')}. ${adviceAbout(status, group.config.auth)}`,
+          `[${name}] member ${member} does not work as one: ${url} answered ${status}: ${response.replace(/\.$/, '')}. ${adviceAbout(status, group.config.auth)}`,
         ),
       waitingForMembers: (all) => {
-        const silent = all.filter((id) => !group.refusals.isRefusing(id));
+        const silent = all.filter((id) => !group.refusals.isRejecting(id));
         if (silent.length === 0) return;
         this.logger.warn(
           `[${name}] the folder is empty: whether this group is new or a disk was lost is not known before ${silent.join(', ')} ${silent.length === 1 ? 'answers' : 'answer'}; until then this replica neither votes nor campaigns`,
@@ -312,17 +312,19 @@ export class LeaderGroups
         ),
       secondProcess: ({ peer, boots }) =>
         this.logger.error(
-          `[${name}] TWO PROCESSES ARE MEMBER ${peer}: boots ${boots.join(' and ')} speak in turns. Two votes under one name can elect two leaders. Stop one of them at once (GET /leader/status tells the boot id of each).`,
+          `[${name}] TWO PROCESSES ARE MEMBER ${peer}: boots ${boots.join(' and ')} send messages alternately. Two votes under one id can elect two leaders. Stop one of them immediately (GET /leader/status shows the boot id of each).`,
         ),
       otherGroup: (found) => this.logger.error(`[${name}] ${describeOtherGroup(found, group.config.nodeId)}`),
-      serverAnswers: (problem) => {
+      serverHealth: (problem) => {
         const server = group.config.sharedLog?.server ?? 'the server';
         if (problem === undefined) this.logger.log(`[${name}] ${server} is available to this group again`);
         else
-          this.logger.warn(`[${name}] ${server} does not take part (${problem}); until it does nobody leads for long`);
+          this.logger.warn(
+            `[${name}] ${server} does not take part (${problem}); until it does, the group has no stable leader`,
+          );
       },
-      serverAdvice: (sentence) =>
-        this.logger.warn(`[${name}] ${group.config.sharedLog?.server ?? 'the server'}: ${sentence}`),
+      serverAdvice: (message) =>
+        this.logger.warn(`[${name}] ${group.config.sharedLog?.server ?? 'the server'}: ${message}`),
       groupFounded: (groupId) => this.logger.log(`[${name}] the group's id is ${groupId}`),
       problem: (what, error) => this.logger.error(`[${name}] ${what}: ${messageOf(error)}`),
     };
@@ -349,9 +351,9 @@ function adviceAbout(status: number, auth: CallAuthenticator | 'none'): string {
     );
   if (![401, 403, 429].includes(status)) return 'Nothing was taken from it.';
   if (auth === 'none')
-    return 'This group has no secret that tells its members from strangers, so a guard or a limit of that application applies to them too: set LEADER_SECRET on all members.';
+    return 'This group has no secret that distinguishes its members from other clients, so a guard or a limit of that application applies to them too: set LEADER_SECRET on all members.';
   return auth.verify === undefined
-    ? 'Do all members have the same auth, and does no other guard refuse them?'
+    ? 'Do all members have the same auth, and does no other guard reject them?'
     : 'Do all members have the same auth?';
 }
 

@@ -1,5 +1,5 @@
 import { type CanActivate, type ExecutionContext, HttpException, Injectable } from '@nestjs/common';
-import { keptBody } from '../hosting/raw-body.js';
+import { storedBody } from '../hosting/raw-body.js';
 import { CallVerification, UnverifiedCallError } from './call-verification.js';
 import type { MemberCall, MemberReply } from './member-call.js';
 
@@ -14,16 +14,16 @@ export class LeaderCallGuard implements CanActivate {
   canActivate(context: ExecutionContext): boolean {
     const http = context.switchToHttp();
     const call = http.getRequest<MemberCall>();
-    const body = keptBody(call);
-    if (body === undefined && this.verification.looksAtBody(call))
+    const body = storedBody(call);
+    if (body === undefined && this.verification.needsBody(call))
       throw new HttpException(
         'The raw request body is required to verify this call: create the application with { rawBody: true }.',
         500,
       );
-    const judgement = this.verification.judge(call.raw ?? call, call, body ?? Buffer.alloc(0));
-    if (judgement === 'verified' || judgement === 'unjudged') return true;
-    if (judgement instanceof UnverifiedCallError)
-      http.getResponse<MemberReply>().header('WWW-Authenticate', judgement.wwwAuthenticate);
-    throw judgement;
+    const verdict = this.verification.judge(call.raw ?? call, call, body ?? Buffer.alloc(0));
+    if (verdict === 'verified' || verdict === 'unjudged') return true;
+    if (verdict instanceof UnverifiedCallError)
+      http.getResponse<MemberReply>().header('WWW-Authenticate', verdict.wwwAuthenticate);
+    throw verdict;
   }
 }

@@ -16,17 +16,17 @@ interface WebSocketClient {
  * Reports the error to the sender of a message or GraphQL operation, using the convention of the corresponding Nest
  * package. Returns the value that an exception filter must return, or undefined to leave the response to Nest.
  */
-export function answerMessage(error: LeaderError, host: ArgumentsHost): unknown {
+export function respondToMessage(error: LeaderError, host: ArgumentsHost): unknown {
   const { message, extensions } = error;
   const { term } = error as { readonly term?: number };
-  const answer = { status: 'error', message, ...extensions, ...(term !== undefined && { term }) };
+  const response = { status: 'error', message, ...extensions, ...(term !== undefined && { term }) };
   switch (host.getType<string>()) {
     case 'rpc':
-      return throwError(() => answer);
+      return throwError(() => response);
     case 'ws': {
       const client = host.switchToWs().getClient<WebSocketClient>();
-      if (typeof client.readyState === 'number') client.send?.(JSON.stringify({ event: 'exception', data: answer }));
-      else client.emit?.('exception', answer);
+      if (typeof client.readyState === 'number') client.send?.(JSON.stringify({ event: 'exception', data: response }));
+      else client.emit?.('exception', response);
       return undefined;
     }
     case 'graphql':

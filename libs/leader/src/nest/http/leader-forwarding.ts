@@ -6,8 +6,8 @@ import { NoLeaderError } from '../../primitives/errors/leader-errors.js';
 import { inSpan, sendInTrace } from '../../primitives/tracing.js';
 import { type ParsedRequest, bodyOf } from './forwarded-body.js';
 import { type ClientRequest, clientHeaders, endToEnd } from './forwarded-headers.js';
-import { toHttp } from './leader-error-answer.js';
-import { type ForwardingMember, type WayToLeader, wayToLeader } from './way-to-leader.js';
+import { toHttp } from './leader-error-response.js';
+import { type ForwardingMember, type LeaderRoute, routeToLeader } from './route-to-leader.js';
 
 /** The error codes of undici and the operating system which mean that the request was never sent. */
 const neverArrived = new Set(['ECONNREFUSED', 'ENOTFOUND', 'EHOSTUNREACH', 'ENETUNREACH', 'UND_ERR_CONNECT_TIMEOUT']);
@@ -22,23 +22,23 @@ export async function forwardToLeader(
   incoming: Incoming,
   outgoing: ServerResponse,
 ): Promise<boolean> {
-  const way = await wayToLeader(member, incoming);
-  if (way === undefined) return false;
+  const route = await routeToLeader(member, incoming);
+  if (route === undefined) return false;
   await inSpan(
     `forward ${member.group}`,
     {
       kind: 'client',
-      attributes: { 'leader.group': member.group, 'leader.id': way.leader, 'http.request.method': incoming.method },
+      attributes: { 'leader.group': member.group, 'leader.id': route.leader, 'http.request.method': incoming.method },
       describeResult: () => ({ 'http.response.status_code': outgoing.statusCode }),
     },
-    () => relay(member, way, incoming, outgoing),
+    () => relay(member, route, incoming, outgoing),
   );
   return true;
 }
 
 async function relay(
   member: ForwardingMember,
-  way: WayToLeader,
+  route: LeaderRoute,
   incoming: Incoming,
   outgoing: ServerResponse,
 ): Promise<void> {
@@ -46,19 +46,19 @@ async function relay(
   const gone = new AbortController();
   outgoing.once('close', () => gone.abort());
   const started = performance.now();
-  let answer: Dispatcher.ResponseData;
+  let response: Dispatcher.ResponseData;
   try {
     // Pass the origin and path separately. A URL would resolve `..` segments, which the local router matched literally.
-    answer = await sendInTrace((trace) =>
-      way.dispatcher.request({
-        origin: way.origin,
-        path: way.path,
+    response = await sendInTrace((trace) =>
+      route.dispatcher.request({
+        origin: route.origin,
+        path: route.path,
         method: incoming.method as Dispatcher.HttpMethod,
         headers: {
           ...endToEnd(incoming.headers),
           ...described,
           ...clientHeaders(incoming),
-          ...way.headers,
+          ...route.headers,
           ...trace,
         },
         body,
@@ -71,12 +71,12 @@ async function relay(
   } catch (cause) {
     if (neverArrived.has(String((cause as NodeJS.ErrnoException).code)))
       throw toHttp(new NoLeaderError(member.group, performance.now() - started, { cause }));
-    throw unknownOutcome(way.leader, cause);
+    throw unknownOutcome(route.leader, cause);
   }
-  outgoing.writeHead(answer.statusCode, endToEnd(answer.headers));
+  outgoing.writeHead(response.statusCode, endToEnd(response.headers));
   // The first event may come much later than the headers.
   outgoing.flushHeaders();
-  await pipeline(answer.body, outgoing).catch(() => outgoing.destroy());
+  await pipeline(response.body, outgoing).catch(() => outgoing.destroy());
 }
 
 function unknownOutcome(leader: string, cause: unknown): HttpException {

@@ -20,7 +20,7 @@ import { LeaderGroups } from '../hosting/leader-groups.js';
 import { LeaderModule } from '../leader.module.js';
 import { InjectElection } from '../tokens.js';
 import { ForwardToLeader } from './forward-to-leader.decorator.js';
-import { besideHeader, isBesideThis, processSocketOf, socketProofHeader, socketProofs } from './process-socket.js';
+import { colocatedHeader, isColocated, processSocketOf, socketProofHeader, socketProofs } from './process-socket.js';
 import { memoryEngine } from './testing/memory-engine.js';
 
 @Controller('work')
@@ -130,7 +130,7 @@ describe.each([
 
   it.each<[string, (bootId: string) => Record<string, string | undefined>]>([
     ['no proof', () => ({})],
-    ["only a follower's header", (bootId) => ({ [besideHeader]: bootId })],
+    ["only a follower's header", (bootId) => ({ [colocatedHeader]: bootId })],
     ['another secret', (bootId) => ({ [socketProofHeader]: socketProofs(sharedSecret('x'.repeat(16)), bootId)[0] })],
     ['the proof for another process', () => ({ [socketProofHeader]: socketProofs(sharedSecret(oldSecret), 'b')[0] })],
     ['an incomplete upgrade', () => ({ upgrade: 'quorumkit-stream/1' })],
@@ -140,7 +140,7 @@ describe.each([
     expect(response).toMatchObject({ status: 503, body: { detail: expect.stringContaining("the group's secret") } });
   });
 
-  it('closes a connection that asks for a foreign protocol', async () => {
+  it('closes a connection that requests an unknown protocol', async () => {
     const response = post({ socketPath, headers: { connection: 'Upgrade', upgrade: 'h2c' } });
 
     await expect(response).rejects.toMatchObject({ code: 'ECONNRESET' });
@@ -151,10 +151,10 @@ describe.each([
     const place = { baseUrl: 'http://127.0.0.1', path: '/stream', socketPath, openTimeoutMs: 30_000 };
     const caller = new StreamCaller({ ...place, secret: stream.secret, parties, now: () => 0 });
 
-    const refusal = await caller.open();
+    const rejection = await caller.open();
     caller.close();
 
-    expect(refusal).toBeUndefined();
+    expect(rejection).toBeUndefined();
   });
 });
 
@@ -164,7 +164,7 @@ describe('the local socket of a leader without TLS', () => {
     const socketPath = processSocketOf(leader.bootId);
 
     const responses = [
-      await post({ socketPath, headers: { [besideHeader]: leader.bootId } }),
+      await post({ socketPath, headers: { [colocatedHeader]: leader.bootId } }),
       await post({ socketPath }),
     ];
 
@@ -180,7 +180,7 @@ describe('a leader with TLS and no secret [needs OpenSSL]', () => {
   });
 
   it('has no local socket', async () => {
-    expect(await isBesideThis(pair.leader.bootId)).toBe(false);
+    expect(await isColocated(pair.leader.bootId)).toBe(false);
   });
 
   it('is unreachable at a shared address, so the follower responds with 503 and logs the cause once', async () => {

@@ -13,13 +13,13 @@ export function signatureOf(
 }
 
 /** Returns the headers with which to resend a call after a 401 response, or undefined if resending would not help. */
-export function signatureAfterRefusal(
+export function signatureAfterRejection(
   auth: CallAuthenticator | 'none',
   call: PlainCall,
-  refusal: CallHeaders,
+  rejection: CallHeaders,
 ): Record<string, string> | undefined {
   if (auth === 'none') return undefined;
-  const refusedWith = [refusal['www-authenticate'] ?? ''].flat().join(', ');
+  const refusedWith = [rejection['www-authenticate'] ?? ''].flat().join(', ');
   const signature = auth.sign({ ...call, isRepeatable: true, refusedWith });
   return Object.keys(signature).length === 0 ? undefined : signature;
 }

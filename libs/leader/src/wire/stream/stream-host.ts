@@ -21,7 +21,7 @@ const callerLengthMax = 128;
 
 const hosts = new WeakMap<Server, StreamHost>();
 
-type AskingServer = Server & { shouldUpgradeCallback?: (request: IncomingMessage) => boolean };
+type UpgradeFilteringServer = Server & { shouldUpgradeCallback?: (request: IncomingMessage) => boolean };
 
 /**
  * Lets callers upgrade a connection to an HTTP server into a stream. Each server has one instance, which all its stream
@@ -42,7 +42,7 @@ export class StreamHost {
       this.leaveToOthers(request, socket, early),
     );
     this.takeStreams(server);
-    this.answerOthersAsRequests(server);
+    this.serveOthersAsRequests(server);
   }
 
   static of(server: Server): StreamHost {
@@ -62,20 +62,20 @@ export class StreamHost {
    */
   async drain(graceMs: number): Promise<void> {
     this.isDraining = true;
-    const cut = setTimeout(() => this.streams.forEach((stream) => stream.destroy()), graceMs);
+    const timeout = setTimeout(() => this.streams.forEach((stream) => stream.destroy()), graceMs);
     await Promise.all([...this.streams].map((stream) => stream.leave()));
-    clearTimeout(cut);
+    clearTimeout(timeout);
   }
 
   /**
    * Newer versions of Node.js call `shouldUpgradeCallback` to decide which requests are upgrades. In older versions,
    * the `upgrade` listener receives all of them and hands the others back.
    */
-  private answerOthersAsRequests(server: AskingServer): void {
-    const asked = server.shouldUpgradeCallback;
-    if (asked === undefined) return;
+  private serveOthersAsRequests(server: UpgradeFilteringServer): void {
+    const previous = server.shouldUpgradeCallback;
+    if (previous === undefined) return;
     server.shouldUpgradeCallback = (request) =>
-      isForStream(request) || (server.listenerCount('upgrade') > 1 && asked.call(server, request));
+      isForStream(request) || (server.listenerCount('upgrade') > 1 && previous.call(server, request));
   }
 
   /**
@@ -101,10 +101,10 @@ export class StreamHost {
     socket.on('error', () => socket.destroy());
     const service = this.serviceAt(request.url ?? '');
     const { [callerHeader]: caller, [nonceHeader]: callerNonce } = request.headers;
-    if (service === undefined) refuse(socket, 404);
-    else if (this.isDraining || this.streams.size >= streamsMax) refuse(socket, 503);
+    if (service === undefined) reject(socket, 404);
+    else if (this.isDraining || this.streams.size >= streamsMax) reject(socket, 503);
     else if (typeof caller !== 'string' || caller.length > callerLengthMax || !isNonce(callerNonce))
-      refuse(socket, 400);
+      reject(socket, 400);
     else this.open(service, { caller, callerNonce, keyHint: request.headers[keyHintHeader] }, socket, early);
   }
 
@@ -147,7 +147,7 @@ function isForStream({ headers }: IncomingMessage): boolean {
   return headers.upgrade === streamProtocol;
 }
 
-function refuse(socket: Duplex, status: number): void {
+function reject(socket: Duplex, status: number): void {
   socket.end(`HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\nContent-Length: 0\r\nConnection: close\r\n\r\n`, () =>
     socket.destroy(),
   );

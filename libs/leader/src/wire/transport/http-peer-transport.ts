@@ -4,17 +4,17 @@ import type { RequestMessage } from '@quorumkit/raft/internal';
 import type { CallAuthenticator } from '../signing/call-authenticator.js';
 import type { MemberOptions } from '../../primitives/member.js';
 import { splitMemberUrl } from '../../primitives/member-rules.js';
-import { signatureAfterRefusal, signatureOf } from '../signing/signature.js';
+import { signatureAfterRejection, signatureOf } from '../signing/signature.js';
 import type { PeerIdentities } from '../group-id/peer-identities.js';
 import { groupHeader } from '../group-id/introduction.js';
 import type { Clock } from '../../primitives/clock.js';
 import { AwaitedReplies } from './awaited-replies.js';
-import { type MemberRefusals, answerIn } from './member-refusals.js';
+import { type MemberRejections, summarizeBody } from './member-rejections.js';
 import { decodeEnvelope, encodeEnvelope } from './message-codec.js';
 import { bootHeader, PeerProcesses, type SecondProcess } from './peer-processes.js';
-import { peerStreamParties, peerStreamPath, writeSpeaker } from './peer-stream.js';
+import { peerStreamParties, peerStreamPath, writeSender } from './peer-stream.js';
 import type { PeerReceiver, PeerTransport } from './peer-transport.js';
-import { PeerWay } from './peer-way.js';
+import { PeerChannel } from './peer-channel.js';
 import { type ProbeResult, probeProcess } from './process-probe.js';
 
 export interface HttpPeerTransportOptions {
@@ -34,7 +34,7 @@ export interface HttpPeerTransportOptions {
   /** Detects peers that belong to another group. If omitted, every peer is assumed to belong to this group. */
   readonly peerIdentities?: PeerIdentities;
   /** Is notified of responses that a working member would not send. */
-  readonly refusals?: MemberRefusals;
+  readonly refusals?: MemberRejections;
   /**
    * The maximum number of heartbeats, vote requests and leadership transfers in flight to one peer. The default is 4.
    */
@@ -63,8 +63,8 @@ interface Peer {
   /** The path of the peer's message route, as its server sees it. */
   readonly path: string;
   /** Control messages have their own connection, so that a large append never delays a heartbeat. */
-  readonly control: PeerWay;
-  readonly data: PeerWay;
+  readonly control: PeerChannel;
+  readonly data: PeerChannel;
   readonly awaited: AwaitedReplies;
   /** The latest heartbeat that is waiting to be sent because too many control messages are in flight. */
   parked: Envelope | undefined;
@@ -73,8 +73,8 @@ interface Peer {
 }
 
 const heartbeatsInFlightMax = 2;
-const strangersMax = 32;
-const answerBytesMax = 64 * 1024;
+const unknownPeersMax = 32;
+const responseBytesMax = 64 * 1024;
 
 /**
  * Sends Raft messages as `POST /raft/:group/messages` over keep-alive connections. The response to a request message is
@@ -90,7 +90,7 @@ export class HttpPeerTransport implements PeerTransport {
    * Callers that this replica does not know as members. They may still be members, because this replica's log may lack
    * recent membership changes.
    */
-  private readonly strangers = new Map<string, AwaitedReplies>();
+  private readonly unknownPeers = new Map<string, AwaitedReplies>();
   private readonly path: string;
   private readonly processes: PeerProcesses;
   private receiver: PeerReceiver | undefined;
@@ -121,7 +121,7 @@ export class HttpPeerTransport implements PeerTransport {
       if (id === this.options.self || url === '' || known?.url === url || this.closed) continue;
       this.peers.set(id, this.newPeer({ id, url }));
       if (known === undefined) continue;
-      known.awaited.answerAllWithNothing();
+      known.awaited.resolveAllEmpty();
       void Promise.all([known.control.close(), known.data.close()]);
     }
   }
@@ -130,13 +130,13 @@ export class HttpPeerTransport implements PeerTransport {
     const peer = this.peers.get(envelope.to);
     const { message } = envelope;
     if (this.closed) this.drop(envelope, 'the transport is closed');
-    else if (!isRequest(message)) this.sendAnswer(envelope, message.requestId);
+    else if (!isRequest(message)) this.sendResponse(envelope, message.requestId);
     else if (peer === undefined) this.drop(envelope, 'it is not a member of the group');
     else this.sendRequest(peer, envelope, message);
   }
 
   ignore(from: ReplicaId, requestId: number): void {
-    this.answer(from, requestId, undefined);
+    this.response(from, requestId, undefined);
   }
 
   /**
@@ -176,43 +176,43 @@ export class HttpPeerTransport implements PeerTransport {
         `The message is from ${from} of group ${other.theirs ?? 'without an id'}, but this is ${this.options.self} of group ${other.own}. Check the URLs of the members.`,
       );
     if (this.receiver === undefined || this.closed) return undefined;
-    this.heard(from, boot);
+    this.noteSender(from, boot);
     if (socket !== undefined && peer !== undefined) this.watch(peer, socket);
-    const answer = (peer?.awaited ?? this.strangersReplies(from)).expect(message.requestId);
+    const response = (peer?.awaited ?? this.unknownPeerReplies(from)).expect(message.requestId);
     this.receiver.message(from, message);
-    return answer;
+    return response;
   }
 
   async close(): Promise<void> {
     this.closed = true;
-    for (const { awaited } of this.peers.values()) awaited.answerAllWithNothing();
-    for (const awaited of this.strangers.values()) awaited.answerAllWithNothing();
+    for (const { awaited } of this.peers.values()) awaited.resolveAllEmpty();
+    for (const awaited of this.unknownPeers.values()) awaited.resolveAllEmpty();
     await Promise.all([...this.peers.values()].flatMap(({ control, data }) => [control.close(), data.close()]));
   }
 
-  private sendAnswer(envelope: Envelope, requestId: number): void {
-    if (!this.answer(envelope.to, requestId, encodeEnvelope(envelope)))
+  private sendResponse(envelope: Envelope, requestId: number): void {
+    if (!this.response(envelope.to, requestId, encodeEnvelope(envelope)))
       this.drop(envelope, 'no request is waiting for this response any more');
   }
 
-  private answer(to: string, requestId: number, body: Buffer | undefined): boolean {
+  private response(to: string, requestId: number, body: Buffer | undefined): boolean {
     const waits = this.peers.get(to)?.awaited.answer(requestId, body) ?? false;
-    return waits || (this.strangers.get(to)?.answer(requestId, body) ?? false);
+    return waits || (this.unknownPeers.get(to)?.answer(requestId, body) ?? false);
   }
 
   /**
    * The Raft core decides whether to accept a message from a non-member (dissertation §4.1). The transport only limits
    * the number of such senders.
    */
-  private strangersReplies(from: string): AwaitedReplies {
-    const known = this.strangers.get(from);
+  private unknownPeerReplies(from: string): AwaitedReplies {
+    const known = this.unknownPeers.get(from);
     if (known !== undefined) return known;
-    if (this.strangers.size >= strangersMax)
+    if (this.unknownPeers.size >= unknownPeersMax)
       throw new WrongPeerError(
-        `${JSON.stringify(from)} is not a member of group ${this.options.group}, and ${strangersMax} other non-members have already called. Check that all members have the same member list.`,
+        `${JSON.stringify(from)} is not a member of group ${this.options.group}, and ${unknownPeersMax} other non-members have already called. Check that all members have the same member list.`,
       );
     const awaited = this.newReplies();
-    this.strangers.set(from, awaited);
+    this.unknownPeers.set(from, awaited);
     return awaited;
   }
 
@@ -225,7 +225,7 @@ export class HttpPeerTransport implements PeerTransport {
     const now = (): number => options.clock.now();
     const { origin, path: basePath } = splitMemberUrl(member.url);
     const path = basePath + this.path;
-    const lane = { baseUrl: origin, path, connectTimeoutMs: 1000, answerBytesMax, now };
+    const lane = { baseUrl: origin, path, connectTimeoutMs: 1000, answerBytesMax: responseBytesMax, now };
     const { controlInFlightMax = 4, dataInFlightMax = 4, controlTimeoutMs = 1000, dataTimeoutMs = 5000 } = options;
     const { group, self, streamSecret: secret } = options;
     const stream = secret && {
@@ -238,8 +238,11 @@ export class HttpPeerTransport implements PeerTransport {
       id: member.id as ReplicaId,
       url: member.url,
       path,
-      control: new PeerWay({ ...lane, inFlightMax: controlInFlightMax, requestTimeoutMs: controlTimeoutMs }, stream),
-      data: new PeerWay({ ...lane, inFlightMax: dataInFlightMax, requestTimeoutMs: dataTimeoutMs }, stream),
+      control: new PeerChannel(
+        { ...lane, inFlightMax: controlInFlightMax, requestTimeoutMs: controlTimeoutMs },
+        stream,
+      ),
+      data: new PeerChannel({ ...lane, inFlightMax: dataInFlightMax, requestTimeoutMs: dataTimeoutMs }, stream),
       awaited: this.newReplies(),
       parked: undefined,
       probing: undefined,
@@ -269,7 +272,7 @@ export class HttpPeerTransport implements PeerTransport {
     peer.parked = newer;
   }
 
-  private post(peer: Peer, way: PeerWay, envelope: Envelope): void {
+  private post(peer: Peer, channel: PeerChannel, envelope: Envelope): void {
     const body = encodeEnvelope(envelope);
     const { auth, bootId, peerIdentities } = this.options;
     const call = { method: 'POST', path: peer.path, receiver: peer.id, body };
@@ -279,32 +282,32 @@ export class HttpPeerTransport implements PeerTransport {
       [bootHeader]: bootId,
       ...(group !== undefined && { [groupHeader]: group }),
     };
-    let couldSignAnew = false;
-    way.post(
+    let couldSignAgain = false;
+    channel.post(
       {
         body,
-        head: writeSpeaker({ bootId, group }),
+        head: writeSender({ bootId, group }),
         headers: () => ({ ...headers, ...signatureOf(auth, call) }),
       },
       {
-        refused: (answer) => {
-          couldSignAnew = true;
-          const signature = signatureAfterRefusal(auth, call, answer);
+        refused: (response) => {
+          couldSignAgain = true;
+          const signature = signatureAfterRejection(auth, call, response);
           return signature && { ...headers, ...signature };
         },
-        answered: (status, answer, { [bootHeader]: boot, [groupHeader]: theirs }) => {
+        answered: (status, response, { [bootHeader]: boot, [groupHeader]: theirs }) => {
           this.unpark(peer);
           const other = peerIdentities?.answered(peer.id, theirs, peer.url, status === 403);
           if (other !== undefined) {
             this.drop(envelope, `${peer.url} belongs to group ${other.theirs}`);
             return;
           }
-          this.heard(peer.id, boot);
+          this.noteSender(peer.id, boot);
           // A later message overtook this one while the peer's challenge was being learned, so it was not signed again.
           // This 401 does not indicate an authentication problem.
-          if (status === 401 && !couldSignAnew)
+          if (status === 401 && !couldSignAgain)
             this.drop(envelope, `${peer.id} responded with 401, and a later message is in flight`);
-          else this.answered(peer, envelope, status, answer);
+          else this.onResponse(peer, envelope, status, response);
         },
         failed: (error) => {
           this.unpark(peer);
@@ -321,13 +324,13 @@ export class HttpPeerTransport implements PeerTransport {
     this.post(peer, peer.control, parked);
   }
 
-  private answered(peer: Peer, request: Envelope, status: number, body: Buffer): void {
+  private onResponse(peer: Peer, request: Envelope, status: number, body: Buffer): void {
     if (this.closed) return;
     if (status !== 200 && status !== 204) {
-      const answer = answerIn(body.toString('utf8'));
-      this.drop(request, `${peer.id} responded with ${status}: ${answer}`);
+      const response = summarizeBody(body.toString('utf8'));
+      this.drop(request, `${peer.id} responded with ${status}: ${response}`);
       const url = new URL(peer.path, peer.url).href;
-      this.options.refusals?.refused({ member: peer.id, url, status, answer });
+      this.options.refusals?.refused({ member: peer.id, url, status, answer: response });
       return;
     }
     this.options.refusals?.answered(peer.id);
@@ -349,7 +352,7 @@ export class HttpPeerTransport implements PeerTransport {
     else this.suspect(peer);
   }
 
-  private heard(from: string, boot: unknown): void {
+  private noteSender(from: string, boot: unknown): void {
     const found = this.processes.heard(from, boot);
     if (found !== undefined) this.options.onSecondProcess?.(found);
   }

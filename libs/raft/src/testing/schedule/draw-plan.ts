@@ -3,6 +3,7 @@ import { generateFaults, recipes, type Recipe } from './generate-faults.js';
 import { calmNetwork, type NetworkConditions } from '../simulated-network.js';
 import type { GroupPlan, SchedulePlan } from './plan.js';
 
+/** The limits within which a random plan is generated. */
 export interface DrawLimits {
   /** The duration of the fault phase, in virtual ms. By default, it is chosen at random between 1500 and 6000. */
   readonly faultsMs?: number;

@@ -2,14 +2,14 @@ import { mutantsIn } from '../../mutants/mutant.js';
 
 const source = 'docs/leader-hooks.md#fencing-tokens';
 
-/** What the called service remembers. */
+/** Rules for the fencing tokens that a called service stores. */
 export const fences = mutantsIn('libs/leader/src', { source, breaks: 'Fencing' }, [
   {
     name: 'older-fence-admitted',
     sentence: 'A deposed leader’s call is served.',
     rule: 'A fence of an earlier term is rejected.',
     where: 'nest/fencing/durable-fences',
-    edits: [['nest/fencing/refuse-fence.ts', 'if (term < seen.highest)', 'if (false)']],
+    edits: [['nest/fencing/reject-fence.ts', 'if (term < seen.highest)', 'if (false)']],
   },
   {
     name: 'any-fence-believed',
@@ -17,7 +17,7 @@ export const fences = mutantsIn('libs/leader/src', { source, breaks: 'Fencing' }
     rule: 'A term that is far above the highest known term is rejected.',
     breaks: 'Liveness',
     where: 'nest/fencing/durable-fences',
-    edits: [['nest/fencing/refuse-fence.ts', 'if (term - seen.highest > seen.termJumpMax)', 'if (false)']],
+    edits: [['nest/fencing/reject-fence.ts', 'if (term - seen.highest > seen.termJumpMax)', 'if (false)']],
   },
   {
     name: 'fence-served-before-durable',
@@ -40,7 +40,7 @@ export const fences = mutantsIn('libs/leader/src', { source, breaks: 'Fencing' }
     edits: [
       [
         'nest/fencing/durable-fences.ts',
-        'await (this.writing ??= this.write());\n    this.refuse(fence);',
+        'await (this.writing ??= this.write());\n    this.reject(fence);',
         'await (this.writing ??= this.write());',
       ],
     ],

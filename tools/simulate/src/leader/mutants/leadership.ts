@@ -2,7 +2,7 @@ import { mutantsIn } from '../../mutants/mutant.js';
 
 const source = 'docs/leader-hooks.md#leadership-hooks-and-fencing';
 
-/** When a leader may act as one, and how it makes way. */
+/** Rules for the leader's lease and for leadership transfers. */
 export const leadership = mutantsIn('libs/leader/src', { source, breaks: 'One Leader' }, [
   {
     name: 'leads-by-its-own-word',
@@ -17,7 +17,7 @@ export const leadership = mutantsIn('libs/leader/src', { source, breaks: 'One Le
     name: 'lease-by-wall-clock',
     sentence: 'A clock that is set back extends the lease.',
     rule: 'The lease is measured with a monotonic clock.',
-    where: 'group/runtime/wrong-clocks › lengthens none',
+    where: 'group/runtime/wrong-clocks › never extends it',
     edits: [
       [
         'group/election/group-election.ts',
@@ -30,7 +30,7 @@ export const leadership = mutantsIn('libs/leader/src', { source, breaks: 'One Le
     name: 'sleep-not-counted',
     sentence: 'A lease is still valid after the machine wakes from sleep.',
     rule: 'The time that the machine sleeps counts against the lease.',
-    where: 'group/runtime/wrong-clocks › lengthens none',
+    where: 'group/runtime/wrong-clocks › never extends it',
     edits: [
       [
         'group/election/group-election.ts',
@@ -192,7 +192,7 @@ export const leadership = mutantsIn('libs/leader/src', { source, breaks: 'One Le
     rule: 'A leader whose application is not fit to lead transfers leadership.',
     breaks: 'Liveness',
     where: 'group/runtime/fitness',
-    edits: [['group/runtime/making-way.ts', 'isFit: this.objection === undefined', 'isFit: true']],
+    edits: [['group/runtime/leadership-transfer.ts', 'isFit: this.unfitReason === undefined', 'isFit: true']],
   },
   {
     name: 'unfit-successor-is-chosen',
@@ -202,7 +202,7 @@ export const leadership = mutantsIn('libs/leader/src', { source, breaks: 'One Le
     where: 'group/runtime/fitness',
     edits: [
       [
-        'group/runtime/making-way.ts',
+        'group/runtime/leadership-transfer.ts',
         'return successors.find((_, position) => fit[position]);',
         'return successors[0];',
       ],
@@ -212,7 +212,7 @@ export const leadership = mutantsIn('libs/leader/src', { source, breaks: 'One Le
     name: 'core-hands-over-by-itself',
     sentence: 'The Raft core transfers leadership while the application is still working as the leader.',
     rule: 'Application code stops leading before a member with a higher priority takes over.',
-    where: 'group/runtime/making-way',
+    where: 'group/runtime/leadership-transfer',
     edits: [['group/runtime/raft-member.ts', 'driverHandsOver: true', 'driverHandsOver: false']],
   },
   {
@@ -220,8 +220,8 @@ export const leadership = mutantsIn('libs/leader/src', { source, breaks: 'One Le
     sentence: 'A member that declines leadership is offered it again at a constant rate.',
     rule: 'A member that declined leadership is offered it again with increasing delays.',
     breaks: 'Liveness',
-    where: 'group/runtime/making-way',
-    edits: [['group/runtime/making-way.ts', '(this.replica, successor, reason)', '(this.replica, successor)']],
+    where: 'group/runtime/leadership-transfer',
+    edits: [['group/runtime/leadership-transfer.ts', '(this.replica, successor, reason)', '(this.replica, successor)']],
   },
   {
     name: 'late-timeout-believed',

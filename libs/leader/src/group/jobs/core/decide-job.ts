@@ -9,7 +9,7 @@ import {
   type StoredRow,
   isUnstartedDueTime,
 } from './job-record.js';
-import { type JobAnswer, type JobRequest, decideRequest } from './job-request.js';
+import { type JobResponse, type JobRequest, decideRequest } from './job-request.js';
 import { targetOf } from './record-name.js';
 import { endReplacedRuns } from './replace-schedule.js';
 import { reschedule } from './reschedule.js';
@@ -69,7 +69,7 @@ export interface DecidingLeader {
 }
 
 /** The information about a job that the leader has and the log does not. */
-export interface JobNews {
+export interface JobInputs {
   readonly name: string;
   /** The job's declaration in this process. For a schedule, this is the declaration of its handler. */
   readonly declared: DeclaredJob | undefined;
@@ -97,7 +97,7 @@ export interface JobDecision {
   readonly change: JobChange | undefined;
   /** The row for which the method must be called once the change is applied. */
   readonly started: StoredRow | undefined;
-  readonly answers: readonly JobAnswer[];
+  readonly answers: readonly JobResponse[];
   /** True if a run is ready to start, but its handler has reached the concurrency limit. */
   readonly needsSlot: boolean;
   /** True if a run is ready to start, but a call that has timed out has not settled. */
@@ -109,49 +109,49 @@ export interface JobDecision {
 }
 
 /** Decides what to record about one job now. All of the leader's earlier decisions must have been applied. */
-export function decideJob(leader: DecidingLeader, news: JobNews): JobDecision {
+export function decideJob(leader: DecidingLeader, inputs: JobInputs): JobDecision {
   const { ledger, now } = leader;
-  const { name, declared, handler } = news;
+  const { name, declared, handler } = inputs;
   const { id } = targetOf(name);
   const recorded = ledger.jobs.get(name);
-  const draft = new JobDraft(recorded ?? { state: firstState(leader, news), history: [] }, now, handler);
+  const draft = new JobDraft(recorded ?? { state: firstState(leader, inputs), history: [] }, now, handler);
   if (recorded === undefined && id === undefined && declared !== undefined) draft.follow(declared.schedule);
 
   draft.evaluate();
   if (draft.state.problem === undefined && now < draft.state.settledAt - correctionMs) draft.rewind();
   settlePause(draft);
-  settleAttempt(draft, news);
-  if (id === undefined) takeOver(draft, leader, news);
+  settleAttempt(draft, inputs);
+  if (id === undefined) takeOver(draft, leader, inputs);
   else if (draft.state.problem === undefined) endReplacedRuns(draft);
   if (declared !== undefined) adoptPolicy(draft, declared.policy);
-  settleDueTimes(draft, news);
+  settleDueTimes(draft, inputs);
 
   const context = {
-    ...{ ledger, isDeclared: declared !== undefined, hasRoom: news.hasRoom },
+    ...{ ledger, isDeclared: declared !== undefined, hasRoom: inputs.hasRoom },
     hasHandler: id !== undefined && (declared !== undefined || handler?.isHandler === true),
     catchUpMs: declared?.policy.catchUpMs ?? unknownCatchUpMs,
   };
-  const answers = news.requests.map((request) => decideRequest(draft, request, context));
-  settleDueTimes(draft, news);
-  const expiresAt = endLateRuns(draft, news);
-  const ready = readyRow(draft, news);
-  if (ready !== undefined && news.hasSlot && !news.isBusy)
+  const responses = inputs.requests.map((request) => decideRequest(draft, request, context));
+  settleDueTimes(draft, inputs);
+  const expiresAt = endLateRuns(draft, inputs);
+  const ready = readyRow(draft, inputs);
+  if (ready !== undefined && inputs.hasSlot && !inputs.isBusy)
     draft.start(ready, leader.instance, { owner: leader.owner, start: leader.entry });
-  if (news.isOverrunning !== (draft.state.isOverrunning === true))
-    draft.set({ isOverrunning: news.isOverrunning || undefined });
+  if (inputs.isOverrunning !== (draft.state.isOverrunning === true))
+    draft.set({ isOverrunning: inputs.isOverrunning || undefined });
   if (id !== undefined) markRetirement(draft);
 
   const isRemoved =
-    news.requests.some(({ kind }, offset) => kind === 'remove' && answers[offset]?.kind === 'recorded') ||
+    inputs.requests.some(({ kind }, offset) => kind === 'remove' && responses[offset]?.kind === 'recorded') ||
     (id !== undefined && declared === undefined && handler === undefined) ||
     (recorded === undefined && draft.state.isUnscheduled === true) ||
     now >= forgottenAt(draft.state);
   const { rows, withdrawAfter, started, dropped } = draft;
   const state = isRemoved ? null : draft.state;
   const change = state === (recorded?.state ?? null) ? undefined : { name, state, rows, withdrawAfter };
-  const needsSlot = ready !== undefined && !news.hasSlot && !news.isBusy;
-  const isBlocked = ready !== undefined && news.isOverrunning;
-  return { change, started, answers, needsSlot, isBlocked, expiresAt, dropped };
+  const needsSlot = ready !== undefined && !inputs.hasSlot && !inputs.isBusy;
+  const isBlocked = ready !== undefined && inputs.isOverrunning;
+  return { change, started, answers: responses, needsSlot, isBlocked, expiresAt, dropped };
 }
 
 /** Returns the first record of a handler whose method the leader may lack. Its schedules cannot exist without one. */
@@ -176,7 +176,7 @@ function forgottenAt({ retiredAt, absentSince, isHandler }: JobState): number {
  * Returns the initial state for a name without a record. Unless it is a declared job, it starts like a removed
  * schedule.
  */
-function firstState(leader: DecidingLeader, { name, declared, requests }: JobNews): JobState {
+function firstState(leader: DecidingLeader, { name, declared, requests }: JobInputs): JobState {
   const blank = blankState(leader, declared?.policy);
   if (targetOf(name).id === undefined) {
     if (declared !== undefined) return blank;
@@ -201,7 +201,7 @@ function settlePause(draft: JobDraft): void {
   if (draft.state.isHeld && !draft.state.paused) draft.set({ isHeld: undefined });
 }
 
-function settleAttempt(draft: JobDraft, { ended, runningAt, declared }: JobNews): void {
+function settleAttempt(draft: JobDraft, { ended, runningAt, declared }: JobInputs): void {
   if (draft.running === undefined) return;
   // Later due times stay pending: if the owner turns out to be dead, the newest one is caught up. A one-off run stays
   // pending too, because a method may schedule its own next run.
@@ -216,7 +216,7 @@ function settleAttempt(draft: JobDraft, { ended, runningAt, declared }: JobNews)
 function takeOver(
   draft: JobDraft,
   { entry: { term }, now }: DecidingLeader,
-  { declared, isUnrecorded }: JobNews,
+  { declared, isUnrecorded }: JobInputs,
 ): void {
   if (declared !== undefined && draft.state.problem !== undefined) {
     draft.set({ data: undefined });
@@ -250,7 +250,7 @@ function adoptPolicy(draft: JobDraft, { retries, retryDelayMs, historyMax }: Job
 }
 
 /** Accounts for all due times up to now. At most the newest one runs, and the others are recorded as missed. */
-function settleDueTimes(draft: JobDraft, { declared, isBusy }: JobNews): void {
+function settleDueTimes(draft: JobDraft, { declared, isBusy }: JobInputs): void {
   const { now } = draft;
   if (declared?.servedMs === undefined || draft.state.problem !== undefined || draft.nextDueAt > now) return;
   const { isHeld, isOneOff } = draft;
@@ -274,7 +274,7 @@ function settleDueTimes(draft: JobDraft, { declared, isBusy }: JobNews): void {
 }
 
 /** Ends the scheduled runs that may no longer start. Returns the time at which the next one will be too late. */
-function endLateRuns(draft: JobDraft, { declared }: JobNews): number {
+function endLateRuns(draft: JobDraft, { declared }: JobInputs): number {
   if (declared?.servedMs === undefined || draft.isPaused || draft.state.problem !== undefined) return Infinity;
   if (declared.isStopped) draft.endWaiting(isUnstartedDueTime, 'stopped');
   if (declared.handler?.alwaysRunsOnce) return Infinity;
@@ -285,7 +285,7 @@ function endLateRuns(draft: JobDraft, { declared }: JobNews): number {
 }
 
 /** Returns the row to start next. A scheduled run takes precedence over manually requested runs and their retries. */
-function readyRow(draft: JobDraft, { declared }: JobNews): StoredRow | undefined {
+function readyRow(draft: JobDraft, { declared }: JobInputs): StoredRow | undefined {
   const { now } = draft;
   if (declared?.servedMs === undefined || draft.running !== undefined) return undefined;
   if (draft.isHeld || draft.state.problem !== undefined) return undefined;

@@ -48,11 +48,12 @@ export type JobRequest = JobTarget & { readonly caller?: JobCaller | undefined }
     RunRequest | CancelRequest | ScheduleRequest | PauseRequest | { readonly kind: 'resume' | 'unschedule' | 'remove' }
   );
 
-type Refusal = 'unknown' | 'paused' | 'tooManyWaiting' | 'tooManySchedules' | 'needsId' | 'declared' | 'notLeader';
+type RejectionReason =
+  'unknown' | 'paused' | 'tooManyWaiting' | 'tooManySchedules' | 'needsId' | 'declared' | 'notLeader';
 
-export type JobAnswer =
+export type JobResponse =
   | { readonly kind: 'recorded'; readonly dueAt: number; readonly replayed: boolean }
-  | { readonly kind: 'refused'; readonly why: Refusal }
+  | { readonly kind: 'refused'; readonly why: RejectionReason }
   /** The leader cannot evaluate a stored request. */
   | { readonly kind: 'invalid'; readonly problem: string }
   /** The outcome is unknown, because the term ended or the request timed out while its entry was in flight. */
@@ -85,15 +86,15 @@ export interface RequestContext {
  * Applies a request to the draft. The response is valid once the draft's entry is applied. The caller carries out an
  * accepted `remove`.
  */
-export function decideRequest(draft: JobDraft, request: JobRequest, context: RequestContext): JobAnswer {
+export function decideRequest(draft: JobDraft, request: JobRequest, context: RequestContext): JobResponse {
   if (request.kind === 'schedule') return schedule(draft, request, context);
   if (request.kind === 'unschedule') return unschedule(draft);
   if (request.kind === 'cancel') return cancel(draft, request);
-  if (draft.state.isUnscheduled) return refused('unknown');
+  if (draft.state.isUnscheduled) return rejected('unknown');
   if (request.kind === 'run') return run(draft, request, context);
   if (request.kind === 'remove') {
     const isOffered = context.ledger.coverage?.lacks.includes(request.job) === true;
-    return context.isDeclared || isOffered ? refused('declared') : recorded(draft);
+    return context.isDeclared || isOffered ? rejected('declared') : recorded(draft);
   }
 
   const { now, state } = draft;
@@ -105,22 +106,22 @@ export function decideRequest(draft: JobDraft, request: JobRequest, context: Req
   return recorded(draft);
 }
 
-function run(draft: JobDraft, request: RunRequest & JobRequest, { ledger, isDeclared }: RequestContext): JobAnswer {
+function run(draft: JobDraft, request: RunRequest & JobRequest, { ledger, isDeclared }: RequestContext): JobResponse {
   const { state } = draft;
   const { key, trace, dueAt = draft.now } = request;
   const earlier =
     ledger.dueAtOf({ job: recordName(request), key }) ??
     [...state.open, ...draft.rows].find((row) => row.key === key)?.dueAt;
   if (earlier !== undefined) return { kind: 'recorded', dueAt: earlier, replayed: true };
-  if (state.isHandler) return refused('needsId');
-  if (!isDeclared && !(request.id !== undefined && request.caller?.declaresHandler)) return refused('unknown');
-  if (draft.isPaused) return refused('paused');
-  if (state.open.length >= openRowsMax) return refused('tooManyWaiting');
+  if (state.isHandler) return rejected('needsId');
+  if (!isDeclared && !(request.id !== undefined && request.caller?.declaresHandler)) return rejected('unknown');
+  if (draft.isPaused) return rejected('paused');
+  if (state.open.length >= openRowsMax) return rejected('tooManyWaiting');
   draft.enqueue({ dueAt, key, trace });
   return { kind: 'recorded', dueAt, replayed: false };
 }
 
-function cancel(draft: JobDraft, { dueAt, key }: CancelRequest): JobAnswer {
+function cancel(draft: JobDraft, { dueAt, key }: CancelRequest): JobResponse {
   const row = draft.state.open.find((each) => each.dueAt === dueAt && each.key === key);
   if (row === undefined) return recorded(draft, { replayed: true });
   if (row.outcome === 'running' && row.ownership !== undefined)
@@ -129,25 +130,25 @@ function cancel(draft: JobDraft, { dueAt, key }: CancelRequest): JobAnswer {
   return recorded(draft);
 }
 
-function schedule(draft: JobDraft, request: ScheduleRequest & JobRequest, context: RequestContext): JobAnswer {
+function schedule(draft: JobDraft, request: ScheduleRequest & JobRequest, context: RequestContext): JobResponse {
   const { schedule: next, data, caller } = request;
-  if (!context.hasHandler && !caller?.declaresHandler) return refused('unknown');
+  if (!context.hasHandler && !caller?.declaresHandler) return rejected('unknown');
   const needsRoom = draft.state.retiredAt !== undefined && changesDueTimes(draft, next);
-  if (needsRoom && !context.hasRoom) return refused('tooManySchedules');
+  if (needsRoom && !context.hasRoom) return rejected('tooManySchedules');
   replaceSchedule(draft, { schedule: next, data, isOwn: caller?.isRunning === true, catchUpMs: context.catchUpMs });
   return recorded(draft);
 }
 
-function unschedule(draft: JobDraft): JobAnswer {
+function unschedule(draft: JobDraft): JobResponse {
   if (draft.state.isUnscheduled) return recorded(draft, { replayed: true });
   removeSchedule(draft);
   return recorded(draft);
 }
 
-function recorded({ now }: JobDraft, { replayed = false } = {}): JobAnswer {
+function recorded({ now }: JobDraft, { replayed = false } = {}): JobResponse {
   return { kind: 'recorded', dueAt: now, replayed };
 }
 
-function refused(why: Refusal): JobAnswer {
+function rejected(why: RejectionReason): JobResponse {
   return { kind: 'refused', why };
 }

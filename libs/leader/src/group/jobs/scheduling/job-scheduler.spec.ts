@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { type Schedule, neverDue } from '../calendar/schedule.js';
 import { JobLedger } from '../core/job-ledger.js';
 import type { JobState } from '../core/job-record.js';
-import type { JobAnswer, JobRequest } from '../core/job-request.js';
+import type { JobResponse, JobRequest } from '../core/job-request.js';
 import { recordName } from '../core/record-name.js';
 import { JobRuntime } from '../job-runtime.js';
 import type { RunnableJob } from '../ownership/own-attempts.js';
@@ -57,7 +57,7 @@ function group(stored?: object) {
       requests: undefined,
       rejected: () => undefined,
       ...{ instance: 'A', owner: { bootId: 'A', url: 'A' }, clock, ledger, schedulesMax: 10, unrecorded: new Set() },
-      ...{ send: unused, inquire: unused, recorded: unused, lost: unused, cameLate: unused, holdsLease: () => true },
+      ...{ send: unused, probeOwner: unused, recorded: unused, lost: unused, cameLate: unused, holdsLease: () => true },
       jobs: new Map(role === 'withoutHandler' ? [] : [['mail', method]]),
       warn: (text) => void warnings.push(text),
       append: (entry, over) => {
@@ -67,11 +67,11 @@ function group(stored?: object) {
     });
     runtime.lead(++term);
   };
-  const request = (asked: JobRequest): JobAnswer | undefined => {
-    let answer: JobAnswer | undefined;
-    runtime?.scheduler?.request(asked, (given) => (answer = given));
+  const request = (requested: JobRequest): JobResponse | undefined => {
+    let response: JobResponse | undefined;
+    runtime?.scheduler?.request(requested, (given) => (response = given));
     advance(1);
-    return answer;
+    return response;
   };
   return { advance, lead, request, calls, warnings, record: () => ledger.jobs.get(name) };
 }
@@ -128,24 +128,24 @@ it('stores the schedule of a handler that only the caller declares, and runs it 
   const scheduling = { kind: 'schedule', ...target, schedule: once(10), data: '1' } as const;
   lead('withoutHandler');
 
-  const answers = [request(scheduling), request({ ...scheduling, caller: { declaresHandler: true } })];
+  const responses = [request(scheduling), request({ ...scheduling, caller: { declaresHandler: true } })];
   advance(5000);
   lead('serving');
   advance(10);
 
-  expect([answers, calls]).toMatchObject([[{ why: 'unknown' }, { kind: 'recorded' }], ['1']]);
+  expect([responses, calls]).toMatchObject([[{ why: 'unknown' }, { kind: 'recorded' }], ['1']]);
 });
 
 describe('a leader that does not serve yet', () => {
   it.each<JobRequest>([
     { kind: 'schedule', ...target, schedule: once(900_000) },
     { kind: 'unschedule', ...target },
-  ])('cancels an overdue one-off run on $kind', (asked) => {
+  ])('cancels an overdue one-off run on $kind', (requested) => {
     const { advance, lead, request, calls, record } = group({ schedule: once(1000) });
     advance(5000);
     lead('notServing');
 
-    request(asked);
+    request(requested);
     lead('serving');
     advance(10);
 

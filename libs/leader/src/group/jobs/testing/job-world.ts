@@ -3,12 +3,12 @@ import type { JobsEntry } from '../core/job-record.js';
 import type { JobRequest } from '../core/job-request.js';
 import { recordName, targetOf } from '../core/record-name.js';
 import type { AttemptReport } from '../ownership/attempt-report.js';
-import { BrokenPromise } from './broken-promise.js';
+import { GuaranteeViolation } from './guarantee-violation.js';
 import { JobChecks } from './job-checks.js';
 import { type Fault, type JobPlan, type Random, faultsEndMs, origin } from './job-plan.js';
 import { RequestWorld } from './request-world.js';
 import { type CommittedLog, SimulatedMember, Timeline } from './simulated-member.js';
-import { SimulatedProcess, type Surroundings } from './simulated-process.js';
+import { SimulatedProcess, type SimulatedEnvironment } from './simulated-process.js';
 import { SimulatedTerm } from './simulated-term.js';
 
 const leaseMs = 500;
@@ -33,15 +33,15 @@ export function runJobPlan(plan: JobPlan, random: Random, witness?: Witness) {
     // `Intl` throws a RangeError for an unknown time zone, which would end a real process.
     if (error instanceof RangeError)
       return { breach: { promise: 'No Crash', detail: error.message, atMs: time.now }, counts: {} };
-    if (!(error instanceof BrokenPromise)) throw error;
+    if (!(error instanceof GuaranteeViolation)) throw error;
     return { breach: { promise: error.promise, detail: error.message, atMs: time.now }, counts: {} };
   }
 }
 
 /** Simulates three members through the faults of a plan, followed by a period without faults. */
-class JobWorld implements Surroundings {
+class JobWorld implements SimulatedEnvironment {
   readonly checks: JobChecks;
-  readonly say: Surroundings['say'];
+  readonly say: SimulatedEnvironment['say'];
   readonly mailbox: AttemptReport[] = [];
   leader: SimulatedTerm | undefined;
   private readonly log: CommittedLog = [];
@@ -105,7 +105,7 @@ class JobWorld implements Surroundings {
   }
 
   stall(process: SimulatedProcess, forMs: number): void {
-    this.hinder(process, 'freeze', forMs);
+    this.disrupt(process, 'freeze', forMs);
   }
 
   private strike(
@@ -126,7 +126,7 @@ class JobWorld implements Surroundings {
       case 'freeze':
       case 'cut':
       case 'fullDisk':
-        return this.hinder(process, fault.kind, fault.forMs);
+        return this.disrupt(process, fault.kind, fault.forMs);
       case 'handOver':
         return this.handOver();
       case 'snapshot':
@@ -170,7 +170,7 @@ class JobWorld implements Surroundings {
     else process.member.setTimer(this.time.now + 50, () => this.stop(process, forMs));
   }
 
-  private hinder(process: SimulatedProcess, how: 'freeze' | 'cut' | 'fullDisk', forMs: number): void {
+  private disrupt(process: SimulatedProcess, how: 'freeze' | 'cut' | 'fullDisk', forMs: number): void {
     const { time } = this;
     const { member, boot } = process;
     const leader = this.leader?.process === process ? this.leader : undefined;
@@ -263,9 +263,9 @@ class JobWorld implements Surroundings {
     }
     if (request.kind === 'unschedule') checks.schedules.removalRequested(name);
     checks.progress.requested(request, origin + time.now);
-    this.leader?.process.runtime.scheduler?.request(request, (answer) => {
-      checks.schedules.responded(request, answer);
-      if (answer.kind !== 'recorded') return;
+    this.leader?.process.runtime.scheduler?.request(request, (response) => {
+      checks.schedules.responded(request, response);
+      if (response.kind !== 'recorded') return;
       if (request.kind === 'run') checks.acknowledged(name, request.key);
       if (request.kind !== 'pause') return;
       pause.from = Math.min(pause.from, origin + time.now);

@@ -1,7 +1,7 @@
 import type { JobLedger } from '../core/job-ledger.js';
 import { type JobChange, runningRowOf } from '../core/job-record.js';
 import { targetOf } from '../core/record-name.js';
-import { demandsOn } from './broken-promise.js';
+import { assertionsOn } from './guarantee-violation.js';
 import type { Call } from './job-checks.js';
 import { type JobPlan, origin } from './job-plan.js';
 
@@ -16,7 +16,7 @@ export interface Boot {
 }
 
 /** An owner that was unreachable for less than this must not be declared silent. */
-const patienceMs = 25_000;
+const timeoutMs = 25_000;
 
 /** Checks that an attempt belongs to its process for as long as that is alive and reachable. */
 export class OwnershipChecks {
@@ -39,11 +39,11 @@ export class OwnershipChecks {
   }
 
   called(call: Call): void {
-    const must = demandsOn(call.name, call.run);
+    const must = assertionsOn(call.name, call.run);
     this.calls = this.calls.filter(({ hasSettled, boot }) => hasSettled !== true && boot.endedAt === undefined);
     // After a timeout, only the owner knows that the method still runs.
     const running = this.calls.filter(
-      ({ boot, abortedBy }) => boot === call.boot || (abortedBy !== 'timeout' && boot.unreachableMs < patienceMs),
+      ({ boot, abortedBy }) => boot === call.boot || (abortedBy !== 'timeout' && boot.unreachableMs < timeoutMs),
     );
     must(!running.some(({ name }) => name === call.name), 'No Overlap', 'was called while the last call went on');
     const { job } = targetOf(call.name);
@@ -64,8 +64,8 @@ export class OwnershipChecks {
       (row) => row.dueAt === running.dueAt && row.key === running.key,
     );
     const isInterrupted = after?.attempt === running.attempt && after.outcome === 'interrupted';
-    const mayBe = wasKilled || unreachableMs >= patienceMs;
-    demandsOn(name, running)(
+    const mayBe = wasKilled || unreachableMs >= timeoutMs;
+    assertionsOn(name, running)(
       !isInterrupted || mayBe,
       'Ownership',
       'was interrupted although its process was not killed',
@@ -73,7 +73,7 @@ export class OwnershipChecks {
     const hasTimedOut = this.calls.some((call) => call.name === name && call.abortedBy === 'timeout');
     for (const row of this.plan.clocks === 'exact' && !hasTimedOut ? rows : []) {
       const isTrue = row.reason !== 'still running' || (row.lastDueAt ?? row.dueAt) <= origin + endedAt + 1000;
-      demandsOn(name, row)(isTrue, 'Progress', 'was missed for a run whose process was already dead');
+      assertionsOn(name, row)(isTrue, 'Progress', 'was missed for a run whose process was already dead');
     }
   }
 }

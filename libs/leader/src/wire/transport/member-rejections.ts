@@ -1,5 +1,5 @@
 /** A response from a member's URL that shows that the server there is not working as that member. */
-export interface MemberRefusal {
+export interface MemberRejection {
   readonly member: string;
   /** The URL that was called. */
   readonly url: string;
@@ -9,7 +9,7 @@ export interface MemberRefusal {
 }
 
 /** The interval at which a persisting rejection is reported again, in ms. */
-const tellAgainMs = 60_000;
+const reportAgainMs = 60_000;
 const membersMax = 64;
 /** A process responds with this status while it is shutting down, so it does not indicate a misconfiguration. */
 const unavailable = 503;
@@ -18,33 +18,33 @@ const unavailable = 503;
  * Tracks the members whose URLs reject calls. Each is reported immediately, and then once a minute while the problem
  * lasts.
  */
-export class MemberRefusals {
-  private readonly refusing = new Map<string, { readonly status: number; readonly toldAt: number }>();
+export class MemberRejections {
+  private readonly rejecting = new Map<string, { readonly status: number; readonly reportedAt: number }>();
 
   /** @param now - Returns monotonic time in ms. */
   constructor(
     private readonly now: () => number,
-    private readonly tell: (refusal: MemberRefusal) => void,
+    private readonly report: (rejection: MemberRejection) => void,
   ) {}
 
-  isRefusing(member: string): boolean {
-    return this.refusing.has(member);
+  isRejecting(member: string): boolean {
+    return this.rejecting.has(member);
   }
 
-  refused(refusal: MemberRefusal): void {
-    const { member, status } = refusal;
+  refused(rejection: MemberRejection): void {
+    const { member, status } = rejection;
     if (status === unavailable) return;
-    const known = this.refusing.get(member);
+    const known = this.rejecting.get(member);
     const now = this.now();
-    if (known?.status === status && now - known.toldAt < tellAgainMs) return;
-    if (known === undefined && this.refusing.size >= membersMax) return;
-    this.refusing.set(member, { status, toldAt: now });
-    this.tell(refusal);
+    if (known?.status === status && now - known.reportedAt < reportAgainMs) return;
+    if (known === undefined && this.rejecting.size >= membersMax) return;
+    this.rejecting.set(member, { status, reportedAt: now });
+    this.report(rejection);
   }
 
   /** Records that the member has responded normally. */
   answered(member: string): void {
-    this.refusing.delete(member);
+    this.rejecting.delete(member);
   }
 }
 
@@ -52,7 +52,7 @@ export class MemberRefusals {
  * Summarizes the body of an error response in one line. The body may be problem details, a NestJS error or a proxy's
  * error page.
  */
-export function answerIn(text: string): string {
+export function summarizeBody(text: string): string {
   return String(detailIn(text) ?? text)
     .replaceAll(/\s+/g, ' ')
     .trim()

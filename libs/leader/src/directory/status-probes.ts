@@ -1,26 +1,26 @@
 import type { MemberOptions } from '../primitives/member.js';
 import type { DirectoryEvent, Leader } from './directory-options.js';
-import { type KnownMembers, everybodyIn, learnMembers, membersAtFirst } from './known-members.js';
+import { type KnownMembers, allMembersOf, learnMembers, membersAtFirst } from './known-members.js';
 import type { MemberCalls } from '../wire/calls/member-calls.js';
 import type { MemberReply, MemberStatus } from '../wire/calls/member-status.js';
 import { groupNamedByMost } from './own-group.js';
 
-export interface QuestionSettings {
+export interface ProbeSettings {
   readonly members: readonly MemberOptions[];
   readonly probeTimeoutMs: number;
 }
 
 /** Requests the status of members, and updates the known membership from each response. */
-export class MemberQuestions {
-  private readonly asked = new Map<string, Promise<MemberReply>>();
+export class StatusProbes {
+  private readonly queried = new Map<string, Promise<MemberReply>>();
   /** The group id that each member has reported, by member id. */
   private readonly groupIds = new Map<string, string>();
-  private readonly strangers = new Map<string, string>();
+  private readonly foreignMembers = new Map<string, string>();
   private ownGroup: string | undefined;
   private latest: KnownMembers;
 
   constructor(
-    private readonly settings: QuestionSettings,
+    private readonly settings: ProbeSettings,
     private readonly calls: MemberCalls,
     private readonly trace: (event: DirectoryEvent) => void,
   ) {
@@ -41,19 +41,19 @@ export class MemberQuestions {
    * resolves, `known` already reflects the response.
    */
   ask(member: MemberOptions): Promise<MemberReply> {
-    const existing = this.asked.get(member.id);
+    const existing = this.queried.get(member.id);
     if (existing !== undefined) return existing;
-    const asked = this.askApart(member).finally(() => this.asked.delete(member.id));
-    this.asked.set(member.id, asked);
-    return asked;
+    const queried = this.probeSeparately(member).finally(() => this.queried.delete(member.id));
+    this.queried.set(member.id, queried);
+    return queried;
   }
 
   /** Requests the status of one member without sharing the request with other callers. */
-  async askApart(member: MemberOptions): Promise<MemberReply> {
+  async probeSeparately(member: MemberOptions): Promise<MemberReply> {
     const reply = await this.calls.status(member, this.settings.probeTimeoutMs);
     if (reply.kind !== 'status') return reply;
-    const stranger = this.strangerIn(member, reply.status);
-    if (stranger !== undefined) return { kind: 'silent', why: stranger };
+    const foreignMember = this.foreignMemberIn(member, reply.status);
+    if (foreignMember !== undefined) return { kind: 'silent', why: foreignMember };
     this.learn(reply.status);
     return reply;
   }
@@ -67,21 +67,21 @@ export class MemberQuestions {
    * Returns an explanation if the response comes from a member of another group, or undefined if the response can be
    * used.
    */
-  private strangerIn({ id, url }: MemberOptions, status: MemberStatus): string | undefined {
+  private foreignMemberIn({ id, url }: MemberOptions, status: MemberStatus): string | undefined {
     const groupId = status.groupId ?? undefined;
     if (groupId === undefined) this.groupIds.delete(id);
     else this.groupIds.set(id, groupId);
     const before = this.ownGroup;
-    this.ownGroup = groupNamedByMost(everybodyIn(this.latest), this.groupIds) ?? before;
+    this.ownGroup = groupNamedByMost(allMembersOf(this.latest), this.groupIds) ?? before;
     // The membership that was learned so far may have come from the other group, so it is discarded.
     if (before !== undefined && this.ownGroup !== before) this.latest = membersAtFirst(this.settings.members);
     if (groupId === undefined || groupId === this.ownGroup) {
-      this.strangers.delete(id);
+      this.foreignMembers.delete(id);
       return undefined;
     }
     const why = `${url} belongs to group ${groupId}, but the other members belong to ${this.ownGroup}: correct the URL of ${id} in this process`;
-    if (this.strangers.get(id) !== groupId) this.trace({ kind: 'memberFailed', member: id, what: 'group', why });
-    this.strangers.set(id, groupId);
+    if (this.foreignMembers.get(id) !== groupId) this.trace({ kind: 'memberFailed', member: id, what: 'group', why });
+    this.foreignMembers.set(id, groupId);
     return why;
   }
 

@@ -10,10 +10,10 @@ const intervalMs = 1000;
  * there, so each member checks its own application. An unfit member does not seek leadership, and gives it up if it is
  * the leader.
  */
-export class StandingAside {
-  private askedAt = -Infinity;
-  private isAsking = false;
-  private objection: string | undefined;
+export class UnfitStepDown {
+  private checkStartedAt = -Infinity;
+  private isChecking = false;
+  private unfitReason: string | undefined;
 
   constructor(
     private readonly replica: GroupReplica,
@@ -22,31 +22,31 @@ export class StandingAside {
 
   /** Keeps the replica from leading until its first fitness check has passed. Call it before the driver starts. */
   begin(): void {
-    if (this.fitness.isAsked) this.replica.running.standAside?.(true);
+    if (this.fitness.hasChecks) this.replica.running.setUnfit?.(true);
   }
 
   /** Starts a fitness check if one is due. Call it frequently. */
   consider(): void {
     const { replica } = this;
     const now = replica.ports.clock.now();
-    if (!this.fitness.isAsked || this.isAsking || now - this.askedAt < intervalMs) return;
-    if (replica.status === undefined || replica.running.standAside === undefined) return;
-    this.isAsking = true;
-    this.askedAt = now;
-    this.ask()
+    if (!this.fitness.hasChecks || this.isChecking || now - this.checkStartedAt < intervalMs) return;
+    if (replica.status === undefined || replica.running.setUnfit === undefined) return;
+    this.isChecking = true;
+    this.checkStartedAt = now;
+    this.check()
       .catch((error: unknown) =>
         replica.user.observer.problem?.('leadership could not be given up (the application is not fit to lead)', error),
       )
-      .finally(() => (this.isAsking = false));
+      .finally(() => (this.isChecking = false));
   }
 
-  private async ask(): Promise<void> {
+  private async check(): Promise<void> {
     const { replica } = this;
-    const objection = await this.fitness.objection();
+    const unfitReason = await this.fitness.objection();
     if (replica.status === undefined) return;
-    if (objection !== this.objection) replica.user.observer.fitness?.(objection);
-    this.objection = objection;
-    if (objection !== undefined && replica.status.role === 'leader') await handOverLeadership(replica, undefined);
-    if (replica.status !== undefined) replica.running.standAside?.(objection !== undefined);
+    if (unfitReason !== this.unfitReason) replica.user.observer.fitness?.(unfitReason);
+    this.unfitReason = unfitReason;
+    if (unfitReason !== undefined && replica.status.role === 'leader') await handOverLeadership(replica, undefined);
+    if (replica.status !== undefined) replica.running.setUnfit?.(unfitReason !== undefined);
   }
 }

@@ -1,16 +1,16 @@
 import { describe, expect, it } from '@jest/globals';
-import { judgeHolder } from './judge-holder.js';
-import type { LockEvidence, Verdict } from './judge-holder.js';
-import type { ProcessIdentity, Sighting } from './process-table.js';
+import { classifyHolder } from './classify-holder.js';
+import type { LockEvidence, Verdict } from './classify-holder.js';
+import type { ProcessIdentity, ProcessLookup } from './process-table.js';
 
 const self: ProcessIdentity = { pid: 1, host: 'h', started: '10', boot: 'b', pidSpace: 'p' };
-const running = (started: string | undefined): Sighting => ({ kind: 'running', started });
+const running = (started: string | undefined): ProcessLookup => ({ kind: 'running', started });
 const onWindows = { started: undefined, boot: undefined, pidSpace: undefined };
-const gone: Sighting = { kind: 'gone' };
+const gone: ProcessLookup = { kind: 'gone' };
 
-type Case = [string, Partial<ProcessIdentity>, Sighting, Verdict, LockEvidence?];
+type Case = [string, Partial<ProcessIdentity>, ProcessLookup, Verdict, LockEvidence?];
 
-describe('judgeHolder', () => {
+describe('classifyHolder', () => {
   it.each<Case>([
     ['the same run of the same process', {}, running('7'), 'alive'],
     ['a pid that is not there', {}, gone, 'dead'],
@@ -36,30 +36,30 @@ describe('judgeHolder', () => {
     ['an earlier version under another name', { pidSpace: undefined, host: 'x' }, gone, 'elsewhere'],
     ['another name on a system without boot ids', { boot: undefined, host: 'x' }, gone, 'elsewhere'],
     ['a Windows process, seen from WSL', onWindows, gone, 'elsewhere'],
-  ])('judges %s', (_, ...[holder, sighting, verdict, evidence]) => {
-    const table = { self: () => self, look: () => sighting };
+  ])('judges %s', (_, ...[holder, lookup, verdict, evidence]) => {
+    const table = { self: () => self, look: () => lookup };
 
-    const judged = judgeHolder(
+    const classified = classifyHolder(
       { pid: 7, host: 'h', started: '7', boot: 'b', pidSpace: 'p', ...holder },
       table,
       evidence,
     );
 
-    expect(judged).toBe(verdict);
+    expect(classified).toBe(verdict);
   });
 
   it('does not look up the pid of a WSL process on Windows', () => {
     const table = { self: () => ({ ...self, ...onWindows }), look: () => gone };
 
-    expect(judgeHolder(self, table)).toBe('elsewhere');
+    expect(classifyHolder(self, table)).toBe('elsewhere');
   });
 
-  it.each<[Sighting, Verdict]>([
+  it.each<[ProcessLookup, Verdict]>([
     [running('7'), 'alive'],
     [gone, 'dead'],
   ])('searches other containers where it can: %j', (found, verdict) => {
     const table = { self: () => self, look: () => gone, search: () => found };
 
-    expect(judgeHolder({ pid: 7, host: 'x', started: '7', boot: 'b' }, table)).toBe(verdict);
+    expect(classifyHolder({ pid: 7, host: 'x', started: '7', boot: 'b' }, table)).toBe(verdict);
   });
 });

@@ -22,16 +22,16 @@ const reasons: Record<HandOverReason, string> = {
  * fit to lead (`@FitToLead`), and stops the application's leader work *before* leadership moves. A leader whose disk is
  * full gives up leadership even if there is no successor.
  */
-export class MakingWay {
+export class LeadershipTransfer {
   storeCondition: StoreCondition = 'writable';
   readonly fitness: Fitness;
   private hasServed = false;
-  private lookedAt = -Infinity;
+  private checkedAt = -Infinity;
   private yielding = false;
   /** The reason why this application should not lead, from the last check during the current leadership. */
-  private objection: string | undefined;
-  private askedAt = -Infinity;
-  private asks = 0;
+  private unfitReason: string | undefined;
+  private checkStartedAt = -Infinity;
+  private checkCount = 0;
   // Each reason has its own backoff, because a failed transfer for a slow disk must not delay a transfer for another
   // reason. The Raft core handles the backoff for priorities.
   private readonly pauses: Partial<Record<HandOverReason, RetryPause>> = {
@@ -47,8 +47,8 @@ export class MakingWay {
   statusChanged(before: RaftStatus | undefined, { role }: RaftStatus): void {
     if (role === before?.role) return;
     this.hasServed = false;
-    this.objection = undefined;
-    this.askedAt = -Infinity;
+    this.unfitReason = undefined;
+    this.checkStartedAt = -Infinity;
     for (const pause of Object.values(this.pauses)) pause.reset();
   }
 
@@ -68,9 +68,9 @@ export class MakingWay {
     const now = replica.ports.clock.now();
     const isReluctant = replica.reluctance !== undefined && !replica.leadership.isReleased;
     if (!(replica.leadership.isServing || isReluctant)) return;
-    if (now - this.lookedAt < replica.config.raft.heartbeatIntervalMs) return;
-    this.lookedAt = now;
-    this.askOwnApplication(now);
+    if (now - this.checkedAt < replica.config.raft.heartbeatIntervalMs) return;
+    this.checkedAt = now;
+    this.checkOwnFitness(now);
     if (!this.hasServed) {
       // Restart the priority timer, so that an application that was slow to start serving is not stopped again
       // immediately.
@@ -78,7 +78,7 @@ export class MakingWay {
       replica.running.postponeTakeover?.();
       return;
     }
-    const due = replica.running.handOverDue?.({ isFit: this.objection === undefined && !isReluctant });
+    const due = replica.running.handOverDue?.({ isFit: this.unfitReason === undefined && !isReluctant });
     if (due === undefined) return;
     // The backoff after an unsuccessful transfer does not count towards the stable period of a higher priority.
     if (this.pauses[due.reason]?.isOver(now) === false) replica.running.postponeTakeover?.();
@@ -90,25 +90,25 @@ export class MakingWay {
     return status?.role === 'leader' && status.term === term;
   }
 
-  private askOwnApplication(now: number): void {
+  private checkOwnFitness(now: number): void {
     const { running, reluctance } = this.replica;
-    if (!this.fitness.isAsked || running.standAside !== undefined || reluctance !== undefined) return;
-    if (now - this.askedAt < fitnessIntervalMs) return;
-    this.askedAt = now;
+    if (!this.fitness.hasChecks || running.setUnfit !== undefined || reluctance !== undefined) return;
+    if (now - this.checkStartedAt < fitnessIntervalMs) return;
+    this.checkStartedAt = now;
     void this.isUnfit();
   }
 
   private async isUnfit(options?: { readonly fresh: boolean }): Promise<boolean> {
     const term = this.replica.status?.term;
-    const ask = ++this.asks;
-    const objection = await this.fitness.objection(options);
+    const checkNumber = ++this.checkCount;
+    const unfitReason = await this.fitness.objection(options);
     // A late result must not overwrite the result of a check that started after it.
-    const isNewest = ask === this.asks;
-    if (isNewest && this.leads(term) && objection !== this.objection) {
-      this.objection = objection;
-      this.replica.user.observer.fitness?.(objection);
+    const isNewest = checkNumber === this.checkCount;
+    if (isNewest && this.leads(term) && unfitReason !== this.unfitReason) {
+      this.unfitReason = unfitReason;
+      this.replica.user.observer.fitness?.(unfitReason);
     }
-    return objection !== undefined;
+    return unfitReason !== undefined;
   }
 
   private yieldFor({ successors, reason }: HandOver): void {
@@ -141,16 +141,16 @@ export class MakingWay {
       await handOverLeadership(this.replica, successor, reason);
   }
 
-  /** Returns the first successor whose application is fit to lead. Without `askFitness`, every member counts as fit. */
+  /** Returns the first successor whose application is fit to lead. Without `queryFitness`, every member counts as fit. */
   private async firstFit(successors: readonly ReplicaId[], reason: HandOverReason): Promise<ReplicaId | undefined> {
     const { members, ports } = this.replica;
-    const { askFitness } = ports;
-    if (askFitness === undefined) return successors[0];
+    const { queryFitness } = ports;
+    if (queryFitness === undefined) return successors[0];
     const fit = await Promise.all(
       successors.map(async (successor) => {
         const member = members.find(({ id }) => id === successor);
         // A member that lacks jobs would pass leadership back, so its priority does not count.
-        return member !== undefined && (await askFitness(member, { jobs: reason === 'priority' }).catch(() => false));
+        return member !== undefined && (await queryFitness(member, { jobs: reason === 'priority' }).catch(() => false));
       }),
     );
     return successors.find((_, position) => fit[position]);
