@@ -4,9 +4,9 @@ import { layers } from '../../tools/eslint-layers.mjs';
 export default [
   ...workspace,
   layers(import.meta.dirname, [
-    ['server', 'tour'], // the player without a store; the guided tour
-    ['lab-page', 'message-trace', 'lessons', 'traffic'], // the observers of the services; searches; shoppers
-    ['live', 'player'], // from here on down, code runs in browsers
+    ['server', 'tour'], // the standalone player and the guided tour
+    ['lab-page', 'message-trace', 'lessons', 'traffic'], // service observers, lesson searches and simulated shoppers
+    ['live', 'player'], // this layer and those below it run in browsers
     ['control', 'picture', 'recording'],
   ]),
 ];

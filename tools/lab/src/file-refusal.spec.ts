@@ -16,7 +16,7 @@ describe('a data folder that cannot be used', () => {
   it.each([
     ['file', /file cannot be created or written: a file with that name already exists\./],
     ['file/below', /below cannot be created or written: a part of the path is a file, not a folder\./],
-  ])('is refused in a sentence: %s', async (path, message) => {
+  ])('is reported with a readable message: %s', async (path, message) => {
     await expect(startStore({ dataDir: join(folder, path) })).rejects.toMatchObject({
       code: 'data-folder',
       exitCode: 1,
@@ -24,7 +24,7 @@ describe('a data folder that cannot be used', () => {
     });
   });
 
-  it('names a full disk', () => {
+  it('is reported as a full disk when no space is left', () => {
     const error = Object.assign(new Error('ENOSPC: no space left on device'), {
       code: 'ENOSPC',
       path: '/srv/lab.json',
@@ -35,7 +35,7 @@ describe('a data folder that cannot be used', () => {
     });
   });
 
-  it('leaves alone what is no refusal of the file system', () => {
+  it('is not blamed for errors that do not come from the file system', () => {
     const error = new TypeError('a mistake');
 
     expect(asFileRefusal(error)).toBe(error);

@@ -3,8 +3,9 @@ import { isLab, type LabAccess, parseLabAccess } from './lab-control.js';
 const storageKey = 'lab-access';
 
 /**
- * The way to the lab for this tab: from the address, out of which the token is taken at once so that it is neither shown nor
- * bookmarked, or kept from before. A link cannot put another in its place: where it leads, the lab has to know the token.
+ * Finds the lab's address and token for this tab, in the URL fragment or else in storage. The token is removed from the
+ * URL immediately, so that it is neither shown nor bookmarked. A link replaces the stored token only if the lab accepts
+ * the new one.
  */
 export async function findLabAccess(): Promise<LabAccess | undefined> {
   const given = location.hash;
@@ -16,14 +17,17 @@ export async function findLabAccess(): Promise<LabAccess | undefined> {
   return access;
 }
 
-/** An address with a token that is typed into a tab where the page is open changes the fragment and loads nothing. */
+/**
+ * Handles a URL with a token that is entered while the page is open. That changes the fragment without loading the
+ * page.
+ */
 export function watchForAnotherAccess(): void {
   addEventListener('hashchange', () => {
     if (parseLabAccess(location.hash)) location.reload();
   });
 }
 
-// Storage may be forbidden to this page.
+// Returns the stored fragment, or an empty string if there is none or the browser blocks storage.
 function kept(): string {
   try {
     return sessionStorage.getItem(storageKey) ?? '';
@@ -36,6 +40,6 @@ function keep(fragment: string): void {
   try {
     sessionStorage.setItem(storageKey, fragment);
   } catch {
-    // Storage is forbidden to this page: the buttons are gone after a reload, and nothing else.
+    // The browser blocks storage. The only consequence is that the buttons disappear after a reload.
   }
 }

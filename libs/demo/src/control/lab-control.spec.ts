@@ -38,8 +38,8 @@ async function lab(
   return { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/commands`, heard };
 }
 
-describe('the way from the page to the lab', () => {
-  it('is read from the fragment that the lab puts into the address of the page', () => {
+describe("the lab page's access to the lab", () => {
+  it('is parsed from the URL fragment that the lab generates', () => {
     const { hash } = new URL(labPagePath({ controlPort: 40123, token }), 'http://127.0.0.1:8080');
 
     expect(parseLabAccess(hash)).toEqual({ url: `http://127.0.0.1:40123${labCommandsPath}`, token });
@@ -52,7 +52,7 @@ describe('the way from the page to the lab', () => {
     },
   );
 
-  it('asks the lab for what its store can suffer, and offers nothing of a lab that has nothing', async () => {
+  it('fetches the faults that the store supports, and offers none if the lab returns none', async () => {
     const breakages = [{ key: 'l', title: 'Kill the leader', what: '…', command: '…', order: { kind: 'kill' } }];
     const { url } = await lab(200, JSON.stringify({ breakages }));
     const earlier = await lab(409, '{"error":{"code":"invalid-command","message":"Unknown command"}}');
@@ -61,7 +61,7 @@ describe('the way from the page to the lab', () => {
     expect(await fetchBreakages({ url: earlier.url, token })).toEqual([]);
   });
 
-  it('lets shoppers in with the same question that tells how things are', async () => {
+  it("starts the shoppers and fetches the lab's view in one request", async () => {
     const { url, heard } = await lab(200, '{"hasFaults":false}');
 
     const answers = [await fetchLabView({ url, token }), await fetchLabView({ url, token }, 'stop')];
@@ -73,7 +73,7 @@ describe('the way from the page to the lab', () => {
     expect(heard.map(({ body }) => body)).toEqual(['{"kind":"watch"}', '{"kind":"traffic","wish":"stop"}']);
   });
 
-  it('tells what was done by its title, and why it was not', async () => {
+  it('reports an action by its title, with the reason if it failed', async () => {
     const { url } = await lab(200, '{"name":"order-2","pid":4711}');
     const refusing = await lab(409, '{"error":{"code":"no-leader","message":"No order replica leads."}}');
     const order = { kind: 'pause', name: 'leader' };
@@ -84,7 +84,7 @@ describe('the way from the page to the lab', () => {
     );
   });
 
-  it('carries a command there and says what came of it', async () => {
+  it('sends a command and describes its result', async () => {
     const { url, heard } = await lab(200, '{"name":"order-1","pid":4711}');
 
     const answer = await command({ url, token }, 'kill', 'order-1');
@@ -101,13 +101,13 @@ describe('the way from the page to the lab', () => {
       '{"error":{"code":"invalid-command","message":"wrong token"}}',
       /the lab is unreachable or has not authorized this page/,
     ],
-  ])('says why nothing came of it: %d %s', async (status, body, words) => {
+  ])('explains why a command failed: %d %s', async (status, body, words) => {
     const { url } = await lab(status, body);
 
     expect(commandWords('start', 'order-1', await command({ url, token }, 'start', 'order-1'))).toMatch(words);
   });
 
-  it('knows a lab by its knowing the token', async () => {
+  it('recognizes a lab by whether it accepts the token', async () => {
     const known = await lab(200, '{}');
     const other = await lab(401, '{}');
 
@@ -115,7 +115,7 @@ describe('the way from the page to the lab', () => {
     expect(known.heard).toEqual([{ token: `Bearer ${token}`, body: '{"kind":"status"}' }]);
   });
 
-  it('says that nobody is there', async () => {
+  it('reports that the lab does not respond', async () => {
     const { url } = await lab(200, '{}');
     await new Promise((resolve) => servers.splice(0)[0]?.close(resolve));
 

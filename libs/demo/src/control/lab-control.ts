@@ -1,6 +1,6 @@
 import type { Breakage, LabProcess, LabView, TrafficWish } from '@toystore/contracts';
 
-/** What the page can have done to a process. */
+/** The commands that the page can apply to a process. */
 export const processCommands = ['kill', 'pause', 'resume', 'start'] as const;
 export type ProcessCommand = (typeof processCommands)[number];
 
@@ -11,54 +11,57 @@ export interface LabAccess {
 }
 
 const accessForm = /^#lab=(\d{1,5}),([\w-]{16,128})$/;
-/** A process that has to be killed is waited for. */
+/** The timeout is long, because the lab responds to `kill` only when the process has exited. */
 const timeoutMs = 15_000;
 /** The lab responds to these commands when the processes have started. */
 const startingCommands: readonly unknown[] = ['start', 'mend'];
 const startTimeoutMs = 60_000;
 
-/** Reads a fragment `#lab=<port>,<token>`. The host is always this machine: a link can point the page nowhere else. */
+/** Parses a fragment `#lab=<port>,<token>`. The host is always loopback, so a link cannot point the page elsewhere. */
 export function parseLabAccess(fragment: string): LabAccess | undefined {
   const [, port, token] = accessForm.exec(fragment) ?? [];
   return port === undefined || token === undefined ? undefined : { url: `http://127.0.0.1:${port}/commands`, token };
 }
 
-/** What can be done to a process in this state. */
+/** The commands that are available in each process state. */
 export const commandsFor: Readonly<Record<LabProcess['state'], readonly ProcessCommand[]>> = {
   running: ['kill', 'pause'],
   paused: ['resume', 'kill'],
   dead: ['start'],
 };
 
-/** Whether there is a lab, and it knows the token. */
+/** Whether a lab responds at the address and accepts the token. */
 export async function isLab(access: LabAccess): Promise<boolean> {
   return (await post(access, { kind: 'status' }))?.status === 200;
 }
 
-/** Has the lab carry out a command. Never rejects. */
+/** Sends a process command to the lab. Never rejects. */
 export function command(access: LabAccess, kind: ProcessCommand, name: string): Promise<LabAnswer<{ pid: number }>> {
   return ask(access, kind === 'kill' ? { kind, name, signal: 'KILL' } : { kind, name });
 }
 
-/** What the lab offers to break: only it knows what its store can suffer, and the folder that a command must name. */
+/**
+ * Fetches the faults that the page can offer. Only the lab knows which ones its store supports, and the data folder for
+ * their commands.
+ */
 export async function fetchBreakages(access: LabAccess): Promise<readonly Breakage[]> {
   const answer = await ask<{ readonly breakages: readonly Breakage[] }>(access, { kind: 'suggestions' });
   return answer.kind === 'done' ? answer.said.breakages : [];
 }
 
-/** What the lab knows, after letting shoppers in or sending them home if that is wished for. */
+/** Fetches the lab's view of the store, after starting or stopping the shoppers if that is requested. */
 export function fetchLabView(access: LabAccess, wish?: TrafficWish | 'stop'): Promise<LabAnswer<LabView>> {
   return ask(access, wish === undefined ? { kind: 'watch' } : { kind: 'traffic', wish });
 }
 
 export type LabAnswer<T> =
   | { readonly kind: 'done'; readonly said: T }
-  /** Nothing was changed. */
+  /** The lab rejected the command and changed nothing. */
   | { readonly kind: 'refused'; readonly why: string }
-  /** Nobody answers, or another lab has been started since. */
+  /** The lab does not respond, or has been replaced by one with another token. */
   | { readonly kind: 'unanswered' };
 
-/** Never rejects. */
+/** Sends a command to the lab and classifies the response. Never rejects. */
 export async function ask<T>(access: LabAccess, order: object, limitMs = timeoutOf(order)): Promise<LabAnswer<T>> {
   const answer = await post(access, order, limitMs);
   const said = await (answer?.json() as Promise<T & { readonly error?: { readonly message: string } }>)?.catch(
@@ -72,7 +75,7 @@ function timeoutOf(order: object): number {
   return 'kind' in order && startingCommands.includes(order.kind) ? startTimeoutMs : timeoutMs;
 }
 
-/** Undefined when nobody answers. */
+/** Resolves to undefined if the lab does not respond. */
 async function post({ url, token }: LabAccess, body: object, limitMs = timeoutMs): Promise<Response | undefined> {
   return fetch(url, {
     method: 'POST',
@@ -100,7 +103,7 @@ export function commandWords(kind: ProcessCommand, name: string, answer: LabAnsw
   }
 }
 
-/** What came of something that was asked for by its title. */
+/** Describes the result of the action with this title. */
 export function orderWords(title: string, answer: LabAnswer<{ readonly name?: string }>): string {
   switch (answer.kind) {
     case 'done':

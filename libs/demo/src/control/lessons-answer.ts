@@ -1,6 +1,6 @@
 import type { Lesson, Rule } from '@toystore/contracts/recording';
 
-/** What the page of rules is told. A search may take longer than a request, so the page asks until it has ended. */
+/** A response to the rules page. A search can outlast a request, so the page polls until it has finished. */
 export type LessonsAnswer =
   | { readonly kind: 'rules'; readonly rules: readonly Rule[] }
   | { readonly kind: 'lesson'; readonly lesson: Lesson }

@@ -5,7 +5,8 @@ import type { CachedProductView, CacheView, ExplanationView, MemberView } from '
 import { productNameIn } from '@toystore/domain/products';
 
 /**
- * What the public may see of a member. Neither its address nor the reason of its silence, which may carry an address.
+ * Returns the public view of a member. It omits the address, and the reason for a missing response, which may contain
+ * one.
  */
 export function memberView({ member: { id, priority, kind }, reply }: MemberReport): MemberView {
   const status = reply.kind === 'status' ? reply.status : undefined;

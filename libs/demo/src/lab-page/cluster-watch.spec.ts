@@ -81,7 +81,7 @@ function watch(cacheStats = stats) {
 }
 
 describe('ClusterWatch', () => {
-  it('shows what members say, whom orders go to, and what the cache holds', async () => {
+  it("shows the members' status, the leader that receives orders, and the cache entries", async () => {
     const view = await watch().clusterWatch.view();
 
     expect(view).toMatchObject({
@@ -104,11 +104,11 @@ describe('ClusterWatch', () => {
     expect(parseDto(ClusterAnswer, { data: view })).toMatchObject({ ok: true });
   });
 
-  it('tells the public no address, not even in the reason of a silence', async () => {
+  it('exposes no address, not even in the error of an unreachable member', async () => {
     expect(JSON.stringify(await watch().clusterWatch.view())).not.toMatch(/10\.1\.2\.3|http|809/);
   });
 
-  it('asks the members a few times a second, however many people watch', async () => {
+  it('queries the members a few times a second, regardless of the number of viewers', async () => {
     const { clusterWatch, pass, surveys } = watch();
 
     await Promise.all(Array.from({ length: 50 }, () => clusterWatch.view()));
@@ -121,7 +121,7 @@ describe('ClusterWatch', () => {
     expect(surveys()).toBe(2);
   });
 
-  it('shows those of a large cache that leave last', async () => {
+  it('shows only the entries of a large cache that will be evicted last', async () => {
     const keys = Array.from({ length: 1000 }, (_, number) => `products/p${number}` as const);
     const { clusterWatch } = watch({ ...stats, keys });
 

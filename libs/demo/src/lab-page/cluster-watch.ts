@@ -3,22 +3,22 @@ import type { LeaderDirectory } from '@quorumkit/leader';
 import type { ClusterView, ExplanationView } from '@toystore/contracts';
 import { cacheView, explanationView, memberView } from './cluster-mapping.js';
 
-/** A group that can be asked how it is. */
+/** A group whose members can be queried for their status. */
 export type SurveyedGroup = Pick<LeaderDirectory, 'survey'>;
 
 export interface ClusterWatchOptions {
-  /** Names the frontend. */
+  /** The frontend's name. */
   readonly frontend: string;
   readonly orders: SurveyedGroup & Pick<LeaderDirectory, 'current'>;
   readonly catalog: SurveyedGroup;
   readonly cache: Pick<CoherentCache, 'stats' | 'explain'>;
-  /** Monotonic, ms. */
+  /** A monotonic clock, in ms. */
   readonly clock?: () => number;
 }
 
-/** Shortest time between two views, however many pages ask. */
+/** The minimum interval between two views, regardless of how many pages are polling. */
 export const viewIntervalMs = 250;
-/** Most cache entries that are shown: those that will leave the cache last. */
+/** The maximum number of cache entries in a view. Those that will be evicted last are shown. */
 const entriesShownMax = 28;
 
 interface TakenView {
@@ -27,8 +27,8 @@ interface TakenView {
 }
 
 /**
- * The running store as this frontend sees it. A view is used for `viewIntervalMs` from when it was begun, and takes as long
- * as the members' answers do. Changes nothing; never rejects.
+ * Provides this frontend's view of the running store. A view is reused for `viewIntervalMs` after it was requested, and
+ * is ready when the members have responded. It has no side effects and never rejects.
  */
 export class ClusterWatch {
   private readonly clock: () => number;

@@ -7,7 +7,7 @@ import { productKeyInPath } from '@toystore/domain/products';
 import { FrontendObserver } from './frontend-observer.js';
 import { fileRoutes, PageFiles, playerRoutes } from './page-files.js';
 
-/** The live cluster page, and what it shows. For looking only: nothing can be changed here, and no address is told. */
+/** Serves the live cluster page and its data. All routes are read-only and expose no internal address. */
 @ApiTags('lab')
 @Controller('lab')
 export class LabPageController {

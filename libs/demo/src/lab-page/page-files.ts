@@ -5,7 +5,7 @@ const project = new URL('../../', import.meta.url);
 
 const own = (name: string): readonly string[] => [`src/${name}/`, `dist/browser/${name}/`];
 
-/** What browsers load, by its name below `/lab`. */
+/** The folders that browsers load files from, by their path below `/lab`. */
 const folders = {
   files: own('live'),
   player: own('player'),
@@ -21,14 +21,14 @@ export const playerRoutes = ['play', 'rules'];
 /** The routes of all files, below `/lab`. */
 export const fileRoutes = Object.keys(folders).map((folder) => `${folder}/:file`);
 
-/** The files of the lab's pages. A folder is read when it is first asked for: most processes never serve one. */
+/** The files of the lab's pages. A folder is read on its first request, because most processes never serve one. */
 export class PageFiles {
   private readonly read = new Map<Folder, Promise<Page>>();
 
   /** @param edit changes the markup of the pages */
   constructor(private readonly edit?: (markup: string) => string) {}
 
-  /** Answers a request for one of the {@link fileRoutes}. */
+  /** Responds to a request for one of the {@link fileRoutes}. */
   async send(request: FastifyRequest, reply: FastifyReply): Promise<void> {
     const page = await this.folder(request.routeOptions.url?.split('/').at(-2) as Folder);
     page.sendFile((request.params as { readonly file: string }).file, request, reply);
@@ -39,7 +39,7 @@ export class PageFiles {
     if (page === undefined) {
       page = readPage(
         folders[name].map((folder) => new URL(folder, project)),
-        // The lab's control endpoint, for those who have its token.
+        // The page may connect to the lab's control endpoint, which requires its own token.
         { connectTo: 'http://127.0.0.1:*', edit: this.edit },
       );
       this.read.set(name, page);

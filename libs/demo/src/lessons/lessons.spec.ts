@@ -5,7 +5,7 @@ import { Lessons } from './lessons.js';
 import { simulatorRules } from './simulator-rules.js';
 
 describe('lessons', () => {
-  it('are searched one at a time, and each once', async () => {
+  it('run one search at a time, and cache each result', async () => {
     const searched: string[] = [];
     const lesson = async (name: string) => ({ found: `search ${searched.push(name)}` }) as Lesson;
     const lessons = new Lessons({ list: async () => [], lesson });
@@ -17,7 +17,7 @@ describe('lessons', () => {
     expect(searched).toEqual(['a']);
   });
 
-  it('say that an installation has no simulator, and try again when asked again', async () => {
+  it('report that an installation has no simulator, and retry on the next request', async () => {
     const lessons = new Lessons(simulatorRules(new URL('no-simulator.js', import.meta.url)));
 
     lessons.ask(undefined);

@@ -1,7 +1,7 @@
 import type { Lesson, Rule } from '@toystore/contracts/recording';
 import type { LessonsAnswer } from '../control/lessons-answer.js';
 
-/** Whoever can take rules out. The message of a rejection is shown on the page. */
+/** Lists the safety rules and simulates a run with one disabled. The message of a rejection is shown on the page. */
 export interface RuleSource {
   list(): Promise<readonly Rule[]>;
   lesson(name: string): Promise<Lesson>;
@@ -9,17 +9,17 @@ export interface RuleSource {
 
 const answersKeptMax = 32;
 
-/** Answers the page of rules at once. Runs one search at a time, and keeps what was found. */
+/** Responds to the rules page without waiting for a search. It runs one search at a time and caches the results. */
 export class Lessons {
   private readonly answers = new Map<string | undefined, LessonsAnswer>();
   private isSearching = false;
 
   constructor(private readonly source: RuleSource) {}
 
-  /** @param name undefined: the list of rules */
+  /** @param name the rule to disable, or undefined for the list of rules */
   ask(name: string | undefined): LessonsAnswer {
     const answer = this.answers.get(name);
-    // A failure is told once: asking again tries again.
+    // A failure is reported once, so that the next request retries the search.
     if (answer?.kind === 'failed') this.answers.delete(name);
     if (answer === undefined && !this.isSearching) void this.search(name);
     return answer ?? { kind: 'searching' };

@@ -2,7 +2,7 @@ import type { Breakage } from '@toystore/contracts';
 import { copyOf, part, showText } from '../picture/page-elements.js';
 import { whenPressed } from './process-buttons.js';
 
-/** Everything that can be broken with one key, each with what will happen and its command for a terminal. */
+/** The list of faults that have a keyboard shortcut, each with its expected effect and its terminal command. */
 export class BreakageList {
   constructor(
     private readonly list: HTMLElement,
@@ -14,7 +14,7 @@ export class BreakageList {
     this.list.replaceChildren(...breakages.map((breakage) => this.row(breakage)));
   }
 
-  /** Presses the button that has the key; says whether there is one. */
+  /** Clicks the button with this shortcut key. Returns whether there is one. */
   press(key: string): boolean {
     const button = this.list.querySelector<HTMLButtonElement>(`[aria-keyshortcuts="${CSS.escape(key)}"]`);
     button?.click();
@@ -38,7 +38,7 @@ export class BreakageList {
   }
 }
 
-/** Where the page may not use the clipboard, the command stands there to be copied by hand. */
+/** Copies a command to the clipboard. If the browser denies access, the user can still select the displayed command. */
 async function copyText(button: HTMLButtonElement, text: string): Promise<void> {
   const isCopied = await navigator.clipboard?.writeText(text).then(
     () => true,

@@ -15,10 +15,10 @@ interface Tile {
   version: string;
 }
 
-/** Most free slots that are drawn, for a cache may have thousands. */
+/** The maximum number of empty slots to draw, because a cache may have thousands. */
 const emptySlotsMax = 14;
 
-/** The cache's slots, the one that leaves first coming first, and what has become of the requests so far. */
+/** Shows the cache's slots in eviction order, and the counts of request outcomes. */
 export class CachePanel {
   private readonly tiles = new Map<string, Tile>();
   private readonly empty: HTMLElement[] = [];
@@ -57,7 +57,7 @@ export class CachePanel {
     if (tile.version !== version) {
       flash(tile.button);
       tile.version = version;
-      // Without the age: a name that changes every second is read out every second.
+      // The label omits the age, because a screen reader would announce it again every second.
       tile.button.setAttribute('aria-label', `${name}, version ${version}`);
     }
     showText(part(tile.button, '.slot-age'), `${ago(ageMs)} old`);

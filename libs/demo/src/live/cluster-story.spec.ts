@@ -3,7 +3,7 @@ import type { ClusterView } from '@toystore/contracts';
 import { cache, member, mute, view, withReplica } from '../testing/views.js';
 import { ClusterStory, entriesBehind } from './cluster-story.js';
 
-/** What is told of the views after the first one. */
+/** Returns the events that are reported for all views after the first. */
 function told(...views: readonly ClusterView[]): string[] {
   const story = new ClusterStory();
   story.next(view());
@@ -11,21 +11,21 @@ function told(...views: readonly ClusterView[]): string[] {
 }
 
 describe('ClusterStory', () => {
-  it('begins with who watches and who leads', () => {
+  it('starts by naming the observing frontend and the leader', () => {
     expect(new ClusterStory().next(view())).toEqual([
       { tone: 'plain', text: 'Watching through frontend-1. order-3 leads in term 4.' },
     ]);
     expect(new ClusterStory().next(view({ leader: null }))).toMatchObject([{ tone: 'warn' }]);
   });
 
-  it('has nothing to say while nothing changes, also under load', () => {
+  it('reports nothing while the cluster is stable, even under load', () => {
     const busy = view({ cache: cache({ hits: 900, invalidations: 40 }) });
     const behind = withReplica(member({ lastLogIndex: 17, commitIndex: 17 }));
 
     expect(told(view(), busy, behind, view())).toEqual([]);
   });
 
-  it("tells the leader's death, the election and the return of who was killed", () => {
+  it("reports the leader's death, the election and the return of the killed replica", () => {
     const dead = mute('order-3', 'gone');
     const elected = { leader: { id: 'order-2', term: 5 } };
     const back = member({ id: 'order-3', lastLogIndex: 12, commitIndex: 12 });
@@ -50,7 +50,7 @@ describe('ClusterStory', () => {
     ]);
   });
 
-  it('tells of a silent member when it stays silent, once, and of its return', () => {
+  it('reports a member once when it stays unresponsive, and again when it returns', () => {
     const silent = withReplica(mute('order-1', 'silent'));
 
     expect(told(silent, view(), silent)).toEqual([]);
@@ -60,21 +60,21 @@ describe('ClusterStory', () => {
     ]);
   });
 
-  it('tells the return of a dead member also when its first answer is late', () => {
+  it('reports the return of a dead member even if its first response is late', () => {
     const gone = withReplica(mute('order-1', 'gone'));
     const silent = withReplica(mute('order-1', 'silent'));
 
     expect(told(gone, silent, view())).toEqual(['order-1 is down: it refuses connections.', 'order-1 is back.']);
   });
 
-  it('tells a death once, though the port is silent now and then', () => {
+  it('reports a death once, even if the port occasionally times out', () => {
     const gone = withReplica(mute('order-1', 'gone'));
     const silent = withReplica(mute('order-1', 'silent'));
 
     expect(told(gone, silent, gone, silent, silent, gone)).toEqual(['order-1 is down: it refuses connections.']);
   });
 
-  it('tells at the beginning who is missing, and later of its return', () => {
+  it('reports a member that is missing from the start, and later its return', () => {
     const story = new ClusterStory();
     const gone = withReplica(mute('order-1', 'gone'));
 
@@ -85,7 +85,7 @@ describe('ClusterStory', () => {
     expect(story.next(view())).toMatchObject([{ text: 'order-1 is back.' }]);
   });
 
-  it('does not take a log that is not open yet for one that has caught up', () => {
+  it('does not report a member as caught up before its log is open', () => {
     const gone = withReplica(mute('order-1', 'gone'));
     const starting = withReplica(member({ role: 'stopped', term: 0, lastLogIndex: 0, commitIndex: 0, leader: null }));
     const behind = withReplica(member({ lastLogIndex: 12, commitIndex: 12 }));
@@ -98,7 +98,7 @@ describe('ClusterStory', () => {
     expect(told(gone, behind, starting)).not.toContain('order-1 has caught up to entry 0.');
   });
 
-  it('tells that a silent process died, and nothing of a dead one that stays dead', () => {
+  it('reports that an unresponsive process died, and nothing more while it stays dead', () => {
     const silent = withReplica(mute('order-1', 'silent'));
     const gone = withReplica(mute('order-1', 'gone'));
 
@@ -108,7 +108,7 @@ describe('ClusterStory', () => {
     ]);
   });
 
-  it('tells who joins, is promoted and leaves', () => {
+  it('reports members that join, are promoted and leave', () => {
     const { replicas } = view();
     const learner = member({ id: 'order-4', kind: 'learner' });
     const grown = view({ replicas: [...replicas, learner] });
@@ -121,7 +121,7 @@ describe('ClusterStory', () => {
     ]);
   });
 
-  it('tells of a full disk and of a candidate', () => {
+  it('reports a full disk and a candidate', () => {
     const full = withReplica(member({ isDiskFull: true }));
     const candidate = withReplica(member({ role: 'candidate', term: 5, leader: null }));
 
@@ -132,7 +132,7 @@ describe('ClusterStory', () => {
     ]);
   });
 
-  it("tells when the lease goes and comes, and that the catalog's restart emptied the cache", () => {
+  it("reports a lost and a renewed lease, and that the catalog's restart emptied the cache", () => {
     const lost = view({ cache: cache({ isLeaseInForce: false, leaseRemainingMs: 0 }) });
     const anew = view({ cache: cache({ epoch: 4 }) });
 
@@ -143,7 +143,7 @@ describe('ClusterStory', () => {
     ]);
   });
 
-  it('knows of a restart also when there was no session in between', () => {
+  it('detects a catalog restart across a period without a session', () => {
     const none = view({ cache: cache({ isLeaseInForce: false, leaseRemainingMs: 0, epoch: null }) });
     const anew = view({ cache: cache({ epoch: 4 }) });
 
@@ -152,7 +152,7 @@ describe('ClusterStory', () => {
 });
 
 describe('entriesBehind', () => {
-  it('counts committed entries that anybody knows of; nothing for who is silent', () => {
+  it('counts up to the highest commit index in the group, and nothing for an unresponsive member', () => {
     const ahead = member({ id: 'order-3', lastLogIndex: 25, commitIndex: 22 });
 
     expect(entriesBehind(member({ lastLogIndex: 20 }), [ahead])).toBe(2);

@@ -2,31 +2,31 @@ import type { CacheView, ClusterView, MemberView } from '@toystore/contracts';
 
 export type Tone = 'plain' | 'good' | 'warn' | 'bad';
 
-/** Something that has happened since the view before. */
+/** An event that has occurred since the previous view. */
 export interface Happening {
   readonly tone: Tone;
   readonly text: string;
 }
 
-/** One late answer is no news. */
+/** A single late response is not worth reporting. */
 const missedUntilTold = 2;
 
 /**
- * Tells what happened from one view of the store to the next. What began and ended between two views is not seen; sales
- * and hits are not told, they are too many.
+ * Derives events from consecutive views of the store. It misses a change that is undone between two views. Sales and
+ * cache hits are too frequent to report.
  */
 export class ClusterStory {
   private before: ClusterView | undefined;
-  /** Members whose loss was told, by what was told of it. */
+  /** The members that were reported as lost, with the reported state. */
   private readonly lost = new Map<string, 'gone' | 'silent'>();
-  /** How many views in a row a member has been silent. */
+  /** The number of consecutive views in which each member has not responded. */
   private readonly missed = new Map<string, number>();
   /** Members that came back behind the others and have not caught up yet. */
   private readonly behind = new Set<string>();
-  /** The catalog's last known one: while there is no session there is none. */
+  /** The catalog's last known epoch. A view has no epoch while the frontend has no session. */
   private epoch: number | null = null;
 
-  /** What is news in this view, in the order in which it is best read. */
+  /** Returns the events since the previous view, in reading order. */
   next(view: ClusterView): readonly Happening[] {
     const before = this.before;
     this.before = view;
@@ -68,7 +68,7 @@ export class ClusterStory {
     if (answer === 'status') return this.present(now, group);
     this.behind.delete(id);
     const told = this.lost.get(id);
-    // Dead stays dead while its port, or what stands in for it, once does not answer in time.
+    // A dead member stays dead, even if its port, or a proxy in front of it, times out once.
     if (told === 'gone' || told === answer || (answer === 'silent' && missed < missedUntilTold)) return [];
     this.lost.set(id, answer);
     return [
@@ -85,13 +85,13 @@ export class ClusterStory {
       if (behind > 0) this.behind.add(id);
       return [{ tone: 'good', text: `${id} is back${behind > 0 ? `, ${entries(behind)} behind` : ''}.` }];
     }
-    // While its log is not open yet nothing is known of how far that is.
+    // A member's progress is unknown until its log is open.
     if (behind > 0 || !isOpen(now) || !this.behind.delete(id)) return [];
     return [{ tone: 'good', text: `${id} has caught up to entry ${now.lastLogIndex}.` }];
   }
 }
 
-/** Whether a member that answers has its log open; before that its figures are no figures. */
+/** Whether a member responds and has opened its log. Until then, its log indexes are meaningless. */
 export function isOpen({ answer, role }: MemberView): boolean {
   return answer === 'status' && role !== 'stopped';
 }

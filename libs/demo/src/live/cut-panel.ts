@@ -2,12 +2,12 @@ import type { LabView } from '@toystore/contracts';
 import { byId, showText } from '../picture/page-elements.js';
 import { whenPressed } from './process-buttons.js';
 
-/** What a cut is asked for with, and what it is undone with. */
+/** The commands that create and heal a partition. */
 export type CutOrder =
   | { readonly kind: 'cut'; readonly a: string; readonly b: string; readonly oneWay: boolean; readonly refuse: false }
   | { readonly kind: 'heal'; readonly pair: { readonly a: string; readonly b: string } };
 
-/** Cuts any two processes apart, and joins them again. */
+/** Lets the user partition any two processes and heal the partition. */
 export class CutPanel {
   private readonly a = byId<HTMLSelectElement>('cut-a');
   private readonly b = byId<HTMLSelectElement>('cut-b');

@@ -12,7 +12,10 @@ interface ExplanationElements {
   readonly past: HTMLElement;
 }
 
-/** Why the next request for one toy would be a hit or not, what became of the last ones, and a button to make one. */
+/**
+ * Explains whether the next request for a toy would be a cache hit, lists past outcomes, and offers a button that sends
+ * a request.
+ */
 export class ExplanationPanel {
   private names: 'missing' | 'asked' | 'known' = 'missing';
 

@@ -10,7 +10,7 @@ const standings: Readonly<Record<LabProcess['state'], { readonly badge: string; 
   dead: { badge: 'down', tone: 'dead' },
 };
 
-/** One card a frontend, as the lab knows it. */
+/** Shows one card per frontend, with the process state that the lab reports. */
 export class FrontendCards {
   private readonly cards = new Map<string, HTMLElement>();
 

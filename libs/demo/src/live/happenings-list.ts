@@ -2,9 +2,9 @@ import type { Happening } from './cluster-story.js';
 
 const shownMax = 60;
 
-/** What has happened since the page was opened, the latest first. */
+/** Lists the events since the page was opened, latest first. */
 export class HappeningsList {
-  /** @param latest shows the last one where the list is out of sight */
+  /** @param latest repeats the latest event for layouts in which the list is out of view */
   constructor(
     private readonly list: HTMLElement,
     private readonly latest: HTMLElement,

@@ -1,4 +1,4 @@
-/** Single letters anywhere on the page, but where something is typed or chosen. Never with a modifier: those are the browser's. */
+/** Listens for single-letter shortcuts, except in form fields. Keys with a modifier are left to the browser. */
 export function listenForKeys(press: (key: string) => boolean): void {
   addEventListener('keydown', (event) => {
     if (event.repeat || event.ctrlKey || event.altKey || event.metaKey || event.isComposing) return;

@@ -16,8 +16,8 @@ function answer(status: number, body: unknown, headers: Record<string, string> =
   });
 }
 
-describe('what the lab page asks its frontend', () => {
-  it("goes to the routes of the contract, past the browser's own cache", async () => {
+describe("the lab page's requests to its frontend", () => {
+  it('use the routes of the contract and bypass the browser cache', async () => {
     answer(200, { data: [] });
 
     await fetchCluster();
@@ -33,7 +33,7 @@ describe('what the lab page asks its frontend', () => {
     );
   });
 
-  it('brings how a request for a toy went', async () => {
+  it('return the status and cache outcome of a product request', async () => {
     answer(200, { data: { name: 'tux', price: 1, quantity: 7 } }, { 'cache-status': 'frontend; hit; ttl=9' });
     expect(await askFor('tux')).toEqual({ status: 200, cacheStatus: 'frontend; hit; ttl=9', quantity: 7 });
 
@@ -41,7 +41,7 @@ describe('what the lab page asks its frontend', () => {
     expect(await askFor('tux')).toEqual({ status: 503, cacheStatus: 'not from the cache', quantity: undefined });
   });
 
-  it('is nothing when the frontend is not there or answers something else', async () => {
+  it('return undefined when the frontend is down or sends an unexpected response', async () => {
     answer(503, {});
     expect(await fetchCluster()).toBeUndefined();
 

@@ -1,18 +1,18 @@
 import type { ClusterView, ExplanationView, ProductView } from '@toystore/contracts';
 
-/** Longer than members are given to answer. */
+/** Exceeds the frontend's deadline for the members' responses. */
 const timeoutMs = 2_500;
-/** Commands wait as long as a shopper does. */
+/** A product request from the page waits as long as a shopper would. */
 const shopperTimeoutMs = 10_000;
 
-/** How a request for a toy went, in the words of the answer's own headers. */
+/** The outcome of a product request, taken from the response headers. */
 export interface Asked {
   readonly status: number;
   readonly cacheStatus: string;
   readonly quantity: number | undefined;
 }
 
-/** Undefined when this frontend does not answer. */
+/** Resolves to undefined if the frontend does not respond. */
 export async function fetchCluster(): Promise<ClusterView | undefined> {
   return dataOf<ClusterView>(await send('lab/cluster'));
 }
@@ -21,12 +21,12 @@ export async function fetchExplanation(name: string): Promise<ExplanationView | 
   return dataOf<ExplanationView>(await send(`lab/explain/${encodeURIComponent(name)}`));
 }
 
-/** Names of all toys, read past the cache. */
+/** Fetches the names of all toys, bypassing the cache. */
 export async function fetchToyNames(): Promise<readonly string[] | undefined> {
   return (await dataOf<ProductView[]>(await send('products')))?.map(({ name }) => name);
 }
 
-/** Asks for the toy as a shopper does. `no-store`: the browser's own cache is to stay out of it. */
+/** Requests a toy as a shopper would. `no-store` bypasses the browser cache. */
 export async function askFor(name: string): Promise<Asked | undefined> {
   const response = await send(`products/${encodeURIComponent(name)}`, shopperTimeoutMs);
   if (response === undefined) return undefined;
@@ -37,7 +37,7 @@ export async function askFor(name: string): Promise<Asked | undefined> {
   };
 }
 
-/** @param path below the folder that the page is in: a proxy may serve the shop under a path */
+/** @param path relative to the page's folder, because a proxy may serve the shop under a path prefix */
 async function send(path: string, limitMs = timeoutMs): Promise<Response | undefined> {
   return fetch(path, { cache: 'no-store', signal: AbortSignal.timeout(limitMs) }).catch(() => undefined);
 }

@@ -3,7 +3,7 @@ import { fetchLabView, type LabAccess } from '../control/lab-control.js';
 
 const pollMs = { busy: 200, idle: 1_000 } as const;
 
-/** Asks the lab how things are, several times a second while there are shoppers, and not at all while nobody looks. */
+/** Polls the lab's view: several times a second while shoppers are running, and not at all while the page is hidden. */
 export class LabWatch {
   private timer: ReturnType<typeof setTimeout> | undefined;
   private latestAsk = 0;
@@ -18,13 +18,13 @@ export class LabWatch {
     void this.look();
   }
 
-  /** Also after something was changed, so that it is seen at once. */
+  /** Polls now. Call this after a change, so that the page shows it immediately. */
   async look(wish?: TrafficWish | 'stop'): Promise<void> {
     clearTimeout(this.timer);
     if (document.hidden && wish === undefined) return;
     const ask = (this.latestAsk += 1);
     const answer = await fetchLabView(this.access, wish);
-    // A slow answer must not put an older state on the page.
+    // A slow response must not overwrite a newer one.
     if (ask !== this.latestAsk) return;
     if (answer.kind === 'done') {
       this.latest = answer.said;

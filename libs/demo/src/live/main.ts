@@ -85,7 +85,7 @@ function show(view: ClusterView): void {
   isReached = true;
 }
 
-/** What is on the page stays there, dimmed: it is how the store was. */
+/** Reports that the frontend is unreachable. The last known state stays on the page, dimmed. */
 function showLoss(): void {
   if (isReached) happenings.add([{ tone: 'bad', text: 'This frontend does not respond.' }], new Date());
   showFreshness('lost', 'This frontend does not respond; retrying');
@@ -98,7 +98,7 @@ function showFreshness(state: 'live' | 'lost', text: string): void {
   showText(byId('freshness-text'), text);
 }
 
-/** One question at a time, and none while nobody looks. */
+/** Polls the cluster with one request at a time, and pauses while the page is hidden. */
 async function watch(): Promise<void> {
   if (isWatching) return;
   isWatching = true;
@@ -123,7 +123,7 @@ document.addEventListener('visibilitychange', () => {
 void watch();
 if (access && lab && onCommand) await offerToBreak({ access, lab, onCommand });
 
-/** Everything that takes the lab: shoppers, frontends, and what can be broken. */
+/** Sets up the controls that need the lab: shoppers, frontend buttons and faults. */
 async function offerToBreak({
   access,
   lab,
@@ -133,7 +133,7 @@ async function offerToBreak({
   readonly lab: LabWatch;
   readonly onCommand: OnCommand;
 }): Promise<void> {
-  /** Has the lab carry out something, and tells what came of it. */
+  /** Sends a command to the lab and adds its result to the event list. */
   const carryOut = async (title: string, order: object): Promise<void> => {
     const answer = await ask<{ readonly name?: string }>(access, order);
     happenings.add([{ tone: answer.kind === 'done' ? 'plain' : 'warn', text: orderWords(title, answer) }], new Date());

@@ -9,15 +9,18 @@ import { logFacts, memberFacts, standingOf } from './words.js';
 
 interface Card {
   readonly element: HTMLElement;
-  /** What it said of its log last; shown dimmed while it is gone. */
+  /** The member's last reported log state, which is shown dimmed while the member is down. */
   last: MemberView | undefined;
 }
 
-/** One card a member, in the group's order: role, term, and how far its log is beside the longest one. */
+/**
+ * Shows one card per member, in the group's order, with its role, its term and its log length relative to the longest
+ * log.
+ */
 export class MemberCards {
   private readonly cards = new Map<string, Card>();
 
-  /** @param onCommand undefined where nobody here may command the lab: then there are no buttons */
+  /** @param onCommand undefined if the page has no access to the lab, in which case the cards have no buttons */
   constructor(
     private readonly list: HTMLElement,
     private readonly onCommand: OnCommand | undefined,
@@ -36,7 +39,7 @@ export class MemberCards {
     );
   }
 
-  /** The last entries of those logs that are known. */
+  /** Shows the last entries of each given log. */
   showLogs(logs: readonly MessageTrace[]): void {
     for (const log of logs) {
       const card = this.cards.get(log.replica);
@@ -44,7 +47,10 @@ export class MemberCards {
     }
   }
 
-  /** The buttons that fit what the lab knows: a member that does not answer may be paused, cut off or dead. */
+  /**
+   * Shows the buttons for each process state. Only the lab knows whether an unresponsive member is paused, partitioned
+   * or dead.
+   */
   offerCommands(processes: readonly LabProcess[]): void {
     for (const { name, state } of processes) {
       const card = this.cards.get(name);
@@ -86,7 +92,7 @@ function showMember(
   showTexts(part(card, '.member-facts'), memberFacts(member, members));
   showTexts(part(card, '.log-facts'), last === undefined ? [] : logFacts(last));
   const share = (index: number | null | undefined): string => `${Math.round((100 * (index ?? 0)) / longest)}%`;
-  // Set through the object model: the content security policy refuses style attributes in markup.
+  // The widths are set through the DOM, because the content security policy blocks style attributes in markup.
   part(card, '.log-written').style.width = share(last?.lastLogIndex);
   part(card, '.log-committed').style.width = share(last?.commitIndex);
 }

@@ -1,6 +1,6 @@
 import { type ProcessCommand, processCommands } from '../control/lab-control.js';
 
-/** Carries out what a button stands for; resolves when that is done or was refused. */
+/** Executes a button's command. Resolves when the command has completed or was rejected. */
 export type OnCommand = (kind: ProcessCommand, id: string) => Promise<void>;
 
 const captions: Readonly<Record<ProcessCommand, string>> = {
@@ -10,7 +10,7 @@ const captions: Readonly<Record<ProcessCommand, string>> = {
   start: 'Start',
 };
 
-/** A button for everything that can be done to a process; {@link offer} shows those that fit. */
+/** Creates a button for every process command. {@link offer} shows those that currently apply. */
 export function processButtons(id: string, onCommand: OnCommand): HTMLButtonElement[] {
   return processCommands.map((kind) => {
     const button = document.createElement('button');
@@ -24,7 +24,7 @@ export function processButtons(id: string, onCommand: OnCommand): HTMLButtonElem
   });
 }
 
-/** Shows the buttons that fit now. Focus on a button that disappears moves to its replacement. */
+/** Shows the buttons of `commands` and hides the others. Focus on a button that disappears moves to its replacement. */
 export function offer(card: HTMLElement, commands: readonly ProcessCommand[]): void {
   const all = [...card.querySelectorAll<HTMLButtonElement>('[data-command]')];
   const hadFocus = all.some((button) => button === document.activeElement);
@@ -33,10 +33,10 @@ export function offer(card: HTMLElement, commands: readonly ProcessCommand[]): v
   if (hadFocus && visible.every((button) => button !== document.activeElement)) visible[0]?.focus();
 }
 
-/** Takes no second press while the first one is being carried out. */
+/** Adds a click handler that ignores further clicks while `act` is running. */
 export function whenPressed(button: HTMLButtonElement, act: () => Promise<void>): void {
   button.addEventListener('click', () => {
-    // Not `disabled`, which would take the focus away.
+    // `aria-disabled` is used because `disabled` would remove the focus.
     if (button.getAttribute('aria-disabled') === 'true') return;
     button.setAttribute('aria-disabled', 'true');
     void act().finally(() => button.removeAttribute('aria-disabled'));

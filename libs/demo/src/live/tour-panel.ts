@@ -3,12 +3,15 @@ import { ask, type LabAccess } from '../control/lab-control.js';
 import { byId, part, showText } from '../picture/page-elements.js';
 import { whenPressed } from './process-buttons.js';
 
-/** A step waits for elections and restarts. */
+/** The time limit of a step, which may have to wait for elections and restarts. */
 const stepLimitMs = 240_000;
 
 const closedKey = 'lab-tour-closed';
 
-/** The guided tour: one step after the other, each done by the lab, with what to look at and, once it held, why. */
+/**
+ * The guided tour. The lab runs each step, and the panel shows a hint before it and an explanation after it has
+ * succeeded.
+ */
 export class TourPanel {
   private readonly details = byId<HTMLDetailsElement>('tour');
   private readonly list = byId('tour-steps');
@@ -39,7 +42,7 @@ export class TourPanel {
     offerNext(this.list.firstElementChild);
   }
 
-  /** Opens the tour, with the keyboard on the step that is next. */
+  /** Opens the tour and focuses the next step. */
   goOn(): void {
     this.details.open = true;
     const next = this.list.querySelector('[data-step="next"]') ?? this.list.firstElementChild;
@@ -63,7 +66,7 @@ export class TourPanel {
   }
 }
 
-/** Says of a step that was not taken yet what to look at. */
+/** Marks a step that has not run yet as the next one, which reveals its hint. */
 function offerNext(row: Element | null): void {
   if (row instanceof HTMLElement && row.dataset['step'] === undefined) row.dataset['step'] = 'next';
 }

@@ -20,8 +20,8 @@ const told = (replica: string, nowMs: number, notes: readonly TracedMessage[]) =
   notes,
 });
 
-describe('what replicas have said to each other', () => {
-  it('is put together from both ends, whichever tells first', () => {
+describe('the memory of Raft messages', () => {
+  it("merges the sender's and the receiver's record of a message, in either order", () => {
     const memory = new TraceMemory();
     memory.add([told('order-1', 110, [note(103, false)]), told('order-2', 111, [])]);
     memory.add([told('order-2', 120, [note(100, true), note(115, true, 'entries', 2)])]);
@@ -33,7 +33,7 @@ describe('what replicas have said to each other', () => {
     expect(memory.nowMs).toBe(120);
   });
 
-  it('knows from when to when the last election went, and forgets what is older than half a minute', () => {
+  it('finds the time span of the last election, and drops messages older than 30 seconds', () => {
     const memory = new TraceMemory();
     expect(memory.lastElection()).toBeUndefined();
     memory.add([

@@ -1,6 +1,6 @@
 import type { MessageTrace, TracedMessageKind, TracedMessage } from '@toystore/contracts';
 
-/** One message, put together from what both ends noticed. */
+/** One message, merged from the records of its sender and its receiver. */
 export interface Delivery {
   readonly from: string;
   readonly to: string;
@@ -12,13 +12,13 @@ export interface Delivery {
 }
 
 const keptMs = 30_000;
-/** Votes with a longer pause between them are of two elections. */
+/** Votes that are further apart than this belong to different elections. */
 const electionPauseMs = 2_000;
 
-/** What replicas have said to each other in the last half minute. */
+/** Stores the messages that the replicas have exchanged in the last 30 seconds. */
 export class TraceMemory {
   private readonly said = new Map<string, Delivery>();
-  /** The latest time that a replica has told of, by the machine's clock. */
+  /** The latest wall-clock time that any replica has reported. */
   nowMs = 0;
 
   add(replicas: readonly MessageTrace[]): void {
@@ -38,7 +38,7 @@ export class TraceMemory {
       .sort((one, other) => timeOf(one) - timeOf(other));
   }
 
-  /** From when to when votes were last asked for and given. */
+  /** Returns the time span of the vote requests and responses of the last election. */
   lastElection(): { readonly fromMs: number; readonly toMs: number } | undefined {
     const votes = [...this.said.values()]
       .filter(({ kind }) => kind === 'vote')

@@ -5,15 +5,18 @@ import { drawTrace } from '../picture/trace-chart.js';
 import { TraceMemory } from './trace-memory.js';
 
 const pollMs = 400;
-/** What is shown at once when nothing is slowed down; a tenth of it at a tenth of the speed. */
+/** The time span that the chart shows at full speed. It shrinks in proportion to the playback speed. */
 const spanMs = 2_000;
-/** So that what was sent has been heard, and both ends have told. */
+/** The chart lags by this much, so that a message has arrived and both replicas have reported it. */
 const delayMs = 700;
-/** Who has not heard a message by then never will, or hangs. */
+/** A message that has not been received within this time is drawn as lost. */
 const lostAfterMs = 400;
 const linesMax = 12;
 
-/** The ends of the replicas' logs, and, when it is opened, what they say to each other: live, slowed down, or the last election. */
+/**
+ * Shows the tails of the replicas' logs. When opened, it also shows their messages: live, in slow motion, or for the
+ * last election.
+ */
 export class TracePanel {
   private readonly details = byId<HTMLDetailsElement>('trace');
   private readonly speed = byId<HTMLSelectElement>('trace-speed');
@@ -21,10 +24,10 @@ export class TracePanel {
   private readonly memory = new TraceMemory();
   private replicas: readonly string[] = [];
   private isStarted = false;
-  /** From where it is played, and since when, on the page's clock. */
+  /** The trace time at which playback started, and the page's clock at that moment. */
   private play = { fromMs: 0, sinceMs: 0 };
 
-  /** What is held still, so that it can be read. */
+  /** The time span of the election on which the chart is frozen, if any. */
   private election: { readonly fromMs: number; readonly toMs: number } | undefined;
 
   constructor(
@@ -34,7 +37,7 @@ export class TracePanel {
     this.speed.addEventListener('change', () => this.begin());
   }
 
-  /** Once is enough. */
+  /** Starts polling. Further calls have no effect. */
   start(): void {
     if (this.isStarted) return;
     this.isStarted = true;
@@ -57,7 +60,7 @@ export class TracePanel {
     this.onLogs(replicas);
   }
 
-  /** Where time is slowed down it goes on from now. */
+  /** Restarts playback from the current time. */
   private begin(): void {
     this.play = { fromMs: this.memory.nowMs - delayMs, sinceMs: performance.now() };
     this.election = this.speed.value === 'election' ? this.memory.lastElection() : undefined;
@@ -68,7 +71,7 @@ export class TracePanel {
     );
   }
 
-  /** From when to when is shown. */
+  /** Returns the time span to show. */
   private window(liveMs: number): { readonly fromMs: number; readonly toMs: number } {
     if (this.election !== undefined) {
       const { fromMs, toMs } = this.election;

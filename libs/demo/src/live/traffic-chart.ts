@@ -13,12 +13,12 @@ import {
 import { silence } from './traffic-words.js';
 
 const labelRows = 3;
-/** A label's size beside its text, and of a letter, in pixels. */
+/** The padding of a label and the width of one letter, in pixels. */
 const labelPaddingPx = 14;
 const letterPx = 6.8;
 const boldLetterPx = 8.4;
 
-/** The last half minute: orders and reads a second, how long orders took, and what was done to the store. */
+/** Charts the last 30 seconds: orders and reads per second, order latency, and the injected faults. */
 export class TrafficChart {
   private readonly marks: HTMLElement;
   private readonly gaps: SVGElement;
@@ -50,7 +50,7 @@ export class TrafficChart {
     part<SVGPathElement>(this.chart, line).setAttribute('d', path);
   }
 
-  /** The time without an order stands in front of the lines: a tenth of a second would vanish in a mean. */
+  /** Draws the periods without an acknowledged order over the lines, because smoothing would hide a 100 ms outage. */
   private showGaps(marks: readonly TrafficMark[], tickMs: number): void {
     this.gaps.replaceChildren(
       ...marks.flatMap(({ agoMs, silentMs }) => {

@@ -3,10 +3,10 @@ import { byId, part, showText } from '../picture/page-elements.js';
 import { TrafficChart } from './traffic-chart.js';
 import { checkLine, trafficFigures } from './traffic-words.js';
 
-/** Long enough to break a few things; then they go home by themselves. */
+/** The shoppers stop automatically after this time, which is long enough to try a few faults. */
 const shoppingSeconds = 180;
 
-/** Lets shoppers in and sends them home, and shows what they see of the store. */
+/** Starts and stops the simulated shoppers, and shows their results. */
 export class TrafficPanel {
   private readonly button = byId<HTMLButtonElement>('shop');
   private readonly chart = new TrafficChart(byId('traffic-chart'));
@@ -16,7 +16,7 @@ export class TrafficPanel {
     this.button.addEventListener('click', () => this.toggle());
   }
 
-  /** Lets shoppers in, or sends home those that are there. */
+  /** Starts the shoppers, or stops them if they are running. */
   toggle(): void {
     if (this.state === 'leaving') return;
     if (this.state === 'shopping') return this.onWish('stop');

@@ -1,11 +1,11 @@
-/** Ticks that a plot is wide, and units that it is high. */
+/** The plot's width in ticks, and its height in SVG units. */
 export const plotWidth = 300;
 export const plotHeight = 100;
 
-/** The edges of the latency plot; ten times as long is one step higher. */
+/** The range of the logarithmic latency axis. */
 const latencyMs = { least: 2, most: 5_000 } as const;
 
-/** Each figure as the mean of those around it: of a few orders a tick one more or less is no news. */
+/** Applies a moving average, because a tick has so few orders that a difference of one is noise. */
 export function smoothed(figures: readonly number[], reach = 3): readonly number[] {
   return figures.map((_, at) => {
     const around = figures.slice(Math.max(0, at - reach), at + reach + 1);
@@ -13,7 +13,7 @@ export function smoothed(figures: readonly number[], reach = 3): readonly number
   });
 }
 
-/** The least round number above all figures. */
+/** Returns a round upper limit for an axis whose highest value is `most`. */
 export function ceiling(most: number): number {
   const magnitude = 10 ** Math.floor(Math.log10(Math.max(1, most)));
   return ([1, 2, 3, 5, 10].find((step) => step * magnitude >= most) ?? 10) * magnitude;
@@ -25,7 +25,7 @@ export function latencyHeight(ms: number): number {
   return plotHeight * (1 - share);
 }
 
-/** A line through heights, the latest at the right edge; it has gaps where there is none. */
+/** Returns an SVG path through `heights`, with the latest at the right edge and a gap for each null. */
 export function linePath(heights: readonly (number | null)[]): string {
   const left = plotWidth - heights.length + 1;
   let isDrawing = false;
@@ -42,7 +42,7 @@ export function linePath(heights: readonly (number | null)[]): string {
     .join('');
 }
 
-/** The same, filled down to the ground. */
+/** Returns an SVG path for the area below the line through `heights`. */
 export function areaPath(heights: readonly number[]): string {
   if (heights.length === 0) return '';
   const left = plotWidth - heights.length + 1;
@@ -50,12 +50,15 @@ export function areaPath(heights: readonly number[]): string {
 }
 
 export interface PlacedLabel {
-  /** Left edge, as a share of the width. */
+  /** The left edge, as a fraction of the plot's width. */
   readonly left: number;
   readonly row: number;
 }
 
-/** Puts labels, from left to right, into the first row that has room; shares of the width. Those without room are left out. */
+/**
+ * Places each label, from left to right, in the first row with room, and omits those that do not fit. Positions and
+ * widths are fractions of the plot's width.
+ */
 export function placeLabels(
   labels: readonly { readonly at: number; readonly width: number }[],
   rows: number,

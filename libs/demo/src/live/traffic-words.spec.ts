@@ -1,17 +1,17 @@
 import { describe, expect, it } from '@jest/globals';
 import { checkLine, silence } from './traffic-words.js';
 
-describe('the words about shoppers', () => {
+describe('the traffic texts', () => {
   it.each([
     [{ silentMs: null, isSilent: false }, ''],
     [{ silentMs: 40, isSilent: false }, ''],
     [{ silentMs: 143, isSilent: false }, '0.14 s'],
     [{ silentMs: 12_300, isSilent: true }, '12 s …'],
-  ])('tell of %j how long nobody got an order through', (mark, text) => {
+  ])('state for %j how long no order was acknowledged', (mark, text) => {
     expect(silence(mark)).toBe(text);
   });
 
-  it('say what was checked and what came of it', () => {
+  it('state what was checked and the result', () => {
     const check = { kind: 'running', checked: 1234, lost: 0, doubled: 0, remarks: [], ok: true } as const;
 
     expect(checkLine(check)).toBe('0 lost, 0 duplicated, checked 1,234');

@@ -1,9 +1,11 @@
 import type { TrafficCheck, TrafficMark, TrafficView } from '@toystore/contracts';
 
-/** A shorter time than this without an order is no more than the time between two of them. */
+/** A gap shorter than this is the normal interval between two orders, not an outage. */
 const feltMs = 50;
 
-/** How long nobody got an order through after it; empty when nobody noticed. */
+/**
+ * Describes how long no order was acknowledged after an action. Returns an empty string if there was no noticeable gap.
+ */
 export function silence({ silentMs, isSilent }: Pick<TrafficMark, 'silentMs' | 'isSilent'>): string {
   if (silentMs === null || silentMs < feltMs) return '';
   return `${seconds(silentMs)}${isSilent ? ' …' : ''}`;
@@ -18,7 +20,7 @@ export function checkLine(check: TrafficCheck): string {
 export interface TrafficFigure {
   readonly name: string;
   readonly value: string;
-  /** The term of the trade, or how it is counted. */
+  /** The technical term for the value, or how it is counted. */
   readonly term: string;
 }
 

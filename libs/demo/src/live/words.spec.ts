@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { cache, member, mute, view } from '../testing/views.js';
 import { ago, leaderLine, leaseLine, leaseTerm, logFacts, memberFacts, servingLine, standingOf } from './words.js';
 
-describe('the words of the lab page', () => {
+describe('the texts of the lab page', () => {
   it.each([
     [member({ role: 'leader' }), { badge: 'leader', tone: 'leads' }],
     [member(), { badge: 'follower', tone: 'follows' }],
@@ -15,7 +15,7 @@ describe('the words of the lab page', () => {
     expect(standingOf(subject)).toEqual(standing);
   });
 
-  it('say what a member is, whom it follows and what it lacks', () => {
+  it("state a member's kind, its leader and how far it lags", () => {
     const group = view().replicas;
 
     expect(memberFacts(member(), group)).toEqual(['term 4', 'priority 1', 'follows order-3']);
@@ -34,7 +34,7 @@ describe('the words of the lab page', () => {
     expect(logFacts(member({ appliedIndex: null }))).toEqual(['log 20', 'committed 20']);
   });
 
-  it('say who leads and by whose leave the cache answers', () => {
+  it('name the leader and the state of the cache lease', () => {
     expect(leaderLine(view({ leader: { id: 'order-3', term: 9 } }))).toBe('order-3 leads in term 9');
     expect(leaderLine(view({ leader: null }))).toBe('frontend-1 knows no leader: its orders wait');
     expect(leaderLine(view({ replicas: [member({ isLogServerAway: true }), mute('order-2', 'gone')] }))).toBe(
@@ -45,7 +45,7 @@ describe('the words of the lab page', () => {
     expect(leaseLine(cache({ isLeaseInForce: false }))).toMatch(/^No lease: /);
   });
 
-  it('call nobody a leader who is dead or has stepped down', () => {
+  it('do not name a leader that is dead or has stepped down', () => {
     const followers = [member({ id: 'order-2' }), member({ id: 'order-3' })];
 
     expect(leaderLine(view({ replicas: followers }))).toBe('No leader: orders wait');
@@ -55,7 +55,7 @@ describe('the words of the lab page', () => {
     );
   });
 
-  it('say what a request would meet, with the reason', () => {
+  it('state how a request would be served, and why', () => {
     const explained = { name: 'tux', because: 'It is so.', version: null, floor: '0.0', ageMs: null, pastRequests: [] };
 
     expect(servingLine({ ...explained, wouldServe: 'load' })).toBe('A request would be a miss. It is so.');
@@ -67,7 +67,7 @@ describe('the words of the lab page', () => {
     [8_400, '8 s'],
     [120_000, '2 min'],
     [7_200_000, '2 h'],
-  ])('give %d ms as %s', (ms, text) => {
+  ])('format %d ms as %s', (ms, text) => {
     expect(ago(ms)).toBe(text);
   });
 });

@@ -1,7 +1,7 @@
 import type { CacheView, ClusterView, ExplanationView, MemberView, Serving } from '@toystore/contracts';
 import { entries, entriesBehind, isOpen } from './cluster-story.js';
 
-/** How a member looks: the word on its badge, and which of a few colours it has. */
+/** A member's displayed status: the text of its badge and its colour. */
 export interface Standing {
   readonly badge: string;
   readonly tone: 'leads' | 'follows' | 'campaigns' | 'dead';
@@ -26,7 +26,7 @@ export function standingOf({ answer, role }: MemberView): Standing {
 
 const logServerWords = 'the log server is unreachable or rejects writes';
 
-/** What there is to say below a member's name. */
+/** Returns the details that are shown below a member's name. */
 export function memberFacts(member: MemberView, group: readonly MemberView[]): readonly string[] {
   const { answer, priority, kind, term, leader, role, isDiskFull, isLogServerAway } = member;
   if (answer === 'gone') return ['Connection refused: stopped or partitioned.'];
@@ -60,19 +60,19 @@ export function leaderLine({ frontend, leader, replicas }: ClusterView): string 
   if (leader === null) return `${frontend} knows no leader: its orders wait`;
   if (replicas.some(({ id, answer }) => id === leader.id && answer === 'silent'))
     return `${leader.id} does not respond: orders may wait`;
-  // The frontend remembers the last one until it finds another.
+  // The frontend remembers the last leader until it finds a new one, so the replica's own role takes precedence.
   if (replicas.some(({ id, role }) => id === leader.id && role !== 'leader')) return 'No leader: orders wait';
   return `${leader.id} leads in term ${leader.term}`;
 }
 
-/** By whose leave the cache answers. */
+/** Describes in plain words whether the cache has a lease from the catalog. */
 export function leaseLine({ isLeaseInForce, leaseRemainingMs }: CacheView): string {
   return isLeaseInForce
     ? `Lease expires in ${seconds(leaseRemainingMs)} unless renewed`
     : 'No lease: every request goes to the catalog';
 }
 
-/** The same in the terms of the trade. */
+/** Describes the lease in technical terms. */
 export function leaseTerm({ isLeaseInForce, epoch }: CacheView): string {
   return isLeaseInForce
     ? `This cache holds a lease from the catalog (epoch ${epoch ?? '?'}). Until the lease expires, the catalog notifies this cache of every sale before the sale is acknowledged.`
@@ -92,7 +92,7 @@ export function servingLine({ wouldServe, because }: ExplanationView): string {
   return `${servingWords[wouldServe]} ${because}`;
 }
 
-/** Time that has gone by, in the coarsest unit that says something. */
+/** Formats an elapsed time in the largest suitable unit. */
 export function ago(ms: number): string {
   if (ms < 1_000) return `${Math.round(ms / 100) / 10} s`;
   if (ms < 90_000) return `${Math.round(ms / 1_000)} s`;

@@ -9,7 +9,7 @@ export interface MessageWords {
   readonly text: string;
 }
 
-/** What a message says, for somebody who knows the paper or is about to. */
+/** Describes a Raft message for the trace, for readers who know the Raft paper or are learning it. */
 export function describeMessage(message: Message): MessageWords {
   const { term } = message;
   switch (message.kind) {

@@ -4,7 +4,9 @@ import { OBSERVER } from '@toystore/domain/observer';
 import { SERVICE_SETTINGS, type ServiceSettings } from '@toystore/service';
 import { MessageTracer } from './message-tracer.js';
 
-/** `GET /message-trace` (or `/talk`): the end of this replica's log, and with `since` what it says to the others. */
+/**
+ * `GET /message-trace` (or `/talk`) returns the tail of this replica's log, and with `since` also its Raft messages.
+ */
 @Controller([messageTracePath, talkPath])
 export class MessageTraceController {
   constructor(@Inject(MessageTracer) private readonly tracer: MessageTracer) {}
@@ -17,7 +19,7 @@ export class MessageTraceController {
   }
 }
 
-/** Observes an order replica, and serves what it has seen. */
+/** Observes an order replica, and serves its message trace. */
 @Global()
 @Module({
   controllers: [MessageTraceController],

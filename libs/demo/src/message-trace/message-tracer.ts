@@ -3,19 +3,22 @@ import type { ServiceEvent } from '@toystore/domain/observer';
 import { describeMessage } from './describe-message.js';
 
 const entriesMax = 12;
-/** Of a busy replica the oldest notes are dropped: it says some hundred things a second. */
+/** The maximum number of recorded messages. A busy replica sends hundreds per second, so the oldest are dropped. */
 const notesMax = 600;
-/** Nobody has asked for this long: nothing is noted any more. */
+/** Recording stops when no client has requested messages for this long. */
 const attentionMs = 5_000;
 
-/** Remembers the end of this replica's log, and, while somebody asks, what it says to the others and hears from them. */
+/**
+ * Records the tail of this replica's log. While a client is polling, it also records the Raft messages that the replica
+ * sends and receives.
+ */
 export class MessageTracer {
   private entries: MessageTrace['entries'] = [];
   private notes: TracedMessage[] = [];
   private commitIndex = 0;
   private attentiveUntilMs = 0;
 
-  /** @param now the clock of the machine, ms, finer than whole ones */
+  /** @param now the wall clock in ms, with sub-millisecond resolution */
   constructor(
     private readonly replica: string,
     private readonly now: () => number = () => performance.timeOrigin + performance.now(),
@@ -26,7 +29,7 @@ export class MessageTracer {
     else if (event.kind !== 'started') this.note(event);
   }
 
-  /** @param sinceMs undefined: nobody wants to know what is said */
+  /** @param sinceMs undefined if the caller wants only the log entries and no messages */
   trace(sinceMs: number | undefined): MessageTrace {
     const nowMs = this.now();
     const { replica, entries, commitIndex } = this;
@@ -40,7 +43,7 @@ export class MessageTracer {
     const latest = entries.slice(-entriesMax).map(({ index, term }) => ({ index, term }));
     const [first] = latest;
     if (first === undefined) return;
-    // A snapshot may have taken the place of what was between.
+    // Earlier entries are kept only if the new ones follow them directly, because a snapshot may have left a gap.
     const before = this.entries.at(-1)?.index === first.index - 1 ? this.entries : [];
     this.entries = [...before, ...latest].slice(-entriesMax);
   }
@@ -60,7 +63,8 @@ export class MessageTracer {
       request: message.requestId,
       atMs,
     });
-    // Seldom, and many at once: shifting each time would cost more than the note.
+    // Old records are dropped in batches, because shifting the array for each message would cost more than recording
+    // it.
     if (this.notes.length > 2 * notesMax) this.notes = this.notes.slice(-notesMax);
   }
 }

@@ -1,6 +1,6 @@
 import type { MessageTrace } from '@toystore/contracts';
 
-/** Colours that follow each other when terms do. */
+/** The number of colours that consecutive terms cycle through. */
 const tones = 5;
 
 /** The value of `data-tone` that colours an entry of this term. */
@@ -8,7 +8,7 @@ export function toneOf(term: number): string {
   return String(term % tones);
 }
 
-/** The last entries of a replica's log, each in the colour of its term; those that are not committed are hollow. */
+/** Shows the last entries of a replica's log, coloured by term. Uncommitted entries are drawn hollow. */
 export function showLog(
   row: HTMLElement,
   { entries, commitIndex }: Pick<MessageTrace, 'entries' | 'commitIndex'>,

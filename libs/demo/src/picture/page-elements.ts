@@ -1,4 +1,4 @@
-/** Finds what the page's markup promises to have. */
+/** Returns an element that the page's markup must contain, and throws if it is missing. */
 export function byId<T extends HTMLElement = HTMLElement>(id: string): T {
   const found = document.getElementById(id);
   if (!found) throw new Error(`The page has no element "${id}".`);
@@ -18,12 +18,15 @@ export function copyOf(template: HTMLTemplateElement): HTMLElement {
   return first as HTMLElement;
 }
 
-/** Leaves an element alone that says so already: a reader's selection stays, and screen readers are not told again. */
+/**
+ * Sets the text only if it has changed, which preserves the user's selection and avoids repeated screen reader
+ * announcements.
+ */
 export function showText(element: HTMLElement, text: string): void {
   if (element.textContent !== text) element.textContent = text;
 }
 
-/** A row of short texts, none of which is broken in the middle. */
+/** Shows a row of short texts, each in its own element so that it does not wrap. */
 export function showTexts(element: HTMLElement, texts: readonly string[]): void {
   while (element.childElementCount > texts.length) element.lastElementChild?.remove();
   while (element.childElementCount < texts.length) element.append(document.createElement('span'));
@@ -31,8 +34,8 @@ export function showTexts(element: HTMLElement, texts: readonly string[]): void 
 }
 
 /**
- * Makes `wanted` the children, in this order, and moves only what is not in its place: an element that is taken out and
- * put back loses the focus and begins its animations anew.
+ * Makes `wanted` the children of `parent`, in this order. It moves only misplaced elements, because reinserting one
+ * removes its focus and restarts its animations.
  */
 export function arrange(parent: HTMLElement, wanted: readonly HTMLElement[]): void {
   const kept = new Set<Element>(wanted);
@@ -44,7 +47,7 @@ export function arrange(parent: HTMLElement, wanted: readonly HTMLElement[]): vo
   }
 }
 
-/** Shows for a moment that the element has changed. */
+/** Briefly highlights an element that has changed. */
 export function flash(element: HTMLElement): void {
   element.classList.remove('changed');
   void element.offsetWidth;

@@ -6,7 +6,7 @@ export interface Arrow {
   readonly isAnswer: boolean;
   readonly text: string;
   readonly sentAt: number;
-  /** Undefined: never heard. */
+  /** The time of receipt, or undefined if the message was never received. */
   readonly heardAt: number | undefined;
   readonly isCurrent?: boolean;
 }
@@ -18,7 +18,7 @@ export interface TraceWindow {
   readonly toAt: number;
 }
 
-/** Where things are on a chart, px. */
+/** Maps processes and times to chart positions, in pixels. */
 export interface Scales {
   readonly width: number;
   readonly height: number;
@@ -26,7 +26,10 @@ export interface Scales {
   readonly laneOf: (name: string) => number;
 }
 
-/** One line a process, time from left to right, and an arrow for each message: from when it was sent to when it was heard. */
+/**
+ * Draws one lane per process, with time from left to right, and an arrow for each message from its sending to its
+ * receipt.
+ */
 export function drawTrace(
   chart: SVGSVGElement,
   arrows: readonly Arrow[],

@@ -3,7 +3,7 @@ import { ask } from '../control/lab-control.js';
 import type { LessonsAnswer } from '../control/lessons-answer.js';
 import { serverGone } from './notices.js';
 
-/** Asks for a lesson, or without a name for the rules. Never rejects. */
+/** Requests the lesson for a rule, or the list of rules if `name` is undefined. Never rejects. */
 export type LessonSource = (name: string | undefined) => Promise<LessonsAnswer>;
 
 export const askServer: LessonSource = (name) =>
@@ -15,7 +15,7 @@ const withoutLab =
   'This page needs the lab to remove a rule, but cannot reach it. Open the address that npm start prints and follow “Rules” ' +
   'there, or run in a clone of the repository: npm run simulate -- rules --watch';
 
-/** A frontend searches for nobody: strangers may reach it. */
+/** Searches run in the lab and not in the frontend, because the frontend may be publicly reachable. */
 export const askLab: LessonSource = async (name) => {
   const access = await findLabAccess();
   const answer = access && (await ask<LessonsAnswer>(access, { kind: 'rules', name }));

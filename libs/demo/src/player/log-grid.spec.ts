@@ -41,7 +41,7 @@ describe('the table of logs', () => {
     expect(cellOf(after(...committedByA, has('b', 2), ...events), 'b', 1).lacks?.term).toBe(term);
   });
 
-  it('does not take the gap that a snapshot leaves for a missing entry', () => {
+  it('does not mistake the gap after a snapshot for a missing entry', () => {
     const state = after(...committedByA, leads('b', 4), { kind: 'entries', node: 'b', index: 5, terms: [3] }, broken);
 
     expect(cellOf(state, 'b', 1)).toMatchObject({ isCompacted: true, lacks: undefined });

@@ -7,7 +7,7 @@ const entriesShownMax = 6;
 const valuesShownMax = 3;
 const valueWords = { cache: 'caches ', stock: 'stock of ', order: '' } as const;
 
-/** Fills a member's card with what a recording says of the node. */
+/** Fills a member's card with the node's state in a recording. */
 export function showNode(card: HTMLElement, { name, kind }: RecordedNode, state: NodeState): void {
   const { process, role, term, vote, entries, commitIndex, cutFrom } = state;
   card.dataset['member'] = name;
@@ -19,7 +19,7 @@ export function showNode(card: HTMLElement, { name, kind }: RecordedNode, state:
     ...(vote === undefined ? [] : [`voted for ${vote.candidate === name ? 'itself' : vote.candidate}`]),
     ...(cutFrom.size === 0 ? [] : [`✂ cannot reach ${[...cutFrom].join(', ')}`]),
   ]);
-  // The table of logs has a replica's entries.
+  // A replica's entries are omitted here, because the log table shows them.
   showLog(part(card, '.entries'), { entries: kind === 'replica' ? [] : entries.slice(-entriesShownMax), commitIndex });
   // A lesson that records values omits no-op entries, so the ends of its logs need not be the real ones.
   const showsEnds = entries.at(-1)?.value === undefined;

@@ -1,6 +1,6 @@
 import { byId, element } from '../picture/page-elements.js';
 
-/** Says what the page waits for, or what is wrong; without sentences, nothing. */
+/** Shows a progress or error notice. An empty list clears it. */
 export function tell(tone: 'plain' | 'warn' | 'bad', sentences: readonly string[]): void {
   byId('notices').dataset['tone'] = tone;
   byId('notices').replaceChildren(...sentences.map((sentence) => element('p', '', sentence)));

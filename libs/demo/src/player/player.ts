@@ -5,7 +5,7 @@ import { differs, isHeartbeat, isLandmark, isMove, type Step, stepsOf, timeWords
 
 const movesListedMax = 30;
 
-/** Plays one run, or two side by side. All that is shown follows from the number of the step. */
+/** Plays one run, or two side by side. The display is a function of the step number. */
 export class Player {
   private readonly root = byId('player');
   private readonly slider = byId<HTMLInputElement>('position');
@@ -91,7 +91,7 @@ export class Player {
     this.goTo(same >= 0 ? same : this.steps.findLastIndex((step) => step.atMs <= atMs));
   }
 
-  /** A key presses the button that names it in `aria-keyshortcuts`. */
+  /** Clicks the button whose `aria-keyshortcuts` contains the pressed key. */
   private press(event: KeyboardEvent): void {
     if (this.root.hidden || event.ctrlKey || event.altKey || event.metaKey) return;
     const ownKeys = event.key === ' ' ? 'select, button, summary, input:not([type="range"])' : 'select';
@@ -102,7 +102,7 @@ export class Player {
     if (button === null) return;
     event.preventDefault();
     button.click();
-    // Brings the runs into sight, as far as they fit below the controls.
+    // Scrolls the runs into view, as far as they fit below the controls.
     const hiddenPx = byId('runs').getBoundingClientRect().bottom - innerHeight;
     scrollBy(0, Math.max(0, Math.min(hiddenPx, byId('moves').getBoundingClientRect().bottom)));
   }
@@ -110,14 +110,14 @@ export class Player {
   private goTo(at: number): void {
     this.pause();
     this.show(at);
-    // For screen readers, which could not keep up while it plays.
+    // This text is for screen readers. It is not announced during playback, because they could not keep up.
     const words = this.steps[this.at]?.events.flatMap((event, side) =>
       event ? [`${this.runs[side]?.heading}: ${wordsOf(event)}`] : [],
     );
     showText(byId('spoken'), words?.join('. ') ?? '');
   }
 
-  /** Stops by itself where a promise breaks. */
+  /** Starts playback, which pauses automatically at a violated guarantee. */
   private play(): void {
     this.show(this.at === this.lastAt ? 0 : this.at + 1);
     if (this.at === this.brokenAt || this.at === this.lastAt) return this.goTo(this.at);

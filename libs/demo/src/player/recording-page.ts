@@ -6,7 +6,7 @@ import type { Player } from './player.js';
 /** A character takes at most three bytes, so the reader still sees that a longer file is too long. */
 const bytesMax = 3 * (recordingLimits.lengthMax + 1);
 
-/** Plays files that are chosen or dropped. They are read in the browser, and sent nowhere. */
+/** Plays files that are chosen or dropped. They are read in the browser and never uploaded. */
 export function offerFiles(player: Player): void {
   const input = byId<HTMLInputElement>('file');
   const open = (file: File | undefined): void => {
@@ -22,7 +22,7 @@ export function offerFiles(player: Player): void {
   byId('open').addEventListener('click', () => input.click());
   input.addEventListener('change', () => {
     open(input.files?.[0]);
-    // The same file may be chosen again after the next run.
+    // Resetting the input lets the user choose the same file again.
     input.value = '';
   });
   addEventListener('dragover', (event) => event.preventDefault());

@@ -8,11 +8,11 @@ import type { Player } from './player.js';
 
 const pollMs = 200;
 
-/** The list of rules, or with `#rule=<name>` one of them taken out. */
+/** Shows the list of rules, or with `#rule=<name>` the lesson in which that rule is disabled. */
 export class RulesPage {
   private rules: readonly Rule[] = [];
   private chosen: Rule | undefined;
-  /** Counts changes of the address, so that a search which was left shows nothing. */
+  /** Counts navigations, so that the result of a search is ignored once the user has left its page. */
   private visit = 0;
 
   constructor(
@@ -81,7 +81,7 @@ export class RulesPage {
     this.player.open(read.flatMap(({ heading, recording }) => (recording ? [{ heading, recording }] : [])));
   }
 
-  /** Undefined when the reader has gone elsewhere meanwhile. */
+  /** Polls until the search has finished. Resolves to undefined if the user has navigated elsewhere. */
   private async ask(name: string | undefined): Promise<LessonsAnswer | undefined> {
     for (const { visit } = this; visit === this.visit; await new Promise((resolve) => setTimeout(resolve, pollMs))) {
       const answer = await this.source(name);
@@ -108,7 +108,7 @@ function listRules(rules: readonly Rule[]): void {
   byId('subjects').replaceChildren(...[...lists].flatMap(([subject, list]) => [element('h2', '', subject), list]));
 }
 
-/** An anchor of the documentation reads better as the heading it stands for. */
+/** Formats a rule's source, with a documentation anchor converted to its heading. */
 function sourceOf({ source }: Rule): string {
   return source.replace(/\.md#([\w-]+)/, (_all, anchor: string) => `.md, “${anchor.replaceAll('-', ' ')}”`);
 }

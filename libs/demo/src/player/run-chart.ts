@@ -3,11 +3,11 @@ import { markedMessages } from './marked-messages.js';
 import { type PlayedEvent, type Step, wordsOf } from './timeline.js';
 
 const stepWidthPx = 17;
-/** Room on the right, for messages that are on their way. */
+/** The number of empty steps on the right, which leave room for messages in flight. */
 const stepsAhead = 4;
 const arrowsMax = 200;
 
-/** Steps during which a node leads, or does not run. */
+/** A range of steps during which a node is the leader or is not running. */
 interface Span {
   readonly node: string;
   readonly kind: 'leads' | 'down';
@@ -15,7 +15,7 @@ interface Span {
   toAt: number;
 }
 
-/** The message trace of one run. Its axis is steps, since a millisecond may hold more than the second before it. */
+/** The message trace of one run. Its axis counts steps, because events are spread very unevenly over time. */
 export class RunChart {
   private readonly arrows: readonly Arrow[];
   private readonly spans: readonly Span[];

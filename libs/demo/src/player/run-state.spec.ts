@@ -9,7 +9,7 @@ function after(...happenings: Happening[]): RunState {
 }
 const node = 'a';
 
-describe('a played node', () => {
+describe('the state of a node during playback', () => {
   it('replaces its log from an index on, and may leave a gap', () => {
     const state = after(
       { kind: 'entries', node, index: 1, terms: [1, 1, 1] },
@@ -20,7 +20,7 @@ describe('a played node', () => {
     expect(state.of(node).entries.map(({ index, term }) => `${index}@${term}`)).toEqual(['1@1', '2@2', '9@3']);
   });
 
-  it('keeps its log when it dies, and loses role, vote and cache', () => {
+  it('keeps its log in a crash, and loses its role, vote and cache', () => {
     const dead = after(
       { kind: 'role', node, role: 'leader', term: 1 },
       { kind: 'vote', node, candidate: node, term: 1 },
@@ -32,7 +32,7 @@ describe('a played node', () => {
     expect([dead.entries.length, dead.role, dead.vote, dead.values.cache.size]).toEqual([1, undefined, undefined, 0]);
   });
 
-  it('stays cut off in the direction that was not mended', () => {
+  it('stays partitioned in the direction that was not healed', () => {
     const state = after(
       { kind: 'cut', from: 'a', to: 'b', oneWay: false },
       { kind: 'mend', from: 'a', to: 'b', oneWay: true },

@@ -13,28 +13,28 @@ export interface CommittedEntry extends LogEntry {
   readonly inTerm: number;
 }
 
-/** One node after some events. */
+/** The state of one node after some events. */
 export class NodeState {
   process: 'running' | 'paused' | 'dead' = 'running';
   role: string | undefined;
   term: number | undefined;
   vote: { readonly candidate: string; readonly term: number } | undefined;
   commitIndex = 0;
-  /** May have gaps, as after a snapshot. */
+  /** The node's log. It may have gaps, for example after a snapshot. */
   readonly entries: LogEntry[] = [];
-  /** Of a client: the messages that it sent and received. */
+  /** The messages that a client node has sent and received. */
   readonly messages: Message[] = [];
-  /** The latest last. */
+  /** The node's key-value pairs, with the most recently written last. */
   readonly values = {
     cache: new Map<string, string>(),
     stock: new Map<string, string>(),
     order: new Map<string, string>(),
   };
-  /** Whom its messages do not reach. */
+  /** The nodes that this node's messages cannot reach. */
   readonly cutFrom = new Set<string>();
 }
 
-/** A run after some events. Going backwards is applying fewer of them to a new one. */
+/** The state of a run after some events. To step backwards, the player replays fewer events on a new instance. */
 export class RunState {
   /** By index: the first entry that a leader committed there. It outlasts crashes and overwritten logs. */
   readonly onceCommitted = new Map<number, CommittedEntry>();
@@ -105,7 +105,7 @@ function applyTo(node: NodeState, event: PlayedEvent): void {
     case 'process':
       node.process = event.state;
       if (event.state !== 'dead') return;
-      // What was in memory is gone. The recording tells anew what the node finds on its disk.
+      // A crash loses the state in memory. Later events of the recording restore what the node reads from its disk.
       node.role = node.term = node.vote = undefined;
       node.commitIndex = 0;
       node.values.cache.clear();

@@ -16,7 +16,7 @@ export interface Run {
   readonly recording: Recording;
 }
 
-/** One run at one step: what happens, the messages, the logs, a card for each node. */
+/** Shows one run at one step: the current event, the messages, the logs and a card for each node. */
 export class RunView {
   readonly element = copyOf(byId<HTMLTemplateElement>('run'));
   private readonly events: readonly (PlayedEvent | undefined)[];
@@ -27,7 +27,7 @@ export class RunView {
   /** Every log index of every run. If they are few, the table shows them all from the first step on. */
   private readonly indexes: readonly number[];
 
-  /** @param side which of a step's events are this run's */
+  /** @param side the position of this run in each step's `events` */
   constructor({ heading, recording: { nodes, events } }: Run, steps: readonly Step[], side: number) {
     const lanes = nodes.map(({ name }) => name);
     this.events = steps.map((step) => step.events[side]);
@@ -83,7 +83,7 @@ export class RunView {
     if (this.chart instanceof SequenceChart) this.chart.draw(at);
     else this.chart.draw(part<SVGSVGElement>(this.element, 'svg'), at);
 
-    // A run that is over goes on showing how it ended.
+    // A finished run keeps showing its violation or its last event.
     const last = past.at(-1);
     const told = last?.kind === 'end' ? (past.find(({ kind }) => kind === 'broken') ?? last) : event;
     const now = part(this.element, '.now');
@@ -91,7 +91,7 @@ export class RunView {
     showText(now, told ? wordsOf(told) : at === 0 ? 'Nothing has happened yet.' : 'Nothing at this step.');
   }
 
-  /** Marks what a card says that the same node's card in the other run does not. */
+  /** Highlights the facts on each card that differ from the same node's card in the other run. */
   markDifferences(other: RunView): void {
     const factsOf = (card: HTMLElement | undefined): readonly Element[] => [
       ...(card?.querySelectorAll('.badge, .facts span') ?? []),

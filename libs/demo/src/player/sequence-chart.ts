@@ -17,7 +17,7 @@ export class SequenceChart {
   private readonly lanes: readonly string[];
   private readonly rows: readonly { readonly at: number; readonly row: Row; readonly isDifferent: boolean }[];
 
-  /** @param side which of a step's events are this run's */
+  /** @param side the position of this run in each step's `events` */
   constructor(within: HTMLElement, names: readonly string[], steps: readonly Step[], side: number) {
     const arrivals = steps.flatMap(({ events }) => events.filter((event) => event?.kind === 'arrival'));
     const delayed = new Set(arrivals.map(({ message }) => message));

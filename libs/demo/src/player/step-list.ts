@@ -1,10 +1,10 @@
 import { element } from '../picture/page-elements.js';
 import { differs, isLandmark, type Step, timeWords, wordsOf } from './timeline.js';
 
-/** Steps on either side of the current one. */
+/** The number of steps listed before and after the current one. */
 const reach = 60;
 
-/** Lists the steps around the current one. What both runs have in common is said once. */
+/** Lists the steps around the current one. An event that both runs share is listed once. */
 export function showSteps(list: HTMLElement, steps: readonly Step[], at: number): void {
   const first = Math.max(0, at - reach);
   const rows = steps.slice(first, at + reach).map((step, offset) => {
@@ -20,6 +20,6 @@ export function showSteps(list: HTMLElement, steps: readonly Step[], at: number)
   list.replaceChildren(...rows);
   const current = rows[at - first] as HTMLElement;
   current.setAttribute('aria-current', 'step');
-  // Not scrollIntoView, which would move the page too.
+  // `scrollIntoView` is avoided because it would also scroll the page.
   list.scrollTop = current.offsetTop + current.offsetHeight / 2 - list.clientHeight * 0.65;
 }

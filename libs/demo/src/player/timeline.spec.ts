@@ -22,7 +22,7 @@ const lines = (...runs: RecordedEvent[][]) =>
   steps(runs).map(({ events }) => events.map((event) => (event ? wordsOf(event) : '-')).join('|'));
 
 describe('the steps of a player', () => {
-  it('keep equal events of two runs together, and lose none of either', () => {
+  it('pair the equal events of two runs, and include all events of both', () => {
     const left = [note(1, 'a'), note(1, 'b'), note(2, 'x'), note(4, 'z')];
     const right = [note(1, 'a'), note(1, 'more'), note(1, 'b'), note(2, 'y'), note(3, 'z')];
 
@@ -30,7 +30,7 @@ describe('the steps of a player', () => {
     expect(steps([left, right]).map(differs)).toEqual([false, true, false, true, true, true]);
   });
 
-  it('have the arrival of a late message before what it causes', () => {
+  it('put the arrival of a delayed message before its effects', () => {
     const run = [message(0, 500, 'cache'), message(1, 2), message(2, 3), note(500, 'filled')];
 
     expect(lines(run).slice(3)).toEqual(['b receives a delayed message that a sent 500 ms ago: cache', 'filled']);

@@ -3,19 +3,21 @@ import { describeEvent } from '../recording/index.js';
 
 export type Message = Extract<RecordedEvent, { kind: 'message' }>;
 
-/** A message that was held up arrives in a step of its own: what overtook it is often the point. */
+/**
+ * The arrival of a delayed message is a separate event, because what happened in between often explains the outcome.
+ */
 export type PlayedEvent =
   RecordedEvent | { readonly kind: 'arrival'; readonly atMs: number; readonly message: Message };
 
-/** What happens at one press of a key: in each run one event, or none. */
+/** One step of the player, with at most one event per run. */
 export interface Step {
   readonly atMs: number;
   readonly events: readonly (PlayedEvent | undefined)[];
 }
 
-/** A message is late when it takes this many times the median, and at least this long. */
+/** A message counts as delayed if it takes `times` the median delay, and at least `msMin`. */
 const late = { times: 8, msMin: 10 };
-/** How far ahead an event's twin in the other run is looked for. */
+/** How many events ahead the other run is searched for a matching event. */
 const twinDistanceMax = 20;
 
 /** The steps of one run, or of two on one clock. Step 0 is before the first event. */
@@ -23,7 +25,7 @@ export function stepsOf(
   runs: readonly Recording[],
   { withHeartbeats }: { readonly withHeartbeats: boolean },
 ): readonly Step[] {
-  // One measure for both runs, or they would differ in what is late.
+  // Both runs share one threshold, so that they agree on which messages are delayed.
   const delays = runs
     .flatMap(({ events }) => events.flatMap((event) => delayOf(event) ?? []))
     .sort((one, other) => one - other);
@@ -49,7 +51,7 @@ function withArrivals(events: readonly RecordedEvent[], lateMs: number): readonl
       ? [{ kind: 'arrival', atMs: message.heardMs, message }]
       : [],
   );
-  // Of one moment, an arrival comes before the events that it causes.
+  // The sort is stable, so an arrival precedes the events that it causes at the same time.
   return [...arrivals, ...events].sort((one, other) => one.atMs - other.atMs);
 }
 
@@ -88,7 +90,7 @@ export function isMove(event: PlayedEvent | undefined): event is Extract<PlayedE
   return event?.kind === 'note' && /^Move \d+:/.test(event.text);
 }
 
-/** A move, a fault, a new leader or a broken promise. */
+/** Whether a step has a move, a fault, a new leader or a violated guarantee. */
 export function isLandmark({ events }: Step): boolean {
   return events.some((event) =>
     event?.kind === 'role'

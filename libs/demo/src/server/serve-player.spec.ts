@@ -2,7 +2,7 @@ import { get } from 'node:http';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { type ServedPlayer, servePlayer } from './serve-player.js';
 
-describe('the player without a store', () => {
+describe('the standalone player', () => {
   let player: ServedPlayer;
   beforeAll(async () => {
     const none = () => Promise.reject(new Error('There are no rules here.'));
@@ -16,7 +16,7 @@ describe('the player without a store', () => {
     ['recording/read-recording.js', 'localhost', 200],
     ['player/..%2f..%2fpackage.json', 'localhost', 404],
     ['recorded', 'another.invalid', 403],
-  ])('answers %s under the name %s with %d', async (path, host, status) => {
+  ])('responds to %s for the host name %s with status %d', async (path, host, status) => {
     const answered = new Promise((resolve, reject) => {
       get(new URL(path, player.url), { headers: { host } }, (answer) => resolve(answer.resume().statusCode)).on(
         'error',

@@ -3,11 +3,11 @@ import { fileRoutes, PageFiles, playerRoutes } from '../lab-page/page-files.js';
 import { Lessons, type RuleSource } from '../lessons/lessons.js';
 
 export interface PlayerOptions {
-  /** Default: a free one. */
+  /** The port to listen on. Default: a free port. */
   readonly port?: number | undefined;
-  /** The text of a recording, which may be damaged. Without one, the page of rules opens. */
+  /** The text of a recording, which has not been validated. If it is omitted, the rules page opens. */
   readonly recording?: string | undefined;
-  /** The name of the rule that is taken out at first. */
+  /** The name of the rule whose lesson opens first. */
   readonly rule?: string | undefined;
   readonly rules: RuleSource;
 }
@@ -28,7 +28,7 @@ export async function servePlayer({ port = 0, recording, rule, rules }: PlayerOp
 
   const server = fastify({ forceCloseConnections: true });
   server.addHook('onRequest', (request, reply, next) => {
-    // A foreign page can have its own name resolve to this machine.
+    // The host name is checked to prevent DNS rebinding, in which another site's name resolves to this machine.
     if (['127.0.0.1', 'localhost'].includes(request.hostname)) next();
     else void reply.code(403).send('The player accepts only the host names 127.0.0.1 and localhost.');
   });
@@ -36,7 +36,7 @@ export async function servePlayer({ port = 0, recording, rule, rules }: PlayerOp
   for (const route of playerRoutes) server.get(`/lab/${route}`, (request, reply) => page.open(request, reply));
   for (const route of fileRoutes) server.get(`/lab/${route}`, (request, reply) => files.send(request, reply));
   server.get('/lab/recorded', (_request, reply) => reply.code(recording === undefined ? 204 : 200).send(recording));
-  // As JSON, which a browser sends for no foreign page.
+  // The body must be JSON, which a browser does not send cross-origin without a preflight request.
   server.post<{ Body?: { name?: unknown } }>('/lab/lessons', ({ body }) =>
     lessons.ask(typeof body?.name === 'string' ? body.name : undefined),
   );

@@ -1,6 +1,6 @@
 import type { CacheView, ClusterView, MemberView } from '@toystore/contracts';
 
-/** An order replica that follows `order-3` and has everything. */
+/** An order replica that follows `order-3` and is up to date. */
 export function member(over: Partial<MemberView> = {}): MemberView {
   return {
     id: 'order-1',
@@ -19,7 +19,7 @@ export function member(over: Partial<MemberView> = {}): MemberView {
   };
 }
 
-/** What is known of a member that says nothing. */
+/** The view of a member that does not respond. */
 export function mute(id: string, answer: 'gone' | 'silent'): MemberView {
   const nothing = { role: null, term: null, leader: null, lastLogIndex: null, commitIndex: null, appliedIndex: null };
   return member({ id, answer, ...nothing });
@@ -44,7 +44,7 @@ export function cache(over: Partial<CacheView> = {}): CacheView {
   };
 }
 
-/** Three replicas under `order-3`, all well. */
+/** A healthy cluster of three replicas with the leader `order-3`. */
 export function view(over: Partial<ClusterView> = {}): ClusterView {
   return {
     frontend: 'frontend-1',
@@ -60,7 +60,7 @@ export function view(over: Partial<ClusterView> = {}): ClusterView {
   };
 }
 
-/** The same view with one replica as given. */
+/** The healthy view with one replica replaced by `changed`. */
 export function withReplica(changed: MemberView, over: Partial<ClusterView> = {}): ClusterView {
   const whole = view(over);
   return { ...whole, replicas: whole.replicas.map((replica) => (replica.id === changed.id ? changed : replica)) };

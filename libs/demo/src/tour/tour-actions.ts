@@ -3,10 +3,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { LabError, StoreClient, type TourResult, UndiciTransport } from '@toystore/contracts';
 import type { TouredStore } from './toured-store.js';
 
-/** For a broken store, not for a slow machine. */
+/** The time limit of a wait. It only detects a broken store, so it allows for a slow machine. */
 export const patienceMs = 60_000;
 const pollMs = 50;
-/** So that a leader dies in the middle of orders. */
+/** The number of orders to wait for first, so that the leader fails under load. */
 const ordersBefore = 40;
 const soldOutAdvice = 'If the toys are sold out and restocking is off, restart the store with restocking on';
 
@@ -21,7 +21,10 @@ export function whyLeaderCannotBeSilenced(store: TouredStore): string | undefine
   return `Windows cannot pause a process.${advice}`;
 }
 
-/** A store without faults has no network that can be cut: to the others a paused leader looks the same. */
+/**
+ * Partitions the leader, or pauses it if the store has no fault injection. The other replicas cannot tell the
+ * difference.
+ */
 export async function silenceLeader(store: TouredStore): Promise<string> {
   if (canCutLeaderOff(store))
     return `${(await store.cut('leader', 'replicas')).cut[0]?.a ?? 'The leader'} was partitioned`;
@@ -39,7 +42,7 @@ export async function letShoppersIn({ traffic }: TouredStore): Promise<void> {
   );
 }
 
-/** Waits until orders go through again, and says how long they did not. */
+/** Waits until orders are acknowledged again, and reports the length of the outage. */
 export async function missed({ traffic }: TouredStore, what: string): Promise<TourResult> {
   const latest = () => traffic.view().marks.findLast(({ silentMs }) => silentMs !== null);
   await until(`orders are acknowledged again. ${soldOutAdvice}`, () => Promise.resolve(latest()?.isSilent === false));
@@ -47,7 +50,7 @@ export async function missed({ traffic }: TouredStore, what: string): Promise<To
   return { ok: true, found: `${what}. No order was acknowledged for ${seconds} s.` };
 }
 
-/** Waits until every replica has applied what any of them has now; resolves to how many entries that are. */
+/** Waits until every replica has reached the currently highest applied index, and resolves to that index. */
 export async function untilAllHaveCaughtUp(store: TouredStore): Promise<number> {
   const applied = async (): Promise<readonly number[]> =>
     (await store.status()).services.flatMap(({ kind, appliedIndex }) => (kind === 'order' ? [appliedIndex ?? 0] : []));
@@ -56,7 +59,7 @@ export async function untilAllHaveCaughtUp(store: TouredStore): Promise<number> 
   return goal;
 }
 
-/** One that every store has that was not given a list of its own. */
+/** A toy of the default toy list. */
 const usualToy = 'tux';
 
 /** Picks a toy that is in stock. If all are sold out, it waits for a restock, which may be switched off. */
@@ -85,13 +88,13 @@ export async function buyToy(store: TouredStore, name: string): Promise<number> 
   }
 }
 
-/** How many a shopper is shown who looks now; the next one may be answered from the cache. */
+/** Reads the toy's stock as a shopper would. The next read may then be a cache hit. */
 export async function lookAtToy(store: TouredStore, name: string): Promise<number> {
   const answer = await withShop(store, (shop) => shop.product(name, { deadlineMs: 5_000 }));
   return answer.kind === 'product' ? answer.product.quantity : 0;
 }
 
-/** What a request for the toy would be at the first frontend. */
+/** Returns how the first frontend would serve a request for the toy, such as `hit`. */
 export async function servingOf(store: TouredStore, name: string): Promise<string> {
   const [frontend] = (await store.explain(name)).frontends;
   return frontend?.kind === 'explained' ? frontend.wouldServe : 'nothing';

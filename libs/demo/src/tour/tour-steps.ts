@@ -15,18 +15,18 @@ import {
 } from './tour-actions.js';
 
 export interface Step extends TourStep {
-  /** What has to be said otherwise of a store whose log is on a server. */
+  /** Texts that replace the default ones if a server stores the log. */
   readonly onServer?: Partial<Omit<TourStep, 'id'>>;
-  /** Rejects when the store is not as the step needs it. */
+  /** Rejects if the store does not meet the step's preconditions. */
   readonly run: (store: TouredStore) => Promise<TourResult>;
 }
 
-/** The tour of this very store. */
+/** Returns the tour with the texts that apply to this store. */
 export function tourOf({ isOnServer }: Pick<TouredStore, 'isOnServer'>): readonly Step[] {
   return tourSteps.map((step) => (isOnServer ? { ...step, ...step.onServer } : step));
 }
 
-/** The tour, in its order. Each step leaves the store so that every other one may follow. */
+/** The steps of the tour, in order. Each leaves the store in a state in which any other step can run. */
 const tourSteps: readonly Step[] = [
   {
     id: 'buy',
@@ -141,7 +141,7 @@ const tourSteps: readonly Step[] = [
   },
 ];
 
-/** @throws LabError `invalid-command` for a step that there is not */
+/** @throws LabError `invalid-command` if there is no such step */
 export function tourStep(id: string): Step {
   const step = tourSteps.find((each) => each.id === id);
   if (step !== undefined) return step;

@@ -5,7 +5,7 @@ export interface TouredStore {
   readonly url: string;
   readonly hasFaults: boolean;
   readonly isOnServer: boolean;
-  /** False on Windows. */
+  /** Whether processes can be paused. They cannot on Windows. */
   readonly canPause: boolean;
   readonly traffic: Traffic;
   kill(name: string): Promise<{ readonly name: string }>;

@@ -3,8 +3,8 @@ import { arrivedAfter, isOrder, parseTrafficWish } from './arrivals.js';
 
 const wish = { perSecond: 40, orderShare: 0.25, seconds: 10 };
 
-describe('the requests of shoppers', () => {
-  it('come evenly until the time is over', () => {
+describe('the requests of simulated shoppers', () => {
+  it('arrive at a constant rate until the duration has elapsed', () => {
     expect([0, 24, 25, 1_000, 60_000].map((ms) => arrivedAfter(ms, wish))).toEqual([0, 0, 1, 40, 400]);
   });
 
@@ -12,13 +12,13 @@ describe('the requests of shoppers', () => {
     [0, 0],
     [0.25, 10],
     [1, 40],
-  ])('are orders to a share of %d', (orderShare, count) => {
+  ])('contain the fraction %d of orders', (orderShare, count) => {
     const orders = Array.from({ length: 40 }, (_, request) => isOrder(request, { ...wish, orderShare }));
 
     expect(orders.filter(Boolean)).toHaveLength(count);
   });
 
-  it('are refused beyond the limits, with everything that is wrong', () => {
+  it('are rejected if their settings exceed the limits, with every problem listed', () => {
     expect(parseTrafficWish(wish)).toEqual(wish);
     expect(() => parseTrafficWish({ perSecond: 201, orderShare: '1', seconds: 10 })).toThrow(
       "The shoppers were not started: 'perSecond' must be a number from 1 to 200; 'orderShare' must be a number from 0 to 1.",

@@ -1,6 +1,6 @@
 import { LabError, trafficLimits, type TrafficWish } from '@toystore/contracts';
 
-/** Reads what came over the wire; throws a refusal that names what is wrong with it. */
+/** Validates received traffic settings. Throws a `LabError` that lists the problems. */
 export function parseTrafficWish({ perSecond, orderShare, seconds }: Readonly<Record<string, unknown>>): TrafficWish {
   const { perSecondMax, secondsMax } = trafficLimits;
   const isWithin = (value: unknown, min: number, max: number): value is number =>
@@ -15,12 +15,12 @@ export function parseTrafficWish({ perSecond, orderShare, seconds }: Readonly<Re
   return { perSecond, orderShare, seconds } as TrafficWish;
 }
 
-/** How many requests are due after a time. They come evenly, however long the answers take. */
+/** Returns how many requests are due after `ms`. The rate is constant, regardless of response times. */
 export function arrivedAfter(ms: number, { perSecond, seconds }: TrafficWish): number {
   return Math.floor((Math.min(ms, seconds * 1_000) * perSecond) / 1_000);
 }
 
-/** Whether a request, counted from 0, is an order: those are spread evenly among the looks. */
+/** Whether the request with this zero-based number is an order. Orders are spread evenly among the reads. */
 export function isOrder(request: number, { orderShare }: TrafficWish): boolean {
   return Math.floor((request + 1) * orderShare) > Math.floor(request * orderShare);
 }

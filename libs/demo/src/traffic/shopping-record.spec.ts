@@ -1,13 +1,13 @@
 import { describe, expect, it } from '@jest/globals';
 import { ShoppingRecord } from './shopping-record.js';
 
-/** Orders every 50 ms from `fromMs` on, each answered after 5 ms. */
+/** Records an order every 50 ms from `fromMs` on, each with a latency of 5 ms. */
 function orders(record: ShoppingRecord, fromMs: number, toMs: number): void {
   for (let sentAtMs = fromMs; sentAtMs < toMs; sentAtMs += 50) record.acknowledged({ sentAtMs, atMs: sentAtMs + 5 });
 }
 
-describe('the record of what shoppers saw', () => {
-  it('counts orders and reads by the tick, with the percentiles of the second before', () => {
+describe('the traffic record', () => {
+  it('counts orders and reads per tick, with the latency percentiles of the preceding second', () => {
     const record = new ShoppingRecord(0);
     record.looked(20);
     orders(record, 0, 200);
@@ -21,11 +21,11 @@ describe('the record of what shoppers saw', () => {
     expect(p99Ms).toEqual([5, 5, 140]);
   });
 
-  it('tells how long nobody got an order through after a kill, until one that was sent after it', () => {
+  it('measures the outage after a kill until an order that was sent after the kill is acknowledged', () => {
     const record = new ShoppingRecord(0);
     orders(record, 0, 1_000);
     record.note({ kind: 'kill', text: 'order-3 killed', fromMs: 1_000, doneMs: 1_010 });
-    // The dead leader's last answer was on its way.
+    // The dead leader's last response was still in flight.
     record.acknowledged({ sentAtMs: 990, atMs: 1_005 });
 
     expect(record.view(1_100).marks).toEqual([
@@ -41,7 +41,7 @@ describe('the record of what shoppers saw', () => {
     });
   });
 
-  it('gives no such time to what does no harm, nor while nobody orders', () => {
+  it('reports no outage for a harmless action, or when no orders are sent', () => {
     const record = new ShoppingRecord(0);
     record.note({ kind: 'kill', text: 'order-1 killed', fromMs: 10, doneMs: 20 });
     orders(record, 100, 200);
@@ -53,7 +53,7 @@ describe('the record of what shoppers saw', () => {
     ]);
   });
 
-  it('keeps the last half minute, also after a standstill, and stays as it is when the shoppers have left', () => {
+  it('keeps the last 30 seconds, even after a stall, and stops changing when the traffic has ended', () => {
     const record = new ShoppingRecord(0);
     orders(record, 0, 100);
     record.looked(3_600_000);

@@ -3,10 +3,10 @@ import type { TrafficMark, TrafficView } from '@toystore/contracts';
 export const tickMs = 100;
 const ticksMax = 300;
 const marksMax = 40;
-/** Percentiles are of the orders in this time before the end of a tick. */
+/** A tick's percentiles cover the orders in this period before its end. */
 const latencyWindowMs = 1_000;
 
-/** When something was begun and when it was in effect, on the record's clock. */
+/** An action on the store, with the times at which it started and took effect, on the record's clock. */
 export interface LabAction {
   readonly kind: TrafficMark['kind'];
   readonly text: string;
@@ -28,7 +28,7 @@ interface Tick {
 
 const harmful: ReadonlySet<TrafficMark['kind']> = new Set(['kill', 'pause', 'cut', 'fault']);
 
-/** What shoppers saw, in ticks, and how long nobody got an order through after each thing that was done to the store. */
+/** Records the shoppers' results per tick, and how long no order was acknowledged after each action on the store. */
 export class ShoppingRecord {
   private readonly ticks: Tick[] = [];
   /** Orders of the last second, for the percentiles. */
@@ -43,7 +43,7 @@ export class ShoppingRecord {
   private unplaced = 0;
   private longestSilenceMs = 0;
 
-  /** @param begunAtMs on any clock that never goes back; all other times are on the same one */
+  /** @param begunAtMs a time on a monotonic clock, which all other times must use too */
   constructor(begunAtMs: number) {
     this.tickEndMs = begunAtMs + tickMs;
   }
@@ -59,7 +59,7 @@ export class ShoppingRecord {
     for (const action of this.actions) {
       if (!action.isSilent || atMs < action.fromMs) continue;
       action.silentMs = Math.max(action.silentMs, atMs - Math.max(before, action.fromMs));
-      // Answers of a leader that has just died may still be on their way: they do not end the time without it.
+      // Only an order sent after the action ends the outage, because responses of a dead leader may still be in flight.
       if (sentAtMs >= action.doneMs) action.isSilent = false;
     }
   }
@@ -84,7 +84,7 @@ export class ShoppingRecord {
     if (this.actions.length > marksMax) this.actions.shift();
   }
 
-  /** Nobody shops any more: the record stays as it is. */
+  /** Ends the record, which does not change afterwards. */
   end(atMs: number): void {
     this.closeTicks(atMs);
     this.endedAtMs = atMs;
@@ -108,7 +108,7 @@ export class ShoppingRecord {
         orders,
         reads,
         unplaced,
-        // What is open after the end is no silence of the store's.
+        // The time after the traffic has ended does not count as an outage.
         longestSilenceMs: Math.round(
           this.endedAtMs === undefined ? Math.max(this.longestSilenceMs, openSilenceMs) : this.longestSilenceMs,
         ),
@@ -129,7 +129,7 @@ export class ShoppingRecord {
   }
 
   private closeTicks(nowMs: number): void {
-    // After a standstill longer than the record only its end is of interest.
+    // After a stall that is longer than the record, skip the ticks that would be dropped anyway.
     const missed = Math.floor((nowMs - this.tickEndMs) / tickMs) - ticksMax;
     if (missed > 0) this.tickEndMs += missed * tickMs;
     while (nowMs >= this.tickEndMs) {
@@ -150,7 +150,7 @@ function emptyTick(): Tick {
   return { orders: 0, reads: 0, p50Ms: null, p99Ms: null };
 }
 
-/** The nearest rank of sorted values. */
+/** Returns a quantile of sorted values by the nearest-rank method. */
 function quantile(sorted: readonly number[], share: number): number | null {
   const value = sorted[Math.max(0, Math.ceil(sorted.length * share) - 1)];
   return value === undefined ? null : Math.round(value * 10) / 10;

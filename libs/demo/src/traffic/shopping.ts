@@ -12,7 +12,7 @@ import {
 import { arrivedAfter, isOrder } from './arrivals.js';
 import { ShoppingRecord } from './shopping-record.js';
 
-/** Whose word it is that an order was acknowledged. */
+/** The `source` of the orders that were acknowledged to the simulated shoppers. */
 export const shoppersName = 'the shoppers';
 
 export interface AcknowledgedOrder extends OrderContent {
@@ -20,25 +20,25 @@ export interface AcknowledgedOrder extends OrderContent {
   readonly source: string;
 }
 
-/** Timers are rounded up: more often than the requests come, at any rate. */
+/** How often due requests are sent. Each poll sends all that are due, so late timers do not lower the rate. */
 const arrivalPollMs = 5;
-/** Most requests that wait for an answer at the same time; who would come then stays away. */
+/** The maximum number of requests in flight. Requests that are due beyond it are skipped. */
 const inFlightMax = 128;
 const retryDelayMs = 25;
 const callDeadlineMs = 12_000;
 const soldOutMs = 2_000;
-/** Answers after which the same key is sent again; any other is about the order itself. */
+/** The outcomes after which an order is retried with the same key. All others are final. */
 const worthAnotherTry: ReadonlySet<string> = new Set(['outcome_unknown', 'no_leader', 'unavailable', 'overloaded']);
 
 /**
- * Shoppers who come at an even rate, whatever the store does: who gets no answer waits, and asks again with the same key at
- * the next frontend. They go home by themselves.
+ * Simulated shoppers that send requests at a constant rate, regardless of the store's latency. An order without a final
+ * outcome is retried with the same key at the next frontend. The shoppers stop after the requested duration.
  */
 export class Shopping {
   readonly acknowledged: AcknowledgedOrder[] = [];
   readonly record: ShoppingRecord;
   readonly begunAtMs = performance.now();
-  /** Resolves when everybody has left with an answer, or without one after the longest wait. Never rejects. */
+  /** Resolves when the traffic has ended and every request has completed or timed out. Never rejects. */
   readonly left: Promise<void>;
   private readonly transports: readonly UndiciTransport[];
   private readonly stores: readonly StoreClient[];
@@ -53,7 +53,7 @@ export class Shopping {
     urls: readonly string[],
     readonly wish: TrafficWish,
   ) {
-    // Everybody who waits for an answer listens.
+    // Every request in flight adds an abort listener.
     setMaxListeners(inFlightMax, this.giveUp.signal);
     this.record = new ShoppingRecord(this.begunAtMs);
     this.transports = urls.map(
@@ -68,7 +68,7 @@ export class Shopping {
     return Math.max(0, Math.round(this.begunAtMs + this.wish.seconds * 1_000 - performance.now()));
   }
 
-  /** Whether somebody may still come. */
+  /** Whether new requests are still being sent. */
   get isOpen(): boolean {
     return this.remainingMs > 0;
   }
@@ -77,12 +77,12 @@ export class Shopping {
     return this.giveUp.signal.aborted;
   }
 
-  /** Nobody comes any more; who is there waits for an answer. */
+  /** Stops sending new requests, and lets those in flight complete. */
   close(): void {
     this.stop.abort();
   }
 
-  /** Also who waits for an answer leaves. */
+  /** Stops sending new requests, and aborts those in flight. */
   abandon(): void {
     this.stop.abort();
     this.giveUp.abort();
@@ -129,7 +129,7 @@ export class Shopping {
         return;
       }
       if (answer?.kind === 'insufficient_stock') {
-        // The order is settled: the next toy is another order.
+        // This outcome is final, so the shopper tries another toy as a new order.
         this.soldOutAtMs.set(wanted.name, performance.now());
         if (this.toys.length === 0) return;
         wanted = { name: this.anyToy(), quantity: 1, key: randomUUID() };
@@ -151,13 +151,13 @@ export class Shopping {
       .catch(ignoreFailure);
   }
 
-  /** Shoppers take turns at the frontends. */
+  /** Returns the client of the next frontend, round-robin. */
   private next(): StoreClient {
     this.turn += 1;
     return this.stores[this.turn % this.stores.length] as StoreClient;
   }
 
-  /** One that was not sold out just now, if there is any. */
+  /** Picks a random toy, preferring those that have not recently been sold out. */
   private anyToy(): string {
     const sinceMs = performance.now() - soldOutMs;
     const offered = this.toys.filter((name) => (this.soldOutAtMs.get(name) ?? -Infinity) < sinceMs);
@@ -166,7 +166,9 @@ export class Shopping {
   }
 }
 
-/** No answer is an answer to shoppers: while processes are being killed, that is what the record shows. */
+/**
+ * Ignores a failed request. Failures are expected while processes are killed, and the record shows them as an outage.
+ */
 function ignoreFailure(error: unknown): undefined {
   if (error instanceof Error) return undefined;
   throw error;

@@ -4,20 +4,20 @@ import { type AcknowledgedOrder, Shopping } from './shopping.js';
 import { ShoppingRecord } from './shopping-record.js';
 
 export interface TrafficPorts {
-  /** The frontends. */
+  /** The URLs of the frontends. */
   readonly urls: readonly string[];
-  /** Begins a check that looks at each order once, while more are placed. */
+  /** Creates a check that verifies each order once, while more are being placed. */
   readonly runningCheck: () => { look(acknowledged: readonly AcknowledgedOrder[]): Promise<TrafficCheck> };
-  /** Checks all orders and every invariant, on the store at rest. Never rejects. */
+  /** Checks all orders and every invariant once the store is idle. Never rejects. */
   readonly checkAll: (acknowledged: readonly AcknowledgedOrder[]) => Promise<TrafficCheck>;
-  /** Who leads the order replicas. */
+  /** Finds the leader of the order replicas. */
   readonly whoLeads: () => Promise<{ readonly name: string; readonly term: number } | undefined>;
 }
 
 const leaderPollMs = 100;
 const checkEveryMs = 1_500;
 
-/** The shoppers of a local store, what they see, and whether their orders are there. */
+/** Runs simulated shoppers against a local store, records their results and verifies their orders. */
 export class Traffic {
   private shopping: Shopping | undefined;
   private isBusy = false;
@@ -26,7 +26,7 @@ export class Traffic {
 
   constructor(private readonly ports: TrafficPorts) {}
 
-  /** Lets shoppers in; they leave after the time that is wished for. Refuses while others are there. */
+  /** Starts the shoppers, which stop after the requested duration. Throws if shoppers are already running. */
   start(wish: TrafficWish): void {
     if (this.isBusy)
       throw new LabError('already-running', 'Shoppers are already running. Stop them first. Nothing was changed.');
@@ -36,14 +36,14 @@ export class Traffic {
     this.ended = this.accompany(this.shopping);
   }
 
-  /** Resolves when the shoppers have left and all their orders are checked. */
+  /** Stops the shoppers, and resolves when all their orders have been checked. */
   async stop(): Promise<TrafficView> {
     this.shopping?.close();
     await this.ended;
     return this.view();
   }
 
-  /** For a store that is being stopped: nobody waits for an answer, and nothing more is checked. */
+  /** Aborts the requests in flight and skips the remaining checks. Call this when the store is stopping. */
   async abandon(): Promise<void> {
     this.shopping?.abandon();
     await this.shopping?.left;
@@ -61,7 +61,7 @@ export class Traffic {
     };
   }
 
-  /** Carries something out and marks it in the record of those who shop meanwhile. */
+  /** Performs an action on the store, and marks it in the record of the running shoppers. */
   async noted<T>(kind: TrafficMark['kind'], carryOut: () => T | Promise<T>, text: (result: T) => string): Promise<T> {
     const fromMs = performance.now();
     const result = await carryOut();
@@ -69,7 +69,7 @@ export class Traffic {
     return result;
   }
 
-  /** Marks what has just happened by itself. */
+  /** Marks an event that the lab did not cause, such as an election. */
   note(kind: TrafficMark['kind'], text: string): void {
     const nowMs = performance.now();
     this.shopping?.record.note({ kind, text, fromMs: nowMs, doneMs: nowMs });

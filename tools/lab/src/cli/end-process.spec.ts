@@ -4,7 +4,7 @@ import { endProcess } from './end-process.js';
 describe('endProcess', () => {
   afterEach(() => void jest.restoreAllMocks());
 
-  it('ends the process when both outputs are written, and not before', () => {
+  it('exits only after stdout and stderr have been flushed', () => {
     const exit = jest.spyOn(process, 'exit').mockImplementation((() => undefined) as never);
     const written: (() => void)[] = [];
     for (const output of [process.stdout, process.stderr])

@@ -8,7 +8,7 @@ import { shellWord } from '../hints/shell-word.js';
 import { unobserved } from '../observation/status-report.js';
 import { labProgram } from './program.js';
 
-/** Runs one command line against a lab that always gives `answer`. */
+/** Runs one command line against a fake lab that responds to every command with the same value. */
 async function run(args: readonly string[], answer: unknown = {}, demoCode = 0) {
   const sent: { dataDir: string; command: LabCommand }[] = [];
   const out: string[] = [];
@@ -44,7 +44,7 @@ describe('lab command line', () => {
   it.each([
     [{ state: 'rejected', rejection: 'wrong-secret' }, 1],
     [{ state: 'silent' }, 0],
-  ])('ends the status of %j with exit code %d', async (service, code) => {
+  ])('exits from status %j with code %d', async (service, code) => {
     expect((await run(['status', '--env', '/a', '--json'], { services: [service] })).exitCode).toBe(code);
   });
 
@@ -52,7 +52,7 @@ describe('lab command line', () => {
     expect((await run(['import', '/a'])).out.join()).toMatch(/next order gets number 3\..*issued again.*idempotency/);
   });
 
-  it.each([0, 1, 130])('ends a demo with the code that it resolves to: %d', async (code) => {
+  it.each([0, 1, 130])('exits with the code that the demo resolves to: %d', async (code) => {
     expect((await run(['demo'], {}, code)).exitCode).toBe(code);
   });
 
@@ -74,7 +74,7 @@ describe('lab command line', () => {
     [['down'], { kind: 'down' }],
     [['export', '/a/shop.toystore'], { kind: 'export', file: resolve('/a/shop.toystore'), down: false }],
     [['export', '/a/shop.toystore', '--down'], { kind: 'export', file: resolve('/a/shop.toystore'), down: true }],
-  ])('%j asks the lab of the given data folder', async (args, command) => {
+  ])('%j is sent to the lab of the given data folder', async (args, command) => {
     const { sent } = await run([...args, '--data-dir', '/some/where', '--json'], {
       leader: null,
       services: [],
@@ -88,13 +88,13 @@ describe('lab command line', () => {
     [['status'], { kind: 'status' }],
     [['toys', 'export', devNull], { kind: 'export-toys' }],
     [['export', '/a/shop.toystore'], { kind: 'export', file: resolve('/a/shop.toystore'), down: false }],
-  ])('%j --env asks the processes that the file names', async (args, command) => {
+  ])('%j --env queries the processes that the file lists', async (args, command) => {
     const { sent } = await run([...args, '--env', '/etc/store.env', '--json'], { list: '', services: [] });
 
     expect(sent).toEqual([{ dataDir: resolve('/etc/store.env'), command }]);
   });
 
-  it('makes a new store of an exported one, and says how to start it [needs a POSIX shell]', async () => {
+  it('creates a store from an export file, and prints its start command [needs a POSIX shell]', async () => {
     const args = [
       'import',
       '/a/shop.toystore',
@@ -129,7 +129,7 @@ describe('lab command line', () => {
     );
   });
 
-  it('shows the broken products first, and not thousands of them', async () => {
+  it('lists the products with violations first, and limits the length of the table', async () => {
     const books = { initial: 1, restocked: 0, sold: 0, current: 1 };
     const products = Array.from({ length: 10_000 }, (_, n) => ({ name: `toy ${n}`, ...books, ok: n !== 9_999 }));
 
@@ -191,19 +191,19 @@ describe('lab command line', () => {
     expect(written).toBe('name,quantity,price\n');
   });
 
-  it('prints with --json exactly the document that the lab answered', async () => {
+  it('prints the unchanged response of the lab with --json', async () => {
     const { out } = await run(['kill', 'leader', '--json'], { name: 'order-3', pid: 4711 });
 
     expect(out).toEqual(['{"name":"order-3","pid":4711}']);
   });
 
-  it('tells a person how to bring back what was killed [needs a POSIX shell]', async () => {
+  it('prints the command that restarts a killed process [needs a POSIX shell]', async () => {
     const { out } = await run(['kill', 'leader'], { name: 'order-3', pid: 4711 });
 
     expect(out.join()).toMatch(/order-3 \(pid 4711\).*npm run lab -- start order-3/);
   });
 
-  it('says of every frontend what its cache would do, and why', async () => {
+  it("explains how each frontend's cache would serve a product, and why", async () => {
     const tux = {
       kind: 'explained',
       wouldServe: 'hit',
@@ -261,7 +261,7 @@ describe('lab command line', () => {
     [2, 'Rollback is possible to 0.1.2 or 0.1.1, but not to older releases. A rollback discards order costs'],
     [0, 'Rollback is possible to every earlier release.'],
   ])(
-    'says with status which releases can still read an upgraded store, but not a new one (its logs have version %s)',
+    'reports in status which releases can read an upgraded store, but not for a new store (log version %s)',
     async (logVersion, line) => {
       const services = [{ logVersion: null }, { logVersion }].map((known) => ({
         ...unobserved,
@@ -277,7 +277,7 @@ describe('lab command line', () => {
     },
   );
 
-  it('ends with 1 when verify found a violation', async () => {
+  it('exits with code 1 when verify finds a violation', async () => {
     const broken = {
       ...report,
       ok: false,
@@ -292,7 +292,7 @@ describe('lab command line', () => {
     expect(out.join()).toContain('where order 1 should be');
   });
 
-  it('does not say that every invariant holds where replicas were not checked', async () => {
+  it('does not report success when replicas were not checked', async () => {
     const unchecked = [{ name: 'order-1', state: 'dead' }];
     const violations = [{ invariant: 'all-checked', subject: 'order-1', detail: 'It is dead.' }];
 
@@ -308,20 +308,20 @@ describe('lab command line', () => {
     expect(accepted.out.join()).toMatch(/on what was checked.*\nNot checked: order-1 \(dead\)\.$/);
   });
 
-  it('says for which store the commands are that it names [needs a POSIX shell]', async () => {
+  it('adds the data folder of the store to the commands that it suggests [needs a POSIX shell]', async () => {
     const { out } = await run(['kill', 'leader', '--data-dir', '/tmp/my store'], { name: 'order-3', pid: 4711 });
 
     expect(out.join()).toContain(`npm run lab -- start --data-dir '/tmp/my store' order-3`);
   });
 
-  it('starts what is dead when no name is given', async () => {
+  it('starts all dead processes when no name is given', async () => {
     const { sent, out } = await run(['start'], { started: [{ name: 'order-3', pid: 4712 }] });
 
     expect(sent[0]?.command).toEqual({ kind: 'start' });
     expect(out).toEqual(['order-3 was started (pid 4712).']);
   });
 
-  it('sends the acknowledged orders of every file along', async () => {
+  it('sends the acknowledged orders of every given file to the lab', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'lab-orders-'));
     const files = ['client-1.csv', 'client-2.csv'].map((name) => join(folder, name));
     files.forEach((file, number) => writeFileSync(file, `number,name,quantity,key\n${number},tux,1,k${number}\n`));
@@ -340,7 +340,7 @@ describe('lab command line', () => {
     expect(exitCode).toBe(0);
   });
 
-  it('shows under the table of processes what is cut, and how to heal it [needs a POSIX shell]', async () => {
+  it('lists the partitions below the process table, with the command that heals them [needs a POSIX shell]', async () => {
     const cut = [
       { a: 'order-3', b: 'order-2', oneWay: false, refuse: false },
       { a: 'catalog', b: 'frontend', oneWay: true, refuse: true },
@@ -364,7 +364,7 @@ describe('lab command line', () => {
     expect(started).toMatchObject([{ port: 8080, ...extent }]);
   });
 
-  it('takes the port from PORT where the command line names none', async () => {
+  it('takes the port from PORT when the command line has none', async () => {
     const before = process.env['PORT'];
     process.env['PORT'] = '9100';
     try {
@@ -378,7 +378,7 @@ describe('lab command line', () => {
     }
   });
 
-  it('refuses to heal between one process and nobody, and ends with 2', async () => {
+  it('rejects heal with only one process name, with exit code 2', async () => {
     await expect(run(['heal', 'order-1'])).rejects.toMatchObject({
       code: 'invalid-command',
       exitCode: 2,
@@ -387,7 +387,7 @@ describe('lab command line', () => {
   });
 
   it.each([[['kill']], [['explode']], [['status', '--colour']], [['up', '--port', 'eighty']]])(
-    '%j is refused',
+    'rejects the command line %j',
     async (args) => {
       await expect(run(args)).rejects.toMatchObject({ name: 'CommanderError' });
     },

@@ -10,14 +10,14 @@ const processes: Readonly<Record<ConfiguredProcess, string>> = {
 };
 const basePort = 9000;
 
-/** The environment of one process of a store that is started with `env` set around it, in the folder /typed. */
+/** Returns the environment of one process when the user starts the store with `env`, from the folder /typed. */
 function environmentOf(name: string, env: Record<string, string>): Record<string, string | undefined> {
   const settings = storeSettings(env, (path) => `/typed/${path}`);
   const specs = storeTopology({ basePort, dataDir: '/var/store', repoRoot: '/repo', env: settings });
   return { ...env, ...specs.find((spec) => spec.name === name)?.env };
 }
 
-describe('a variable that is set around npm start', () => {
+describe('an environment variable that is set for npm start', () => {
   const documented = (Object.keys(processes) as ConfiguredProcess[]).flatMap((process) =>
     documentedSettings(process).map((setting) => ({ ...setting, process })),
   );
@@ -34,7 +34,7 @@ describe('a variable that is set around npm start', () => {
   );
 
   it.each(documented.filter(({ withStart }) => withStart === 'Rejected'))(
-    'is refused with the reason: $variable, $process',
+    'is rejected with a reason: $variable, $process',
     ({ variable }) => {
       expect(() => storeSettings({ [variable]: 'given' }, String)).toThrow(
         new RegExp(`nothing was started[^]*${variable}=given: .{20}`),
@@ -43,20 +43,20 @@ describe('a variable that is set around npm start', () => {
   );
 
   it.each(documented.filter(({ withStart }) => !['Passed on', 'Rejected'].includes(withStart)))(
-    'follows from another one: $variable, $process',
+    'is derived from another variable: $variable, $process',
     ({ process, variable, withStart }) => {
       const [, source = '', distance = '0'] = /^`(\w+)`(?: \+ (\d+))?$/.exec(withStart) ?? [];
       const given = source === 'PORT' ? basePort : '::1';
 
       const reached = environmentOf(processes[process], { [source]: String(given) })[variable];
 
-      // Of the replicas the second is looked at, the documentation names the port of the first.
+      // The test checks the second replica, whereas the documentation gives the port of the first.
       const replica = process === 'Order replica' ? 1 : 0;
       expect(reached).toBe(typeof given === 'number' ? String(given + Number(distance) + replica) : given);
     },
   );
 
-  it('names a path from the folder where it was typed', () => {
+  it("is resolved against the user's working directory if it is a path", () => {
     expect(environmentOf('catalog', { TOYS_CSV: 'my.csv' })['TOYS_CSV']).toBe('/typed/my.csv');
   });
 

@@ -18,7 +18,7 @@ import type { ToysPorts } from './toys-command.js';
 
 type CorrectionOptions = Parameters<ToysPorts['send']>[0] & {
   readonly quantity?: number;
-  /** In cents. */
+  /** The price in cents. */
   readonly price?: number;
   readonly key?: string;
 };

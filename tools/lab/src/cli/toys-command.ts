@@ -25,7 +25,7 @@ export interface ToysPorts {
   readonly print: <T>(options: ToysOptions, answer: T, text: (answer: T) => string) => void;
 }
 
-/** `lab toys import FILE` and `lab toys export FILE`. */
+/** Adds `lab toys import FILE` and `lab toys export FILE`. */
 export function addToysCommand(program: Command, { command, send, print }: ToysPorts): void {
   const toys = program.command('toys').description('import, export, correct or remove the toys of a running store');
   const importing = command(

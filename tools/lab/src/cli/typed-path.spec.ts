@@ -8,7 +8,7 @@ describe('typedIn', () => {
     ['without npm the working directory', {}, '/home/me', '/home/me'],
     ['in an npm script the folder where npm was called', underNpm, '/store', '/home/me/lists'],
     ['in a program that an npm script started elsewhere its own', underNpm, '/store/apps/store-e2e', undefined],
-  ])('is %s', (_, env, workingDirectory, folder) => {
+  ])('returns %s', (_, env, workingDirectory, folder) => {
     expect(typedIn(env, workingDirectory)).toBe(folder ?? workingDirectory);
   });
 });

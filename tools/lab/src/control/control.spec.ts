@@ -49,7 +49,7 @@ const goneLab: LabFile = {
 };
 
 describe('control endpoint', () => {
-  it('carries a command to the lab and its answer back', async () => {
+  it('delivers a command to the lab and returns its response', async () => {
     await runLab((command) => Promise.resolve({ got: command }));
 
     const answer = await sendCommand(dataDir, { kind: 'kill', name: 'order-1', signal: 'SIGTERM' });
@@ -57,7 +57,7 @@ describe('control endpoint', () => {
     expect(answer).toEqual({ got: { kind: 'kill', name: 'order-1', signal: 'SIGTERM' } });
   });
 
-  it('brings a refusal back as it was', async () => {
+  it('rethrows an error of the lab unchanged', async () => {
     await runLab(() => Promise.reject(new LabError('already-dead', 'order-1 is already dead.')));
 
     await expect(sendCommand(dataDir, { kind: 'start', name: 'order-1' })).rejects.toMatchObject({
@@ -66,7 +66,7 @@ describe('control endpoint', () => {
     });
   });
 
-  it('does nothing for a caller without the token', async () => {
+  it('does not execute a command without the token', async () => {
     const calls: unknown[] = [];
     const { controlUrl } = await runLab((command) => Promise.resolve(calls.push(command)));
 
@@ -81,11 +81,11 @@ describe('control endpoint', () => {
     expect(calls).toEqual([]);
   });
 
-  it('does not wait, when it closes, for a connection on which nothing was ever asked', async () => {
+  it('closes without waiting for a connection that never sent a request', async () => {
     const { controlUrl } = await runLab(answerStatus);
     const silent = connect(Number(new URL(controlUrl).port), '127.0.0.1');
     await once(silent, 'connect');
-    // It has been accepted: a later one has been answered.
+    // The response on this later connection proves that the idle one has been accepted.
     await sendCommand(dataDir, { kind: 'status' });
 
     await open.splice(0)[0]?.close();
@@ -93,7 +93,7 @@ describe('control endpoint', () => {
     silent.destroy();
   });
 
-  it('answers what is in progress before it closes', async () => {
+  it('completes the commands in progress before it closes', async () => {
     let finish: (answer: unknown) => void = () => undefined;
     let begin: () => void = () => undefined;
     const begun = new Promise<void>((resolve) => (begin = resolve));
@@ -111,7 +111,7 @@ describe('control endpoint', () => {
     await closed;
   });
 
-  it('takes commands from pages of the store, which the browser asks about beforehand', async () => {
+  it("accepts commands and CORS preflight requests from the store's own pages", async () => {
     const origin = 'http://127.0.0.1:8080';
     const { controlUrl, token } = await runLab((command) => Promise.resolve({ got: command }), [origin]);
 
@@ -128,7 +128,7 @@ describe('control endpoint', () => {
     expect(await answer.json()).toEqual({ got: { kind: 'pause', name: 'order-1' } });
   });
 
-  it('takes none from pages of other origins, token or not', async () => {
+  it('rejects commands from other origins, even with the token', async () => {
     const calls: unknown[] = [];
     const { controlUrl, token } = await runLab(
       (command) => Promise.resolve(calls.push(command)),
@@ -148,7 +148,7 @@ describe('control endpoint', () => {
     expect(calls).toEqual([]);
   });
 
-  it('wants the token from pages of the store as well', async () => {
+  it("requires the token from the store's own pages too", async () => {
     const { controlUrl } = await runLab(answerStatus, ['http://127.0.0.1:8080']);
 
     const answer = await fetch(`${controlUrl}/commands`, {
@@ -161,7 +161,7 @@ describe('control endpoint', () => {
   });
 
   it.each(['no json', '[]', '{"kind":"explode"}', '{"kind":"kill","name":"","signal":"KILL"}'])(
-    'refuses the body %s',
+    'rejects the body %s',
     async (body) => {
       const { controlUrl, token } = await runLab(answerStatus);
 
@@ -175,14 +175,14 @@ describe('control endpoint', () => {
     },
   );
 
-  it('says that no store runs when there is no lab file', async () => {
+  it('reports that no store is running when there is no lab file', async () => {
     await expect(sendCommand(dataDir, { kind: 'status' })).rejects.toMatchObject({
       code: 'no-store',
       message: expect.stringContaining(`npm start -- --data-dir ${shellWord(dataDir)}`),
     });
   });
 
-  it('says that no store runs when the lab that wrote the file is gone', async () => {
+  it('reports that no store is running when the lab that wrote the file has exited', async () => {
     claimLabFile(dataDir, goneLab);
 
     await expect(sendCommand(dataDir, { kind: 'status' })).rejects.toMatchObject({
@@ -193,26 +193,26 @@ describe('control endpoint', () => {
 });
 
 describe('isLabAlive', () => {
-  it('is true for a lab that answers', async () => {
+  it('is true for a lab that responds', async () => {
     expect(await isLabAlive(await runLab(answerStatus))).toBe(true);
   });
 
-  it('is true for a lab that answers with a refusal', async () => {
+  it('is true for a lab that responds with an error', async () => {
     expect(await isLabAlive(await runLab(() => Promise.reject(new Error('busy'))))).toBe(true);
   });
 
-  it('is false when another process has been given its number, whoever answers at its port', async () => {
+  it('is false when another process has reused the pid, even if the port responds', async () => {
     const lab = await runLab(answerStatus);
 
     expect(await isLabAlive({ ...lab, processStart: processStart(process.pid) })).toBe(true);
     expect(await isLabAlive({ ...lab, processStart: 'another start' })).toBe(false);
   });
 
-  it('is false when nobody listens', async () => {
+  it('is false when nothing listens on the port', async () => {
     expect(await isLabAlive(goneLab)).toBe(false);
   });
 
-  it('is false when another lab has been given the port', async () => {
+  it('is false when another lab has reused the port', async () => {
     const other = await runLab(answerStatus);
 
     expect(await isLabAlive({ ...other, token: 'of the lab before' })).toBe(false);
@@ -227,7 +227,7 @@ describe('lab file', () => {
     expect(readLabFile(dataDir)).toEqual(goneLab);
   });
 
-  it('is not believed in a copy of its folder, also when the copy has taken its place', async () => {
+  it('is ignored in a copy of the data folder, even if the copy has replaced the original', async () => {
     const lab = await runLab(answerStatus);
     discardLabFile(dataDir, lab);
     claimLabFile(dataDir, { ...lab, folder: folderIdentity(dataDir) });
@@ -246,7 +246,7 @@ describe('lab file', () => {
     }
   });
 
-  it('is gone when a command that stops the store is answered', async () => {
+  it('has been removed when a command that stops the store resolves', async () => {
     const lab = await runLab(() => {
       setTimeout(() => discardLabFile(dataDir, lab), 20);
       return Promise.resolve({ pid: lab.pid });
@@ -257,13 +257,13 @@ describe('lab file', () => {
     expect(readLabFile(dataDir)).toBeUndefined();
   });
 
-  it('is given to the first of two labs only', () => {
+  it('can be claimed only by the first of two labs', () => {
     expect(claimLabFile(dataDir, goneLab)).toBe(true);
     expect(claimLabFile(dataDir, { ...goneLab, token: 'second' })).toBe(false);
     expect(readLabFile(dataDir)?.token).toBe('old');
   });
 
-  it('is cleared away for the lab that is gone, not for one that came meanwhile', () => {
+  it('is removed for a lab that has exited, but not if a new lab has replaced it', () => {
     claimLabFile(dataDir, { ...goneLab, token: 'new' });
 
     discardLabFile(dataDir, goneLab);
@@ -275,11 +275,11 @@ describe('lab file', () => {
 });
 
 describe('parseLabCommand', () => {
-  it.each(['message-trace', 'talk'])('takes %s as a request for the message trace', (kind) => {
+  it.each(['message-trace', 'talk'])('parses %s as a request for the message trace', (kind) => {
     expect(parseLabCommand({ kind, sinceMs: 5 })).toEqual({ kind: 'message-trace', sinceMs: 5 });
   });
 
-  it('takes a command with everything that it needs', () => {
+  it('accepts a command that has all required fields', () => {
     const acknowledged = [{ number: 1, name: 'tux', quantity: 2, note: 'n', cost: 51.98, source: 'c.csv', key: 'k' }];
 
     expect(parseLabCommand({ kind: 'verify', restWaitMs: 500, acknowledged })).toEqual({
@@ -289,7 +289,7 @@ describe('parseLabCommand', () => {
     });
   });
 
-  it('tells healing one pair from healing everything', () => {
+  it('distinguishes healing one pair from healing all partitions', () => {
     expect(parseLabCommand({ kind: 'heal' })).toEqual({ kind: 'heal' });
     expect(parseLabCommand({ kind: 'heal', pair: { a: 'order-1', b: 'order-2' } })).toEqual({
       kind: 'heal',
@@ -309,7 +309,7 @@ describe('parseLabCommand', () => {
     { kind: 'heal', pair: { a: 'order-1' } },
     { kind: 'heal', pair: null },
     { kind: 'kill', name: 'order-1', signal: 'STOP' },
-  ])('refuses %j', (command) => {
+  ])('rejects %j', (command) => {
     expect(() => parseLabCommand(command)).toThrow(expect.objectContaining({ code: 'invalid-command' }));
   });
 });

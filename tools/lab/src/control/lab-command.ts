@@ -109,7 +109,7 @@ export function parseLabCommand(value: unknown): LabCommand {
       return fields['pair'] === undefined
         ? { kind: 'heal' }
         : { kind: 'heal', pair: pair((fields['pair'] ?? {}) as Readonly<Record<string, unknown>>) };
-    case 'talk': // An alias.
+    case 'talk': // `talk` is an alias of `message-trace`.
     case 'message-trace':
       return typeof fields['sinceMs'] === 'number' && fields['sinceMs'] >= 0
         ? { kind: 'message-trace', sinceMs: fields['sinceMs'] }

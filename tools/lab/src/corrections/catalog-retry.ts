@@ -1,7 +1,7 @@
 import { type CatalogClient, isDefiniteFailure, UnexpectedAnswerError } from '@toystore/contracts';
 import { LabError, messageOf } from '../lab-error.js';
 
-/** Finds the catalog that leads now. Rejects while there is none. */
+/** Finds the current catalog leader. Rejects if there is none. */
 export type FindCatalog<Method extends keyof CatalogClient> = () => Promise<{
   readonly catalog: Pick<CatalogClient, Method>;
 }>;

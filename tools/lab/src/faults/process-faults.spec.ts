@@ -39,12 +39,12 @@ async function wish(
   };
 }
 
-describe('what a process is told to suffer', () => {
+describe('a fault injection request', () => {
   it.each<[FaultWish, string]>([
     [{ kind: 'show' }, 'GET /faults'],
     [{ kind: 'clear' }, 'DELETE /faults'],
     [{ kind: 'kill', at: 'before-reply', hit: 2 }, 'POST /faults {"kind":"kill","at":"before-reply","hit":2}'],
-  ])('%j goes to the process itself, and its report comes back with its name', async (wanted, call) => {
+  ])('%j is forwarded to the process, whose report is returned with its name', async (wanted, call) => {
     const { settled, calls } = await wish(wanted);
 
     expect(calls).toEqual([call]);
@@ -75,7 +75,7 @@ describe('what a process is told to suffer', () => {
       /It has no points\./,
     ],
     ['a process that does not answer', { answer: { kind: 'stay_silent' } }, 'no-answer', /order-2 did not respond/],
-  ])('is refused by the lab for %s', async (_whom, how, code, message) => {
+  ])('is rejected by the lab for %s', async (_whom, how, code, message) => {
     const { settled } = await wish({ kind: 'sync-error' }, how);
 
     expect(settled).toMatchObject({ name: 'LabError', code, message: expect.stringMatching(message) });
@@ -87,7 +87,7 @@ describe('parseFaultWish', () => {
     [{ kind: 'show' }, { kind: 'show' }],
     [{ kind: 'kill', at: 'after-reply' }, { kind: 'kill', at: 'after-reply', hit: 1 } satisfies Fault],
     [{ kind: 'disk-full', bytes: 10 }, { kind: 'disk-full', bytes: 10 } satisfies Fault],
-  ])('reads %j', (order, wanted) => {
+  ])('parses %j', (order, wanted) => {
     expect(parseFaultWish(order)).toEqual(wanted);
   });
 
@@ -96,7 +96,7 @@ describe('parseFaultWish', () => {
     [{ kind: 'kill' }, /requires at, the kill point/],
     [{ kind: 'kill', at: 'before-dinner' }, /at must be one of/],
     [{ kind: 'block', ms: 0 }, /ms must be/],
-  ])('refuses %j and says why', (order, why) => {
+  ])('rejects %j with a reason', (order, why) => {
     expect(() => parseFaultWish(order)).toThrow(
       expect.objectContaining({ code: 'invalid-command', message: expect.stringMatching(why) }),
     );
@@ -128,21 +128,21 @@ describe('lab fault', () => {
     return { sent, out };
   }
 
-  it('sends what is given and nothing else', async () => {
+  it('sends only the options that were given', async () => {
     const { sent, out } = await run('leader', 'kill', '--at', 'before-send', '--hit', '2', '--json');
 
     expect(sent).toEqual([{ kind: 'fault', name: 'leader', order: { kind: 'kill', at: 'before-send', hit: 2 } }]);
     expect(JSON.parse(out.join())).toMatchObject({ name: 'order-3', pid: 4711, faults: { delayedSyncs: 3 } });
   });
 
-  it('shows a person what is armed, what it has done, and how to end it', async () => {
+  it('prints the armed faults, their effects and the command that clears them', async () => {
     const { sent, out } = await run('leader');
 
     expect(sent).toEqual([{ kind: 'fault', name: 'leader', order: { kind: 'show' } }]);
     expect(out.join()).toMatch(/armed:\n {2}slow-sync 50\n.*2 × before-send, 3 syncs delayed\n.*fault order-3 clear/);
   });
 
-  it('names every kind and every point in its help', () => {
+  it('lists every fault kind and crash point in its help', () => {
     let help = '';
     const program = labProgram({
       send: () => Promise.resolve({}),

@@ -5,8 +5,8 @@ import { breakagesOf } from './breakages.js';
 
 const traits = { dataDir: '/tmp/store', hasFaults: true, isOnServer: false, hasStandByCatalogs: false };
 
-describe('what can be broken with one key', () => {
-  it('are orders that the lab takes, each with a key of its own and the folder of its store in the command', () => {
+describe('the keyboard faults of the lab page', () => {
+  it('are valid lab commands, each with a unique key and the data folder of the store', () => {
     const all = breakagesOf(traits);
 
     expect(new Set(all.map(({ key }) => key)).size).toBe(all.length);
@@ -17,25 +17,25 @@ describe('what can be broken with one key', () => {
     }
   });
 
-  it('leave out what takes fault injection where there is none', () => {
+  it('omit those that need fault injection when it is disabled', () => {
     const all = breakagesOf({ ...traits, hasFaults: false });
 
     expect(all.map(({ key }) => key)).toEqual(['l', 'p', 'c', 'f', 'm']);
   });
 
-  it('say so where a process cannot be paused', () => {
+  it('report that pausing is unavailable on a platform without it', () => {
     const pause = breakagesOf({ ...traits, canPause: false }).find(({ key }) => key === 'p');
 
     expect(pause?.what).toMatch(/^Not available on Windows/);
   });
 
-  it('cut no leader off from replicas that it does not need', () => {
+  it('do not offer to isolate the leader when a server stores the log', () => {
     const keys = breakagesOf({ ...traits, isOnServer: true }).map(({ key }) => key);
 
     expect(keys).toEqual(['l', 'p', 'c', 'f', 'a', 'm']);
   });
 
-  it('stop the sales only where no other catalog takes over', () => {
+  it('predict that sales stop only if there is no standby catalog', () => {
     const ofCatalog = (hasStandByCatalogs: boolean) =>
       breakagesOf({ ...traits, hasStandByCatalogs }).find(({ key }) => key === 'c')?.what;
 

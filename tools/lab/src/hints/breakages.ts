@@ -44,7 +44,7 @@ const killingFrontend: Breakage = {
   order: { kind: 'kill', name: 'frontend', signal: 'KILL' },
 };
 
-/** A leader whose log is on a server needs no other replica. */
+/** Not offered if a server stores the log, because the leader then does not depend on the other replicas. */
 const isolating: Breakage = {
   key: 'n',
   title: 'Cut the leader off',

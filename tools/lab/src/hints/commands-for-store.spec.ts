@@ -19,14 +19,14 @@ describe('commandsForStore', () => {
     ],
     ['Then: npm start -- --faults', 'Then: npm start -- --data-dir /tmp/store --port 9000 --faults'],
     ['Elsewhere: npm start -- --port 9500', 'Elsewhere: npm start -- --data-dir /tmp/store --port 9500'],
-  ])('says for which store: %s', (text, complete) => {
+  ])('adds the location of the store: %s', (text, complete) => {
     const store = { dataDir: '/tmp/store', port: 9000 };
 
     expect(commandsForStore(text, store)).toBe(asTypedHere(complete));
     expect(commandsForStore(asTypedHere(complete), store)).toBe(asTypedHere(complete));
   });
 
-  it('leaves commands for the store in the usual folder alone', () => {
+  it('leaves commands unchanged for a store in the default folder', () => {
     expect(commandsForStore('npm run lab -- down', { dataDir: defaultDataDir, port: 8080 })).toBe(
       asTypedHere('npm run lab -- down'),
     );

@@ -7,7 +7,7 @@ describe('shellWord', () => {
     ['/tmp/my store', `'/tmp/my store'`],
     [`/tmp/o'toole`, `'/tmp/o'\\''toole'`],
     ['http://[::1]:8080', `'http://[::1]:8080'`],
-  ])('writes %s as %s', (word, written) => {
+  ])('quotes %s as %s', (word, written) => {
     expect(shellWord(word, 'linux')).toBe(written);
   });
 
@@ -18,7 +18,7 @@ describe('shellWord', () => {
     ['D:\\', '"D:\\."'],
     ['http://a:1,http://b:2', '"http://a:1,http://b:2"'],
     [`C:\\o'toole\\$toys`, `'C:\\o''toole\\$toys'`],
-  ])('writes %s as %s on Windows', (word, written) => {
+  ])('quotes %s as %s on Windows', (word, written) => {
     expect(shellWord(word, 'win32')).toBe(written);
   });
 });

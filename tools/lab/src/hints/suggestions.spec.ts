@@ -10,7 +10,7 @@ const store = {
   hasStandByCatalogs: false,
 } as const;
 
-describe('what to try on a running store', () => {
+describe('the suggested commands for a running store', () => {
   it.each([
     ['one catalog', {}, 'kill --data-dir /tmp/store catalog', 'sales stop, and the cache stops serving'],
     [
@@ -26,14 +26,14 @@ describe('what to try on a running store', () => {
       'cut --data-dir /tmp/store catalog frontend',
       'create a network partition',
     ],
-  ])('comes true on a store with %s', (_, traits, command, what) => {
+  ])('describe the behaviour of a store with %s', (_, traits, command, what) => {
     expect(suggestionsFor({ ...store, ...traits })).toContainEqual({
       command: asTypedHere(`npm run lab -- ${command}`),
       what,
     });
   });
 
-  it('cuts nothing on a store without faults', () => {
+  it('include no partition on a store without fault injection', () => {
     const commands = suggestionsFor({ ...store, hasFaults: false }).map(({ command }) => command);
 
     expect(commands.filter((command) => /cut|heal|fault/.test(command))).toEqual([]);

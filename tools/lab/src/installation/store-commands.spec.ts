@@ -10,7 +10,7 @@ describe('installedIn', () => {
     ['a checkout', '/home/me/toystore/tools/lab/dist/main.js', undefined],
     ['an application', '/home/me/shop/node_modules/toystore/dist/tools/lab/dist/main.js', '/home/me/shop'],
     ['one of pnpm', '/shop/node_modules/.pnpm/toystore@1/node_modules/toystore/dist/tools/lab/dist/main.js', '/shop'],
-  ])('knows %s', (_, file, folder) => {
+  ])('recognizes %s', (_, file, folder) => {
     expect(installedIn(file)).toBe(folder);
   });
 });
@@ -47,31 +47,31 @@ describe('commands in a message', () => {
       { _npx: { packages: ['github:a/b', 'c'] } },
       'Start it: npx --package=github:a/b --package=c -- toystore start order-1. Or npx --package=github:a/b --package=c -- toystore up --faults, npx --package=github:a/b --package=c -- toystore up, npx --package=github:a/b --package=c -- toystore-client --clients 5',
     ],
-  ])('are those of %s [needs a POSIX shell]', (_, manifest, expected) => {
+  ])('are adapted to %s [needs a POSIX shell]', (_, manifest, expected) => {
     writeFileSync(join(folder, 'package.json'), JSON.stringify(manifest));
 
     expect(asTypedHere(message, commandsIn(folder, {}))).toBe(expected);
   });
 
-  it('repeat what npm has to be told before it takes anything from git [needs a POSIX shell]', () => {
+  it('repeat the --allow-git option that npm needs to install from git [needs a POSIX shell]', () => {
     writeFileSync(join(folder, 'package.json'), JSON.stringify({ _npx: { packages: ['git+file:///repo.git'] } }));
 
     expect(commandsIn(folder, { npm_config_allow_git: 'root' }).lab).toBe('npx --allow-git=root git+file:///repo.git');
   });
 
-  it('are those of the container that the store is in', () => {
+  it('are adapted to the container in which the store runs', () => {
     const { lab } = commandsIn(undefined, { TOYSTORE_IMAGE: '1' });
 
     expect(lab).toBe(`docker exec ${hostname()} node tools/lab/dist/main.js`);
   });
 
-  it('are without npx after a global installation [needs a POSIX shell]', () => {
+  it('omit npx after a global installation [needs a POSIX shell]', () => {
     expect(asTypedHere(message, commandsIn(folder))).toBe(
       'Start it: toystore start order-1. Or toystore up --faults, toystore up, toystore-client --clients 5',
     );
   });
 
-  it('stay as they are in a checkout [needs a POSIX shell]', () => {
+  it('are unchanged in a checkout [needs a POSIX shell]', () => {
     expect(asTypedHere(message)).toBe(message);
   });
 });

@@ -64,7 +64,7 @@ export async function foundStore(file: StoreFile, store: NewStore): Promise<void
 }
 
 async function foundGroups({ states }: StoreFile, { specs, env }: NewStore): Promise<void> {
-  // Loaded only here: no other command needs it.
+  // Imported lazily, because no other command needs it.
   const { foundGroup } = await import('@quorumkit/leader');
   const engine = await logServer(env);
   for (const [name, kind] of [

@@ -26,7 +26,7 @@ async function* states(...failing: readonly Error[]): AsyncGenerator<readonly [M
   yield ['catalog', new Uint8Array()];
 }
 
-describe('the file of an exported store', () => {
+describe('the export file of a store', () => {
   it.each([
     [{ currency: 'EUR' }, 'EUR'],
     [{ currency: 'not a code' }, undefined],
@@ -37,7 +37,7 @@ describe('the file of an exported store', () => {
     expect(await readExportedCurrency(file)).toBe(currency);
   });
 
-  it('gives back what was written', async () => {
+  it('is read back with the content that was written', async () => {
     await writeStoreFile(file, head, states());
 
     const { orders, hash, states: found } = await readStoreFile(file);
@@ -47,7 +47,7 @@ describe('the file of an exported store', () => {
     expect(found.catalog).toHaveLength(0);
   });
 
-  it('does not appear when something fails, and one that was there stays', async () => {
+  it('is not created, and an existing file is preserved, when writing fails', async () => {
     await writeStoreFile(file, head, states());
     const before = readFileSync(file);
 
@@ -59,7 +59,7 @@ describe('the file of an exported store', () => {
     expect(readFileSync(file)).toEqual(before);
   });
 
-  it('is refused wherever it ends too early', async () => {
+  it('is rejected if it is truncated at any position', async () => {
     await writeStoreFile(file, head, states());
     const whole = readFileSync(file);
 
@@ -73,14 +73,14 @@ describe('the file of an exported store', () => {
     ['a changed byte', (text: string) => text.replace('two', 'ten'), /checksum does not match/],
     ['a later version', (text: string) => text.replace('"version":1', '"version":2'), /has version 2.*reads version 1/],
     ['a toy list', () => 'name,quantity,price\ntux,1,9.99\n', /not written by lab export/],
-  ])('is refused with the reason: %s', async (_, change, reason) => {
+  ])('is rejected with a reason: %s', async (_, change, reason) => {
     await writeStoreFile(file, head, states());
     writeFileSync(file, change(readFileSync(file, 'utf8')));
 
     await expect(readStoreFile(file)).rejects.toThrow(reason);
   });
 
-  it('is missed with its name', async () => {
+  it('is reported by name if it does not exist', async () => {
     await expect(readStoreFile(file)).rejects.toMatchObject({
       code: 'invalid-command',
       message: expect.stringContaining(file),

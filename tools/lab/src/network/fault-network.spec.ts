@@ -21,12 +21,12 @@ const accepts = async (from: string, to: string): Promise<boolean> => {
 const cut = (a: string, b: string, how = {}) => network.cut({ a, b, oneWay: false, refuse: false, ...how });
 
 describe('FaultNetwork', () => {
-  it('has the cut in force when it answers, and nothing else', async () => {
+  it('applies a partition to only the named pair before it resolves', async () => {
     const report = await cut('order-1', 'order-3');
 
     expect(report).toEqual({ cut: [{ a: 'order-1', b: 'order-3', oneWay: false, refuse: false }] });
     expect(network.cuts).toEqual(report.cut);
-    // Nobody listens behind any link here: who is cut off cannot tell, the others are refused.
+    // No target is listening. A partitioned link still accepts connections, and the other links refuse them.
     expect([
       await accepts('order-1', 'order-3'),
       await accepts('order-3', 'order-1'),
@@ -34,7 +34,7 @@ describe('FaultNetwork', () => {
     ]).toEqual([true, true, false]);
   });
 
-  it('heals one pair, in whatever order it is named, or everything', async () => {
+  it('heals one pair, named in either order, or all pairs', async () => {
     await cut('order-1', 'order-3');
     await cut('catalog', 'frontend', { oneWay: true });
 
@@ -64,7 +64,7 @@ describe('FaultNetwork', () => {
       { code: 'not-cut', exitCode: 1 },
     ],
     ['healing an unknown process', () => network.heal({ a: 'leader', b: 'order-3' }), { code: 'unknown-name' }],
-  ])('refuses %s', async (_, command, refusal) => {
+  ])('rejects %s', async (_, command, refusal) => {
     await cut('order-1', 'order-2');
 
     await expect(command()).rejects.toMatchObject(refusal);
@@ -72,7 +72,7 @@ describe('FaultNetwork', () => {
     expect(network.cuts).toHaveLength(1);
   });
 
-  it('gives every port back when it is closed', async () => {
+  it('releases every port when it is closed', async () => {
     await cut('order-1', 'order-3');
 
     await network.close();

@@ -15,7 +15,7 @@ import { LinkProxy } from './link-proxy.js';
 import { TargetPort } from './target-port.js';
 
 export interface CutReport {
-  /** All cuts that are in force, the oldest first. */
+  /** All active partitions, oldest first. */
   readonly cut: readonly Cut[];
 }
 
@@ -48,7 +48,7 @@ export class FaultNetwork {
     return cutsOf(this.table);
   }
 
-  /** Resolves when the cut is in force. */
+  /** Resolves when the partition is in effect. */
   async cut(cut: Cut): Promise<CutReport> {
     this.requirePair(cut);
     const { a, b, oneWay, refuse } = cut;

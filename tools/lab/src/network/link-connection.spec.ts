@@ -7,11 +7,11 @@ import type { LinkFate } from './link-table.js';
 const host = '127.0.0.1';
 const whole: LinkFate = { refused: false, forwardHeld: false, backHeld: false };
 const cut: LinkFate = { refused: false, forwardHeld: true, backHeld: true };
-/** One read of the system, the most by which a limit on bytes is overshot. */
+/** The size of one socket read, which is the most by which a byte limit can be exceeded. */
 const readBytesMax = 64 * 1024;
 const flood = Buffer.alloc(32 * 1024 * 1024, 'x');
 
-/** What the lab accepts from openers, and where they want to get. */
+/** `lab` accepts the clients' connections, and `target` is their destination. */
 let lab: Server;
 let target: Server;
 let received: number;
@@ -49,13 +49,13 @@ async function until(condition: () => boolean): Promise<void> {
   while (!condition()) await new Promise((resolve) => setImmediate(resolve));
 }
 
-/** Many turns of the event loop: whatever is still being read has been read. */
+/** Waits for enough turns of the event loop to complete all pending reads. */
 async function turns(): Promise<void> {
   for (let turn = 0; turn < 200; turn += 1) await new Promise((resolve) => setImmediate(resolve));
 }
 
-describe('a held connection', () => {
-  it('takes in a bounded number of bytes ahead of a connection that is not there yet, and delivers everything in the end', async () => {
+describe('a connection during a partition', () => {
+  it('buffers a bounded number of bytes before it is established, and delivers all data after healing', async () => {
     const { sender, opener, connection } = await openThrough(cut);
 
     sender.write(flood);
@@ -67,7 +67,7 @@ describe('a held connection', () => {
     await until(() => received === flood.length);
   });
 
-  it('takes in a bounded number of bytes on a connection that was open, and delivers everything in the end', async () => {
+  it('buffers a bounded number of bytes if it was already open, and delivers all data after healing', async () => {
     const { sender, opener, connection } = await openThrough(whole);
     sender.write('first');
     await until(() => received === 5);
@@ -85,7 +85,7 @@ describe('a held connection', () => {
 });
 
 describe('a connection that is reset', () => {
-  it('gives up an attempt to connect that would never end', async () => {
+  it('aborts a connection attempt that would never complete', async () => {
     const attempt = connect({ host: 'nowhere.invalid', port: 1, lookup: () => undefined });
     sockets.push(attempt);
     const { opener, connection } = await openThrough(whole, () => attempt);

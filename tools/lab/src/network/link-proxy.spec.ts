@@ -7,7 +7,7 @@ import type { LinkFate } from './link-table.js';
 import { LinkProxy } from './link-proxy.js';
 import { TargetPort } from './target-port.js';
 
-// Conditions are waited for; the limit is for a broken proxy, not for a slow machine.
+// The tests wait for conditions. This timeout only catches a broken proxy, so it allows for a slow machine.
 jest.setTimeout(60_000);
 
 const host = '127.0.0.1';
@@ -28,7 +28,7 @@ async function until(what: string, condition: () => boolean | Promise<boolean>):
   }
 }
 
-/** A listener that echoes what it gets, on a free port or the given one. */
+/** Starts an echo server on the given port, or on a free one. */
 async function listen(port?: number): Promise<number> {
   answering = createServer({ allowHalfOpen: false }, (socket) => {
     atTarget.push(socket);
@@ -38,7 +38,7 @@ async function listen(port?: number): Promise<number> {
   return (answering.address() as AddressInfo).port;
 }
 
-/** A caller's end, with everything that arrives there. */
+/** Opens a client connection to the proxy, and records everything that it receives. */
 async function call(): Promise<{
   socket: Socket;
   got: () => string;
@@ -56,7 +56,9 @@ async function call(): Promise<{
   return { socket, got: () => text, ended: () => socket.readableEnded, failed: () => code };
 }
 
-/** One exchange on a fresh connection: all that was sent before on other connections has then been seen by the proxy, too. */
+/**
+ * Makes a round trip on a new connection. Afterwards, the proxy has also read all earlier data of other connections.
+ */
 async function roundTrip(text = 'x'): Promise<Awaited<ReturnType<typeof call>>> {
   const caller = await call();
   caller.socket.write(text);
@@ -64,7 +66,7 @@ async function roundTrip(text = 'x'): Promise<Awaited<ReturnType<typeof call>>> 
   return caller;
 }
 
-/** Whole exchanges past the proxy, in the same event loop: what was sent before them and is not held has arrived by their end. */
+/** Makes several round trips that bypass the proxy. Afterwards, all earlier data has arrived unless it is held back. */
 async function loopsPass(): Promise<void> {
   for (let turn = 0; turn < 5; turn += 1) {
     const socket = connect({ port: target.port, host });
@@ -104,14 +106,14 @@ afterEach(async () => {
   await new Promise((resolve) => answering.close(resolve));
 });
 
-describe('a whole link', () => {
-  it('carries bytes both ways', async () => {
+describe('a healthy link', () => {
+  it('forwards bytes in both directions', async () => {
     const caller = await roundTrip('hello');
 
     expect(caller.got()).toBe('<hello>');
   });
 
-  it('passes the end of a connection on, in both directions', async () => {
+  it('forwards the end of a connection in both directions', async () => {
     const [first, second] = [await roundTrip('first'), await roundTrip('second')];
 
     first.socket.end();
@@ -121,7 +123,7 @@ describe('a whole link', () => {
     await until('the lab keeps nothing', () => proxy.connectionCount === 0);
   });
 
-  it('passes a reset on', async () => {
+  it('forwards a connection reset', async () => {
     const caller = await roundTrip();
 
     atTarget.at(-1)?.resetAndDestroy();
@@ -129,7 +131,7 @@ describe('a whole link', () => {
     await until('the caller is reset', () => caller.failed() === 'ECONNRESET');
   });
 
-  it('refuses while nobody listens behind it, and accepts again afterwards', async () => {
+  it('refuses connections while the target is down, and accepts them when it is back', async () => {
     const { port } = answering.address() as AddressInfo;
     await new Promise((resolve) => {
       answering.close(resolve);
@@ -145,8 +147,8 @@ describe('a whole link', () => {
   });
 });
 
-describe('a link that is cut', () => {
-  it('holds what is sent on an open connection in both directions, and delivers it when it is healed', async () => {
+describe('a partitioned link', () => {
+  it('holds back the data of an open connection in both directions, and delivers it after healing', async () => {
     const caller = await roundTrip('before');
     const served = atTarget.at(-1);
 
@@ -160,7 +162,7 @@ describe('a link that is cut', () => {
     await until('everything has arrived', () => caller.got() === '<before>unasked<after>');
   });
 
-  it('accepts a new connection and never answers it, even when nobody listens behind it', async () => {
+  it('accepts a new connection and never responds, even when the target is down', async () => {
     await new Promise((resolve) => {
       answering.close(resolve);
       for (const socket of atTarget) socket.destroy();
@@ -179,7 +181,7 @@ describe('a link that is cut', () => {
     await until('callers are refused again', refused);
   });
 
-  it('delivers a held connection attempt late, but never one that was given up meanwhile', async () => {
+  it('completes a connection attempt after healing, unless the client has given up', async () => {
     await proxy.apply(cutBoth);
     const [patient, impatient] = [await call(), await call()];
     patient.socket.write('patient');
@@ -194,7 +196,7 @@ describe('a link that is cut', () => {
     expect(atTarget.length - connectionsBefore).toBe(1);
   });
 
-  it('keeps a held end and a held reset back as well', async () => {
+  it('also holds back the end and the reset of a connection', async () => {
     const [ending, resetting] = [await roundTrip('ending'), await roundTrip('resetting')];
     const [endingServed, resettingServed] = atTarget.slice(-2);
 
@@ -218,8 +220,8 @@ describe('a link that is cut', () => {
   });
 });
 
-describe('a link that is cut one way', () => {
-  it("loses the opener's bytes while the other side's still arrive", async () => {
+describe('a link with a one-way partition', () => {
+  it("blocks the client's bytes while the server's bytes still arrive", async () => {
     const caller = await roundTrip('before');
     const served = atTarget.at(-1);
 
@@ -232,7 +234,7 @@ describe('a link that is cut one way', () => {
     expect(served?.bytesRead).toBe('before'.length);
   });
 
-  it('carries out a request whose answer is lost, also on a new connection', async () => {
+  it('delivers a request but not its response, also on a new connection', async () => {
     const before = await roundTrip('before');
     await proxy.apply({ ...whole, backHeld: true });
     const later = await call();
@@ -248,7 +250,7 @@ describe('a link that is cut one way', () => {
     await until('both answers arrive', () => before.got() === '<before><one>' && later.got() === '<two>');
   });
 
-  it('keeps nothing of a caller that has hung up without its answer', async () => {
+  it('releases the connection of a client that hangs up before the response', async () => {
     await proxy.apply({ ...whole, backHeld: true });
     const caller = await call();
     caller.socket.write('hello');
@@ -260,7 +262,7 @@ describe('a link that is cut one way', () => {
   });
 });
 
-describe('a link that refuses', () => {
+describe('a link that refuses connections', () => {
   it('resets open connections, refuses new ones and accepts again when it is healed', async () => {
     const caller = await roundTrip();
     const [served] = atTarget.slice(-1);
@@ -273,7 +275,7 @@ describe('a link that refuses', () => {
     expect((await roundTrip('again')).got()).toBe('<again>');
   });
 
-  it('resets what was held before', async () => {
+  it('resets the connections that a partition was holding back', async () => {
     await proxy.apply(cutBoth);
     const caller = await call();
     await until('the lab holds it', () => proxy.connectionCount === 1);
@@ -284,8 +286,8 @@ describe('a link that refuses', () => {
   });
 });
 
-describe('a link whose port is taken', () => {
-  it('says so, and opens when the port is free again', async () => {
+describe('a link whose port is in use', () => {
+  it('reports the conflict, and listens once the port is free', async () => {
     const occupant = createServer();
     await once(occupant.listen({ port: 0, host }), 'listening');
     const troubles: string[] = [];

@@ -34,7 +34,7 @@ export class LinkProxy {
     this.target.onChange(() => void this.openOrShut());
   }
 
-  /** Connections that are open or held. */
+  /** The number of connections that are open or held back. */
   get connectionCount(): number {
     return this.connections.size;
   }

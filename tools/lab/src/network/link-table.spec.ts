@@ -42,17 +42,17 @@ describe('fateOf', () => {
 });
 
 describe('cutsOf', () => {
-  it('lists what was cut, the oldest first', () => {
+  it('lists the partitions, oldest first', () => {
     const cuts = [cut('c', 'a'), cut('a', 'b', { oneWay: true }), cut('b', 'c', { refuse: true })];
 
     expect(cutsOf(tableOf(...cuts))).toEqual(cuts);
   });
 
-  it('takes two one-way cuts of one kind for what they are together', () => {
+  it('merges two opposite one-way partitions of the same kind', () => {
     expect(cutsOf(tableOf(cut('a', 'b', { oneWay: true }), cut('b', 'a', { oneWay: true })))).toEqual([cut('a', 'b')]);
   });
 
-  it('keeps two directions that are broken differently apart', () => {
+  it('lists two directions separately if their faults differ', () => {
     const cuts = [cut('a', 'b', { oneWay: true }), cut('b', 'a', { oneWay: true, refuse: true })];
 
     expect(cutsOf(tableOf(...cuts))).toEqual(cuts);
@@ -60,11 +60,11 @@ describe('cutsOf', () => {
 });
 
 describe('addCut', () => {
-  it('replaces the fault of a direction that was broken before', () => {
+  it('replaces the earlier fault of the same direction', () => {
     expect(cutsOf(tableOf(cut('a', 'b'), cut('b', 'a', { refuse: true })))).toEqual([cut('b', 'a', { refuse: true })]);
   });
 
-  it('leaves the other direction cut when one is cut again', () => {
+  it('preserves the fault of the opposite direction', () => {
     const table = tableOf(cut('a', 'b'), cut('a', 'b', { oneWay: true }));
 
     expect(fateOf(table, { from: 'a', to: 'b' })).toEqual({ ...whole, forwardHeld: true, backHeld: true });
@@ -74,7 +74,7 @@ describe('addCut', () => {
 describe('removeCuts', () => {
   const table = tableOf(cut('a', 'b'), cut('a', 'c', { oneWay: true }));
 
-  it('heals both directions of the pair, in whatever order it is named, and nothing else', () => {
+  it('heals both directions of the pair, named in either order, and no other pair', () => {
     expect(cutsOf(removeCuts(table, { a: 'b', b: 'a' }))).toEqual([cut('a', 'c', { oneWay: true })]);
     expect(isCut(removeCuts(table, { a: 'b', b: 'a' }), { a: 'a', b: 'b' })).toBe(false);
     expect(isCut(table, { a: 'c', b: 'a' })).toBe(true);

@@ -44,11 +44,11 @@ describe('cacheWaitsOf', () => {
     ['is paused', 'paused', answering(metrics)],
     ['does not answer', 'running', () => ({ kind: 'stay_silent' })],
     ['refuses', 'running', () => ({ kind: 'answer', status: 503, json: {} })],
-  ])('knows nothing of a catalog that %s', async (_, state, answer) => {
+  ])('returns undefined for a catalog that %s', async (_, state, answer) => {
     expect(await cacheWaitsOf(...catalog(state, answer))).toBeUndefined();
   });
 
-  it('does not take a catalog that does not count its waits for one without waits', async () => {
+  it('rejects if the catalog has no wait metrics, instead of reporting zero waits', async () => {
     const without = catalog('running', answering(metrics.slice(0, -1)));
 
     await expect(cacheWaitsOf(...without)).rejects.toThrow(

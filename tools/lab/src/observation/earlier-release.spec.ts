@@ -37,7 +37,7 @@ describe('findEarlierRelease', () => {
     ['lacks that cost on one replica', { a: { orders: [{ cost: 5 }] }, b: { orders: [{}] } }, true],
     ['has a catalog of an earlier release', { catalog: { commands: 3 }, a: { orders: [{ cost: 5 }] } }, true],
     ['has no responding order replica', { catalog: {}, a: { isDown: true } }, undefined],
-  ])('judges a store that %s', async (_, members, expected) => {
+  ])('classifies a store that %s', async (_, members, expected) => {
     expect(await find(members)).toBe(expected);
   });
 });

@@ -33,7 +33,7 @@ const held = {
 };
 
 describe('explainAt', () => {
-  it('asks the internal listener about the product and says what it answers', async () => {
+  it('queries the internal listener of the frontend and returns its explanation', async () => {
     const paths: string[] = [];
     const { standing, peer } = frontend('running', ({ path }) => {
       paths.push(path);
@@ -56,7 +56,7 @@ describe('explainAt', () => {
     expect(paths).toEqual(['/cache/explain/products/toy%20car']);
   });
 
-  it('has neither version nor age of what is not held', async () => {
+  it('reports no version or age for a product that is not cached', async () => {
     const nothing = { wouldServe: 'pass', leaseRemainingMs: 0, because: 'The lease ran out.' };
     const { standing, peer } = frontend('running', () => ({ kind: 'answer', status: 200, json: nothing }));
 
@@ -72,7 +72,7 @@ describe('explainAt', () => {
     ['is paused', 'paused', () => ({ kind: 'answer', status: 200, json: held }), /it is paused/],
     ['does not answer', 'running', () => ({ kind: 'stay_silent' }), /./],
     ['refuses', 'running', () => ({ kind: 'answer', status: 401, json: {} }), /responded with 401/],
-  ])('says why there is nothing to say of a frontend that %s', async (_, state, answer, why) => {
+  ])('gives the reason why there is no explanation from a frontend that %s', async (_, state, answer, why) => {
     const { standing, peer } = frontend(state, answer);
 
     expect(await explainAt(standing, peer, 'tux')).toMatchObject({ kind: 'silent', why: expect.stringMatching(why) });
@@ -80,7 +80,7 @@ describe('explainAt', () => {
 });
 
 describe('requireProductName', () => {
-  it('takes what can be a product and refuses what cannot', () => {
+  it('accepts valid product names and rejects invalid ones', () => {
     expect(requireProductName('toy car')).toBe('toy car');
     expect(() => requireProductName('..')).toThrow(expect.objectContaining({ code: 'invalid-command' }));
   });

@@ -23,7 +23,7 @@ export type FrontendExplanation = { readonly name: string } & (
       /** The version of the cached entry as `epoch.sequence`, or null if the product is not cached. */
       readonly version: string | null;
       readonly ageMs: number | null;
-      /** 0 when no lease is in force. */
+      /** The remaining time of the lease, or 0 if there is no valid lease. */
       readonly leaseRemainingMs: number;
       /** The reason for `wouldServe`, in one sentence. */
       readonly because: string;

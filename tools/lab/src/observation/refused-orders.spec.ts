@@ -21,7 +21,7 @@ function store(roles: { order: readonly Role[]; catalog: readonly Role[] }): Sta
   );
 }
 
-/** Whoever is asked answers this. */
+/** Returns a peer lookup in which every process gives this response. */
 function saying(status: number, answer: unknown): (name: string) => ServicePeer {
   const request = async () => ({ status, headers: {}, body: Buffer.from(JSON.stringify(answer)) });
   return (name) => ({ spec: { name }, transport: { request } }) as unknown as ServicePeer;
@@ -30,7 +30,7 @@ function saying(status: number, answer: unknown): (name: string) => ServicePeer 
 const healthy = { order: ['leader', 'follower', 'follower'], catalog: ['leader'] } as const;
 const unfit = { fit: false, why: 'the catalog did not answer within 1000 ms' };
 
-describe('why orders are refused', () => {
+describe('the reason why orders are rejected', () => {
   it.each<[string, Parameters<typeof store>[0], string]>([
     [
       'most order replicas are gone',
@@ -52,7 +52,7 @@ describe('why orders are refused', () => {
       healthy,
       'order-1 leads the order replicas but cannot reach the catalog (the catalog did not answer within 1000 ms)',
     ],
-  ])('is said when %s', async (_, roles, why) => {
+  ])('is reported when %s', async (_, roles, why) => {
     const { ordersRefused } = await withRefusal(store(roles), saying(200, unfit));
 
     expect(ordersRefused).toBe(why);
@@ -71,7 +71,7 @@ describe('why orders are refused', () => {
   it.each([
     ['a leader that reaches the catalog', saying(200, { fit: true, why: null })],
     ['a leader of a release that is not asked', saying(404, {})],
-  ])('is not said of %s', async (_, peer) => {
+  ])('is not reported for %s', async (_, peer) => {
     expect(await withRefusal(store(healthy), peer)).not.toHaveProperty('ordersRefused');
   });
 });

@@ -36,7 +36,7 @@ function withoutLeader(kind: ServiceKind, { services }: StatusReport): Finding {
   };
 }
 
-/** Undefined when the leader runs a release without this route. */
+/** Queries whether the leader can place orders. Resolves to undefined if its release lacks this route. */
 async function fitnessOf({ spec: { name }, transport }: ServicePeer): Promise<Finding | undefined> {
   try {
     const { status, body } = await transport.request({ method: 'GET', path: '/leader/fitness', deadlineMs });

@@ -24,7 +24,7 @@ export function signedTransports(sign: CallSigner): TransportFactory {
     });
 }
 
-/** One process with the clients that talk to it. */
+/** One process with the HTTP clients that call it. */
 export interface ServicePeer {
   readonly spec: ServiceSpec;
   /** Calls `spec.url`. */

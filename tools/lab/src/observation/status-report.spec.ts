@@ -37,7 +37,7 @@ describe('reportStatus', () => {
     ]);
   });
 
-  it('believes the higher term when a deposed leader still says that it leads', () => {
+  it('picks the leader with the higher term when a deposed leader still claims leadership', () => {
     const report = reportStatus([
       service('order-3', { role: 'leader', term: 3 }),
       service('order-2', { role: 'leader', term: 4 }),
@@ -46,11 +46,11 @@ describe('reportStatus', () => {
     expect(report.leader).toBe('order-2');
   });
 
-  it.each<ProcessState>(['paused', 'dead'])('takes no %s process for the leader', (state) => {
+  it.each<ProcessState>(['paused', 'dead'])('does not report a %s process as the leader', (state) => {
     expect(reportStatus([service('order-3', { state, role: 'leader', term: 9 })]).leader).toBeNull();
   });
 
-  it('tells how far a replica is behind what its own group has committed', () => {
+  it('reports how far a replica is behind the commit index of its own group', () => {
     const applied = (name: string, appliedIndex: number | null, commitIndex = appliedIndex) => {
       const { standing } = service(name);
       return { standing, observation: { ...unobserved, appliedIndex, commitIndex } };
@@ -66,7 +66,7 @@ describe('reportStatus', () => {
     expect(services.map((row) => entriesBehind(row, services))).toEqual([0, 61, null, 1]);
   });
 
-  it('never takes the catalog, which leads its own group, for the leader', () => {
+  it('never reports the catalog, which leads its own group, as the order leader', () => {
     expect(reportStatus([service('catalog', { role: 'leader', term: 9 })]).leader).toBeNull();
   });
 });

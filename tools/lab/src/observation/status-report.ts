@@ -37,7 +37,7 @@ export interface StatusReport {
   /** The catalog that leads; null while there is none. */
   readonly catalogLeader: string | null;
   readonly services: readonly ServiceStatus[];
-  /** The cuts between processes that are in force, the oldest first. */
+  /** The active partitions between processes, oldest first. */
   readonly cut: readonly Cut[];
   /** Why no order can be placed, where that is known; absent while orders are accepted. */
   readonly ordersRefused?: string;

@@ -12,7 +12,7 @@ afterEach(() => rmSync(folder, { recursive: true }));
 
 const store = (...names: readonly string[]): void => names.forEach((name) => mkdirSync(join(folder, name)));
 
-describe('how many catalogs a store has', () => {
+describe('the number of catalogs of a store', () => {
   it.each([
     [undefined, []],
     [1, ['catalog', 'order-1']],
@@ -23,13 +23,13 @@ describe('how many catalogs a store has', () => {
     expect(catalogsIn(folder)).toBe(count);
   });
 
-  it.each([2, 4])('is never %i, of which as few may be missing as of one less', (count) => {
+  it.each([2, 4])('cannot be %i, because an even number adds no fault tolerance', (count) => {
     expect(() => requireCatalogs(count, { dataDir: folder, engine: undefined })).toThrow(
       /a majority of \d is \d. Nothing was started/,
     );
   });
 
-  it('stays what it was when the store was begun', () => {
+  it('cannot change after the store has been created', () => {
     store('catalog');
 
     expect(() => requireCatalogs(3, { dataDir: folder, engine: undefined })).toThrow(
@@ -38,7 +38,7 @@ describe('how many catalogs a store has', () => {
     expect(() => requireCatalogs(1, { dataDir: folder, engine: undefined })).not.toThrow();
   });
 
-  it('is free where a server keeps the log', () => {
+  it('is not restricted if a server stores the log', () => {
     store('catalog');
 
     expect(() => requireCatalogs(2, { dataDir: folder, engine: 'etcd://127.0.0.1:2379' })).not.toThrow();

@@ -17,20 +17,20 @@ function storeWith({ log, name }: { log: boolean; name: boolean }): void {
   if (name) writeFileSync(join(folder, 'store-name'), 'store-1');
 }
 
-describe('where a store keeps its orders', () => {
-  it('is free for a new one', () => {
+describe('the engine of a store', () => {
+  it('can be chosen freely for a new store', () => {
     expect(() => requireKeptEngine(folder, {})).not.toThrow();
     expect(() => requireKeptEngine(folder, { ENGINE: server })).not.toThrow();
   });
 
-  it('is the server that it was begun on', () => {
+  it('must stay a server if the store was created on one', () => {
     storeWith({ log: false, name: true });
 
     expect(() => requireKeptEngine(folder, { ENGINE: server })).not.toThrow();
     expect(() => requireKeptEngine(folder, { ENGINE: '' })).toThrow(/on a server.*Nothing was started.*--engine URL/);
   });
 
-  it('is its folder, unless another store on the server is named', () => {
+  it('must stay the local disk, unless a different store on the server is named', () => {
     storeWith({ log: true, name: false });
 
     expect(() => requireKeptEngine(folder, {})).not.toThrow();

@@ -10,14 +10,14 @@ import { storeTopology, type ServiceSpec } from '../topology/store-topology.js';
 import { LocalStore } from './local-store.js';
 import { runCommand } from './run-command.js';
 
-// Real processes on a machine that may stall for seconds.
+// The timeout is generous, because the tests start real processes and the machine may stall for seconds.
 jest.setTimeout(120_000);
 
 let folder: string;
 let store: LocalStore;
 let releases: number;
 let isUp: (name: string) => boolean;
-/** The role that each replica answers with; a replica without one does not answer. */
+/** The role that each replica reports. A replica without a role does not respond. */
 let roles: Record<string, string | undefined>;
 
 function auditOf(replica: string, role: string): OrderAudit {
@@ -89,7 +89,7 @@ afterEach(async () => {
 const stateOf = (name: string) => store.services.find((service) => service.name === name)?.state;
 
 describe('LocalStore', () => {
-  it('kills whoever leads and shows it as dead, with nothing observed', async () => {
+  it('kills the current leader and reports it as dead, with empty status fields', async () => {
     const { name } = await store.kill('leader');
 
     expect(name).toBe('order-3');
@@ -111,7 +111,7 @@ describe('LocalStore', () => {
     });
   });
 
-  it('pauses whoever leads [needs POSIX signals]', async () => {
+  it('pauses the current leader [needs POSIX signals]', async () => {
     expect(await store.pause('leader')).toMatchObject({ name: 'order-3' });
     expect(stateOf('order-3')).toBe('paused');
     store.resume('order-3');
@@ -126,13 +126,13 @@ describe('LocalStore', () => {
     expect(await killing).toMatchObject({ name: 'order-2' });
   });
 
-  it('refuses to kill the leader when nobody comes to lead', async () => {
+  it('fails to kill the leader when no leader is elected in time', async () => {
     roles['order-3'] = 'candidate';
 
     await expect(store.kill('leader')).rejects.toMatchObject({ code: 'no-leader' });
   });
 
-  it('shows where the catalog’s log stands without giving it a role', async () => {
+  it('reports the log position of a single catalog, but no role', async () => {
     const { services } = await store.status();
 
     expect(services.find(({ kind }) => kind === 'catalog')).toMatchObject({
@@ -143,7 +143,7 @@ describe('LocalStore', () => {
     });
   });
 
-  it('does not verify what a dead and a paused replica hold, and says so [needs POSIX signals]', async () => {
+  it('reports dead and paused replicas as unchecked by verify [needs POSIX signals]', async () => {
     await store.kill('order-1');
     await store.pause('order-2');
 
@@ -158,7 +158,7 @@ describe('LocalStore', () => {
     });
   });
 
-  it('starts everything that is dead, and nothing else', async () => {
+  it('starts only the dead processes', async () => {
     await store.kill('order-1');
     await store.kill('catalog');
 
@@ -166,7 +166,7 @@ describe('LocalStore', () => {
     expect(store.startDead()).toEqual([]);
   });
 
-  it('leaves the row of a running process that does not answer empty', async () => {
+  it('reports empty status fields for a running process that does not respond', async () => {
     roles['order-2'] = undefined;
 
     const { services } = await store.status();
@@ -174,7 +174,7 @@ describe('LocalStore', () => {
     expect(services.find(({ name }) => name === 'order-2')).toMatchObject({ state: 'running', role: null, term: null });
   });
 
-  it('stops everything once, gives the data folder back and starts nothing afterwards', async () => {
+  it('stops all processes once, releases the data folder and rejects later starts', async () => {
     await Promise.all([store.stop(), store.stop()]);
     await store.stopped;
 
@@ -185,7 +185,7 @@ describe('LocalStore', () => {
 });
 
 describe('stopNow', () => {
-  it('ends a process that a graceful stop still waits for', async () => {
+  it('kills a process that a graceful stop is still waiting for', async () => {
     await store.kill('catalog');
     writeFileSync(
       join(folder, 'service.mjs'),
@@ -207,7 +207,7 @@ describe('a store that was started without faults', () => {
   it.each([
     ['cut', () => store.cut('order-1', 'order-2')],
     ['heal', () => store.heal()],
-  ])('refuses %s and says how to start one that can be cut', async (_, command) => {
+  ])('rejects %s and explains how to enable fault injection', async (_, command) => {
     await expect(command()).rejects.toMatchObject({
       code: 'not-available',
       exitCode: 2,
@@ -218,7 +218,7 @@ describe('a store that was started without faults', () => {
 });
 
 describe('runCommand', () => {
-  it('answers kill, start, pause and resume with the name and pid of the process [needs POSIX signals]', async () => {
+  it('responds to kill, start, pause and resume with the name and pid of the process [needs POSIX signals]', async () => {
     for (const kind of ['pause', 'resume'] as const) {
       expect(await runCommand(store, { kind, name: 'order-1' })).toEqual({ name: 'order-1', pid: expect.any(Number) });
     }
@@ -246,7 +246,7 @@ describe('runCommand', () => {
     },
   );
 
-  it('answers down before the store has stopped', async () => {
+  it('responds to down before the store has stopped', async () => {
     expect(await runCommand(store, { kind: 'down' })).toEqual({ pid: process.pid });
     await store.stopped;
     expect(stateOf('catalog')).toBe('dead');

@@ -194,7 +194,7 @@ export class LocalStore {
     );
   }
 
-  /** The cuts that are in force, the oldest first. */
+  /** The active partitions, oldest first. */
   get cuts(): readonly Cut[] {
     return this.network?.cuts ?? [];
   }

@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
 import { serverTrouble } from './log-server.js';
 
-describe('the server that keeps the log of a store', () => {
-  it('is no trouble where there is none', async () => {
+describe('the check of the log server', () => {
+  it('reports no problem if no server is configured', async () => {
     expect(await serverTrouble({ ENGINE: '' })).toBeUndefined();
   });
 
@@ -13,7 +13,7 @@ describe('the server that keeps the log of a store', () => {
       { ENGINE: 'postgres://127.0.0.1:1/shop', ENGINE_KEY_FILE: '/nowhere/key' },
       /ENGINE_KEY_FILE.*[\\/]nowhere[\\/]key/,
     ],
-  ])('is named with what is the matter: %j', async (env, trouble) => {
+  ])('names the server and the problem: %j', async (env, trouble) => {
     expect(await serverTrouble(env)).toMatch(trouble);
   });
 });

@@ -7,7 +7,7 @@ import { messageOf } from '../lab-error.js';
  * none.
  */
 export async function logServer(env: Readonly<Record<string, string>>): Promise<LogServer | undefined> {
-  // Loaded only here: most commands do not need it.
+  // Imported lazily, because most commands do not need it.
   const { storeEngine } = await import('@toystore/cluster/engine');
   return storeEngine(readConfig(engineFields, { ...process.env, ...env }));
 }

@@ -22,7 +22,7 @@ describe('a store that the lab has not started', () => {
 
   const verify = { kind: 'verify', restWaitMs: 0, acknowledged: [] } as const;
 
-  it('is asked at every address that its settings name, with the secret of a file too', async () => {
+  it('is queried at every configured address, also with a secret from a file', async () => {
     const url = `http://127.0.0.1:${await freePort()}`;
     const file = join(folder, 'secret');
     writeFileSync(file, secret, { mode: 0o600 });
@@ -47,7 +47,7 @@ describe('a store that the lab has not started', () => {
     });
   });
 
-  it('is not asked without the secret, and no secret is made', async () => {
+  it('is not queried without the secret, and no secret is generated', async () => {
     const file = join(folder, 'secret');
 
     await expect(runOnMembers({}, verify)).rejects.toThrow(/Neither CLUSTER_SECRET nor .*No request was sent/);
@@ -63,7 +63,7 @@ describe('a store that the lab has not started', () => {
       await expect(runOnMembers(settings, verify)).rejects.toMatchObject({ code: 'invalid-command', exitCode: 2 });
   });
 
-  it('cannot be stopped or hurt from here', async () => {
+  it('rejects commands that stop a process or inject a fault', async () => {
     const kill = { kind: 'kill', name: 'order-1', signal: 'SIGKILL' } as const;
 
     await expect(runOnMembers({ CLUSTER_SECRET: secret }, kill)).rejects.toMatchObject({ code: 'not-available' });
@@ -99,7 +99,7 @@ describe('members that reject the lab', () => {
     };
   }
 
-  it('are distinguished from unreachable ones, and are no evidence that orders are refused', async () => {
+  it('are distinguished from unreachable ones, and are no evidence that orders are rejected', async () => {
     const settings = await settingsFor(
       await member('order-1', { secret: otherSecret }),
       await member('order-9', { secret }),

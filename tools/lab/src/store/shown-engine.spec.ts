@@ -6,13 +6,13 @@ describe('the address of a server in a message', () => {
     ['postgres://ada:p/w:@x@db:5432/shop', 'postgres://ada@db:5432/shop'],
     ['etcd://ada:secret@db1:2379,db2:2379', 'etcd://ada@db1:2379,db2:2379'],
     ['postgres://db/shop?user=ada&password=secret&sslmode=require', 'postgres://db/shop?user=ada&sslmode=require'],
-  ])('has no password: %s', (engine, shown) => {
+  ])('has its password removed: %s', (engine, shown) => {
     expect(hasPassword(engine)).toBe(true);
     expect(shownEngine(engine)).toBe(shown);
   });
 
   it.each(['postgres://ada@db:5432/shop', 'etcd://db1:2379,db2:2379', 'etcds://[::1]:2379'])(
-    'stays as it is without one: %s',
+    'is unchanged if it has no password: %s',
     (engine) => {
       expect(hasPassword(engine)).toBe(false);
       expect(shownEngine(engine)).toBe(engine);

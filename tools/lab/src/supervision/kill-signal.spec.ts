@@ -6,15 +6,15 @@ describe('parseSignal', () => {
     ['KILL', 'SIGKILL'],
     ['SIGTERM', 'SIGTERM'],
     ['abrt', 'SIGABRT'],
-  ])('takes %s as %s', (text, signal) => {
+  ])('parses %s as %s', (text, signal) => {
     expect(parseSignal(text)).toBe(signal);
   });
 
-  it.each(['STOP', 'SIGCONT', 'TSTP'])('refuses %s and points to pause and resume', (text) => {
+  it.each(['STOP', 'SIGCONT', 'TSTP'])('rejects %s and suggests pause and resume', (text) => {
     expect(() => parseSignal(text)).toThrow(/pause <name>/);
   });
 
-  it.each(['', '9', 'HARD', '__proto__'])('refuses %p, which is no signal', (text) => {
+  it.each(['', '9', 'HARD', '__proto__'])('rejects %p, which is not a signal', (text) => {
     expect(() => parseSignal(text)).toThrow(/Unknown signal/);
   });
 });

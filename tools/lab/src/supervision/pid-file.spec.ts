@@ -20,7 +20,7 @@ afterEach(() => {
 });
 
 describe('leftoversEnded', () => {
-  it('waits until the noted process is gone', async () => {
+  it('waits until the process in the pid file has exited', async () => {
     const leftover = spawn(process.execPath, ['-e', 'setInterval(() => {}, 1000)'], { stdio: 'ignore' });
     const exited = once(leftover, 'exit').then(() => 'exited');
     notePid(folder, leftover.pid ?? 0);
@@ -43,13 +43,13 @@ describe('leftoversEnded', () => {
     expect(sightings).toEqual([]);
   });
 
-  it('gives up when its limit is over', async () => {
+  it('gives up after its time limit', async () => {
     notePid(folder, process.pid);
 
     await expect(leftoversEnded([folder], 0)).resolves.toBeUndefined();
   });
 
-  it('does not wait for a program that was given the number of a process of the store', async () => {
+  it('does not wait for another program that has reused the pid', async () => {
     notePid(folder, process.pid);
     const file = join(folder, 'service.pid');
     writeFileSync(file, readFileSync(file, 'utf8').replace(/ .*/, ' another-start'));
@@ -57,7 +57,7 @@ describe('leftoversEnded', () => {
     await expect(leftoversEnded([folder], 3_600_000)).resolves.toBeUndefined();
   });
 
-  it('does not wait where nothing is noted', async () => {
+  it('does not wait if there is no pid file', async () => {
     notePid(folder, process.pid);
     forgetPid(folder);
 

@@ -22,7 +22,7 @@ describe('decideAction', () => {
     ['pause', 'paused', 'already-paused', /lab -- resume order-2/],
     ['resume', 'dead', 'already-dead', /cannot be resumed/],
     ['resume', 'running', 'not-paused', /not paused \(pid 4711\)/],
-  ])('%s of a %s process is refused as %s', (action, state, code, message) => {
+  ])('%s of a %s process is rejected as %s', (action, state, code, message) => {
     expect(() => decideAction(action, standing(state))).toThrow(
       expect.objectContaining({ code, message: expect.stringMatching(message) }),
     );

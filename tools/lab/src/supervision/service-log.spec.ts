@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { lastLogLines, openServiceLog, plainLine, rotateServiceLog } from './service-log.js';
 
-describe('the log of a process that runs', () => {
-  it('is moved aside when it is too long, and written on in the same file', () => {
+describe('the log file of a running process', () => {
+  it('is rotated when it is too long, and the process keeps writing to the same file', () => {
     const folder = mkdtempSync(join(tmpdir(), 'lab-log-'));
     const log = openServiceLog(folder);
     const read = (name: string) => readFileSync(join(folder, name), 'utf8');
@@ -33,7 +33,7 @@ describe('plainLine', () => {
     ['{"time":"now","level":"info","message":"listening","url":"http://127.0.0.1:8082"}', 'listening'],
     ['  TOYS_CSV=my.csv: it must be a file', '  TOYS_CSV=my.csv: it must be a file'],
     ['null', 'null'],
-  ])('says %s as %s', (line, plain) => {
+  ])('formats %s as %s', (line, plain) => {
     expect(plainLine(line)).toBe(plain);
   });
 });

@@ -6,7 +6,7 @@ import type { ServiceSpec } from '../topology/store-topology.js';
 import type { Readiness } from './readiness.js';
 import { Supervisor } from './supervisor.js';
 
-// Real processes on a machine that may stall for seconds.
+// The timeout is generous, because the tests start real processes and the machine may stall for seconds.
 jest.setTimeout(120_000);
 
 const staysUp = 'setInterval(() => {}, 1000);';

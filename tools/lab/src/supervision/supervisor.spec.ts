@@ -12,7 +12,7 @@ import type { ReadinessProbe } from './readiness.js';
 import { serviceLogPath } from './service-log.js';
 import { Supervisor } from './supervisor.js';
 
-// Real processes on a machine that may stall for seconds.
+// The timeout is generous, because the tests start real processes and the machine may stall for seconds.
 jest.setTimeout(120_000);
 
 let folder: string;
@@ -38,7 +38,7 @@ function fakeService(name: string, script: string, kind: ServiceKind = 'order'):
   return { name, kind, nodeId: name, url, internalUrl: url, entry, dataDir: join(folder, name), env: {} };
 }
 
-/** Ready once the fake has written its ready line. */
+/** A fake process counts as ready once it has logged its ready line. */
 const probeLog: ReadinessProbe = (spec) => {
   const ready = readFileSync(serviceLogPath(spec.dataDir), 'utf8').includes('ready');
   return Promise.resolve(ready ? { ready } : { ready, reason: 'no ready line yet' });
@@ -69,7 +69,7 @@ function exists(pid: number): boolean {
   }
 }
 
-/** The kernel's letter for a process: T is stopped; undefined when it is gone or a zombie. */
+/** Returns the kernel's state letter for a process (T means stopped), or undefined if it has exited or is a zombie. */
 function kernelState(pid: number): string | undefined {
   // Windows has neither stopped processes nor zombies.
   if (process.platform === 'win32') return exists(pid) ? 'R' : undefined;
@@ -128,7 +128,7 @@ describe('Supervisor', () => {
     expect(exists(pid)).toBe(false);
   });
 
-  it('lets a process end in its own way on TERM', async () => {
+  it('lets a process shut down gracefully on TERM', async () => {
     const { supervisor } = await runningSupervisor(endsOnTerm);
 
     await supervisor.kill('order-1', 'SIGTERM');
@@ -137,7 +137,7 @@ describe('Supervisor', () => {
     expect(readFileSync(serviceLogPath(join(folder, 'order-1')), 'utf8')).toContain('stopping');
   });
 
-  it('kills a process that ignores TERM once the grace time is over', async () => {
+  it('kills a process that ignores TERM after the grace period', async () => {
     const { supervisor, pid } = await runningSupervisor(ignoresTerm);
 
     await supervisor.stopAll(100);
@@ -171,7 +171,7 @@ describe('Supervisor', () => {
     expect(readFileSync(ended, 'utf8')).toBe('frontend order-1 catalog ');
   });
 
-  it('says at once, with its last words, that a process died while it was starting', async () => {
+  it('fails immediately, with the last log lines, when a process exits during startup', async () => {
     const supervisor = supervise([fakeService('order-1', `console.error('no disk left'); process.exit(7);`)]);
     supervisor.start('order-1');
 
@@ -180,7 +180,7 @@ describe('Supervisor', () => {
     await expect(waiting).rejects.toThrow(/order-1 ended while it was starting with exit code 7\.[^]*no disk left/);
   });
 
-  it('says what a late process answered when the limit is over', async () => {
+  it('reports the last readiness response of a process that is not ready in time', async () => {
     const supervisor = supervise([
       fakeService('order-1', `setInterval(() => {}, 1000); console.log('still loading');`),
     ]);
@@ -205,7 +205,7 @@ describe('Supervisor', () => {
     await expect(supervisor.waitUntilReady({ limitMs: 3_600_000 })).rejects.toThrow(/401 No API key\. A global guard/);
   });
 
-  it('tells about an end that nobody asked for, and not about a kill', async () => {
+  it('reports an unexpected exit, but not a requested kill', async () => {
     const told: string[] = [];
     const supervisor = supervise([fakeService('order-1', staysUp), fakeService('order-2', staysUp)], (name) =>
       told.push(name),
@@ -220,7 +220,7 @@ describe('Supervisor', () => {
     expect(told).toEqual(['order-2']);
   });
 
-  it('names the processes there are when asked for another', async () => {
+  it('lists the known processes when a name is unknown', async () => {
     const supervisor = supervise([fakeService('order-1', staysUp), fakeService('order-2', staysUp)]);
 
     await expect(supervisor.kill('order-9')).rejects.toThrow(
@@ -228,7 +228,7 @@ describe('Supervisor', () => {
     );
   });
 
-  it('appends to the log of the runs before', async () => {
+  it('appends to the log of earlier runs', async () => {
     const { supervisor } = await runningSupervisor(staysUp);
     await supervisor.kill('order-1');
 
@@ -240,7 +240,7 @@ describe('Supervisor', () => {
   });
 });
 
-describe('the start of a store', () => {
+describe('the start order of a store', () => {
   it('begins with the catalog and the replica of the highest priority, and ends with the frontend', () => {
     const replicas = [fakeService('order-1', staysUp), fakeService('order-2', staysUp)];
     const supervisor = supervise([
@@ -260,7 +260,7 @@ describe('a store with a process that cannot start', () => {
   ];
   const broken = `console.log('The log is damaged.'); process.exit(1);`;
 
-  it('opens without it, and says why it is missing', async () => {
+  it('opens without that process, and reports why it is missing', async () => {
     const supervisor = supervise([...others(), fakeService('order-1', staysUp), fakeService('order-2', broken)]);
     supervisor.startAll();
 
@@ -269,20 +269,20 @@ describe('a store with a process that cannot start', () => {
     expect(missing).toEqual([{ name: 'order-2', why: expect.stringContaining('The log is damaged.') }]);
   });
 
-  it('does not open when there is no other of its kind', async () => {
+  it('does not open if that process is the only one of its kind', async () => {
     const supervisor = supervise([...others(), fakeService('order-1', broken), fakeService('order-2', broken)]);
     supervisor.startAll();
 
     await expect(supervisor.waitUntilOpen({ limitMs: 60_000 })).rejects.toThrow(/order-1 ended .*exit code 1/);
   });
 
-  it('says why the replicas are not ready, and not that a frontend waits for them', async () => {
+  it('reports why the replicas are not ready, instead of the frontend that waits for them', async () => {
     const specs = [
       fakeService('frontend', staysUp, 'frontend'),
       fakeService('order-1', staysUp),
       fakeService('catalog', staysUp, 'catalog'),
     ];
-    // The frontend is given up first.
+    // The replicas' probes are delayed, so that the frontend times out first.
     const probe: ReadinessProbe = async ({ kind }) => {
       if (kind === 'order') await sleep(1000);
       return kind === 'catalog' ? { ready: true } : { ready: false, reason: 'no leader' };
@@ -304,7 +304,7 @@ describe('orphan guard', () => {
     const guard = new URL('../../preload/orphan-guard.mjs', import.meta.url).href;
     const service = join(folder, 'service.mjs');
     writeFileSync(service, script);
-    // A lab in miniature with the supervisor's own means: an IPC channel, the guard, and the watch over a paused process.
+    // A minimal lab that uses the supervisor's mechanisms: the IPC channel, the orphan guard and the pause watchdog.
     const lab = join(folder, 'lab.mjs');
     writeFileSync(
       lab,
@@ -334,9 +334,9 @@ describe('orphan guard', () => {
   });
 });
 
-describe('a store whose order leader was up before the catalog', () => {
+describe('a store whose order leader started before the catalog', () => {
   it.each(['waitUntilReady', 'waitUntilOpen'] as const)(
-    'is waited for until the leader has reached it: %s',
+    'is not open until the leader has reached the catalog: %s',
     async (wait) => {
       let looks = 0;
       const supervisor = new Supervisor({

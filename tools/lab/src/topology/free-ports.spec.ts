@@ -17,8 +17,8 @@ async function occupy(port: number): Promise<void> {
 }
 
 describe('findFreeBasePort', () => {
-  // Chosen by chance alone, so many blocks overlap in more than 999 of 1,000 runs.
-  it('gives no port to two stores, though none of them listens yet', async () => {
+  // Without reservations, this many random blocks would overlap in more than 99.9% of runs.
+  it('never gives the same port to two stores, even before they listen', async () => {
     const ports: number[] = [];
 
     for (let store = 0; store < 150; store++)
@@ -29,7 +29,7 @@ describe('findFreeBasePort', () => {
 });
 
 describe('requireFreePorts', () => {
-  it('names the taken port, the process it is for and the option that moves the store', async () => {
+  it('names the port in use, its process and the option that selects other ports', async () => {
     const basePort = await findFreeBasePort();
     await occupy(basePort + 12);
 

@@ -8,7 +8,7 @@ const portOf = (from: string, to: string): number | undefined =>
   links.find((link) => link.from === from && link.to === to)?.port;
 
 describe('storeLinks', () => {
-  it('gives every caller a port of its own for everybody it calls', () => {
+  it('gives each pair of caller and target its own port', () => {
     const ports = [...links.map(({ port }) => port), ...portOwners(portBlock(9000)).map(({ port }) => port)];
 
     expect(links).toHaveLength(14);
@@ -27,7 +27,7 @@ describe('storeLinks', () => {
     expect(strangers).toEqual([]);
   });
 
-  it('adds to the links of one frontend five for every further one, which calls and is called as the first is', () => {
+  it('adds five links for each additional frontend, like those of the first one', () => {
     const wide = storeLinks(9000, { frontends: 5 });
     const owned = portOwners(portBlock(9000, { frontends: 5 })).map(({ port }) => port);
     const partnersOf = (name: string, first: string) =>
@@ -43,7 +43,7 @@ describe('storeLinks', () => {
     expect(wide).toContainEqual(expect.objectContaining({ from: 'catalog', to: 'frontend-3', targetPort: 9006 }));
   });
 
-  it('refuses a base port from which a link would leave the range', () => {
+  it('rejects a base port that would put a link outside the port range', () => {
     expect(() => storeLinks(65_502)).toThrow(/--port must be at most 65501/);
     expect(storeLinks(65_501).at(-1)?.port).toBe(65_535);
   });
@@ -53,7 +53,7 @@ describe('storeTopology with links', () => {
   const topology = storeTopology({ basePort: 9000, dataDir: '/var/store', repoRoot: '/repo', links });
   const envOf = (name: string) => topology.find((spec) => spec.name === name)?.env ?? {};
 
-  it('tells a process the ports of its own links, and its own port for itself', () => {
+  it('configures a process with the ports of its links, and with its real port for itself', () => {
     const url = (port: number | undefined) => `http://127.0.0.1:${port}`;
 
     expect(envOf('order-2')).toMatchObject({
@@ -67,7 +67,7 @@ describe('storeTopology with links', () => {
     });
   });
 
-  it('tells no two frontends the same link', () => {
+  it('never configures two frontends with the same link', () => {
     const wide = storeLinks(9000, { frontends: 3 });
     const frontends = storeTopology({
       basePort: 9000,
@@ -81,7 +81,7 @@ describe('storeTopology with links', () => {
     expect(new Set(told).size).toBe(told.length);
   });
 
-  it('leaves the addresses at which the lab itself reaches the processes as they are', () => {
+  it("does not route the lab's own calls through links", () => {
     expect(topology.map(({ url }) => url)).toEqual(
       storeTopology({ basePort: 9000, dataDir: '/d', repoRoot: '/r' }).map(({ url }) => url),
     );

@@ -38,7 +38,7 @@ describe('storeTopology', () => {
     expect(catalog?.entry).toBe(join(repoRoot, 'apps/catalog', folder, 'main.js'));
   });
 
-  it('tells every replica and the frontend about the same members, the last with the highest priority', () => {
+  it('gives every replica and the frontend the same member list, in which the last has the highest priority', () => {
     const members = 'order-1=http://127.0.0.1:9011;1,order-2=http://127.0.0.1:9012;2,order-3=http://127.0.0.1:9013;3';
 
     expect(topology.filter(({ kind }) => kind !== 'catalog').map(({ env }) => env['MEMBERS'])).toEqual([
@@ -49,7 +49,7 @@ describe('storeTopology', () => {
     ]);
   });
 
-  it('gives each process its folder, its identity and the one secret', () => {
+  it('gives each process its folder, its id and the shared secret', () => {
     expect(named('order-2')?.env).toMatchObject({
       NODE_ID: 'order-2',
       PORT: '9012',
@@ -61,7 +61,7 @@ describe('storeTopology', () => {
     expect(named('catalog')?.env).toMatchObject({ TOYS_CSV: join('/repo/data/toys.csv') });
   });
 
-  it('gives every further catalog a port and a folder, and tells everybody about all of them', () => {
+  it('gives each additional catalog a port and a folder, and configures all processes with every catalog', () => {
     const several = storeTopology({ basePort: 9000, catalogs: 3, dataDir: '/var/store', repoRoot: '/repo' });
     const members =
       'catalog=http://127.0.0.1:9002;1,catalog-2=http://127.0.0.1:9014;1,catalog-3=http://127.0.0.1:9015;1';
@@ -79,7 +79,7 @@ describe('storeTopology', () => {
     expect(callers.map(({ env }) => env['CATALOG_MEMBERS'])).toEqual(callers.map(() => members));
   });
 
-  it('gives every further frontend ports, a folder and an id of its own', () => {
+  it('gives each additional frontend its own ports, folder and id', () => {
     const frontends = storeTopology({ basePort: 9000, frontends: 3, dataDir: '/var/store', repoRoot: '/repo' }).filter(
       ({ kind }) => kind === 'frontend',
     );
@@ -114,7 +114,7 @@ describe('storeTopology', () => {
     ]);
   });
 
-  it('lets the frontends listen for shoppers on HOST and every process for the others on INTERNAL_HOST', () => {
+  it('binds public listeners to HOST and internal listeners to INTERNAL_HOST', () => {
     const specs = storeTopology({
       basePort: 9000,
       dataDir: '/var/store',
@@ -141,21 +141,21 @@ describe('storeTopology', () => {
 });
 
 describe('portBlock', () => {
-  it.each([0, -1, 1.5, 65_523, Number.NaN])('refuses base port %p', (basePort) => {
+  it.each([0, -1, 1.5, 65_523, Number.NaN])('rejects base port %p', (basePort) => {
     expect(() => portBlock(basePort)).toThrow(/--port must be a whole number from 1 to 65522/);
   });
 
-  it.each([0, 6, 1.5])('refuses %p frontends', (frontends) => {
+  it.each([0, 6, 1.5])('rejects %p frontends', (frontends) => {
     expect(() => portBlock(9000, { frontends })).toThrow(/--frontends must be a whole number from 1 to 5/);
   });
 
-  it('keeps all ports of the largest store apart', () => {
+  it('assigns distinct ports in the largest store', () => {
     const owned = portOwners(portBlock(9000, { frontends: 5 })).map(({ port }) => port);
 
     expect(new Set(owned).size).toBe(14);
   });
 
-  it('takes the highest base port that leaves room for the block', () => {
+  it('accepts the highest base port that leaves room for the block', () => {
     expect(portBlock(65_522).orders[2]).toBe(65_535);
   });
 });

@@ -22,7 +22,7 @@ function audit(replica: string, over: Partial<OrderAudit> = {}): OrderAudit {
 }
 
 describe('whyNotAtRest', () => {
-  it('finds replicas at rest that have applied the same entries and have nothing open', () => {
+  it('reports no reason when the replicas have applied the same entries and nothing is pending', () => {
     expect(whyNotAtRest([audit('order-1'), audit('order-2'), audit('order-3', { role: 'leader' })])).toEqual([]);
   });
 
@@ -35,7 +35,7 @@ describe('whyNotAtRest', () => {
       /order-2 is the leader and has 2 uncommitted/,
     ],
     ['a replica behind the others', { appliedIndex: 4, commitIndex: 4 }, /order-1 5, order-2 4/],
-  ])('names %s', (_, over, reason) => {
+  ])('reports %s', (_, over, reason) => {
     expect(whyNotAtRest([audit('order-1'), audit('order-2', over)])).toEqual([expect.stringMatching(reason)]);
   });
 
@@ -43,7 +43,7 @@ describe('whyNotAtRest', () => {
     expect(whyNotAtRest([audit('order-1', { lastLogIndex: 9 })])).toEqual([]);
   });
 
-  it('is not at rest when no replica answers', () => {
+  it('reports a reason when no replica responds', () => {
     expect(whyNotAtRest([])).toEqual(['no order replica responds']);
   });
 });
@@ -55,7 +55,7 @@ describe('whyUnrecorded', () => {
     ['nothing while one leads', [audit('order-1'), leader], 1, []],
     ['that a majority has no leader yet', [audit('order-1'), audit('order-2')], 1, ['no replica is the leader']],
     ['nothing where there can be none', [audit('order-1')], 2, []],
-  ])('says %s', (_, audits, notRunning, reasons) => {
+  ])('reports %s', (_, audits, notRunning, reasons) => {
     expect(whyUnrecorded(audits, { notRunning })).toEqual(reasons);
   });
 });

@@ -8,14 +8,14 @@ export interface CatalogCopy {
   readonly audit: CatalogAudit;
 }
 
-/** The copy that the store sells from; undefined while no catalog leads. */
+/** Returns the copy of the leading catalog, or undefined if there is no leader. */
 export function leadingCopy(copies: readonly CatalogCopy[]): CatalogCopy | undefined {
   // A deposed leader reports its old epoch until it learns of its successor, so the highest epoch wins.
   const [newest] = [...copies].sort((left, right) => right.audit.epoch - left.audit.epoch);
   return newest === undefined || newest.audit.epoch === 0 ? undefined : newest;
 }
 
-/** Why the copies cannot be compared yet. */
+/** Returns the reasons why the copies cannot be compared yet. */
 export function whyCopiesDiffer(copies: readonly CatalogCopy[]): readonly string[] {
   if (leadingCopy(copies) === undefined) return ['no catalog is the leader'];
   if (new Set(copies.map(({ audit }) => audit.sequence)).size === 1) return [];

@@ -12,8 +12,8 @@ const acknowledged = (number: number, key = `key-${number}`): AcknowledgedOrder 
 });
 const held = (...numbers: number[]) => numbers.map((number) => ({ number, name: 'tux', quantity: 1 }));
 
-describe('the check while shoppers shop', () => {
-  it('asks for what is new and leaves what the replica may not have applied yet for later', async () => {
+describe('the order check during simulated traffic', () => {
+  it('fetches only new orders, and defers those that the replica may not have applied yet', async () => {
     const asked: number[] = [];
     const answers = [held(3, 4), held(5, 6)];
     const check = new RunningCheck((from) => {
@@ -29,7 +29,7 @@ describe('the check while shoppers shop', () => {
     expect(asked).toEqual([3, 5]);
   });
 
-  it('finds an order that is lost, and one that was placed twice', async () => {
+  it('detects a lost order and a duplicated order', async () => {
     const check = new RunningCheck(() => Promise.resolve({ replica: 'order-1', orders: held(3, 5, 6) }));
 
     const found = await check.look([acknowledged(3), acknowledged(4), acknowledged(5), acknowledged(6, 'key-5')]);
@@ -38,15 +38,15 @@ describe('the check while shoppers shop', () => {
     expect(found.remarks[0]).toBe('Order 4 was acknowledged as 1 tux (the shoppers), but it does not exist.');
   });
 
-  it('checks nothing while no replica answers', async () => {
+  it('checks nothing while no replica responds', async () => {
     const check = new RunningCheck(() => Promise.resolve(undefined));
 
     expect(await check.look([acknowledged(3)])).toMatchObject({ checked: 0, ok: true });
   });
 });
 
-describe('the check when they have left', () => {
-  it('counts an order that every replica lacks once, and says who could not be asked', () => {
+describe('the order check after simulated traffic', () => {
+  it('counts an order that every replica lacks once, and names the unchecked replicas', () => {
     const lacks = (subject: string) => ({ invariant: 'acknowledged-orders' as const, subject, detail: `${subject}!` });
 
     expect(

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import type { ProductAudit } from '@toystore/contracts';
 import { judgeProduct, stockViolations } from './stock-conservation.js';
 
-describe('the books of a corrected toy', () => {
+describe('the stock accounts of a corrected toy', () => {
   it.each<[Partial<ProductAudit>, string[]]>([
     [{ adjusted: 5, current: 12 }, []],
     [{ adjusted: -7, current: 0, removed: true }, []],

@@ -44,7 +44,7 @@ function auditOf(replica: string, orders: readonly OrderView[], over: Partial<Or
   };
 }
 
-/** A replica that lists its orders two a page. */
+/** A fake replica that lists two orders per page. */
 function replica(name: string, orders: readonly OrderView[], over: Partial<OrderAudit> = {}): ServicePeer {
   return peerOf(name, ({ path }) => {
     if (path === '/audit') return json(auditOf(name, orders, over));
@@ -62,7 +62,7 @@ function catalog(sold: number): ServicePeer {
 const placed: readonly OrderView[] = [0, 1, 2].map((number) => ({ number, name: 'tux', quantity: 1 }));
 
 describe('takeSnapshot', () => {
-  it('reads every page of every replica of a store at rest', async () => {
+  it('reads every page of every replica of an idle store', async () => {
     const snapshot = await takeSnapshot({
       catalog: catalog(3),
       replicas: [replica('order-1', placed), replica('order-2', placed)],
@@ -71,7 +71,7 @@ describe('takeSnapshot', () => {
     expect(snapshot).toMatchObject({ kind: 'at-rest', replicas: [{ orders: placed }, { orders: placed }] });
   });
 
-  it('reports a store with an open intent as at work', async () => {
+  it('reports a store with an open intent as busy', async () => {
     const snapshot = await takeSnapshot({
       catalog: catalog(3),
       replicas: [replica('order-1', placed, { openIntents: 1 })],
@@ -80,7 +80,7 @@ describe('takeSnapshot', () => {
     expect(snapshot).toMatchObject({ kind: 'at-work', reasons: ['order-1 has 1 open intent'] });
   });
 
-  it('names a running replica that does not answer', async () => {
+  it('names a running replica that does not respond', async () => {
     const silent = peerOf('order-2', () => ({ kind: 'stay_silent' }));
 
     const snapshot = await takeSnapshot({ catalog: catalog(3), replicas: [replica('order-1', placed), silent] });
@@ -94,7 +94,7 @@ describe('takeSnapshot', () => {
     expect(snapshot).toMatchObject({ kind: 'at-work', reasons: ['the catalog is not running'] });
   });
 
-  it('does not compare what changed while it was read', async () => {
+  it('reports a store as busy if it changes while it is read', async () => {
     let looks = 0;
     const busy = peerOf('order-1', ({ path }) =>
       path === '/audit'
@@ -109,7 +109,7 @@ describe('takeSnapshot', () => {
 });
 
 describe('verifyStore', () => {
-  it('waits until the store rests', async () => {
+  it('waits until the store is idle', async () => {
     let looks = 0;
     const settling = (): ServicePeer => replica('order-1', placed, { openIntents: (looks += 1) > 1 ? 0 : 1 });
 
@@ -118,7 +118,7 @@ describe('verifyStore', () => {
     expect(report).toMatchObject({ ok: true, orders: 3 });
   });
 
-  it('reports what kept the store at work when the wait is over', async () => {
+  it('reports why the store is still busy when the wait times out', async () => {
     const members = { catalog: catalog(3), replicas: [replica('order-1', placed, { openIntents: 1 })] };
 
     const report = await verifyStore(() => takeSnapshot(members), { restWaitMs: 0 });

@@ -66,7 +66,7 @@ const records = (lines: readonly string[], header = 'number,name,quantity,key') 
   parseOrderRecords([header, ...lines, ''].join('\n'), 'client-1.csv');
 
 describe('judgeStore', () => {
-  it('finds nothing wrong with a sound store and reports what it checked', () => {
+  it('finds no violation in a consistent store and reports what it checked', () => {
     const report = judgeStore(sound, records(['1,lego,1,k1', '2,tux,2,k2']));
 
     expect(report).toEqual({
@@ -206,15 +206,15 @@ describe('judgeStore', () => {
     );
   });
 
-  it('takes an attempt that was recorded twice after a crash for one order', () => {
+  it('counts an attempt that was recorded twice after a crash as one order', () => {
     expect(judgeStore(sound, records(['2,tux,2,k2', '2,tux,2,k2'])).ok).toBe(true);
   });
 
-  it('takes a repeated number for two orders when the file holds no keys', () => {
+  it('counts a repeated number as two orders when the file has no keys', () => {
     expect(judgeStore(sound, records(['2,tux,2', '2,tux,2'], 'number,name,quantity')).ok).toBe(false);
   });
 
-  it.each(['dead', 'paused'] as const)('does not call a store sound of which a replica is %s', (state) => {
+  it.each(['dead', 'paused'] as const)('does not report success when a replica is %s', (state) => {
     const partly: RestingStore = { ...sound, replicas: [replica('order-1')], unchecked: [{ name: 'order-2', state }] };
 
     const report = judgeStore(partly);
@@ -230,7 +230,7 @@ describe('judgeStore', () => {
     expect(judgeStore(partly, [], { allowUnchecked: true })).toMatchObject({ ok: true, unchecked: [{ state }] });
   });
 
-  it('judges of a store at work only the stock, and says what kept it at work', () => {
+  it('checks only the stock of a busy store, and reports why it is busy', () => {
     const report = judgeStore({
       kind: 'at-work',
       reasons: ['order-1 has 1 open intent'],
@@ -282,13 +282,13 @@ describe('the costs in judgeStore', () => {
 });
 
 describe('parseOrderRecords', () => {
-  it('takes names for text, as a client writes them for a spreadsheet', () => {
+  it('reads names that the client has escaped for spreadsheets', () => {
     const text = `number,name,quantity,key\n0,"Lego® car (red), 3+",1,a\n1,'=1+1,2,b\n`;
 
     expect(parseOrderRecords(text, 'c.csv').map(({ name }) => name)).toEqual(['Lego® car (red), 3+', '=1+1']);
   });
 
-  it('leaves out a last line that a crash cut short', () => {
+  it('ignores a last line that a crash truncated', () => {
     expect(parseOrderRecords('number,name,quantity\n0,tux,3\n1,le', 'c.csv').map(({ number }) => number)).toEqual([0]);
   });
 
@@ -298,11 +298,11 @@ describe('parseOrderRecords', () => {
     ]);
   });
 
-  it.each(['', 'number;name;quantity\n', 'a,b\n1,2\n'])('refuses %j, which is no order file', (text) => {
+  it.each(['', 'number;name;quantity\n', 'a,b\n1,2\n'])('rejects %j, which is not an order file', (text) => {
     expect(() => parseOrderRecords(text, 'c.csv')).toThrow(/c\.csv is not a client's order file/);
   });
 
-  it('names the line that is no order', () => {
+  it('names the line that is not a valid order', () => {
     expect(() => parseOrderRecords('number,name,quantity\n0,tux,3\nx,tux,3\n', 'c.csv')).toThrow(
       /c\.csv, line 3 is not a valid order/,
     );
