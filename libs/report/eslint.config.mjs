@@ -4,7 +4,7 @@ import { layers } from '../../tools/eslint-layers.mjs';
 export default [
   ...workspace,
   layers(import.meta.dirname, [
-    ['fleet'], // what shoppers noticed, as a page
+    ['fleet'], // the report of a client run
     ['chart'], // charts in SVG
     ['page'], // markup
   ]),

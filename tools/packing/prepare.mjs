@@ -1,14 +1,14 @@
-// npm runs `prepare` after every installation in a checkout as well, where `npm start` and `npm test` build what they
-// need. Only when npm makes a package of this folder, from a git URL or by `npm pack`, it names what it resolved.
+// npm also runs `prepare` after every installation in a checkout, where no build is needed yet. It sets the variable
+// that is checked below only when it packs this folder, from a git URL or with `npm pack`.
 import { execSync } from 'node:child_process';
 import { appendFileSync } from 'node:fs';
 
 if (process.env.npm_package_resolved) {
   try {
-    // npm keeps what the scripts of a package say to itself.
+    // npm hides the output of a dependency's scripts, so the notice is written to the terminal directly.
     appendFileSync('/dev/tty', '\nBuilding the toy store: about half a minute, this once …\n');
   } catch {
-    // Nobody is watching.
+    // There is no terminal.
   }
   execSync('npm run build', { stdio: 'inherit' });
   execSync('node tools/packing/dist/main.js assemble', { stdio: 'inherit' });

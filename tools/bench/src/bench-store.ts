@@ -23,7 +23,10 @@ interface BenchStoreOptions {
   readonly start?: typeof startStore;
 }
 
-/** A real store on free ports with more stock than a measurement can sell; gone afterwards, unless that fails. */
+/**
+ * Runs `measure` with a real store on free ports, with more stock than a measurement can sell. The store is stopped and
+ * removed afterwards.
+ */
 export async function withStore<T>(
   measure: (store: LocalStore) => Promise<T>,
   { env = {}, products = benchProducts, start = startStore }: BenchStoreOptions = {},
@@ -44,7 +47,7 @@ export async function withStore<T>(
   }
 }
 
-/** Several of them at once, which know nothing of each other. */
+/** Like {@link withStore}, with several independent stores running concurrently. */
 export function withStores<T>(
   count: number,
   measure: (stores: readonly LocalStore[]) => Promise<T>,

@@ -29,9 +29,12 @@ interface Extent {
 }
 
 /**
- * A cached product from a bare Fastify route, our three ways, a Nest handler without a cache, Nest's own interceptor and, where
- * one is installed, nginx: the same bytes, interleaved rounds, each server a process of its own. Then what a DELETE takes.
- * All of it with several generations of processes, because what a process has been compiled to is partly luck, and stays.
+ * Measures serving one cached product with a bare Fastify route, the cache's three serving modes, an uncached Nest
+ * handler, Nest's own interceptor and, if it is installed, nginx. Each server is a separate process and sends the same
+ * bytes, in interleaved rounds. The latency of a DELETE is measured afterwards.
+ *
+ * Everything is repeated with several generations of processes, because the result of JIT compilation varies between
+ * processes and then persists.
  */
 export async function benchCache({
   generations = 3,
@@ -44,7 +47,7 @@ export async function benchCache({
   for (let number = 0; number < generations; number += 1) {
     measured.push(
       await withStore((store) => measureGeneration(store, { secret, rounds, seconds, deletes }), {
-        // A log line for each request is not what is compared.
+        // Request logging is not part of the comparison.
         env: { CLUSTER_SECRET: secret, LOG_LEVEL: 'warn' },
       }),
     );
@@ -106,7 +109,10 @@ async function measureGeneration(
   }
 }
 
-/** Its products stay where they are: this one does not exist. The frontend does the same work for it but for the entry. */
+/**
+ * Returns the store's frontend as a DELETE target. The deleted product does not exist, so no entry is evicted, but the
+ * rest of the work is the same.
+ */
 function frontendOf(store: LocalStore): DeleteTarget {
   const frontend = store.services.find(({ name }) => name === 'frontend')?.spec;
   if (frontend === undefined) throw new Error('The store has no frontend.');
@@ -125,7 +131,10 @@ async function requireSameBody(name: string, url: string, body: string): Promise
   }
 }
 
-/** Every contestant once a round, each round beginning with another one, so that a slower minute of the machine hits all. */
+/**
+ * Measures every contestant once per round. The first contestant rotates, so that a slow period of the machine affects
+ * all of them.
+ */
 async function runRounds(
   contestants: readonly Contestant[],
   { rounds, seconds }: { rounds: number; seconds: number },

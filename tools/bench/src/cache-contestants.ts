@@ -1,4 +1,4 @@
-/** The ways in which `cache-server.js` can answer a product. */
+/** The modes in which `cache-server.js` can serve a product. */
 export const cacheContestants = [
   'raw',
   'hook',

@@ -1,36 +1,36 @@
 import { PoolCaller } from '@quorumkit/cache/internal/testing';
 import { HmacAuthenticator } from '@toystore/service';
 
-/** A cache that is sent DELETEs. */
+/** A cache that receives DELETE requests. */
 export interface DeleteTarget {
   readonly name: string;
   readonly url: string;
   /** The target's id in signatures. */
   readonly receiver: string;
-  /** Collection and name in the n-th DELETE, from 1. */
+  /** Returns the collection and name for the n-th DELETE, counted from 1. */
   readonly key: (number: number) => string;
 }
 
 export interface DeleteSamples {
   readonly name: string;
-  /** What the first `coldCount` took that a sender and its target exchanged, ms. */
+  /** The latencies of the first `coldCount` calls to the target, in ms. */
   readonly coldMs: readonly number[];
-  /** What those took that were sent after the warm-up, ms. */
+  /** The latencies of the calls after the warm-up, in ms. */
   readonly tookMs: readonly number[];
 }
 
-/** Calls until two processes have compiled most of what they run. */
+/** The number of calls after which both processes have JIT-compiled most of their code. */
 export const coldCount = 2_000;
-/** Before what is counted, the cold ones among them: every target has then been called as often, whatever it did before. */
+/** The number of warm-up calls, including the cold ones. It is the same for every target. */
 export const warmUpCount = 10_000;
 const deadlineMs = 5_000;
-/** The owner says which session it means; no cache minds another one. */
+/** A DELETE must carry a session id, but the caches accept any. */
 const session = '0'.repeat(32);
 
 /**
- * Signed DELETEs, one after the other, sent with the owner's own client: what a sale waits for a cache, from the signature to the
- * 204. The targets take turns, so that a slower second of the machine hits all of them. The start is told apart: for some
- * thousand calls the last percent is the compiler's, also where the target does nothing.
+ * Measures sequential signed DELETEs, sent with the owner's client, from signing to the 204 response. This is how long
+ * a sale waits for a cache. The targets take turns, so that a slow period of the machine affects all of them. The first
+ * calls are reported separately, because JIT compilation dominates their p99.
  */
 export async function measureDeletes(
   targets: readonly DeleteTarget[],
@@ -55,7 +55,7 @@ export async function measureDeletes(
   return measured.map(({ sender, coldMs, tookMs }) => ({ name: sender.target.name, coldMs, tookMs }));
 }
 
-/** So that what is told of a target's start is the target's: its compilation, and what a new connection costs both. */
+/** Warms up the sender, so that the cold latencies reflect only the target's compilation and the new connection. */
 async function compileTheSender([target]: readonly DeleteTarget[], secret: string): Promise<void> {
   if (target === undefined) return;
   const sender = new DeleteSender(target, secret);
@@ -75,7 +75,7 @@ class DeleteSender {
     this.caller = new PoolCaller({ baseUrl: target.url, receiver: target.receiver, connections: 1, auth: owner });
   }
 
-  /** What each of the next `count` calls took, in ms. */
+  /** Sends `count` calls, and returns the latency of each in ms. */
   async send(count: number): Promise<readonly number[]> {
     const tookMs: number[] = [];
     for (let sent = 0; sent < count; sent += 1) {

@@ -10,14 +10,17 @@ import type { Yardstick } from './yardstick.js';
 const startAttempts = 50;
 const startPollMs = 100;
 
-/** An nginx `proxy_cache` before `upstream` that holds the answer to `path`; undefined when no nginx is installed. */
+/**
+ * Starts an nginx `proxy_cache` in front of `upstream`, with the response for `path` cached. Resolves to undefined if
+ * nginx is not installed.
+ */
 export async function startNginxCache(upstream: string, path: string): Promise<Yardstick | undefined> {
   if (spawnSync('nginx', ['-v']).error !== undefined) return undefined;
   const folder = await mkdtemp(join(tmpdir(), 'toystore-nginx-'));
   const port = await freePort();
   const configuration = join(folder, 'nginx.conf');
   await writeFile(configuration, nginxConfiguration({ folder, port, upstream }));
-  // One process, as the other contestants are; `-e` keeps it from the system's log folder.
+  // nginx runs as one process, like the other contestants. `-e` keeps it from writing to the system's log folder.
   const child: ChildProcess = spawn('nginx', ['-c', configuration, '-e', join(folder, 'error.log')], {
     stdio: ['ignore', 'ignore', 'inherit'],
   });

@@ -4,7 +4,7 @@ import { type CacheGeneration, reportCache, titles } from './cache-report.js';
 
 const extent = { rounds: 2, seconds: 0.5, connections: 16 };
 
-/** A generation in which each contestant took this many microseconds a request, in two rounds. */
+/** Builds a generation of two rounds from each contestant's CPU time per request, in µs. */
 function generation(micros: Readonly<Record<string, readonly [number, number]>>, deleteMs = 0.2): CacheGeneration {
   const took = (name: string) => ({ name, coldMs: [4], tookMs: [deleteMs, deleteMs] });
   return {
@@ -18,8 +18,8 @@ function generation(micros: Readonly<Record<string, readonly [number, number]>>,
 
 const goalsOf = (...generations: CacheGeneration[]) => reportCache(generations, extent).goals;
 
-describe('the report of the cache measurement', () => {
-  it('compares within a round, over all generations, and says how far these differ', () => {
+describe('the report of the cache benchmark', () => {
+  it('computes ratios round by round over all generations, and reports their range', () => {
     const [rawGoal] = goalsOf(
       generation({ [titles.bare]: [50, 500], [contestantTitles.raw]: [50, 500] }),
       generation({ [titles.bare]: [60, 60], [contestantTitles.raw]: [50, 50] }),
@@ -29,7 +29,7 @@ describe('the report of the cache measurement', () => {
     expect(rawGoal).toMatchObject({ measured: '1 (0.9 to 1.2 by generation)', met: true });
   });
 
-  it('misses a goal that the middle of the rounds misses', () => {
+  it('marks a goal as missed if the median round misses it', () => {
     const [rawGoal] = goalsOf(
       generation({ [titles.bare]: [50, 50], [contestantTitles.raw]: [60, 60] }),
       generation({ [titles.bare]: [50, 50], [contestantTitles.raw]: [40, 60] }),
@@ -38,7 +38,7 @@ describe('the report of the cache measurement', () => {
     expect(rawGoal).toMatchObject({ met: false });
   });
 
-  it('counts the DELETEs of all generations, without the cold ones', () => {
+  it('includes the DELETEs of all generations, except the cold ones', () => {
     expect(goalsOf(generation({}), generation({})).at(-1)).toMatchObject({
       measured: expect.stringContaining('p50 0.2 ms, p99 0.2 ms, of the first 2000 calls 4 ms'),
       met: true,
@@ -46,7 +46,7 @@ describe('the report of the cache measurement', () => {
     expect(goalsOf(generation({}), generation({}, 1.5)).at(-1)).toMatchObject({ met: false });
   });
 
-  it('misses the goals of what was not measured', () => {
+  it('marks a goal as missed if it was not measured', () => {
     expect(goalsOf(generation({})).map(({ met }) => met)).toEqual([false, false, false, true]);
   });
 });

@@ -4,7 +4,7 @@ import { median, quantile, round } from './figures.js';
 import type { LoadFigures } from './http-load.js';
 import type { Measurement } from './measurement.js';
 
-/** What those who are no way of the cache are called. */
+/** The display names of the baseline contestants. */
 export const titles = {
   bare: 'bare Fastify, body only',
   store: "the store's frontend, all headers",
@@ -20,18 +20,18 @@ export interface ContestantRounds {
   readonly rounds: readonly LoadFigures[];
 }
 
-/** What was measured with one start of every process. */
+/** The results of one set of server processes. */
 export interface CacheGeneration {
-  /** Every contestant with as many rounds. */
+  /** All contestants have the same number of rounds. */
   readonly contestants: readonly ContestantRounds[];
   readonly deletes: readonly DeleteSamples[];
 }
 
-/** How many requests one contestant answers with the CPU time that another needs for one. */
+/** How many requests one contestant serves in the CPU time that another needs for one. */
 interface Ratio {
   /** The median over all rounds. */
   readonly value: number;
-  /** A median with the least and the greatest one of a generation. */
+  /** The median, with the lowest and the highest median of a generation. */
   readonly text: string;
 }
 
@@ -107,7 +107,7 @@ function roundsIn({ contestants }: CacheGeneration, name: string): readonly Load
   return contestants.find((contestant) => contestant.name === name)?.rounds ?? [];
 }
 
-/** Round by round, so that a slower second of the machine is in both. */
+/** Computes the ratios round by round, so that a slow period of the machine affects both terms. */
 function ratiosIn(generation: CacheGeneration, name: string, other: string): readonly number[] {
   const others = roundsIn(generation, other);
   return roundsIn(generation, name).map(

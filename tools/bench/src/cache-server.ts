@@ -25,8 +25,9 @@ import { type Observable, of } from 'rxjs';
 import { type CacheContestant, cacheContestants } from './cache-contestants.js';
 
 /**
- * One Nest application that answers `GET /products/:name` from memory, in the way that `CONTESTANT` says. The value is an
- * object, as a handler has it; contestants that keep bytes make them once. Prints its port and runs until stopped.
+ * A Nest application that serves `GET /products/:name` from memory, in the mode that `CONTESTANT` names. The value is
+ * an object, as a handler would return it, and contestants that cache bytes serialize it once. Prints its port and runs
+ * until stopped.
  */
 const capacity = 7;
 const value = JSON.parse(process.env['BODY'] ?? '{}') as Record<string, unknown>;
@@ -34,7 +35,7 @@ const text = JSON.stringify(value);
 const version = { epoch: 1, sequence: 1 };
 const keyOf = (name: string): `products/${string}` => `products/${name}`;
 
-/** Guards are kept by everything that goes through the framework, and cost the same everywhere. */
+/** Every contestant that goes through Nest's pipeline runs this guard, at the same cost. */
 class OpenGuard implements CanActivate {
   canActivate(): boolean {
     return true;
@@ -50,7 +51,7 @@ class PlainController {
   }
 }
 
-/** Sets the headers of a hit: most of their cost is the same in every framework. */
+/** Sets the same headers as a cache hit, so that their cost does not distort the comparison. */
 @Controller('products')
 @UseGuards(OpenGuard)
 class PlainWithHeadersController {
@@ -65,7 +66,7 @@ class PlainWithHeadersController {
   }
 }
 
-/** The least that any interceptor can cost: what is slower than it is slower by the package's own fault. */
+/** The cheapest possible interceptor. Any cost above it is due to the cache package. */
 class FloorInterceptor implements NestInterceptor {
   intercept(context: ExecutionContext): Observable<unknown> {
     context.switchToHttp().getResponse<FastifyReply>().header('content-type', 'application/json; charset=utf-8');

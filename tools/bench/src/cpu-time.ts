@@ -1,9 +1,9 @@
 import { readdirSync, readFileSync } from 'node:fs';
 
 /**
- * CPU time (user and system) that the threads of a process have used so far, in microseconds. Linux only. From the
- * scheduler's own account, in nanoseconds: `/proc/PID/stat` counts in hundredths of a second, too coarse for a short round.
- * A thread that has ended meanwhile is not counted any more.
+ * Returns the CPU time (user and system) of a process's threads so far, in µs. Linux only. It reads the scheduler's
+ * statistics, because the 10 ms resolution of `/proc/PID/stat` is too coarse for a short round. Threads that have
+ * exited are not counted.
  */
 export function cpuMicrosOf(pid: number): number {
   const threads = readdirSync(`/proc/${pid}/task`);
@@ -12,7 +12,7 @@ export function cpuMicrosOf(pid: number): number {
 
 function threadNanosOf(pid: number, thread: string): number {
   try {
-    // Time on a CPU, time waited for one, number of times it ran.
+    // The fields are the time on a CPU in ns, the time spent waiting for one, and the number of time slices.
     return Number(readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'utf8').split(' ')[0]);
   } catch (error) {
     // The process has ended since it was listed.
@@ -21,7 +21,7 @@ function threadNanosOf(pid: number, thread: string): number {
   }
 }
 
-/** Of a process and its children, as PostgreSQL has one for each connection. Those that have ended are not counted. */
+/** Returns the CPU time of a process and its running children, in µs. PostgreSQL has one child per connection. */
 export function cpuMicrosOfFamily(pid: number): number {
   const children = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').trim().split(' ').filter(Boolean);
   return cpuMicrosOf(pid) + children.reduce((sum, child) => sum + cpuMicrosOf(Number(child)), 0);

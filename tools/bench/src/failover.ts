@@ -12,10 +12,12 @@ const killsMax = 10_000;
 const goalMs = { p50: 150, p99: 600 } as const;
 
 /**
- * How long nobody gets an order acknowledged when the leader dies by `kill -9`: the longest time without an
- * acknowledgement between the kill and that of the first order that was sent after it. (Answers of the dead leader that
- * were still on their way do not end that time, they only begin it later.) Beside it the time until that first order is
- * acknowledged: a shopper sends it when its order before has come through, so it is two orders behind one another.
+ * Measures the outage after `kill -9` of the leader: the longest gap between acknowledgements, from the kill until an
+ * order that was sent after it is acknowledged. Responses of the dead leader that were still in flight delay the start
+ * of the gap, but do not end it.
+ *
+ * It also reports the total time until that acknowledgement. A shopper sends that order only after its previous one has
+ * completed, so this time spans two orders.
  */
 export async function benchFailover({ kills = killsDefault, shoppers = 4 } = {}): Promise<Measurement> {
   if (!Number.isInteger(kills) || kills < 1 || kills > killsMax)
@@ -108,7 +110,7 @@ async function firstSentAfter(
   throw new Error('No order was acknowledged within 60 s of the kill; see the logs of the replicas.');
 }
 
-/** Entries that may still be on their way to a replica that counts as caught up. */
+/** A replica counts as caught up if it lags by at most this many entries. */
 const lagMax = 64;
 
 async function waitUntilCaughtUp(store: LocalStore, name: string): Promise<void> {
@@ -118,7 +120,7 @@ async function waitUntilCaughtUp(store: LocalStore, name: string): Promise<void>
     const { services } = await store.status();
     const replica = services.find((service) => service.name === name);
     const leader = services.find((service) => service.role === 'leader');
-    // A replica that has not answered yet has applied nothing that is known: then two of three would be down.
+    // A replica that has not responded yet does not count as caught up, or the next kill could leave two of three down.
     if (typeof leader?.commitIndex === 'number' && typeof replica?.appliedIndex === 'number') {
       if (leader.commitIndex - replica.appliedIndex <= lagMax) return;
     }

@@ -13,7 +13,7 @@ describe('quantile', () => {
     expect(quantile(oneToHundred, q)).toBe(expected);
   });
 
-  it('is not a number without samples', () => {
+  it('is NaN without samples', () => {
     expect(median([])).toBeNaN();
   });
 });
@@ -44,7 +44,7 @@ describe('medianAndRange', () => {
 });
 
 describe('spread', () => {
-  it('is the median with the quartiles', () => {
+  it('formats the median with the quartiles', () => {
     expect(spread([4, 1, 3, 2, 5])).toBe('3.00 (2.00–4.00)');
   });
 });

@@ -1,4 +1,4 @@
-/** The value below which the share `q` (0 to 1) of the samples lies; NaN without samples. */
+/** Returns the quantile `q` (0 to 1) of the samples, or NaN if there are none. */
 export function quantile(samples: readonly number[], q: number): number {
   if (samples.length === 0) return Number.NaN;
   const sorted = [...samples].sort((a, b) => a - b);
@@ -37,7 +37,7 @@ export function round(value: number, digits = 1): number {
   return Math.round(value * factor) / factor;
 }
 
-/** Median and quartiles, as `1.9 (1.3–2.9)`: how far a ratio can be trusted. */
+/** Formats the median and the quartiles, as in `1.9 (1.3–2.9)`. */
 export function spread(samples: readonly number[]): string {
   const [low, middle, high] = [quantile(samples, 0.25), median(samples), quantile(samples, 0.75)].map((value) =>
     value.toFixed(2),

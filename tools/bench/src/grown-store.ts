@@ -8,12 +8,12 @@ import { benchProducts } from './bench-store.js';
 const dayMs = 24 * 60 * 60 * 1000;
 const salesPerEntry = 250;
 const term = 1;
-/** As long as a real one. Nobody asks for these orders under their keys. */
+/** A placeholder of realistic length. These orders are never retried, so its value does not matter. */
 const fingerprint = '0123456789abcdef';
 
 /**
- * Writes the file of a store that has taken so many orders in so many days, the last one now. Both logs are applied by the
- * code that the services run, only without the services: as quickly as a core can.
+ * Writes the export file of a store with the given number of orders, spread over the given days until now. It applies
+ * both logs with the services' state machines directly, which is much faster than running the services.
  */
 export async function writeGrownStore(
   file: string,
@@ -64,7 +64,7 @@ function saleOf(number: number): RecordedSale {
   return { key: randomUUID(), fingerprint, name, quantity: 1, outcome: 'sold' };
 }
 
-/** As `HostedGroup.exportState` gives it. */
+/** Encodes a group's state in the format of `HostedGroup.exportState`. */
 function stateOf(
   group: string,
   { index, time, needs, state }: { index: number; time: number; needs: number; state: unknown },

@@ -13,10 +13,10 @@ import { orderUntil, type OrderSample } from './order-load.js';
 const days = 10;
 const shoppers = 64;
 const processMbMax = 300;
-/** Without it Node.js collects garbage when the machine runs short, and how much a process needs does not show. */
+/** Without a heap limit, Node.js collects garbage late, which hides how much memory a process needs. */
 const memoryCap = '--max-old-space-size=128 --max-semi-space-size=8';
 const replicas = ['order-1', 'order-2', 'order-3'];
-/** Entries that may still be on their way to a replica that counts as caught up. */
+/** A replica counts as caught up if it lags by at most this many entries. */
 const lagMax = 64;
 
 interface Figures {
@@ -29,7 +29,10 @@ interface Figures {
   readonly catchUpMs: number;
 }
 
-/** The same load on a store without orders and on one with ten million, which is restarted and loses a replica for a while. */
+/**
+ * Runs the same load on an empty store and on one with ten million orders. It also measures a restart and a replica's
+ * catch-up.
+ */
 export async function benchGrowth({ orders = 10_000_000, seconds = 60 } = {}): Promise<Measurement> {
   const folder = await mkdtemp(join(tmpdir(), 'toystore-growth-'));
   try {
@@ -84,7 +87,7 @@ export async function benchGrowth({ orders = 10_000_000, seconds = 60 } = {}): P
 
 async function measure(dataDir: string, importFrom: string, seconds: number): Promise<Figures> {
   const imported = await startStore({ port: 'free', dataDir, importFrom, readyLimitMs: 600_000 });
-  // An import is written whole. The load takes the replicas to their next snapshot, which is in parts.
+  // An import writes one monolithic snapshot. The load makes the replicas take their next snapshot, which is in parts.
   await load(imported, seconds);
   await imported.stop();
 
@@ -122,7 +125,7 @@ async function load(store: LocalStore, seconds: number): Promise<readonly OrderS
   return samples;
 }
 
-/** A follower is dead for some seconds of orders; how long it takes to have them all. */
+/** Kills a follower for a few seconds of load, and measures how long it takes to catch up. */
 async function missSome(store: LocalStore): Promise<number> {
   const { leader } = await store.status();
   const follower = replicas.find((name) => name !== leader) as string;

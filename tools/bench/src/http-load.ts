@@ -16,7 +16,7 @@ export interface LoadFigures {
   readonly p99Ms: number;
 }
 
-/** GETs one URL for a while over kept-alive connections. Throws when a single answer is not a success. */
+/** Sends GET requests to one URL over keep-alive connections. Throws if any response is not a success. */
 export async function loadGet({ url, pid, seconds, connections, headers }: LoadOptions): Promise<LoadFigures> {
   const cpuBefore = cpuMicrosOf(pid);
   const result = await autocannon({

@@ -19,7 +19,7 @@ const engines = [
 
 type Load = keyof typeof loads;
 
-/** One way of caching, and what it did in each round. */
+/** One caching setup, with its results in each round. */
 interface Contestant extends Record<Load, Phase[]> {
   readonly name: string;
   readonly path: string;
@@ -32,7 +32,7 @@ interface Rounds {
 
 interface Bench {
   readonly five: PriceFleet;
-  /** As many processes, whose caches know of no others. */
+  /** The same number of processes, each with an independent cache. */
   readonly alone: PriceFleet;
   readonly redis: RedisServer | undefined;
   readonly rounds: number;
@@ -48,7 +48,7 @@ export async function benchInstances({ rounds = 25 } = {}): Promise<readonly Mea
   const measurements: Measurement[] = [];
   try {
     await PriceFleet.during({ ...shared, engine: 'none', size }, async (alone) => {
-      // What a process has run before decides how well a hit is compiled.
+      // All processes get the same warm-up, because earlier load affects how V8 optimizes a hit.
       for (const path of ['/toys', '/uncached', ...(redis ? ['/redis'] : [])])
         await warmUp(alone.ports, path, loads.busy);
       for (const each of engines) {
@@ -70,10 +70,10 @@ async function measure({ five, alone, redis, rounds }: Bench): Promise<Rounds> {
   const contestants = [contestant('this cache', '/toys'), contestant('no cache', '/uncached'), ...others] as const;
   const measured: Rounds = { contestants, hitRatios: [] };
   for (const { path } of contestants) await warmUp(five.ports, path, loads.busy);
-  // A process that has idled compiles its hits anew, which would count against it.
+  // V8 recompiles the hit path after a process has been idle, so each one is warmed up again.
   for (const fleet of [alone, five]) for (let at = 0; at < size; at += 1) await hitMicros(fleet, at);
   for (let count = 0; count < rounds; count += 1) {
-    // What is compared follows within a second or two: the speed of a shared machine does not last longer.
+    // The contestants run back to back, because the speed of a shared machine changes within seconds.
     for (const load of ['busy', 'quiet'] as const) {
       for (const each of contestants)
         each[load].push(await timePhase({ ports: five.ports, path: each.path, ...loads[load] }));

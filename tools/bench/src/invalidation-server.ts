@@ -8,9 +8,9 @@ import { createTestingCache } from '@quorumkit/cache/testing';
 import { HmacAuthenticator } from '@toystore/service';
 
 /**
- * A cache alone in a process, with the routes of its owner, who signs calls with `CLUSTER_SECRET` and names it `RECEIVER`.
- * `WAY=raw` answers DELETEs in front of the framework, anything else behind it. The cache holds `products/p1` and on, as
- * many as `ENTRIES` says: each of them is there to be dropped once. Prints its port and runs until stopped.
+ * A process with one cache and the routes that its owner calls. The owner signs calls with `CLUSTER_SECRET` for the id
+ * `RECEIVER`. With `WAY=raw`, DELETEs bypass Nest's pipeline. The cache starts with `ENTRIES` entries from
+ * `products/p1` on, so that each DELETE evicts one. Prints its port and runs until stopped.
  */
 const entries = Number(process.env['ENTRIES'] ?? 1);
 const authenticator = new HmacAuthenticator({

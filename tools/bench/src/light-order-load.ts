@@ -10,9 +10,9 @@ export interface LightLoadOptions {
 }
 
 /**
- * Orders one toy after the other over each connection, whichever, each with its own key. A client as applications use one
- * takes nearly three times the CPU time, which the service beside it on the same cores would lack. Resolves to how long each
- * order took that was acknowledged in time, ms. Throws when a single one was not placed.
+ * Places orders sequentially on each connection, each for a random toy and with its own key. It uses raw sockets,
+ * because a normal HTTP client needs nearly three times the CPU time, which it would take from the service. Resolves to
+ * the latencies of the orders acknowledged in time, in ms. Throws if any order is not placed.
  */
 export async function lightOrderLoad({ url, connections, seconds }: LightLoadOptions): Promise<readonly number[]> {
   const { hostname, port } = new URL(url);
@@ -64,7 +64,7 @@ function orderOver(endsAt: number, socket: Socket, tookMs: number[]): Promise<vo
 }
 
 function orderRequest(): string {
-  // At random: shoppers who go through the list in step would all wait for the same row of a database.
+  // The toy is random, because shoppers that went through the list in lockstep would contend for the same database row.
   const body = `{"name":"${benchProducts[randomInt(benchProducts.length)]}","quantity":1}`;
   return `POST /orders HTTP/1.1\r\nhost: shop\r\ncontent-type: application/json\r\nidempotency-key: ${randomUUID()}\r\ncontent-length: ${body.length}\r\n\r\n${body}`;
 }

@@ -7,15 +7,15 @@ import {
   type TestServer,
 } from '@quorumkit/leader/internal/testing';
 
-/** What keeps the log of a group: its members themselves, or servers that were started for the measurement. */
+/** The storage of a group's log: embedded Raft, or a server that was started for the measurement. */
 export interface LogEngine {
   readonly name: string;
-  /** Address for the members; undefined when they keep the log themselves. */
+  /** The server's URL, or undefined for embedded Raft. */
   readonly server: string | undefined;
   dispose(): Promise<void>;
 }
 
-/** Every engine that can run on this machine; what is not installed is left out. */
+/** Starts every engine that is installed on this machine. */
 export async function startLogEngines(): Promise<readonly LogEngine[]> {
   const engines: LogEngine[] = [{ name: 'Raft, three members', server: undefined, dispose: () => Promise.resolve() }];
   try {

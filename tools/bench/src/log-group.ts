@@ -15,11 +15,11 @@ interface Replica {
 
 export const payloadBytes = 240;
 
-/** Three members of one group, each a process of its own; whoever leads proposes. */
+/** A group of three member processes, in which the leader proposes the commands. */
 export class LogGroup {
   private constructor(private readonly replicas: readonly Replica[]) {}
 
-  /** @param server address of what keeps the log; undefined: the members, in `folder` */
+  /** @param server the URL of the log server, or undefined for embedded Raft in `folder` */
   static async start(folder: string, server: string | undefined): Promise<LogGroup> {
     const members: { id: string; url: string; priority: number }[] = [];
     for (const id of ['a', 'b', 'c'])

@@ -13,14 +13,14 @@ interface Sample {
   readonly perSecond: number;
   readonly p50Ms: number;
   readonly p99Ms: number;
-  /** Appends that shared one fdatasync. */
+  /** The number of appends per fdatasync. */
   readonly perSync: number;
 }
 
 /**
- * Durable appends to the log store, next to what the disk can do: one positional write and one fdatasync at a time on
- * a file that grows, which is what an append costs without group commit. Rounds are interleaved, so that both see the
- * same disk; the median round counts. `folder` must be on the disk in question, not on a memory file system.
+ * Measures durable appends to the log store against a baseline without group commit: one positional write and one
+ * fdatasync at a time on a growing file. The rounds are interleaved, and the median round is reported. `folder` must be
+ * on the disk to be measured, not on a memory file system.
  */
 export async function benchLogStore(
   options: { folder?: string; roundMs?: number; rounds?: number } = {},
@@ -87,7 +87,7 @@ function batchOf(index: number, data: Uint8Array): PersistBatch {
   return { sequence: index, hardState: undefined, truncateFrom: undefined, entries: [entry], snapshot: undefined };
 }
 
-/** Lets this many callers append at once; each calls again when it was answered. */
+/** Runs concurrent callers, each of which calls again as soon as its previous call has completed. */
 async function measure(callers: number, roundMs: number, call: () => Promise<void>): Promise<Sample> {
   const latencies: number[] = [];
   const startedAt = performance.now();

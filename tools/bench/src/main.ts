@@ -66,7 +66,7 @@ interface Flags {
 
 const given = (): Flags => program.opts();
 
-/** For those that say so in their help; undefined: as many as each of them takes by itself. */
+/** Returns the `--rounds` option. If it is omitted, each benchmark uses its own default. */
 const rounds = (): { rounds?: number } => {
   const { rounds: count } = given();
   return count === undefined ? {} : { rounds: Number(count) };
@@ -139,7 +139,7 @@ const program = new Command('bench')
   .option('--only <list>', `what compare measures, any of: ${measureNames.join(',')}`, measureList)
   .option('--markdown', 'print Markdown tables')
   .option('--json', 'print one line of JSON for each measurement')
-  // 1 means that a goal was missed; a wrong command line ends with 2.
+  // Exit code 1 means that a goal was missed, so an invalid command line exits with 2.
   .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : 2))
   .parse();
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { measurementAsMarkdown } from './measurement.js';
 
 describe('measurementAsMarkdown', () => {
-  it('is a section with a table that can be pasted into a document', () => {
+  it('renders a section with a heading and a table', () => {
     const text = measurementAsMarkdown({
       title: 'Orders',
       conditions: 'in turns',

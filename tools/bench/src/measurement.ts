@@ -1,6 +1,6 @@
 import Table from 'cli-table3';
 
-/** One measurement: what was done, under which conditions, and rows of figures. */
+/** The result of one measurement: its title, its conditions and a table of values. */
 export interface Measurement {
   readonly title: string;
   readonly conditions: string;

@@ -26,13 +26,17 @@ export async function whileOrdering<T>(
   }
 }
 
-/** Orders one toy after the other, whichever, over one kept-alive connection, each with its own key, until told to stop. */
+/**
+ * Places orders sequentially over one keep-alive connection, each for a random toy and with its own key, until `stop`
+ * is aborted.
+ */
 export async function orderUntil(url: string, stop: AbortSignal, samples: OrderSample[]): Promise<void> {
   const transport = new UndiciTransport({ baseUrl: url, receiver: 'store', connections: 1 });
   const store = new StoreClient(transport);
   try {
     while (!stop.aborted) {
-      // At random: shoppers who go through the list in step would all wait for the same row of a database.
+      // The toy is random, because shoppers that went through the list in lockstep would contend for the same database
+      // row.
       const name = benchProducts[randomInt(benchProducts.length)] as string;
       const order = { name, quantity: 1, key: randomUUID() };
       const startedAtMs = performance.now();
@@ -53,7 +57,7 @@ async function placed(store: StoreClient, order: OrderRequest): Promise<boolean>
   try {
     return (await store.placeOrder({ ...order, deadlineMs: 10_000 })).kind === 'placed';
   } catch {
-    // Counted as a further try of the same order: while processes are being killed, that is what is measured.
+    // The caller retries the same order, because failures are expected while processes are being killed.
     return false;
   }
 }

@@ -7,18 +7,18 @@ import { cpuMicrosOf, cpuMicrosOfFamily } from './cpu-time.js';
 import { orderServiceNames } from './order-service-names.js';
 import { startYardstick } from './yardstick.js';
 
-/** Something that takes the store's `POST /orders`. */
+/** A service that implements the store's `POST /orders`. */
 export interface OrderService {
   readonly name: string;
   readonly url: string;
-  /** CPU time that each of its parts has used so far, µs. */
+  /** Returns the CPU time that each of its processes has used so far, in µs. */
   cpuMicros(): Readonly<Record<string, number>>;
   /** The current role of each process whose name does not already state it. */
   roles?(): Promise<Readonly<Record<string, string>>>;
   stop(): Promise<void>;
 }
 
-/** @param store stopped by whoever started it */
+/** @param store a running store, which the caller must stop */
 export async function storeService(store: LocalStore): Promise<OrderService> {
   const names = ['frontend', 'order-1', 'order-2', 'order-3', 'catalog'];
   const pids = await Promise.all(names.map((name) => pidOf(store, name)));
@@ -35,13 +35,16 @@ export async function storeService(store: LocalStore): Promise<OrderService> {
   };
 }
 
-/** Answers at once: the price of one exchange on this machine. */
+/** A route that responds immediately, which measures the cost of one HTTP round trip on this machine. */
 export async function bareRoute(): Promise<OrderService> {
   const { url, pid, stop } = await startYardstick('bare-fastify.js', {});
   return { name: orderServiceNames.bareRoute, url, cpuMicros: () => ({ route: cpuMicrosOf(pid) }), stop };
 }
 
-/** One transaction an order, on disk at a synchronous standby too; undefined where PostgreSQL is not installed. */
+/**
+ * A service with one transaction per order, replicated to a synchronous standby. Resolves to undefined if PostgreSQL is
+ * not installed.
+ */
 export async function plainService(): Promise<OrderService | undefined> {
   if (!hasPostgres) return undefined;
   const { primary, standby } = await startPostgresPair();

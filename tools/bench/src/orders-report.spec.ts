@@ -29,7 +29,7 @@ describe('ordersReport', () => {
     expect(throughput?.goals.map(({ met }) => met)).toEqual([true, false, true, true, false, false]);
   });
 
-  it('says that the plain service is missing and omits its goals', () => {
+  it('reports that the plain service is missing and omits its goals', () => {
     const [throughput] = ordersReport(store, '');
 
     expect(throughput?.conditions).toContain('PostgreSQL is not installed');

@@ -8,21 +8,21 @@ import { quantile, round } from './figures.js';
 import type { Measurement } from './measurement.js';
 import { storeService } from './order-services.js';
 
-/** Shoppers that the store serves at one time: `ORDERS_MAX` of a frontend. */
+/** The number of orders that a frontend handles concurrently (`ORDERS_MAX`). */
 const servedAtOnce = 160;
 
 interface Tally {
   readonly placedMs: number[];
   readonly refusedMs: number[];
-  /** Answers that an overloaded store must not give, by kind. */
+  /** Counts the responses that an overloaded store must not send, by kind. */
   readonly other: Map<string, number>;
-  /** Of one core: the frontend, the rest of the store, the load itself. */
+  /** The CPU use of the frontend, the rest of the store and the load generator, in percent of one core. */
   cpuPercent: readonly number[];
 }
 
 /**
- * Orders of as many shoppers as the store serves at one time, then of two and five times as many, and of few again. Who is
- * refused waits as `Retry-After` says.
+ * Measures orders with as many shoppers as the store handles concurrently, then with two and five times as many, and
+ * finally with a normal load again. A rejected shopper waits for `Retry-After`.
  */
 export async function benchOverload({ seconds = 6, warmUpSeconds = 8 } = {}): Promise<Measurement> {
   return withStore(async (store) => {
@@ -104,7 +104,7 @@ async function shop(
   const stop = new AbortController();
   setMaxListeners(0, stop.signal);
   const load = Array.from({ length: shoppers }, async (_, shopper) => {
-    // Nobody comes in step with all others.
+    // The starts are staggered, so that the shoppers do not run in lockstep.
     await sleep((1000 * shopper) / shoppers);
     for (let count = shopper; !stop.signal.aborted; count++) {
       const waitMs = await orderOnce(store, count, tally, stop.signal);
@@ -122,7 +122,7 @@ async function shop(
   return tally;
 }
 
-/** Resolves with how long the shopper is to wait, ms. */
+/** Places one order, and resolves to the time that the shopper must then wait, in ms. */
 async function orderOnce(store: StoreClient, count: number, tally: Tally, stop: AbortSignal): Promise<number> {
   const name = benchProducts[count % benchProducts.length] as string;
   const startedAt = performance.now();

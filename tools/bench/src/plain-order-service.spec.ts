@@ -20,7 +20,7 @@ import { type OrderService, plainService } from './order-services.js';
     return { status: response.status, number: answer.data?.order_number };
   }
 
-  it('places an order once, however often and however simultaneously it is sent', async () => {
+  it('places an order once, even if it is sent repeatedly and concurrently', async () => {
     const answers = await Promise.all(Array.from({ length: 20 }, () => order('once', { name: 'tux', quantity: 3 })));
 
     expect(new Set(answers.map(({ status }) => status))).toEqual(new Set([200]));
@@ -31,7 +31,7 @@ import { type OrderService, plainService } from './order-services.js';
     ['of a toy that nobody sells', 'new', { name: 'unicorn', quantity: 1 }, 404],
     ['under the key of another one', 'once', { name: 'fox', quantity: 3 }, 422],
     ['of nothing', 'none', { name: 'tux', quantity: 0 }, 400],
-  ])('refuses an order %s', async (_, key, body, status) => {
+  ])('rejects an order %s', async (_, key, body, status) => {
     expect(await order(key, body)).toEqual({ status, number: undefined });
   });
 });

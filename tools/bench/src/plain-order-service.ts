@@ -2,9 +2,9 @@ import { fastify } from 'fastify';
 import { DatabaseError, Pool } from 'pg';
 
 /**
- * The yardstick for orders: what one writes who has a PostgreSQL server and needs no more than it gives. Bare Fastify and
- * `pg`; stock, order and idempotency key change in one transaction of one statement, which is one exchange with the server
- * and holds the toy's row for as short as possible. Prints its port and runs until stopped.
+ * The baseline for orders: a conventional service with bare Fastify, `pg` and PostgreSQL. One statement updates the
+ * stock, the order and the idempotency key, so it needs one round trip and locks the toy's row as briefly as possible.
+ * Prints its port and runs until stopped.
  */
 const pool = new Pool({ connectionString: process.env['DATABASE_URL'], max: 16, idleTimeoutMillis: 0 });
 await pool.query(`
@@ -39,13 +39,13 @@ async function place(key: string, { name, quantity }: Order): Promise<Outcome> {
     const { rows } = await pool.query<{ number: number }>({ ...placeOrder, values: [key, name, quantity] });
     if (rows[0] !== undefined) return rows[0];
   } catch (error) {
-    // The key is taken: nothing was sold a second time, and the first answer stands.
+    // The key was used before. The statement was rolled back, and the first result is returned.
     if (!(error instanceof DatabaseError && error.constraint === 'orders_key_key')) throw error;
   }
   return recorded(key, { name, quantity });
 }
 
-/** For an order that was not placed just now: it was before, or cannot be. */
+/** Returns the outcome of an order that this request did not place: it was placed earlier, or it is rejected. */
 async function recorded(key: string, { name, quantity }: Order): Promise<Outcome> {
   const { rows } = await pool.query<Order & { number: number }>(
     'SELECT number::int, name, quantity FROM orders WHERE key = $1',

@@ -4,16 +4,19 @@ import { cpuMicrosOf } from './cpu-time.js';
 import { median } from './figures.js';
 
 const phaseMs = 600;
-/** Not timed: what the load before has left (the async context of `mutate`, its estimate of a write) has to wear off. */
+/**
+ * An untimed lead-in lets the effects of the previous load fade, such as the async context of `mutate` and its estimate
+ * of write latency.
+ */
 const leadInMs = 700;
 const warmUpReadsMs = 4_000;
 const warmUpMsMax = 120_000;
 
-/** Before that, a change measures the compiler. */
+/** With fewer warm-up writes, JIT compilation dominates their latency. */
 export const warmUpChanges = 8_000;
 
 export interface Phase {
-  /** With those of the lead-in, stale answers too. */
+  /** The counts, including stale responses, cover the lead-in too. */
   readonly counts: PriceTraffic['counts'];
   readonly readsPerSecond: number;
   readonly changeMs: number;
@@ -40,7 +43,7 @@ export async function timePhase(load: TrafficOptions): Promise<Phase> {
   return { counts, readsPerSecond, changeMs: median(changeMs.slice(before.changes)) };
 }
 
-/** CPU time of a hit at one instance, with all else that its process does meanwhile. */
+/** Measures the CPU time per hit at one instance, including the background work of its process. */
 export async function hitMicros({ instances, ports }: PriceFleet, at: number): Promise<number> {
   const pid = instances[at]?.process?.pid as number;
   const load = { ports: ports.slice(at, at + 1), path: '/toys', depth: 100, writers: 0, writerPauseMs: 0 };

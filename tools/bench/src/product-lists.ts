@@ -11,14 +11,17 @@ interface List {
   readonly path: string;
   readonly toys: number;
   readonly encoding: string;
-  /** Of each round: CPU of frontend and catalog, µs a toy. */
+  /** For each round, the CPU time of the frontend and the catalog per toy, in µs. */
   readonly micros: number[];
   readonly perSecond: number[];
 }
 
 const largest = Array.from({ length: 10_000 }, (_, number) => `toy number ${number}`);
 
-/** `GET /products` of a shop with ten toys and of one with ten thousand, in turns: a toy must not cost more in the large one. */
+/**
+ * Measures `GET /products` alternately with ten toys and with ten thousand. The cost per toy must not be higher in the
+ * large store.
+ */
 export async function benchProductLists({ rounds = 5, seconds = 2 } = {}): Promise<Measurement> {
   return withStore((small) =>
     withStore(

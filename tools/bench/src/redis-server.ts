@@ -8,7 +8,7 @@ export interface RedisServer {
   stop(): void;
 }
 
-/** Valkey or Redis from the PATH, in memory alone. Undefined where neither is installed. */
+/** Starts Valkey or Redis from the PATH, without persistence. Resolves to undefined if neither is installed. */
 export async function startRedis(): Promise<RedisServer | undefined> {
   const program = ['valkey-server', 'redis-server'].find((name) => spawnSync(name, ['--version']).status === 0);
   if (program === undefined) return undefined;

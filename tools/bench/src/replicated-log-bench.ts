@@ -8,7 +8,7 @@ import type { Measurement } from './measurement.js';
 
 const proposerCounts = [1, 64, 256] as const;
 
-/** The rounds of one group, by the number of proposers; round for round beside those of the other groups. */
+/** The rounds of one group, by the number of proposers. They are interleaved with the rounds of the other groups. */
 interface Contestant {
   readonly engine: LogEngine;
   readonly group: LogGroup;
@@ -16,12 +16,12 @@ interface Contestant {
 }
 
 /**
- * Durable commits through groups of three members, each a process of its own; the proposers live in the leader's. One
- * group keeps its log itself, the others have it on PostgreSQL and etcd, all on one disk and in interleaved rounds.
- * Beside them one write and one fdatasync at a time.
+ * Measures durable commits in groups of three processes, with the proposers in the leader's process. The groups use
+ * embedded Raft, PostgreSQL and etcd, on the same disk and in interleaved rounds. The baseline is one write and one
+ * fdatasync at a time.
  */
 export async function benchReplicatedLog({ roundMs = 1000, rounds = 5 } = {}): Promise<Measurement> {
-  // Must be on the disk in question, not on a memory file system.
+  // The folder must be on the disk to be measured, not on a memory file system.
   const folder = await mkdtemp(join(tmpdir(), 'bench-replicated-'));
   const engines = await startLogEngines();
   const contestants: Contestant[] = [];

@@ -1,9 +1,9 @@
-/** What the benchmark tells one of its replicas. */
+/** A message from the benchmark to one of its replicas. */
 export type ReplicaOrder =
   | { readonly kind: 'propose'; readonly proposers: number; readonly durationMs: number; readonly payloadBytes: number }
   | { readonly kind: 'stop' };
 
-/** What a replica tells the benchmark. */
+/** A message from a replica to the benchmark. */
 export type ReplicaReport =
   | { readonly kind: 'role'; readonly leads: boolean }
   | {
@@ -13,5 +13,5 @@ export type ReplicaReport =
       readonly p50Ms: number;
       readonly p99Ms: number;
       /** CPU time of the leader's process. */ readonly cpuMs: number;
-      /** Leadership was lost on the way. */ readonly interrupted: boolean;
+      /** Whether the replica lost leadership during the round. */ readonly interrupted: boolean;
     };

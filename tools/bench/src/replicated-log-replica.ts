@@ -19,7 +19,7 @@ import { etcd } from '@quorumkit/leader/etcd';
 import { postgres } from '@quorumkit/leader/postgres';
 import type { ReplicaOrder, ReplicaReport } from './replicated-log-protocol.js';
 
-/** Keeps nothing: what is measured is the log. */
+/** A minimal state machine, so that only the log is measured. */
 @ReplicatedStateMachine('bench')
 class Tally implements StateMachine<{ readonly payload: string }, number> {
   private count = 0;
@@ -37,7 +37,7 @@ class Tally implements StateMachine<{ readonly payload: string }, number> {
   }
 }
 
-/** One replica of the benchmark's group, in a process of its own; proposes when its parent says so. */
+/** Runs one replica of the benchmark's group, which proposes commands when its parent process requests it. */
 async function main(): Promise<void> {
   const { NODE_ID: nodeId = '', MEMBERS = '[]', DATA_DIR: dataDir = '', LOG_SERVER } = process.env;
   const members = JSON.parse(MEMBERS) as MemberOptions[];

@@ -20,7 +20,7 @@ describe('the report of starts and restarts', () => {
     ['a restart that grows with the log', { outagesWithManyOrders: [2.5] }, ['2.5 s']],
     ['a single large process', { idleMegabytes: [80, 80, 95] }, ['95 MB']],
     ['a lost order', { violations: ['order 7 is missing'] }, ['order 7 is missing']],
-  ])('names the goals that are missed with %s', (_, figures, missed) => {
+  ])('lists the goals that are missed with %s', (_, figures, missed) => {
     const { goals } = restartReport({ ...good, ...figures });
 
     expect(goals.filter(({ met }) => !met).map(({ measured }) => measured)).toEqual(missed);

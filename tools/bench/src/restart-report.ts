@@ -7,7 +7,7 @@ export interface RestartFigures {
   readonly loading: Readonly<Record<string, readonly number[]>>;
   readonly outages: readonly number[];
   readonly outagesWithManyOrders: readonly number[];
-  /** One for each process. */
+  /** The memory of each idle process. */
   readonly idleMegabytes: readonly number[];
   readonly idleSeconds: number;
   readonly manyOrders: number;

@@ -11,7 +11,7 @@ const shoppers = 4;
 const manyOrders = 130_000;
 const patienceMs = 60_000;
 
-/** How long a store takes to open, and to come back when all its order replicas were killed. */
+/** Measures how long a store takes to start, and to recover after all its order replicas were killed. */
 export async function benchRestart({ rounds = 3 } = {}): Promise<Measurement> {
   const loading = await loadingCpuSeconds(rounds);
   const starts = await measureStarts(rounds);
@@ -23,7 +23,7 @@ export async function benchRestart({ rounds = 3 } = {}): Promise<Measurement> {
     for (let round = 0; round < rounds; round++) outages.push(await outageSeconds(store));
     for (let placed = 0; placed < manyOrders;) placed += await fill();
     for (let round = 0; round < rounds; round++) {
-      // Each kill comes at another distance from the last snapshot.
+      // More orders are placed, so that each kill happens at a different distance from the last snapshot.
       if (round > 0) await fill();
       outagesWithManyOrders.push(await outageSeconds(store));
     }
@@ -32,7 +32,9 @@ export async function benchRestart({ rounds = 3 } = {}): Promise<Measurement> {
   });
 }
 
-/** From `kill -9` of all replicas until an order is acknowledged that was first sent after their death. */
+/**
+ * Measures the time from `kill -9` of all replicas until an order that was first sent after the kill is acknowledged.
+ */
 export function outageSeconds(store: LocalStore): Promise<number> {
   const replicas = store.services.filter(({ spec }) => spec.kind === 'order');
   return whileOrdering(store.url, shoppers, async (samples) => {

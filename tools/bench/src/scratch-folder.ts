@@ -3,12 +3,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 /**
- * Puts everything that this process and its children write below one folder, which goes with the process: also when it is
- * interrupted. Its servers end when their parent does.
+ * Redirects the temporary files of this process and its children to one folder, which is removed on exit, even after an
+ * interrupt.
  */
 export function leaveNothingBehind(): void {
   const folder = mkdtempSync(join(tmpdir(), 'bench-'));
-  // PostgreSQL runs as a user of its own where the measurement runs as root.
+  // If the benchmark runs as root, PostgreSQL runs as another user, which must be able to enter the folder.
   chmodSync(folder, 0o711);
   process.env['TMPDIR'] = folder;
   process.on('exit', () => rmSync(folder, { recursive: true, force: true, maxRetries: 10 }));

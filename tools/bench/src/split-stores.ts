@@ -7,21 +7,24 @@ import { median, quantile, round, spread } from './figures.js';
 import type { Measurement } from './measurement.js';
 import { type OrderService, storeService } from './order-services.js';
 
-/** Slow enough that the cores are not full with all stores at work: what an order costs there is its own. */
+/**
+ * This rate does not saturate the cores even with all stores running, so contention does not inflate the cost of an
+ * order.
+ */
 const purchasesPerStoreAndSecond = 10;
 
 interface Round {
   readonly ordersPerSecond: number;
   readonly p50Ms: number;
   readonly p99Ms: number;
-  /** CPU of all processes of the stores in use, ms an order. */
+  /** The CPU time of all processes of the active stores, in ms per order. */
   readonly cpuMs: number;
 }
 
 /**
- * Whether stores that share nothing add up. Each sells toys of its own; purchases of two toys, bought in two stores where
- * there are two, come at the same rate for each store, so that an order costs the same however many stores there are, or
- * they get in each other's way. Every store's books are checked at the end.
+ * Measures whether independent stores scale linearly. Each store sells its own toys and receives the same rate of
+ * orders, so the cost per order should not depend on the number of stores. A purchase consists of two toys, from two
+ * stores if there are several. Every store is verified at the end.
  */
 export async function benchSplit({ counts = [1, 2, 4], rounds = 5, seconds = 4 } = {}): Promise<Measurement> {
   return withStores(Math.max(...counts), async (stores) => {
@@ -60,8 +63,8 @@ async function measure(services: readonly OrderService[], seconds: number): Prom
 }
 
 /**
- * Two toys are two orders, each at the store that sells it; nothing of the second is bought when the first is refused.
- * Answers how long each took, ms.
+ * Buys two toys as two orders, each at the store that sells it. The second is not sent if the first is rejected.
+ * Resolves to the latency of each, in ms.
  */
 async function buyTwo(stores: readonly StoreClient[]): Promise<readonly number[]> {
   const purchase = randomUUID();
@@ -71,7 +74,7 @@ async function buyTwo(stores: readonly StoreClient[]): Promise<readonly number[]
     const name = benchProducts[randomInt(benchProducts.length)] as string;
     const store = stores[(first + item) % stores.length] as StoreClient;
     const startedAt = performance.now();
-    // Keys that follow from the purchase: who dies in the middle sends both again, and buys nothing twice.
+    // The keys are derived from the purchase, so a client that crashes halfway can resend both orders safely.
     const outcome = await store.placeOrder({ name, quantity: 1, key: `${purchase}-${item}`, deadlineMs: 15_000 });
     if (outcome.kind !== 'placed') throw new Error(`An order of ${name} had the outcome ${outcome.kind}.`);
     latencies.push(performance.now() - startedAt);

@@ -10,7 +10,7 @@ import { whileOpen } from './while-open.js';
 
 const idleSeconds = 10;
 
-/** CPU time of each service until it has read its configuration: it is given one that it refuses. */
+/** Measures each service's CPU time until it has read its configuration, by starting it with an invalid one. */
 export async function loadingCpuSeconds(rounds: number): Promise<Readonly<Record<string, readonly number[]>>> {
   const seconds = { catalog: [] as number[], order: [] as number[], frontend: [] as number[] };
   for (let round = 0; round < rounds; round++) {
@@ -27,7 +27,10 @@ export async function loadingCpuSeconds(rounds: number): Promise<Readonly<Record
   return seconds;
 }
 
-/** Runs `npm start` on one folder, which is new the first time. The last store is left idle, and its processes weighed. */
+/**
+ * Runs `npm start` repeatedly on one folder, which is empty at first. After the last start, it measures the memory of
+ * the idle processes.
+ */
 export async function measureStarts(
   rounds: number,
 ): Promise<{ opening: readonly number[]; idleMegabytes: readonly number[]; idleSeconds: number }> {

@@ -8,9 +8,9 @@ export interface Yardstick {
   stop(): Promise<void>;
 }
 
-/** Starts one of this folder's small servers as a process of its own, so that its CPU time can be told apart. */
+/** Starts one of this folder's baseline servers as a separate process, so that its CPU time can be measured. */
 export function startYardstick(script: string, env: Record<string, string>): Promise<Yardstick> {
-  // Built, also when a test of the sources starts it.
+  // The compiled script is used even when a test runs this module from its source.
   return startServer(fileURLToPath(new URL(`../dist/${script}`, import.meta.url)), env);
 }
 

@@ -42,7 +42,7 @@ const cases: readonly Case[] = [
   ...libraries.map((name): Case => [`refuses an unlisted folder in ${name}`, `${name}/src/new/a.ts`, '', 'no layer']),
 ];
 
-// In a process of its own, where ESLint finds and loads the configurations as it does for `npm run lint`.
+// The script runs in a separate process, so that ESLint loads the configurations as it does for `npm run lint`.
 const lintCases = `
   import { ESLint } from 'eslint';
   const eslint = new ESLint({ ruleFilter: ({ ruleId }) => !ruleId.startsWith('@nx/') });
@@ -54,7 +54,7 @@ const lintCases = `
   console.log(JSON.stringify(complaints));
 `;
 
-describe('the lint of libraries', () => {
+describe('the lint rules for libraries', () => {
   let complaints: Record<string, readonly string[]>;
 
   beforeAll(() => {

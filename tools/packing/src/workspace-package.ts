@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** What packing reads of a `package.json`. */
+/** The fields of a `package.json` that packing uses. */
 export interface Manifest {
   readonly name: string;
   readonly private?: boolean;
@@ -18,7 +18,7 @@ export type ExportTarget = string | { readonly [condition: string]: ExportTarget
 
 /** One project of this repository. */
 export interface WorkspacePackage {
-  /** From the root: `libs/leader`. */
+  /** The path relative to the root, such as `libs/leader`. */
   readonly folder: string;
   readonly manifest: Manifest;
 }

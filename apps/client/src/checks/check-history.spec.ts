@@ -40,7 +40,7 @@ describe('checkHistory with a simulated store', () => {
     ['periodically', (level) => [soldOut, { kind: 'sold-out', level }]],
     ['when-low', () => [soldOut, { kind: 'any' }]],
     ['top-up', () => [soldOut, { kind: 'any' }]],
-  ])('never accuses a correct store that restocks %s', (restock, rulesFor) => {
+  ])('reports no violation for a correct store that restocks %s', (restock, rulesFor) => {
     // A failure prints the options, and `simulateHistory(options)` replays it.
     const accusations = seeds(60).flatMap((seed) => {
       const options = correctStore(seed, restock);
@@ -53,7 +53,7 @@ describe('checkHistory with a simulated store', () => {
     expect(accusations.slice(0, 2)).toEqual([]);
   });
 
-  it('finds other shoppers in a store that counts in steps', () => {
+  it('detects other shoppers in a store whose order numbers increase in steps', () => {
     const options = { seed: 43, clients: 12, visits: 40, toys: 3, stock: 20, level: 100, outsiders: 1, numberStep: 2 };
 
     const history = simulateHistory({ ...options, restock: 'immediately' });
@@ -104,7 +104,7 @@ const sale = (number: number, quantity: number, sentMs: number, more: Partial<Or
 const unknown = (quantity: number, sentMs: number): OrderEvent =>
   sale(0, quantity, sentMs, { outcome: { kind: 'unknown' }, metOutage: true });
 
-/** Starts with order 0, of another toy. */
+/** Builds a history that starts with order 0, which is for another toy. */
 function history(reads: ReadEvent[], orders: OrderEvent[], more: Partial<History> = {}): History {
   return { ...new HistoryLog(0).complete([]), reads, orders: [sale(0, 1, 0, { toy: 'Fox' }), ...orders], ...more };
 }
@@ -112,7 +112,7 @@ function history(reads: ReadEvent[], orders: OrderEvent[], more: Partial<History
 describe('checkHistory with a directed history', () => {
   const stale = [read(50, 5), read(20, 10), read(20, 30)];
 
-  it('passes nothing without observations', () => {
+  it('marks no requirement as passed when there are no observations', () => {
     const results = checkHistory(new HistoryLog(0).complete([]), soldOut);
 
     expect(new Set(results.map(({ status }) => status))).toEqual(new Set(['not-checked']));

@@ -16,13 +16,13 @@ describe('client command line', () => {
     expect(await parse()).toMatchObject({ clients: 5, requests: 20, prob: [0.2], url: ['http://127.0.0.1:8080'] });
   });
 
-  it('leaves it to the caller where files go, unless they are named or not wanted', async () => {
+  it('leaves the output folder undefined unless it is given or disabled', async () => {
     expect((await parse())?.out).toBeUndefined();
     expect((await parse('--out', 'dir'))?.out).toBe('dir');
     expect((await parse('--no-out'))?.out).toBe(false);
   });
 
-  it('reads every option', async () => {
+  it('parses every option', async () => {
     expect(
       await parse(
         '--clients',
@@ -56,7 +56,7 @@ describe('client command line', () => {
     });
   });
 
-  it('takes the addresses of several frontends', async () => {
+  it('accepts the URLs of several frontends', async () => {
     expect(await parse('--url', 'http://127.0.0.1:8080,http://127.0.0.1:8083/')).toMatchObject({
       url: ['http://127.0.0.1:8080', 'http://127.0.0.1:8083'],
     });
@@ -92,7 +92,7 @@ describe('client command line', () => {
     ['--url', 'http://127.0.0.1:8080/products'],
     ['--seed', '4294967296'],
     ['--colour', 'red'],
-  ])('refuses %s %s', async (...args) => {
+  ])('rejects %s %s', async (...args) => {
     await expect(parse(...args)).rejects.toMatchObject({ name: 'CommanderError' });
   });
 });

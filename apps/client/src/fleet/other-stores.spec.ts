@@ -90,7 +90,7 @@ describe('runFleet with another implementation of the assignment', () => {
     expect(fleetPage(report)).toContain('FAILED: Nothing is sold beyond the stock.');
   });
 
-  it('does not accuse a store in which another shopper causes a restock after the last order', async () => {
+  it('reports no violation when another shopper causes a restock after the last order', async () => {
     store.afterOrder = () => {
       if (store.orders.length < 3) return;
       store.orders.push({ name: 'Tux', quantity: store.stock });
@@ -134,7 +134,7 @@ describe('runFleet with another implementation of the assignment', () => {
     expect(store.keysSeen).toHaveLength(1);
   });
 
-  it('resends an order under the same key when the caller says that the store has keys', async () => {
+  it('resends an order with the same key when the store is declared to support idempotency keys', async () => {
     store.faults.push(error(500));
 
     await shop({ requests: 1, idempotencyKeys: true });
@@ -222,7 +222,7 @@ describe('runFleet with a store whose requests fail', () => {
     ]);
   });
 
-  it('keeps text from the store inert in the terminal and on the page', async () => {
+  it('escapes text from the store in the terminal and on the page', async () => {
     store.faults.push(raw(500, '<script>alert(1)</script>'));
     store.afterOrder = () => store.orders.forEach((order) => (order.name = `\u001b[2J${'x'.repeat(100_000)}`));
 

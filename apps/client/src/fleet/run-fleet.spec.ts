@@ -39,7 +39,7 @@ const rowsOf = (client: number): string[] =>
     .slice(1);
 
 describe('runFleet', () => {
-  it('runs every probability with every client and finds each order again', async () => {
+  it('runs every probability with every client and reads each order back', async () => {
     const report = await runFleet({ url, clients: 3, requests: 10, probs: [0, 0.5, 1], seed: 1 });
 
     expect(report).toMatchObject({ ok: true, seed: 1, out: null });
@@ -51,7 +51,7 @@ describe('runFleet', () => {
     expect(report.runs[1]?.latency).toMatchObject({ query: { count: 30 }, order: { count: 15 } });
   });
 
-  it('ends after its time, with all that was ordered verified', async () => {
+  it('stops at its time limit, with all orders verified', async () => {
     const report = await runFleet({ url, clients: 2, requests: 50_000, seconds: 0.3, probs: [0.5], seed: 1 });
 
     const [run] = report.runs;
@@ -68,7 +68,7 @@ describe('runFleet', () => {
     expect(store.sessions.size).toBe(4);
   });
 
-  it('lets clients take turns at the frontends of a store', async () => {
+  it('assigns the clients to the frontends round-robin', async () => {
     const second = new LoopbackPeer((call) => store.fake.answer(call));
     try {
       const report = await runFleet({
@@ -97,7 +97,7 @@ describe('runFleet', () => {
     }
   });
 
-  it('settles in a second run what the first one left without an outcome', async () => {
+  it('resolves in a second run the orders that the first run left without an outcome', async () => {
     store.fake.faults.push({ kind: 'break_connection' }, problem(503, 'no-leader'));
     const retry = { retriesMax: 1, retryDelayMs: 1 };
 
@@ -110,7 +110,7 @@ describe('runFleet', () => {
     expect(rowsOf(1)).toHaveLength(1);
   });
 
-  it('visits and orders the same for the same seed, under fresh keys', async () => {
+  it('repeats the same visits and orders for the same seed, with new idempotency keys', async () => {
     const options = { url, clients: 1, requests: 20, probs: [0.5], seed: 9 };
     await runFleet(options);
     await runFleet(options);
@@ -122,7 +122,7 @@ describe('runFleet', () => {
     expect(new Set(store.fake.keysSeen).size).toBe(20);
   });
 
-  it('starts a session when the store cannot serve at the first try', async () => {
+  it('starts a session even if the store is unavailable at the first attempt', async () => {
     store.faultyLists = 2;
 
     const report = await runFleet({
@@ -137,7 +137,7 @@ describe('runFleet', () => {
     expect(report.runs[0]?.queries).toBe(2);
   });
 
-  it('ends early with a report of what was done when it is interrupted', async () => {
+  it('ends early with a partial report when it is interrupted', async () => {
     const interruption = new AbortController();
 
     const report = await runFleet({
@@ -158,7 +158,7 @@ describe('runFleet', () => {
     expect(run?.orders).toMatchObject({ unverified: 0, unresolved: 0 });
   });
 
-  it('says plainly that something else than a store answers', async () => {
+  it('reports clearly that the server at the URL is not a store', async () => {
     store.isForeign = true;
 
     await expect(runFleet({ url, clients: 1, requests: 1, probs: [0], seed: 1 })).rejects.toMatchObject({
@@ -167,7 +167,7 @@ describe('runFleet', () => {
     });
   });
 
-  it('says plainly that the folder for records cannot be used', async () => {
+  it('reports clearly that the output folder cannot be used', async () => {
     const file = join(folder, 'file');
     writeFileSync(file, '');
 
@@ -177,7 +177,7 @@ describe('runFleet', () => {
     });
   });
 
-  it('says plainly that no store answers', async () => {
+  it('reports clearly that the store is unreachable', async () => {
     await peer.stop();
 
     await expect(runFleet({ url, clients: 1, requests: 1, probs: [0], seed: 1 })).rejects.toMatchObject({

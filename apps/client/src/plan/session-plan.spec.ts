@@ -7,14 +7,14 @@ const products = ['tux', 'lego', 'barbie', 'uno'];
 const planSession = (prng: Prng, options: PlanOptions): readonly Visit[] => [...visitsOf(prng, options)];
 
 describe('planSession', () => {
-  it('makes the same plan from the same seed, and another one from another', () => {
+  it('generates the same plan for the same seed, and a different plan for a different seed', () => {
     const options = { requests: 50, prob: 0.5, products };
 
     expect(planSession(new Prng(7), options)).toEqual(planSession(new Prng(7), options));
     expect(planSession(new Prng(7), options)).not.toEqual(planSession(new Prng(8), options));
   });
 
-  it('orders at exactly round(requests × prob) positions, 1 to 5 of a listed product', () => {
+  it('plans exactly round(requests × prob) orders, each for 1 to 5 items of a listed product', () => {
     fc.assert(
       fc.property(fc.integer(), fc.nat(200), fc.double({ min: 0, max: 1, noNaN: true }), (seed, requests, prob) => {
         const plan = planSession(new Prng(seed), { requests, prob, products });
@@ -28,7 +28,7 @@ describe('planSession', () => {
     );
   });
 
-  it('keeps to the visits that a seed has always meant', () => {
+  it('keeps the visits of a given seed stable across releases', () => {
     const plan = planSession(new Prng(7), { requests: 6, prob: 0.5, products });
 
     expect(plan.map(({ product, order }) => `${product} ${order?.quantity ?? '-'}`)).toEqual([
@@ -48,7 +48,7 @@ describe('planSession', () => {
     expect(visited(0)).toEqual(visited(1));
   });
 
-  it('spreads products and order positions over all that there are', () => {
+  it('distributes visits over all products, and orders over all positions', () => {
     const plan = planSession(new Prng(1), { requests: 4000, prob: 0.5, products });
     const firstHalf = plan.slice(0, 2000).filter(({ order }) => order !== undefined).length;
 
@@ -66,7 +66,7 @@ describe('planSession', () => {
     expect(new Set(plans).size).toBe(4);
   });
 
-  it('refuses to plan visits without products', () => {
+  it('throws if there are no products to visit', () => {
     expect(() => planSession(new Prng(1), { requests: 1, prob: 0, products: [] })).toThrow(/without products/);
   });
 });

@@ -26,7 +26,7 @@ describe.each<[string, () => Promise<OrderRecords>]>([
   ['files', openFiles],
   ['memory', () => Promise.resolve(new MemoryOrderRecords())],
 ])('order records in %s', (_, open) => {
-  it('hold an attempt pending until it is acknowledged or given up', async () => {
+  it('keep an order pending until it is acknowledged or given up', async () => {
     const records = await open();
     await records.intend(first);
     await records.intend(second);
@@ -56,7 +56,7 @@ describe('FileOrderRecords', () => {
     ['Lego® car (red), 3+', '"Lego® car (red), 3+"'],
     ['"big" bear', '"""big"" bear"'],
     ['=1+1', "'=1+1"],
-  ])('keeps the name %j as text that a spreadsheet shows', async (name, cell) => {
+  ])('writes the name %j so that a spreadsheet shows it as text', async (name, cell) => {
     const records = await openFiles();
     await records.acknowledge({ ...first, name, number: 7 });
     await records.close();
@@ -68,7 +68,7 @@ describe('FileOrderRecords', () => {
     await again.close();
   });
 
-  it('finds after a crash what was sent and not answered, and what was acknowledged', async () => {
+  it('recovers the pending and the acknowledged orders after a crash', async () => {
     const crashed = await openFiles();
     await crashed.intend(first);
     await crashed.acknowledge({ ...first, number: 7 });
@@ -82,7 +82,7 @@ describe('FileOrderRecords', () => {
     await records.close();
   });
 
-  it('takes an order that is in the CSV for settled although the journal is open', async () => {
+  it('treats an order in the CSV as settled even if the journal has it as pending', async () => {
     const crashed = await openFiles();
     await crashed.intend(first);
     await crashed.close();
@@ -124,7 +124,7 @@ describe('FileOrderRecords', () => {
     await records.close();
   });
 
-  it('cuts off lines that a crash left incomplete', async () => {
+  it('truncates lines that a crash left incomplete', async () => {
     writeFileSync(join(folder, 'client-1.csv'), 'number,name,quantity,key\n0,tux,1,k0\n1,le');
     writeFileSync(
       join(folder, 'client-1.journal'),
@@ -139,7 +139,7 @@ describe('FileOrderRecords', () => {
     await records.close();
   });
 
-  it('does not send to one store what was meant for another', async () => {
+  it('ignores pending orders that were meant for another store', async () => {
     const other = await openFiles('http://127.0.0.1:9000');
     await other.intend(first);
     await other.close();

@@ -49,7 +49,7 @@ const lost = {
 };
 
 describe('LatencyRecorder', () => {
-  it('gives percentiles in milliseconds within three digits', () => {
+  it('returns percentiles in milliseconds with three significant digits', () => {
     const recorder = new LatencyRecorder();
     for (let ms = 1; ms <= 100; ms += 1) recorder.record(ms);
 
@@ -70,7 +70,7 @@ describe('LatencyRecorder', () => {
     expect(new LatencyRecorder().summary()).toEqual({ count: 0, p50Ms: null, p95Ms: null, p99Ms: null, maxMs: null });
   });
 
-  it('takes over what another recorder has seen', () => {
+  it('merges the samples of another recorder', () => {
     const [one, other] = [new LatencyRecorder(), new LatencyRecorder()];
     one.record(1);
     other.record(9);
@@ -83,7 +83,7 @@ describe('LatencyRecorder', () => {
 });
 
 describe('summarizeRun', () => {
-  it('adds the sessions up', () => {
+  it('sums the results of all sessions', () => {
     expect(run(session(), session({ placed: 5, retries: 0 }))).toMatchObject({
       queries: 40,
       orders: { placed: 9, refused: 2 },
@@ -122,11 +122,11 @@ const report = (run: RunReport, over: Partial<FleetReport> = {}): FleetReport =>
 });
 
 describe('reportText', () => {
-  it('says that all orders match, with the seed that repeats the run', () => {
+  it('reports that all orders match, with the seed that repeats the run', () => {
     expect(reportText(report(run(session())))).toMatch(/All 4 orders match their records\. Seed 42\./);
   });
 
-  it('shows no percentile of a few requests', () => {
+  it('omits percentiles when there are too few requests', () => {
     const queried = run(session());
     const query = { ...queried.latency.query, count: 5, p50Ms: 1, p95Ms: 2, p99Ms: 2, maxMs: 2 };
 
@@ -155,11 +155,11 @@ describe('reportText', () => {
       { ...none, unseen: 5, failedQueries: 20 },
       /5 could not read the toy\. But the store served no client\./,
     ],
-  ])('says %s', (_, over, text) => {
+  ])('reports %s', (_, over, text) => {
     expect(reportText(report(run(session(over))))).toMatch(text);
   });
 
-  it('says how far an interrupted run came, and what was not verified', () => {
+  it('reports the progress of an interrupted run and its unverified orders', () => {
     const text = reportText(report(run(session({ queries: 9, unverified: 1 })), { interrupted: true }));
 
     expect(text).toMatch(

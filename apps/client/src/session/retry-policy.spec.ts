@@ -26,20 +26,20 @@ describe('decideAfterAttempt', () => {
     }
   });
 
-  it('gives up as failed when every try certainly placed nothing', () => {
+  it('gives up as failed when every attempt certainly placed nothing', () => {
     expect(decideAfterAttempt(refusedService, spent, retryPolicyDefault)).toEqual({
       kind: 'done',
       outcome: { kind: 'failed', detail: 'no leader' },
     });
   });
 
-  it('gives up as unresolved when the last try broke off', () => {
+  it('gives up as unresolved when the last attempt was interrupted', () => {
     expect(decideAfterAttempt(brokenConnection, spent, retryPolicyDefault)).toMatchObject({
       outcome: { kind: 'unresolved' },
     });
   });
 
-  it('does not forget over later refusals of service that an earlier try may have placed the order', () => {
+  it('stays unresolved when an earlier attempt may have placed the order and later ones certainly did not', () => {
     const next = decideAfterAttempt(brokenConnection, fresh, retryPolicyDefault);
 
     expect(next).toMatchObject({ kind: 'retry', mayBePlaced: true });

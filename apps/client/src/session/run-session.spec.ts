@@ -6,7 +6,7 @@ import { MemoryOrderRecords } from '../records/order-records.js';
 import { FakeStore, problem } from '../testing/fake-store.js';
 import { type Interruption, runSession, type SessionClock } from './run-session.js';
 
-/** Time that only sleeping moves. */
+/** A clock that advances only when the session sleeps. */
 class FakeClock implements SessionClock {
   readonly sleeps: number[] = [];
   private nowMs = 0;
@@ -50,7 +50,7 @@ async function shop(
 
 const look = (product: string): Visit => ({ product, order: undefined });
 const buy = (product: string, quantity = 1): Visit => ({ product, order: { quantity } });
-/** Somebody interrupts the session while this visit goes on. */
+/** Returns a visit that interrupts the session as soon as it starts. */
 const stopsAt = (stop: AbortController, product: string): Visit => ({
   get product() {
     stop.abort();
@@ -60,7 +60,7 @@ const stopsAt = (stop: AbortController, product: string): Visit => ({
 });
 
 describe('runSession', () => {
-  it('looks at each product, orders where the plan says so and finds its orders again', async () => {
+  it('queries each product, places the planned orders and reads them back', async () => {
     const store = new FakeStore();
 
     const { report, latencies, records } = await shop(store, [look('tux'), buy('lego', 3), buy('tux', 2)]);
@@ -105,7 +105,7 @@ describe('runSession', () => {
     expect(store.keysSeen).toEqual([]);
   });
 
-  it('orders nothing of a product that is out of stock', async () => {
+  it('does not order a product that is out of stock', async () => {
     const store = new FakeStore();
     store.stock = 0;
 
@@ -115,7 +115,7 @@ describe('runSession', () => {
     expect(report).toMatchObject({ wanted: 1, soldOut: 1, placed: 0 });
   });
 
-  it('counts an order for more than there is as refused', async () => {
+  it('counts an order that exceeds the stock as rejected', async () => {
     const store = new FakeStore();
     store.stock = 2;
 
@@ -132,7 +132,7 @@ describe('runSession', () => {
     ['503', problem(503, 'no-leader')],
     ['504', problem(504, 'outcome-unknown')],
     ['502', { kind: 'answer', status: 502 }],
-  ])('tries again with the same key two seconds after %s, and orders once', async (_, fault) => {
+  ])('retries with the same key two seconds after %s, and places the order once', async (_, fault) => {
     const store = new FakeStore();
     store.faults.push(fault, fault);
 
@@ -145,7 +145,7 @@ describe('runSession', () => {
     expect(latencies.order).toEqual([4000]);
   });
 
-  it('counts an order as failed when four tries certainly placed nothing', async () => {
+  it('counts an order as failed when four attempts certainly placed nothing', async () => {
     const store = new FakeStore();
     store.faults.push(...Array.from({ length: 4 }, () => problem(503, 'no-leader')));
 
@@ -202,7 +202,7 @@ describe('runSession', () => {
     ]);
   });
 
-  it('reports an acknowledged order that has become another', async () => {
+  it('reports an acknowledged order that is read back with different content', async () => {
     const store = new FakeStore();
 
     const { report } = await shop(store, [
@@ -221,7 +221,7 @@ describe('runSession', () => {
     );
   });
 
-  it('reports an answer that a correct store would not give', async () => {
+  it('reports a response that a correct store would not send', async () => {
     const store = new FakeStore();
     store.faults.push(problem(422, 'key-reused'));
 
@@ -230,7 +230,7 @@ describe('runSession', () => {
     expect(report).toMatchObject({ placed: 0, wrongAnswers: [expect.stringContaining('key-reused')] });
   });
 
-  it('makes no further visit when it is to stop, and checks what it has ordered', async () => {
+  it('starts no further visit after the stop signal, and still verifies its orders', async () => {
     const stop = new AbortController();
     const store = new FakeStore();
 
@@ -243,7 +243,7 @@ describe('runSession', () => {
     expect(store.orders).toHaveLength(1);
   });
 
-  it('keeps the order in flight pending, and says what it did not check, when there is no time left', async () => {
+  it('keeps the order in flight pending and reports unverified orders when it has to give up', async () => {
     const [stop, giveUp] = [new AbortController(), new AbortController()];
     const store = new FakeStore();
     const answer: FakeStore['answer'] = (call) => {
@@ -279,7 +279,7 @@ describe('runSession', () => {
     expect(clock.sleeps).toEqual([50, 50]);
   });
 
-  it('writes an attempt down before it sends it', async () => {
+  it('records an order before it sends it', async () => {
     const store = new FakeStore();
     const records = new MemoryOrderRecords();
     const intend = records.intend.bind(records);

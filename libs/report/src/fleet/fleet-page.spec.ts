@@ -30,8 +30,8 @@ function report(runs: readonly RunReport[], ok = true): FleetReport {
   return { ok, url: 'http://127.0.0.1:8080', seed: 42, out: null, interrupted: false, visitsPlanned: 100, runs };
 }
 
-describe('the page of a fleet', () => {
-  it('has a point for each percentile of each share of orders, and the verdict', () => {
+describe('the report page of a client run', () => {
+  it('plots each percentile for each order probability, and shows the verdict', () => {
     const html = fleetPage(report([run(0.2), run(0.4)]));
 
     expect(html).toContain('All 40 orders match their records.');
@@ -55,14 +55,14 @@ describe('the page of a fleet', () => {
     expect(/Not drawn, too few samples: .*p99 at 0.4\./.test(html)).toBe(shown.length < 3);
   });
 
-  it('loads nothing and runs nothing', () => {
+  it('contains no script and no external resource', () => {
     const html = fleetPage(report([run(0.2)]));
 
     expect(html).not.toMatch(/<script|<link rel="stylesheet"|src=|@import|url\(/);
     expect(html.match(/https?:\/\/[^\s"<]+/g)).toEqual(['http://127.0.0.1:8080']);
   });
 
-  it('shows what a wrong answer says as text', () => {
+  it('escapes the text of an invalid response', () => {
     const detail = 'order 3 was acknowledged as 1 <script>alert(1)</script>';
 
     const html = fleetPage(report([run(0.2, { mismatches: [{ client: 'client-1', number: 3, detail }] })], false));
@@ -70,7 +70,7 @@ describe('the page of a fleet', () => {
     expect(html).toContain('client-1: order 3 was acknowledged as 1 &lt;script&gt;alert(1)&lt;/script&gt;');
   });
 
-  it('is a page also when no shopper came to shop', () => {
+  it('renders a report without any runs', () => {
     expect(fleetPage(report([]))).toContain('No shopper tried to order');
   });
 });

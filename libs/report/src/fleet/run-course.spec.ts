@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
 import { CourseRecorder } from './run-course.js';
 
-describe('the course of a run', () => {
-  it('has what was answered in each slice, with the slowest answer', () => {
+describe('the time series of a run', () => {
+  it('records the completed requests and the highest latency of each slice', () => {
     const recorder = new CourseRecorder(1_000);
     recorder.queried(1_010, 4);
     recorder.queried(1_020, 9);
@@ -20,7 +20,7 @@ describe('the course of a run', () => {
     });
   });
 
-  it('loses nothing and stays small, however long the run is', () => {
+  it('keeps all counts in a bounded number of slices, however long the run is', () => {
     const recorder = new CourseRecorder(0);
     for (let second = 0; second < 10_000; second += 1) recorder.placed(second * 1_000, second);
 
@@ -32,7 +32,7 @@ describe('the course of a run', () => {
     expect(pauses).toHaveLength(40);
   });
 
-  it('names the longest times without an order, in the order of time', () => {
+  it('lists the longest gaps between orders chronologically', () => {
     const recorder = new CourseRecorder(0);
     // 50 short pauses, and a long one before and after them.
     for (const atMs of [0, 900, ...Array.from({ length: 50 }, (_, at) => 910 + at * 10), 2_000])

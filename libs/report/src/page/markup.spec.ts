@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { markup } from './markup.js';
 
 describe('markup', () => {
-  it('keeps text of others text, in elements and in attributes', () => {
+  it('escapes interpolated text in elements and in attributes', () => {
     const name = `<img src=x onerror="alert('&')">`;
 
     expect(markup`<b title="${name}">${name}</b>`.source).toBe(
@@ -10,7 +10,7 @@ describe('markup', () => {
     );
   });
 
-  it('takes markup, lists of it and nothing as they are', () => {
+  it('inserts markup and lists of markup unchanged, and nothing for undefined', () => {
     expect(markup`<ul>${['<', '>'].map((each) => markup`<li>${each}</li>`)}${undefined}${0}</ul>`.source).toBe(
       '<ul><li>&lt;</li><li>&gt;</li>0</ul>',
     );

@@ -28,6 +28,6 @@ export const budgets = {
   hits: { kind: 'at most', ratio: 1.05 },
   startup: { kind: 'at most', ratio: 1.5 },
   restart: { kind: 'at most', ratio: 1.5 },
-  // Failover must be unchanged. Single kills vary widely, so a tolerance of 20 % is allowed.
+  // Failover must not get slower. Single kills vary widely, so a tolerance of 20 % is allowed.
   failover: { kind: 'at most', ratio: 1.2 },
 } as const satisfies Record<string, Budget>;

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { floorService } from './floor-service.js';
 
-describe('the floor', () => {
+describe('the minimal order service (floor)', () => {
   let floor: Awaited<ReturnType<typeof floorService>>;
 
   beforeAll(async () => {

@@ -5,7 +5,7 @@ export interface JobEngine {
   readonly server: string | undefined;
 }
 
-/** Members' folders, and one server of each kind that is installed. */
+/** Runs `measure` with embedded Raft and with one server of each installed engine. */
 export async function withEngines<T>(measure: (engines: readonly JobEngine[]) => Promise<T>): Promise<T> {
   const servers = new Map<string, TestServer | undefined>([['folders', undefined]]);
   try {

@@ -10,7 +10,7 @@ import type { Call, MemberAnswers, MemberMessage, MemberSetup } from './job-prot
 
 const patienceMs = 120_000;
 
-/** A process of `job-member.ts`. It is asked one thing at a time. */
+/** A child process that runs `job-member.ts`. It accepts one request at a time. */
 export class JobMember {
   private child: ChildProcess | undefined;
   private isFrozen = false;
@@ -58,7 +58,7 @@ export class JobMember {
     if (child?.kill(signal) === true) await once(child, 'exit');
   }
 
-  /** It counts as down, and only `kill` ends that. */
+  /** Pauses the process. It counts as down until `kill` is called. */
   freeze(): void {
     this.isFrozen = true;
     this.child?.kill('SIGSTOP');
@@ -69,7 +69,7 @@ export class JobMember {
   }
 }
 
-/** Three members by default, and the calls of the job that they have reported. */
+/** A group of members, three by default, with the job calls that they have reported. */
 export class JobGroup {
   private constructor(
     readonly members: readonly JobMember[],
@@ -92,7 +92,7 @@ export class JobGroup {
     return new JobGroup(all, calls);
   }
 
-  /** Once every member that is up follows it. */
+  /** Resolves to the leader once every running member follows it. */
   leader(): Promise<JobMember> {
     return until('a leader', async () => {
       const up = this.members.filter(({ isUp }) => isUp);

@@ -10,14 +10,14 @@ import type { Call } from './job-protocol.js';
 const secondMs = 1000;
 
 interface Findings {
-  /** By due time, as first seen with a final outcome. */
+  /** The history rows by due time, as first seen with a final outcome. */
   readonly rows: Map<number, JobRow>;
   readonly faults: string[];
-  /** For each kill: from the first due time after it to the start of that run, or of a later one. */
+  /** For each kill, the time from the next due time to the start of that run or a later one, in ms. */
   readonly lateMs: number[];
 }
 
-/** Kills the leader again and again while a job is due every second, and compares its calls with the record. */
+/** Repeatedly kills the leader while a job is due every second, and compares the job's calls with its history. */
 export function benchJobKills({ kills }: { readonly kills: number }): Promise<Measurement> {
   return withEngines(async (engines) => {
     const groups: (readonly [string, JobGroup])[] = [];

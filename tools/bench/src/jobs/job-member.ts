@@ -42,7 +42,7 @@ class EverySecond {
   }
 }
 
-/** No two of a thousand have the same schedule. */
+/** Creates a job that is due once a minute. The first thousand offsets give distinct schedules. */
 function everyMinute(offset: number): Type {
   const timeZone = Intl.supportedValuesOf('timeZone')[20 * Math.floor(offset / 60)] ?? 'UTC';
   class EveryMinute {
@@ -82,7 +82,7 @@ const options = {
   ...{ name: setup.group, nodeId, dataDir, clock, auth: sharedSecret('a-secret-for-measurements') },
   members: members.filter(({ id }) => server === undefined || id === nodeId),
   engine: await engine(),
-  // So that members start from snapshots.
+  // Frequent snapshots make restarted members recover from one.
   limits: workload === undefined ? { snapshotEveryEntries: 100 } : {},
 };
 
@@ -111,7 +111,7 @@ async function timed(work: () => Promise<unknown>): Promise<number> {
   return performance.now() - began;
 }
 
-/** In batches, so that the event loop stays free. A batch that meets an election is repeated, as the manual advises. */
+/** Adds schedules in batches, so that the event loop is not blocked. A batch that an election interrupts is retried. */
 function addSchedules(prefix: string, count: number, cronOf: (offset: number) => string): Promise<number> {
   const add = (offset: number): Promise<void> => {
     const schedule = {

@@ -4,10 +4,10 @@ export interface MemberSetup {
   readonly nodeId: string;
   readonly members: readonly { readonly id: string; readonly url: string }[];
   readonly dataDir: string;
-  /** Undefined: the members keep the log. */
+  /** The URL of the log server, or undefined for embedded Raft. */
   readonly server: string | undefined;
   readonly group: string;
-  /** 1: the job is due every second. More: each is due once a minute. */
+  /** A single job is due every second. If there are more, each is due once a minute. */
   readonly jobCount: number;
   readonly clockAheadMs: number;
   /** Replaces the jobs of `jobCount`; see `job-workloads.ts`. */
@@ -29,7 +29,7 @@ export interface CallEvent extends Call {
   readonly event: 'start' | 'end';
 }
 
-/** What a member can be asked. */
+/** The requests that a member handles. */
 export interface MemberAnswers {
   status(): { readonly serving: boolean; readonly isReady: boolean; readonly term: number };
   history(): Promise<readonly JobRow[]>;
@@ -45,7 +45,10 @@ export interface MemberAnswers {
   /** Makes a write through the cache. Resolves to how long that took. */
   mutateMs(): Promise<number>;
   setClock(aheadMs: number): void;
-  /** When no job is due or running: how long this member has served, and its longest stall. Undefined: deposed. */
+  /**
+   * Waits until no job is due or running, and returns the time as leader and the longest stall. Resolves to undefined
+   * if the member was deposed.
+   */
   settle(): Promise<{ readonly servedMs: number; readonly stallMs: number } | undefined>;
   weigh(): { readonly heapBytes: number; readonly snapshotBytes: number; readonly snapshotMs: number };
 }

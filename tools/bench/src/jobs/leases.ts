@@ -5,14 +5,14 @@ import { median, medianAndRange } from '../figures.js';
 import type { Measurement } from '../measurement.js';
 import { JobGroup, type JobMember } from './job-group.js';
 
-/** The median of the windows leaves out the server's own work, such as an autovacuum. */
+/** Taking the median of several windows excludes the server's background work, such as an autovacuum. */
 const windows = 5;
 const windowMs = 5000;
 /** Three heartbeats of the default lease for jobs. */
 const defaultWindowMs = 20_000;
 const leasesMs = [1000, 5000, 15_000];
 
-/** What a longer lease saves while a group is idle, and what it costs when the leader fails. */
+/** Measures how much a longer lease saves while a group is idle, and how much it delays a failover. */
 export async function benchLeases({ rounds = 3 }: { readonly rounds?: number }): Promise<Measurement> {
   const server = await startPostgres({ settings: ['shared_preload_libraries=pg_stat_statements'] });
   const database = new Client(server.url);

@@ -6,7 +6,7 @@ import { JobGroup, until } from './job-group.js';
 const minuteMs = 60_000;
 const runs = 50;
 
-/** What 100 and 1,000 jobs with a full history cost, and how a leader takes them over. */
+/** Measures the cost of 100 and 1,000 jobs with a full history, and how long a new leader takes to resume them. */
 export function benchManyJobs(): Promise<Measurement> {
   return withEngines(async (engines) => {
     const rows: (string | number)[][] = [];

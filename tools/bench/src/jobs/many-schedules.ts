@@ -21,7 +21,7 @@ interface Sample {
   readonly heapMb: number;
 }
 
-/** What a run costs the leader, by the number of schedules. */
+/** Measures the leader's cost per job run for different numbers of schedules. */
 export function benchSchedules({ rounds = 3 }: { readonly rounds?: number }): Promise<Measurement> {
   return withEngines(async (engines) => {
     const rows: (string | number)[][] = [];

@@ -4,7 +4,7 @@ import { areInputsUnchanged } from '@toystore/service/launch';
 /** The projects that are bundled. */
 export const bundledProjects = ['apps/frontend', 'apps/order', 'apps/catalog', 'tools/lab'];
 
-/** Bundles the compiled programs that have changed. The bundler is not even loaded while none has. */
+/** Bundles the compiled programs that have changed. The bundler is loaded only if there are any. */
 export async function bundlePrograms(root: string): Promise<void> {
   const changed = bundledProjects.filter((folder) => !areInputsUnchanged(join(root, folder)));
   if (changed.length === 0) return;

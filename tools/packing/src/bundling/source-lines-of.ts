@@ -1,7 +1,7 @@
 import { decode } from '@jridgewell/sourcemap-codec';
 import type { SourceLine } from '@toystore/service/launch';
 
-/** Where in the code the lines of its sources begin, from the `mappings` of its source map. */
+/** Returns the positions in the bundled code at which source lines begin, from the `mappings` of its source map. */
 export function sourceLinesOf(code: string, mappings: string): readonly SourceLine[] {
   const rows: SourceLine[] = [];
   let lineOffset = 0;

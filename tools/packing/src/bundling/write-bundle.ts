@@ -8,7 +8,7 @@ import { bundleEntry, isNestApplication, launcher, launcherFile } from './entry-
 import { packageResolution, withoutSideEffects } from './package-resolution.js';
 import { sourceLinesOf } from './source-lines-of.js';
 
-/** Compiled (`dist`) and as a source the way to it is the same. */
+/** This relative path is valid from both `src` and `dist`. */
 const compiledBundler = join(import.meta.dirname, '../../dist/bundling');
 
 const entryId = '\0entry';
@@ -50,10 +50,10 @@ export async function writeBundle(root: string, folder: string): Promise<void> {
     codeSplitting: false,
     // A script that comes from a code cache cannot `import()`.
     dynamicImportInCjs: false,
-    // Names are in log lines, in stack traces and in the API's description.
+    // Function and class names appear in logs, stack traces and the OpenAPI document.
     keepNames: true,
-    // V8 keeps a script's text, and in two bytes a character if a single one needs them. Lines stay short: Node.js
-    // prints the one in which an uncaught error was thrown.
+    // V8 keeps a script's text in memory, with two bytes per character unless all fit in one. Line breaks are kept,
+    // because Node.js prints the whole line in which an uncaught error was thrown.
     minify: { compress: false, mangle: false, codegen: { removeWhitespace: false, asciiOnly: true } },
     comments: false,
     postBanner: '(function (exports, require, importMetaOf, bundleUrl) {',
@@ -72,7 +72,7 @@ export async function writeBundle(root: string, folder: string): Promise<void> {
   if (isNestApplication(project)) writeFileSync(join(project, launcherFile), launcher('../dist/main.js'));
   writeFileSync(file, code);
   writeFileSync(join(project, bundleFiles.sourceLines), encodeSourceLines(sourceLines, sources));
-  // V8 refuses a cache that was made under other flags.
+  // V8 rejects a code cache that was created with different flags.
   const env = { ...process.env, NODE_OPTIONS: '' };
   await promisify(execFile)(process.execPath, [join(compiledBundler, 'write-code-cache.js'), project], { env });
   writeFileSync(join(project, bundleFiles.inputs), JSON.stringify(inputs));
@@ -100,7 +100,7 @@ function modulesInPlace(root: string, onOwnModule: (path: string) => void): Plug
     },
     transform: {
       filter: { code: 'import.meta.', id: { exclude: /node_modules/ } },
-      // As long as what it replaces, and declared behind the last line: no position moves.
+      // The replacement has the same length and is declared after the last line, so the source map stays valid.
       handler: (code, id) => ({
         code: `${code.replaceAll('import.meta.', '__ownMeta().')}
 function __ownMeta() { return importMetaOf(${JSON.stringify(relative(root, id))}); }`,

@@ -1,4 +1,5 @@
-// Run as a process of its own. A cache that is made after loading also has the functions that loading calls.
+// This script runs as a separate process. It creates the cache after loading the bundle, so that the cache includes the
+// functions that run during loading.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { bundleFiles, loadBundle } from '@toystore/service/launch';

@@ -8,7 +8,7 @@ import { isQuorumkit, type WorkspacePackage, workspacePackages } from '../worksp
 import { partsOf } from './parts.js';
 import { withRelativeImports } from './relative-imports.js';
 
-/** Nothing that only a checkout needs. What is left of `src` are the pages that the frontend serves. */
+/** The files that only a checkout needs. The files that remain in `src` are the pages that the frontend serves. */
 const leftOut = [
   /\.tsbuildinfo$/,
   /\.map$/,
@@ -20,8 +20,8 @@ const leftOut = [
 ];
 
 /**
- * Puts the built projects side by side into `dist`, in the folders that they have in the checkout, so that they find
- * each other and their files in the same way. That folder is all that an installation of this repository consists of.
+ * Copies the built projects into `dist`, with the same folder layout as in the checkout, so that relative paths between
+ * them still work. An installation of this repository consists only of that folder.
  */
 export function assemble(root: string): void {
   const target = join(root, 'dist');
@@ -39,7 +39,7 @@ export function assemble(root: string): void {
   }
   for (const folder of bundledProjects) {
     for (const file of Object.values(bundleFiles)) cpSync(join(root, folder, file), join(target, folder, file));
-    // Nothing is compiled again in an installation.
+    // An installation is never rebuilt, so its bundles have no inputs that could be newer.
     writeFileSync(join(target, folder, bundleFiles.inputs), '[]');
     if (!isNestApplication(join(root, folder))) continue;
     // Deployments of the image start `dist/main.js`, so there it is a launcher too.

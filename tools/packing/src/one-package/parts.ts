@@ -1,12 +1,12 @@
 import type { WorkspacePackage } from '../workspace-package.js';
 
-/** What the commands `toystore` and `toystore-client` start, and the libraries for applications of others. */
+/** The programs behind the commands `toystore` and `toystore-client`, and the published libraries. */
 const wanted = [
   ...['@toystore/lab', '@toystore/catalog', '@toystore/order', '@toystore/frontend', '@toystore/client'],
   ...['@quorumkit/leader', '@quorumkit/cache', '@quorumkit/raft'],
 ];
 
-/** The projects that the installed package is made of: those that are wanted, and every one that they need. */
+/** Returns the projects of the installed package: those listed above and their transitive dependencies. */
 export function partsOf(packages: ReadonlyMap<string, WorkspacePackage>): readonly WorkspacePackage[] {
   const found = new Set<WorkspacePackage>();
   const visit = (name: string): void => {
@@ -19,7 +19,7 @@ export function partsOf(packages: ReadonlyMap<string, WorkspacePackage>): readon
   return [...found];
 }
 
-/** Packages of others that the parts need at run time, with every range that one of them asks for. */
+/** Returns the third-party runtime dependencies of the parts, each with all the version ranges that they declare. */
 export function thirdPartyOf(parts: readonly WorkspacePackage[]): ReadonlyMap<string, ReadonlySet<string>> {
   const own = new Set(parts.map(({ manifest }) => manifest.name));
   const ranges = new Map<string, Set<string>>();

@@ -32,13 +32,13 @@ describe('withRelativeImports', () => {
     expect(relative(text)).toBe(expected);
   });
 
-  it('leads from CommonJS to CommonJS', () => {
+  it('resolves a require in a CommonJS build to the CommonJS build of the target', () => {
     expect(relative(`const raft_1 = require("@quorumkit/raft");`, 'libs/leader/dist/cjs/index.js', 'require')).toBe(
       `const raft_1 = require("../../../raft/dist/cjs/index.js");`,
     );
   });
 
-  it('refuses a name that leads nowhere', () => {
+  it('throws for a package name that cannot be resolved', () => {
     expect(() => relative(`import '@quorumkit/raft/inside';`)).toThrow(
       'libs/leader/dist/log/store.js imports @quorumkit/raft/inside, which no part of the package exports.',
     );

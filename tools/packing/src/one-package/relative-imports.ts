@@ -3,15 +3,16 @@ import type { ExportTarget, WorkspacePackage } from '../workspace-package.js';
 
 export type ModuleFormat = 'import' | 'require';
 
-/** What is before and after the name in `from '…'`, `import '…'`, `import('…')` and `require('…')`. */
+/** Matches a workspace package name in `from '…'`, `import '…'`, `import('…')` and `require('…')`. */
 const imported = /(\bfrom\s*|\bimport\s*\(?\s*|\brequire\s*\(\s*)(['"])(@(?:quorumkit|toystore)\/[\w./-]+)\2/g;
 
 /**
- * Makes imports of this repository's packages relative, in the text of a built module or of its types: side by side in
- * one package they have no names of their own.
+ * Rewrites imports of workspace packages to relative paths in a built module or declaration file, because their names
+ * cannot be resolved inside the single installed package.
  *
- * @param file where the text lies, from the root
- * @throws Error when a name leads nowhere
+ * @param file the path of the file, relative to the root
+ *
+ * @throws Error if a name cannot be resolved
  */
 export function withRelativeImports(
   text: string,
@@ -36,7 +37,7 @@ function moduleOf(
   return part === undefined || file === undefined ? undefined : posix.join(part.folder, file);
 }
 
-/** The file that a target names under one of the conditions, as Node.js chooses: the first that applies. */
+/** Resolves an export target as Node.js does, by the first condition that matches. */
 export function fileFor(target: ExportTarget | undefined, conditions: readonly string[]): string | undefined {
   if (target === undefined || typeof target === 'string') return target;
   for (const [condition, further] of Object.entries(target)) {

@@ -10,8 +10,8 @@ const manifest = readManifest(root);
 const packages = workspacePackages(root);
 const needed = [...thirdPartyOf(partsOf(packages))];
 
-describe('the package that this repository is when it is installed from git', () => {
-  it('has every dependency of its parts, in a range that all of them take', () => {
+describe('the root package, as installed from git', () => {
+  it('declares every dependency of its parts, with a range that satisfies all of them', () => {
     const toWrite = needed.flatMap(([name, ranges]) => {
       const range = manifest.dependencies?.[name];
       const isTaken = range !== undefined && [...ranges].every((asked) => subset(range, asked));
@@ -51,7 +51,7 @@ describe('the published packages', () => {
   const published = [...packages.values()].filter((project) => project.manifest.private !== true);
 
   it.each(published.map(({ folder, manifest }) => [folder, manifest] as const))(
-    '%s: has the version of the root, and leaves the address of the repository to it',
+    '%s: has the version of the root package and no repository URL of its own',
     (_, own) => {
       expect(own).toMatchObject({ version: manifest.version });
       expect(Object.keys(own).filter((key) => ['repository', 'homepage', 'bugs'].includes(key))).toEqual([]);

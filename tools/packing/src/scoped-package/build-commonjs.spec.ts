@@ -5,12 +5,12 @@ import { describe, expect, it } from '@jest/globals';
 const root = join(import.meta.dirname, '../../../..');
 
 describe('the CommonJS build', () => {
-  it.each(['raft', 'leader', 'cache'])('takes the sources of libs/%s', (library) => {
+  it.each(['raft', 'leader', 'cache'])('compiles the sources of libs/%s', (library) => {
     const compiler = join(root, 'node_modules/typescript7/bin/tsc');
     const check = (): string =>
       execFileSync(
         process.execPath,
-        // Against the sources of the others, of which there may be no such build yet.
+        // Other packages are resolved to their sources, because their CommonJS builds may not exist yet.
         [compiler, '--noEmit', '-p', `libs/${library}/tsconfig.cjs.json`].concat([
           '--customConditions',
           '@quorumkit/source',

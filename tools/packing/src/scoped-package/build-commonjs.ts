@@ -3,8 +3,8 @@ import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 /**
- * Builds a library a second time, as CommonJS into `dist/cjs`, for applications that `require` it: a test runner that
- * cannot load ES modules is enough. Left out of the everyday build, where nobody asks for it.
+ * Builds a library again as CommonJS into `dist/cjs`, for applications and test runners that cannot load ES modules.
+ * The normal build skips this step, because only packing needs it.
  *
  * @returns whether the project has a CommonJS build
  */

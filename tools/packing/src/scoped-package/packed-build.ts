@@ -65,7 +65,10 @@ function ignoreOthers(project: string, folder: string, files: readonly string[])
   writeFileSync(join(project, folder, '.npmignore'), ignored.join(''));
 }
 
-/** The compiler would otherwise take the file for new output, and check the projects that depend on it again. */
+/**
+ * Preserves a file's timestamps, because the compiler would otherwise treat it as new output and recheck dependent
+ * projects.
+ */
 function keepingTimes(file: string, change: () => void): void {
   const { atime, mtime } = statSync(file);
   change();

@@ -3,12 +3,12 @@ import { dirname, join } from 'node:path';
 import { readManifest } from '../workspace-package.js';
 import { withRegistryLinks } from './registry-links.js';
 
-/** In the one folder of `dist` that is not packed. */
+/** The original README is saved in the only folder of `dist` that is not packed. */
 const keptAs = 'dist/spec/README.md';
 
-/** Gives a project the README that a registry shows, until {@link restoreReadme}. */
+/** Replaces a project's README with the version for the registry, until {@link restoreReadme} is called. */
 export function dressReadme(root: string, folder: string): void {
-  restoreReadme(root, folder); // from a packing that was interrupted
+  restoreReadme(root, folder); // An earlier packing may have been interrupted.
   const readme = join(root, folder, 'README.md');
   const text = readFileSync(readme, 'utf8');
   const repository = readManifest(root).repository?.url.replace(/^git\+|\.git$/g, '');

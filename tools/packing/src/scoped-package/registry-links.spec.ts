@@ -7,7 +7,7 @@ describe('withRegistryLinks', () => {
     ['a file beside the README', '[rules](src/core/rules.ts)', '[rules](REPO/libs/cache/src/core/rules.ts)'],
     ['a section of the page itself', '[below](#errors)', '[below](#errors)'],
     ['another site', '[Raft](https://raft.github.io)', '[Raft](https://raft.github.io)'],
-  ])('leads to %s', (_, link, absolute) => {
+  ])('links to %s', (_, link, absolute) => {
     const repository = 'https://code.example/toystore';
 
     expect(withRegistryLinks(`See ${link}.`, { repository, folder: 'libs/cache' })).toBe(
