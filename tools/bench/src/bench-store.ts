@@ -1,3 +1,4 @@
+import { randomInt } from 'node:crypto';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -16,6 +17,9 @@ export const benchProducts = [
   'bicycle',
 ];
 
+/** Shoppers pick at random, because in lockstep they would all contend for the same database row. */
+export const randomProduct = (): string => benchProducts[randomInt(benchProducts.length)] as string;
+
 interface BenchStoreOptions {
   readonly env?: Record<string, string>;
   readonly products?: readonly string[];
@@ -24,8 +28,8 @@ interface BenchStoreOptions {
 }
 
 /**
- * Runs `measure` with a real store on free ports, with more stock than a measurement can sell. The store is stopped and
- * removed afterwards.
+ * Runs `measure` with a real store on free ports, with more stock than a measurement can sell. The store is stopped
+ * afterwards, and its folder is removed unless the measurement fails.
  */
 export async function withStore<T>(
   measure: (store: LocalStore) => Promise<T>,

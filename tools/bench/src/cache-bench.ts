@@ -7,7 +7,7 @@ import { startNginxCache } from './cache-nginx.js';
 import { type CacheGeneration, reportCache, titles } from './cache-report.js';
 import { loadGet, type LoadFigures } from './http-load.js';
 import type { Measurement } from './measurement.js';
-import { startYardstick, type Yardstick } from './yardstick.js';
+import { startYardstick, type Yardstick } from './server-process.js';
 
 const path = '/products/tux';
 const connections = 16;

@@ -16,7 +16,7 @@ export interface DeleteSamples {
   /** The latencies of the first `coldCount` calls to the target, in ms. */
   readonly coldMs: readonly number[];
   /** The latencies of the calls after the warm-up, in ms. */
-  readonly tookMs: readonly number[];
+  readonly latenciesMs: readonly number[];
 }
 
 /** The number of calls after which both processes have JIT-compiled most of their code. */
@@ -39,7 +39,7 @@ export async function measureDeletes(
   const measured = targets.map((target) => ({
     sender: new DeleteSender(target, secret),
     coldMs: [] as number[],
-    tookMs: [] as number[],
+    latenciesMs: [] as number[],
   }));
   await compileTheSender(targets, secret);
   try {
@@ -48,11 +48,11 @@ export async function measureDeletes(
       await sender.send(warmUpCount - coldCount);
     }
     for (let round = 0; round < rounds; round += 1)
-      for (const { sender, tookMs } of measured) tookMs.push(...(await sender.send(count)));
+      for (const { sender, latenciesMs } of measured) latenciesMs.push(...(await sender.send(count)));
   } finally {
     for (const { sender } of measured) await sender.close();
   }
-  return measured.map(({ sender, coldMs, tookMs }) => ({ name: sender.target.name, coldMs, tookMs }));
+  return measured.map(({ sender, coldMs, latenciesMs }) => ({ name: sender.target.name, coldMs, latenciesMs }));
 }
 
 /** Warms up the sender, so that the cold latencies reflect only the target's compilation and the new connection. */
@@ -77,7 +77,7 @@ class DeleteSender {
 
   /** Sends `count` calls, and returns the latency of each in ms. */
   async send(count: number): Promise<readonly number[]> {
-    const tookMs: number[] = [];
+    const latenciesMs: number[] = [];
     for (let sent = 0; sent < count; sent += 1) {
       this.sequence += 1;
       const startMs = performance.now();
@@ -87,10 +87,10 @@ class DeleteSender {
         headers: { 'cache-session': session },
         timeoutMs: deadlineMs,
       });
-      tookMs.push(performance.now() - startMs);
+      latenciesMs.push(performance.now() - startMs);
       if (status !== 204) throw new Error(`${this.target.name} responded to a DELETE with ${status} instead of 204.`);
     }
-    return tookMs;
+    return latenciesMs;
   }
 
   async close(): Promise<void> {

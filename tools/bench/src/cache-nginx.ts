@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { freePort } from '@quorumkit/leader/testing';
-import type { Yardstick } from './yardstick.js';
+import type { Yardstick } from './server-process.js';
 
 const startAttempts = 50;
 const startPollMs = 100;

@@ -6,7 +6,7 @@ const extent = { rounds: 2, seconds: 0.5, connections: 16 };
 
 /** Builds a generation of two rounds from each contestant's CPU time per request, in µs. */
 function generation(micros: Readonly<Record<string, readonly [number, number]>>, deleteMs = 0.2): CacheGeneration {
-  const took = (name: string) => ({ name, coldMs: [4], tookMs: [deleteMs, deleteMs] });
+  const took = (name: string) => ({ name, coldMs: [4], latenciesMs: [deleteMs, deleteMs] });
   return {
     contestants: Object.entries(micros).map(([name, rounds]) => ({
       name,

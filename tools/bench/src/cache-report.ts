@@ -66,11 +66,11 @@ export function reportCache(
         round(median(roundsOf(name).map(({ p99Ms }) => p99Ms)), 2),
         ratio(name, titles.bare).value,
       ]),
-      ...deletes.map(({ name, tookMs }) => [
-        `DELETE (${tookMs.length} sequential, after warm-up), ${name}`,
-        Math.round(1000 / quantile(tookMs, 0.5)),
+      ...deletes.map(({ name, latenciesMs }) => [
+        `DELETE (${latenciesMs.length} sequential, after warm-up), ${name}`,
+        Math.round(1000 / quantile(latenciesMs, 0.5)),
         '',
-        round(quantile(tookMs, 0.99), 3),
+        round(quantile(latenciesMs, 0.99), 3),
         '',
       ]),
     ],
@@ -97,7 +97,7 @@ export function reportCache(
       {
         goal: 'a signed DELETE acknowledged within 1 ms at p99, in front of the framework and in the store',
         measured: deletes.map(deleteWords).join('; '),
-        met: ownDeletes.length === 2 && ownDeletes.every(({ tookMs }) => quantile(tookMs, 0.99) < 1),
+        met: ownDeletes.length === 2 && ownDeletes.every(({ latenciesMs }) => quantile(latenciesMs, 0.99) < 1),
       },
     ],
   };
@@ -116,17 +116,17 @@ function ratiosIn(generation: CacheGeneration, name: string, other: string): rea
 }
 
 function poolDeletes(generations: readonly CacheGeneration[]): readonly DeleteSamples[] {
-  const pooled = new Map<string, { name: string; coldMs: number[]; tookMs: number[] }>();
-  for (const { name, coldMs, tookMs } of generations.flatMap(({ deletes }) => deletes)) {
-    const pool = pooled.get(name) ?? { name, coldMs: [], tookMs: [] };
+  const pooled = new Map<string, { name: string; coldMs: number[]; latenciesMs: number[] }>();
+  for (const { name, coldMs, latenciesMs } of generations.flatMap(({ deletes }) => deletes)) {
+    const pool = pooled.get(name) ?? { name, coldMs: [], latenciesMs: [] };
     pooled.set(name, pool);
     pool.coldMs.push(...coldMs);
-    pool.tookMs.push(...tookMs);
+    pool.latenciesMs.push(...latenciesMs);
   }
   return [...pooled.values()];
 }
 
-function deleteWords({ name, coldMs, tookMs }: DeleteSamples): string {
+function deleteWords({ name, coldMs, latenciesMs }: DeleteSamples): string {
   const figure = (samples: readonly number[], q: number): string => `${round(quantile(samples, q), 3)} ms`;
-  return `${name}: p50 ${figure(tookMs, 0.5)}, p99 ${figure(tookMs, 0.99)}, of the first ${coldCount} calls ${figure(coldMs, 0.99)}`;
+  return `${name}: p50 ${figure(latenciesMs, 0.5)}, p99 ${figure(latenciesMs, 0.99)}, of the first ${coldCount} calls ${figure(coldMs, 0.99)}`;
 }

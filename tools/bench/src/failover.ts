@@ -111,7 +111,7 @@ async function firstSentAfter(
 }
 
 /** A replica counts as caught up if it lags by at most this many entries. */
-const lagMax = 64;
+export const lagMax = 64;
 
 async function waitUntilCaughtUp(store: LocalStore, name: string): Promise<void> {
   await store.waitUntilReady({ limitMs: 60_000, names: [name] });

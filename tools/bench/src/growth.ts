@@ -5,10 +5,11 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type LocalStore, startStore } from '@toystore/lab';
 import { pidOf } from './bench-store.js';
+import { lagMax } from './failover.js';
 import { quantile, round } from './figures.js';
 import { writeGrownStore } from './grown-store.js';
 import type { Measurement } from './measurement.js';
-import { orderUntil, type OrderSample } from './order-load.js';
+import { type OrderSample, whileOrdering } from './order-load.js';
 
 const days = 10;
 const shoppers = 64;
@@ -16,8 +17,6 @@ const processMbMax = 300;
 /** Without a heap limit, Node.js collects garbage late, which hides how much memory a process needs. */
 const memoryCap = '--max-old-space-size=128 --max-semi-space-size=8';
 const replicas = ['order-1', 'order-2', 'order-3'];
-/** A replica counts as caught up if it lags by at most this many entries. */
-const lagMax = 64;
 
 interface Figures {
   readonly ordersPerSecond: number;
@@ -115,14 +114,8 @@ async function measure(dataDir: string, importFrom: string, seconds: number): Pr
   }
 }
 
-async function load(store: LocalStore, seconds: number): Promise<readonly OrderSample[]> {
-  const stop = new AbortController();
-  const samples: OrderSample[] = [];
-  const all = Array.from({ length: shoppers }, () => orderUntil(store.url, stop.signal, samples));
-  await sleep(seconds * 1000);
-  stop.abort();
-  await Promise.all(all);
-  return samples;
+function load(store: LocalStore, seconds: number): Promise<readonly OrderSample[]> {
+  return whileOrdering(store.url, shoppers, (samples) => sleep(seconds * 1000, samples));
 }
 
 /** Kills a follower for a few seconds of load, and measures how long it takes to catch up. */

@@ -35,7 +35,7 @@ interface Requests extends Pick<GetLoadOptions, 'beforeRequest'> {
 }
 
 /**
- * Requests one URL over kept-alive connections. Unlike `loadGet`, it supports rounds shorter than a second, and it
+ * Requests one URL over keep-alive connections. Unlike `loadGet`, it supports rounds shorter than a second, and it
  * parses only the head of a response, which leaves more CPU time to a server on the same cores.
  * Rejects if a response has a status other than 200, or no `Content-Length`.
  */

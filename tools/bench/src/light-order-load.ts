@@ -1,7 +1,7 @@
-import { randomInt, randomUUID } from 'node:crypto';
+import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
-import { benchProducts } from './bench-store.js';
+import { randomProduct } from './bench-store.js';
 
 export interface LightLoadOptions {
   readonly url: string;
@@ -23,24 +23,24 @@ export async function lightOrderLoad({ url, connections, seconds }: LightLoadOpt
       return socket;
     }),
   );
-  const tookMs: number[] = [];
+  const latenciesMs: number[] = [];
   const endsAt = performance.now() + seconds * 1000;
   try {
-    await Promise.all(sockets.map((socket) => orderOver(endsAt, socket, tookMs)));
+    await Promise.all(sockets.map((socket) => orderOver(endsAt, socket, latenciesMs)));
   } finally {
     for (const socket of sockets) socket.destroy();
   }
-  return tookMs;
+  return latenciesMs;
 }
 
-function orderOver(endsAt: number, socket: Socket, tookMs: number[]): Promise<void> {
+function orderOver(endsAt: number, socket: Socket, latenciesMs: number[]): Promise<void> {
   return new Promise((resolve, reject) => {
     let received = '';
     let sentAt = 0;
     let placedBefore = 0;
     const send = (): void => {
       sentAt = performance.now();
-      placedBefore = tookMs.length;
+      placedBefore = latenciesMs.length;
       socket.write(orderRequest(), 'latin1');
     };
     socket.setEncoding('latin1');
@@ -48,13 +48,13 @@ function orderOver(endsAt: number, socket: Socket, tookMs: number[]): Promise<vo
       received += text;
       if (!isWhole(received)) return;
       if (!received.startsWith('HTTP/1.1 200 ')) {
-        const others = `${tookMs.length - placedBefore} others were placed in the ${Math.round(performance.now() - sentAt)} ms meanwhile`;
+        const others = `${latenciesMs.length - placedBefore} others were placed in the ${Math.round(performance.now() - sentAt)} ms meanwhile`;
         return reject(new Error(`An order was not placed; ${others}:\n${received}`));
       }
       received = '';
       const now = performance.now();
       if (now > endsAt) return resolve();
-      tookMs.push(now - sentAt);
+      latenciesMs.push(now - sentAt);
       send();
     });
     socket.on('error', reject);
@@ -64,8 +64,7 @@ function orderOver(endsAt: number, socket: Socket, tookMs: number[]): Promise<vo
 }
 
 function orderRequest(): string {
-  // The toy is random, because shoppers that went through the list in lockstep would contend for the same database row.
-  const body = `{"name":"${benchProducts[randomInt(benchProducts.length)]}","quantity":1}`;
+  const body = `{"name":"${randomProduct()}","quantity":1}`;
   return `POST /orders HTTP/1.1\r\nhost: shop\r\ncontent-type: application/json\r\nidempotency-key: ${randomUUID()}\r\ncontent-length: ${body.length}\r\n\r\n${body}`;
 }
 

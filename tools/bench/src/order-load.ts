@@ -1,7 +1,7 @@
-import { randomInt, randomUUID } from 'node:crypto';
+import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type OrderRequest, StoreClient, UndiciTransport } from '@toystore/contracts';
-import { benchProducts } from './bench-store.js';
+import { randomProduct } from './bench-store.js';
 
 export interface OrderSample {
   readonly startedAtMs: number;
@@ -30,15 +30,12 @@ export async function whileOrdering<T>(
  * Places orders sequentially over one keep-alive connection, each for a random toy and with its own key, until `stop`
  * is aborted.
  */
-export async function orderUntil(url: string, stop: AbortSignal, samples: OrderSample[]): Promise<void> {
+async function orderUntil(url: string, stop: AbortSignal, samples: OrderSample[]): Promise<void> {
   const transport = new UndiciTransport({ baseUrl: url, receiver: 'store', connections: 1 });
   const store = new StoreClient(transport);
   try {
     while (!stop.aborted) {
-      // The toy is random, because shoppers that went through the list in lockstep would contend for the same database
-      // row.
-      const name = benchProducts[randomInt(benchProducts.length)] as string;
-      const order = { name, quantity: 1, key: randomUUID() };
+      const order = { name: randomProduct(), quantity: 1, key: randomUUID() };
       const startedAtMs = performance.now();
       for (let tries = 1; !stop.aborted; tries++) {
         if (await placed(store, order)) {

@@ -5,7 +5,7 @@ import type { LocalStore } from '@toystore/lab';
 import { benchProducts, pidOf } from './bench-store.js';
 import { cpuMicrosOf, cpuMicrosOfFamily } from './cpu-time.js';
 import { orderServiceNames } from './order-service-names.js';
-import { startYardstick } from './yardstick.js';
+import { startYardstick } from './server-process.js';
 
 /** A service that implements the store's `POST /orders`. */
 export interface OrderService {

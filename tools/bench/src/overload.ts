@@ -13,7 +13,7 @@ const servedAtOnce = 160;
 
 interface Tally {
   readonly placedMs: number[];
-  readonly refusedMs: number[];
+  readonly rejectedMs: number[];
   /** Counts the responses that an overloaded store must not send, by kind. */
   readonly other: Map<string, number>;
   /** The CPU use of the frontend, the rest of the store and the load generator, in percent of one core. */
@@ -32,7 +32,7 @@ export async function benchOverload({ seconds = 6, warmUpSeconds = 8 } = {}): Pr
     const measure = async (title: string, shoppers: number, forSeconds = seconds) => {
       const tally = await shop(store.url, shoppers, forSeconds, cpuMicros);
       const rate = tally.placedMs.length / forSeconds;
-      const refusedP99 = tally.refusedMs.length === 0 ? 0 : quantile(tally.refusedMs, 0.99);
+      const rejectedP99 = tally.rejectedMs.length === 0 ? 0 : quantile(tally.rejectedMs, 0.99);
       const others = [...tally.other].map(([kind, count]) => `${count} ${kind}`).join(', ');
       const placed = [round(quantile(tally.placedMs, 0.5)), round(quantile(tally.placedMs, 0.99))];
       rows.push([
@@ -40,12 +40,12 @@ export async function benchOverload({ seconds = 6, warmUpSeconds = 8 } = {}): Pr
         shoppers,
         Math.round(rate),
         ...placed,
-        tally.refusedMs.length,
-        round(refusedP99),
+        tally.rejectedMs.length,
+        round(rejectedP99),
         others || '–',
         ...tally.cpuPercent,
       ]);
-      return { rate, refusedP99, p50: quantile(tally.placedMs, 0.5) };
+      return { rate, rejectedP99, p50: quantile(tally.placedMs, 0.5) };
     };
     const term = await termOf(store);
     const calm = await measure('few', 16);
@@ -55,7 +55,7 @@ export async function benchOverload({ seconds = 6, warmUpSeconds = 8 } = {}): Pr
     const after = await measure('low load again, immediately afterwards', 16, 5);
     const terms = (await termOf(store)) - term;
     const least = Math.min(double.rate, five.rate) / Math.max(best.rate, calm.rate);
-    const slowest = Math.max(double.refusedP99, five.refusedP99);
+    const slowest = Math.max(double.rejectedP99, five.rejectedP99);
     return {
       title: 'More shoppers than the store can serve',
       conditions: `${seconds} s each, load on the same cores; rejected shoppers wait for the time in Retry-After`,
@@ -67,7 +67,7 @@ export async function benchOverload({ seconds = 6, warmUpSeconds = 8 } = {}): Pr
         'p99 ms',
         'refused',
         'rejection p99 ms',
-        'other answers',
+        'other responses',
         'CPU %: frontend',
         'rest of the store',
         'shoppers',
@@ -93,7 +93,7 @@ async function shop(
   seconds: number,
   cpuMicros = (): Readonly<Record<string, number>> => ({}),
 ): Promise<Tally> {
-  const tally: Tally = { placedMs: [], refusedMs: [], other: new Map(), cpuPercent: [] };
+  const tally: Tally = { placedMs: [], rejectedMs: [], other: new Map(), cpuPercent: [] };
   const used = (): readonly number[] => {
     const { frontend = 0, ...rest } = cpuMicros();
     const { user, system } = process.cpuUsage();
@@ -112,7 +112,7 @@ async function shop(
     }
   });
   await sleep(1000);
-  for (const times of [tally.placedMs, tally.refusedMs]) times.length = 0;
+  for (const times of [tally.placedMs, tally.rejectedMs]) times.length = 0;
   const before = used();
   await sleep(seconds * 1000);
   tally.cpuPercent = used().map((micros, part) => Math.round((micros - (before[part] as number)) / seconds / 10_000));
@@ -130,13 +130,13 @@ async function orderOnce(store: StoreClient, count: number, tally: Tally, stop: 
     .placeOrder({ name, quantity: 1, key: randomUUID(), deadlineMs: 15_000 })
     .catch((error: Error) => ({ kind: error.name }));
   if (stop.aborted) return 0;
-  const tookMs = performance.now() - startedAt;
+  const latencyMs = performance.now() - startedAt;
   if (outcome.kind === 'placed') {
-    tally.placedMs.push(tookMs);
+    tally.placedMs.push(latencyMs);
     return 0;
   }
   if (outcome.kind === 'overloaded' || outcome.kind === 'no_leader' || outcome.kind === 'unavailable')
-    tally.refusedMs.push(tookMs);
+    tally.rejectedMs.push(latencyMs);
   else tally.other.set(outcome.kind, (tally.other.get(outcome.kind) ?? 0) + 1);
   return 'retryAfterMs' in outcome ? (outcome.retryAfterMs ?? 1000) : 1000;
 }

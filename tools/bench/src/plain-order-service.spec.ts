@@ -28,9 +28,9 @@ import { type OrderService, plainService } from './order-services.js';
   });
 
   it.each([
-    ['of a toy that nobody sells', 'new', { name: 'unicorn', quantity: 1 }, 404],
-    ['under the key of another one', 'once', { name: 'fox', quantity: 3 }, 422],
-    ['of nothing', 'none', { name: 'tux', quantity: 0 }, 400],
+    ['for an unknown toy', 'new', { name: 'unicorn', quantity: 1 }, 404],
+    ['with the key of a different order', 'once', { name: 'fox', quantity: 3 }, 422],
+    ['for zero items', 'none', { name: 'tux', quantity: 0 }, 400],
   ])('rejects an order %s', async (_, key, body, status) => {
     expect(await order(key, body)).toEqual({ status, number: undefined });
   });

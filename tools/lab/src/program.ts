@@ -25,9 +25,9 @@ export async function main(): Promise<void> {
     },
     // These modules are imported lazily, because the services' libraries take half a second to load and other commands
     // do not need them.
-    up: async (options) => (await import('./cli/up.js')).up({ ...options, say: stdout }),
+    up: async (options) => (await import('./cli/up.js')).up({ ...options, log: stdout }),
     importStore: async (options) => (await import('./cli/import-store.js')).importStore(options),
-    demo: async () => (await import('./cli/demo.js')).demo({ say: stdout }),
+    demo: async () => (await import('./cli/demo.js')).demo({ log: stdout }),
     stdout,
     stderr,
     onStore: (named) => (store = named),

@@ -95,16 +95,16 @@ describe('summarizeRun', () => {
 describe('isRunOk', () => {
   it.each<[string, Partial<SessionReport>, boolean]>([
     ['every order matches', {}, true],
-    ['orders were refused for want of stock', { refused: 9 }, true],
-    ['orders failed for want of a leader', { failed: 9 }, true],
+    ['orders were rejected for lack of stock', { refused: 9 }, true],
+    ['orders failed because there was no leader', { failed: 9 }, true],
     ['an order was lost', { mismatches: [lost] }, false],
     ['an order has no outcome', { unresolved: 1 }, false],
-    ['an answer was wrong', { wrongAnswers: ['status 418'] }, false],
+    ['a response was invalid', { wrongAnswers: ['status 418'] }, false],
     ['every toy was sold out', { placed: 0, refused: 0, soldOut: 5 }, true],
-    ['nobody wanted to order', { placed: 0, refused: 0, wanted: 0 }, true],
-    ['the store took not one order', { placed: 0, refused: 0, failed: 5 }, false],
-    ['no visit got an answer', { placed: 0, refused: 0, unseen: 5, failedQueries: 20 }, false],
-    ['an order was not checked any more', { unverified: 1 }, false],
+    ['no order was planned', { placed: 0, refused: 0, wanted: 0 }, true],
+    ['every order failed', { placed: 0, refused: 0, failed: 5 }, false],
+    ['every product query failed', { placed: 0, refused: 0, unseen: 5, failedQueries: 20 }, false],
+    ['an order was left unverified', { unverified: 1 }, false],
   ])('when %s: %#', (_, over, ok) => {
     expect(isRunOk(run(session(over)))).toBe(ok);
   });
@@ -148,10 +148,10 @@ describe('reportText', () => {
       { ...none, soldOut: 4, refused: 1 },
       /No order was placed, so there was none to verify: 5 wanted to order, 4 found the toy sold out, 1 had the order rejected\./,
     ],
-    ['that nobody wanted to order', { ...none, wanted: 0 }, /No shopper tried to order/],
-    ['what is wrong besides', { unresolved: 1 }, /All 4 orders match their records\. But 1 order has no outcome yet\./],
+    ['that no order was planned', { ...none, wanted: 0 }, /No shopper tried to order/],
+    ['further problems', { unresolved: 1 }, /All 4 orders match their records\. But 1 order has no outcome yet\./],
     [
-      'that the store served nobody',
+      'that the store served no request',
       { ...none, unseen: 5, failedQueries: 20 },
       /5 could not read the toy\. But the store served no client\./,
     ],

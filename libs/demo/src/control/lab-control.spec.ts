@@ -67,8 +67,8 @@ describe("the lab page's access to the lab", () => {
     const answers = [await fetchLabView({ url, token }), await fetchLabView({ url, token }, 'stop')];
 
     expect(answers).toEqual([
-      { kind: 'done', said: { hasFaults: false } },
-      { kind: 'done', said: { hasFaults: false } },
+      { kind: 'done', body: { hasFaults: false } },
+      { kind: 'done', body: { hasFaults: false } },
     ]);
     expect(heard.map(({ body }) => body)).toEqual(['{"kind":"watch"}', '{"kind":"traffic","wish":"stop"}']);
   });

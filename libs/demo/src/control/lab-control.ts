@@ -46,7 +46,7 @@ export function command(access: LabAccess, kind: ProcessCommand, name: string): 
  */
 export async function fetchBreakages(access: LabAccess): Promise<readonly Breakage[]> {
   const answer = await ask<{ readonly breakages: readonly Breakage[] }>(access, { kind: 'suggestions' });
-  return answer.kind === 'done' ? answer.said.breakages : [];
+  return answer.kind === 'done' ? answer.body.breakages : [];
 }
 
 /** Fetches the lab's view of the store, after starting or stopping the shoppers if that is requested. */
@@ -55,7 +55,7 @@ export function fetchLabView(access: LabAccess, wish?: TrafficWish | 'stop'): Pr
 }
 
 export type LabAnswer<T> =
-  | { readonly kind: 'done'; readonly said: T }
+  | { readonly kind: 'done'; readonly body: T }
   /** The lab rejected the command and changed nothing. */
   | { readonly kind: 'refused'; readonly why: string }
   /** The lab does not respond, or has been replaced by one with another token. */
@@ -64,11 +64,11 @@ export type LabAnswer<T> =
 /** Sends a command to the lab and classifies the response. Never rejects. */
 export async function ask<T>(access: LabAccess, order: object, limitMs = timeoutOf(order)): Promise<LabAnswer<T>> {
   const answer = await post(access, order, limitMs);
-  const said = await (answer?.json() as Promise<T & { readonly error?: { readonly message: string } }>)?.catch(
+  const body = await (answer?.json() as Promise<T & { readonly error?: { readonly message: string } }>)?.catch(
     () => undefined,
   );
-  if (answer?.status === 409 && said?.error) return { kind: 'refused', why: said.error.message };
-  return answer?.status === 200 && said !== undefined ? { kind: 'done', said } : { kind: 'unanswered' };
+  if (answer?.status === 409 && body?.error) return { kind: 'refused', why: body.error.message };
+  return answer?.status === 200 && body !== undefined ? { kind: 'done', body } : { kind: 'unanswered' };
 }
 
 function timeoutOf(order: object): number {
@@ -95,7 +95,7 @@ const done: Readonly<Record<ProcessCommand, string>> = {
 export function commandWords(kind: ProcessCommand, name: string, answer: LabAnswer<{ pid: number }>): string {
   switch (answer.kind) {
     case 'done':
-      return `You: ${name} (pid ${answer.said.pid}) ${done[kind]}.`;
+      return `You: ${name} (pid ${answer.body.pid}) ${done[kind]}.`;
     case 'refused':
       return `Could not ${kind} ${name}: ${answer.why}`;
     case 'unanswered':
@@ -107,7 +107,7 @@ export function commandWords(kind: ProcessCommand, name: string, answer: LabAnsw
 export function orderWords(title: string, answer: LabAnswer<{ readonly name?: string }>): string {
   switch (answer.kind) {
     case 'done':
-      return answer.said.name === undefined ? `You: ${title}.` : `You: ${title}: ${answer.said.name}.`;
+      return answer.body.name === undefined ? `You: ${title}.` : `You: ${title}: ${answer.body.name}.`;
     case 'refused':
       return `“${title}” failed: ${answer.why}`;
     case 'unanswered':

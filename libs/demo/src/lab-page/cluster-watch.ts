@@ -22,7 +22,7 @@ export const viewIntervalMs = 250;
 const entriesShownMax = 28;
 
 interface TakenView {
-  readonly begunAt: number;
+  readonly startedAt: number;
   readonly view: Promise<ClusterView>;
 }
 
@@ -40,8 +40,8 @@ export class ClusterWatch {
 
   view(): Promise<ClusterView> {
     const now = this.clock();
-    if (this.latest === undefined || now - this.latest.begunAt >= viewIntervalMs)
-      this.latest = { begunAt: now, view: this.take() };
+    if (this.latest === undefined || now - this.latest.startedAt >= viewIntervalMs)
+      this.latest = { startedAt: now, view: this.take() };
     return this.latest.view;
   }
 

@@ -25,7 +25,7 @@ export const fileRoutes = Object.keys(folders).map((folder) => `${folder}/:file`
 export class PageFiles {
   private readonly read = new Map<Folder, Promise<Page>>();
 
-  /** @param edit changes the markup of the pages */
+  /** @param edit transforms the markup of the pages */
   constructor(private readonly edit?: (markup: string) => string) {}
 
   /** Responds to a request for one of the {@link fileRoutes}. */

@@ -14,12 +14,12 @@ export class LabWatch {
 
   start(onView: (view: LabView) => void): void {
     this.onView = onView;
-    document.addEventListener('visibilitychange', () => void this.look());
-    void this.look();
+    document.addEventListener('visibilitychange', () => void this.refresh());
+    void this.refresh();
   }
 
   /** Polls now. Call this after a change, so that the page shows it immediately. */
-  async look(wish?: TrafficWish | 'stop'): Promise<void> {
+  async refresh(wish?: TrafficWish | 'stop'): Promise<void> {
     clearTimeout(this.timer);
     if (document.hidden && wish === undefined) return;
     const ask = (this.latestAsk += 1);
@@ -27,10 +27,10 @@ export class LabWatch {
     // A slow response must not overwrite a newer one.
     if (ask !== this.latestAsk) return;
     if (answer.kind === 'done') {
-      this.latest = answer.said;
-      this.onView(answer.said);
+      this.latest = answer.body;
+      this.onView(answer.body);
     }
     const isIdle = this.latest === undefined || this.latest.traffic.state === 'idle';
-    this.timer = setTimeout(() => void this.look(), isIdle ? pollMs.idle : pollMs.busy);
+    this.timer = setTimeout(() => void this.refresh(), isIdle ? pollMs.idle : pollMs.busy);
   }
 }

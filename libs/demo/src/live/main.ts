@@ -39,7 +39,7 @@ const onCommand =
     const answer = await command(access, kind, name);
     const tone = answer.kind === 'done' ? 'plain' : 'warn';
     happenings.add([{ tone, text: commandWords(kind, name, answer) }], new Date());
-    await lab?.look();
+    await lab?.refresh();
   });
 document.body.dataset['commands'] = access ? 'here' : 'elsewhere';
 
@@ -137,9 +137,9 @@ async function offerToBreak({
   const carryOut = async (title: string, order: object): Promise<void> => {
     const answer = await ask<{ readonly name?: string }>(access, order);
     happenings.add([{ tone: answer.kind === 'done' ? 'plain' : 'warn', text: orderWords(title, answer) }], new Date());
-    await lab.look();
+    await lab.refresh();
   };
-  const traffic = new TrafficPanel((wish) => void lab.look(wish));
+  const traffic = new TrafficPanel((wish) => void lab.refresh(wish));
   const frontends = new FrontendCards(byId('frontends'), onCommand);
   const cuts = new CutPanel((order) =>
     order.kind === 'cut'
@@ -163,7 +163,7 @@ async function offerToBreak({
   void tour.show();
   listenForKeys((key) => {
     if (key === 's') traffic.toggle();
-    else if (key === 't') tour.goOn();
+    else if (key === 't') tour.open();
     else return breakages.press(key);
     return true;
   });

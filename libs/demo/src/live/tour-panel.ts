@@ -29,7 +29,7 @@ export class TourPanel {
     if (answer.kind !== 'done') return;
     const template = byId<HTMLTemplateElement>('tour-step');
     this.list.replaceChildren(
-      ...answer.said.steps.map(({ id, title, look, why }) => {
+      ...answer.body.steps.map(({ id, title, look, why }) => {
         const row = part(template.content.cloneNode(true) as DocumentFragment, 'li');
         const button = part<HTMLButtonElement>(row, 'button');
         showText(button, title);
@@ -43,7 +43,7 @@ export class TourPanel {
   }
 
   /** Opens the tour and focuses the next step. */
-  goOn(): void {
+  open(): void {
     this.details.open = true;
     const next = this.list.querySelector('[data-step="next"]') ?? this.list.firstElementChild;
     next?.querySelector('button')?.focus();
@@ -54,11 +54,11 @@ export class TourPanel {
     row.dataset['step'] = 'begun';
     showText(found, 'Running …');
     const answer = await ask<TourResult>(this.access, { kind: 'tour', step }, stepLimitMs);
-    const isKept = answer.kind === 'done' && answer.said.ok;
+    const isKept = answer.kind === 'done' && answer.body.ok;
     row.dataset['step'] = isKept ? 'kept' : 'broken';
     showText(
       found,
-      answer.kind === 'done' ? answer.said.found : answer.kind === 'refused' ? answer.why : 'The lab does not respond.',
+      answer.kind === 'done' ? answer.body.found : answer.kind === 'refused' ? answer.why : 'The lab does not respond.',
     );
     if (!isKept) return;
     offerNext(row.nextElementSibling);

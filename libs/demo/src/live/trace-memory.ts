@@ -17,7 +17,7 @@ const electionPauseMs = 2_000;
 
 /** Stores the messages that the replicas have exchanged in the last 30 seconds. */
 export class TraceMemory {
-  private readonly said = new Map<string, Delivery>();
+  private readonly deliveries = new Map<string, Delivery>();
   /** The latest wall-clock time that any replica has reported. */
   nowMs = 0;
 
@@ -26,21 +26,21 @@ export class TraceMemory {
       this.nowMs = Math.max(this.nowMs, nowMs);
       for (const note of notes) this.note(note);
     }
-    for (const [key, said] of this.said) {
+    for (const [key, said] of this.deliveries) {
       if (timeOf(said) > this.nowMs - keptMs) break;
-      this.said.delete(key);
+      this.deliveries.delete(key);
     }
   }
 
   between(fromMs: number, toMs: number): readonly Delivery[] {
-    return [...this.said.values()]
+    return [...this.deliveries.values()]
       .filter((said) => timeOf(said) >= fromMs && timeOf(said) <= toMs)
       .sort((one, other) => timeOf(one) - timeOf(other));
   }
 
   /** Returns the time span of the vote requests and responses of the last election. */
   lastElection(): { readonly fromMs: number; readonly toMs: number } | undefined {
-    const votes = [...this.said.values()]
+    const votes = [...this.deliveries.values()]
       .filter(({ kind }) => kind === 'vote')
       .map(timeOf)
       .sort((one, other) => other - one);
@@ -51,10 +51,10 @@ export class TraceMemory {
 
   private note({ from, to, kind, isAnswer, request, isSent, atMs, text }: TracedMessage): void {
     const key = `${from}>${to} ${request} ${isAnswer}`;
-    const said = this.said.get(key) ?? { from, to, kind, isAnswer, text, sentMs: undefined, heardMs: undefined };
+    const said = this.deliveries.get(key) ?? { from, to, kind, isAnswer, text, sentMs: undefined, heardMs: undefined };
     if (isSent) said.sentMs = atMs;
     else said.heardMs = atMs;
-    this.said.set(key, said);
+    this.deliveries.set(key, said);
   }
 }
 

@@ -54,7 +54,7 @@ export class TracePanel {
     const order = this.details.open ? { kind: 'message-trace', sinceMs: this.memory.nowMs } : { kind: 'message-trace' };
     const answer = await ask<{ readonly replicas: readonly MessageTrace[] }>(this.access, order);
     if (answer.kind !== 'done') return;
-    const { replicas } = answer.said;
+    const { replicas } = answer.body;
     this.memory.add(replicas);
     this.replicas = [...new Set([...this.replicas, ...replicas.map(({ replica }) => replica)])].sort();
     this.onLogs(replicas);
@@ -90,8 +90,8 @@ export class TracePanel {
     const { fromMs, toMs } = this.window(liveMs);
     const said = this.memory.between(fromMs, toMs);
     const arrows = said
-      .map(({ sentMs, heardMs, ...message }) => ({ ...message, sentAt: sentMs ?? heardMs ?? liveMs, heardAt: heardMs }))
-      .filter(({ sentAt, heardAt }) => heardAt !== undefined || liveMs - sentAt > lostAfterMs);
+      .map(({ sentMs, heardMs, ...message }) => ({ ...message, sentAt: sentMs ?? heardMs ?? liveMs, receivedAt: heardMs }))
+      .filter(({ sentAt, receivedAt }) => receivedAt !== undefined || liveMs - sentAt > lostAfterMs);
     drawTrace(this.chart, arrows, { lanes: this.replicas, laneHeightPx: 62, fromAt: fromMs, toAt: toMs });
     const names = byId('trace-replicas');
     if (names.childElementCount !== this.replicas.length)

@@ -65,14 +65,14 @@ export function leaderLine({ frontend, leader, replicas }: ClusterView): string 
   return `${leader.id} leads in term ${leader.term}`;
 }
 
-/** Describes in plain words whether the cache has a lease from the catalog. */
+/** Summarizes the state of the cache's lease in one line. */
 export function leaseLine({ isLeaseInForce, leaseRemainingMs }: CacheView): string {
   return isLeaseInForce
     ? `Lease expires in ${seconds(leaseRemainingMs)} unless renewed`
     : 'No lease: every request goes to the catalog';
 }
 
-/** Describes the lease in technical terms. */
+/** Explains what the state of the lease means. */
 export function leaseTerm({ isLeaseInForce, epoch }: CacheView): string {
   return isLeaseInForce
     ? `This cache holds a lease from the catalog (epoch ${epoch ?? '?'}). Until the lease expires, the catalog notifies this cache of every sale before the sale is acknowledged.`

@@ -7,7 +7,7 @@ export interface Arrow {
   readonly text: string;
   readonly sentAt: number;
   /** The time of receipt, or undefined if the message was never received. */
-  readonly heardAt: number | undefined;
+  readonly receivedAt: number | undefined;
   readonly isCurrent?: boolean;
 }
 
@@ -55,12 +55,12 @@ export function drawTrace(
 }
 
 function drawArrow(
-  { from, to, kind, isAnswer, text, sentAt, heardAt, isCurrent }: Arrow,
+  { from, to, kind, isAnswer, text, sentAt, receivedAt, isCurrent }: Arrow,
   { across, laneOf }: Scales,
 ): SVGElement {
-  const isLost = heardAt === undefined;
+  const isLost = receivedAt === undefined;
   const [x1, y1] = [across(sentAt), laneOf(from)];
-  const [x2, y2] = isLost ? [x1 + 6, y1 + (laneOf(to) - y1) * 0.42] : [across(heardAt), laneOf(to)];
+  const [x2, y2] = isLost ? [x1 + 6, y1 + (laneOf(to) - y1) * 0.42] : [across(receivedAt), laneOf(to)];
   const arrow = shape(
     'g',
     { 'data-said': isLost ? 'lost' : kind },

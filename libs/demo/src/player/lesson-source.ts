@@ -20,6 +20,6 @@ export const askLab: LessonSource = async (name) => {
   const access = await findLabAccess();
   const answer = access && (await ask<LessonsAnswer>(access, { kind: 'rules', name }));
   return answer?.kind === 'done'
-    ? answer.said
+    ? answer.body
     : { kind: 'failed', why: answer?.kind === 'refused' ? answer.why : withoutLab };
 };

@@ -35,9 +35,9 @@ export class RunChart {
     const count = Math.max(2 * stepsAhead, Math.round(chart.clientWidth / stepWidthPx));
     const fromAt = Math.max(0, at + stepsAhead - count);
     const arrows = this.arrows
-      .filter(({ sentAt, heardAt }) => sentAt <= at && (heardAt ?? sentAt) >= fromAt)
+      .filter(({ sentAt, receivedAt }) => sentAt <= at && (receivedAt ?? sentAt) >= fromAt)
       .slice(-arrowsMax)
-      .map((arrow) => ({ ...arrow, isCurrent: arrow.sentAt === at || arrow.heardAt === at }));
+      .map((arrow) => ({ ...arrow, isCurrent: arrow.sentAt === at || arrow.receivedAt === at }));
     const laneHeightPx = Math.max(22, Math.min(50, Math.round(180 / lanes.length)));
     const scales = drawTrace(chart, arrows, { lanes, laneHeightPx, fromAt, toAt: fromAt + count });
     const { across, laneOf, height } = scales;
@@ -68,9 +68,9 @@ function arrowsOf(events: readonly (PlayedEvent | undefined)[], steps: readonly 
   return events.flatMap((event, sentAt) => {
     if (event?.kind !== 'message') return [];
     const { from, to, topic: kind, isAnswer, text, heardMs } = event;
-    const heardAt =
+    const receivedAt =
       heardMs === null ? undefined : (arrivals.get(event) ?? Math.max(sentAt + 1, firstStepFrom(steps, heardMs)) - 0.3);
-    return [{ from, to, kind, isAnswer, text, sentAt, heardAt }];
+    return [{ from, to, kind, isAnswer, text, sentAt, receivedAt }];
   });
 }
 

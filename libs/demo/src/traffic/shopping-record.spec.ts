@@ -9,7 +9,7 @@ function orders(record: ShoppingRecord, fromMs: number, toMs: number): void {
 describe('the traffic record', () => {
   it('counts orders and reads per tick, with the latency percentiles of the preceding second', () => {
     const record = new ShoppingRecord(0);
-    record.looked(20);
+    record.queried(20);
     orders(record, 0, 200);
     record.acknowledged({ sentAtMs: 150, atMs: 290 });
 
@@ -56,7 +56,7 @@ describe('the traffic record', () => {
   it('keeps the last 30 seconds, even after a stall, and stops changing when the traffic has ended', () => {
     const record = new ShoppingRecord(0);
     orders(record, 0, 100);
-    record.looked(3_600_000);
+    record.queried(3_600_000);
     record.end(3_600_100);
 
     const view = record.view(9_999_999);

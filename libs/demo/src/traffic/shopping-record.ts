@@ -44,8 +44,8 @@ export class ShoppingRecord {
   private longestSilenceMs = 0;
 
   /** @param begunAtMs a time on a monotonic clock, which all other times must use too */
-  constructor(begunAtMs: number) {
-    this.tickEndMs = begunAtMs + tickMs;
+  constructor(startedAtMs: number) {
+    this.tickEndMs = startedAtMs + tickMs;
   }
 
   acknowledged({ sentAtMs, atMs }: { readonly sentAtMs: number; readonly atMs: number }): void {
@@ -64,7 +64,7 @@ export class ShoppingRecord {
     }
   }
 
-  looked(atMs: number): void {
+  queried(atMs: number): void {
     this.closeTicks(atMs);
     this.tick.reads += 1;
     this.reads += 1;

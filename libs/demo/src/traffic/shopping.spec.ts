@@ -24,7 +24,7 @@ it('orders another toy when one has been removed from the catalog', async () => 
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 
   const shopping: Shopping = new Shopping([url], { perSecond: 20, orderShare: 1, seconds: 30 });
-  await shopping.left;
+  await shopping.finished;
   server.close();
 
   expect(shopping.acknowledged.length).toBeGreaterThan(0);

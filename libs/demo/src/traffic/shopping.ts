@@ -37,9 +37,9 @@ const worthAnotherTry: ReadonlySet<string> = new Set(['outcome_unknown', 'no_lea
 export class Shopping {
   readonly acknowledged: AcknowledgedOrder[] = [];
   readonly record: ShoppingRecord;
-  readonly begunAtMs = performance.now();
+  readonly startedAtMs = performance.now();
   /** Resolves when the traffic has ended and every request has completed or timed out. Never rejects. */
-  readonly left: Promise<void>;
+  readonly finished: Promise<void>;
   private readonly transports: readonly UndiciTransport[];
   private readonly stores: readonly StoreClient[];
   private readonly stop = new AbortController();
@@ -55,17 +55,17 @@ export class Shopping {
   ) {
     // Every request in flight adds an abort listener.
     setMaxListeners(inFlightMax, this.giveUp.signal);
-    this.record = new ShoppingRecord(this.begunAtMs);
+    this.record = new ShoppingRecord(this.startedAtMs);
     this.transports = urls.map(
       (baseUrl) => new UndiciTransport({ baseUrl, receiver: 'store', connections: inFlightMax }),
     );
     this.stores = this.transports.map((transport) => new StoreClient(transport, { sessionId: 'lab-shoppers' }));
-    this.left = this.shop();
+    this.finished = this.shop();
   }
 
   get remainingMs(): number {
     if (this.stop.signal.aborted) return 0;
-    return Math.max(0, Math.round(this.begunAtMs + this.wish.seconds * 1_000 - performance.now()));
+    return Math.max(0, Math.round(this.startedAtMs + this.wish.seconds * 1_000 - performance.now()));
   }
 
   /** Whether new requests are still being sent. */
@@ -92,7 +92,7 @@ export class Shopping {
     let arrived = 0;
     while (this.isOpen) {
       if (this.toys.length === 0) this.toys = await this.askForToys();
-      const due = arrivedAfter(performance.now() - this.begunAtMs, this.wish);
+      const due = arrivedAfter(performance.now() - this.startedAtMs, this.wish);
       for (; arrived < due; arrived += 1) {
         if (this.inFlight.size >= inFlightMax || this.toys.length === 0) continue;
         const visit = isOrder(arrived, this.wish) ? this.order() : this.look();
@@ -115,7 +115,7 @@ export class Shopping {
     const answer = await this.next()
       .product(this.anyToy(), { deadlineMs: callDeadlineMs, signal: this.giveUp.signal })
       .catch(ignoreFailure);
-    if (answer?.kind === 'product') this.record.looked(performance.now());
+    if (answer?.kind === 'product') this.record.queried(performance.now());
   }
 
   private async order(): Promise<void> {

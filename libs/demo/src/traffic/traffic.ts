@@ -46,7 +46,7 @@ export class Traffic {
   /** Aborts the requests in flight and skips the remaining checks. Call this when the store is stopping. */
   async abandon(): Promise<void> {
     this.shopping?.abandon();
-    await this.shopping?.left;
+    await this.shopping?.finished;
   }
 
   view(): TrafficView {
@@ -76,7 +76,7 @@ export class Traffic {
   }
 
   private async accompany(shopping: Shopping): Promise<void> {
-    await Promise.all([shopping.left, this.watchLeader(shopping), this.checkMeanwhile(shopping)]);
+    await Promise.all([shopping.finished, this.watchLeader(shopping), this.checkMeanwhile(shopping)]);
     if (!shopping.isAbandoned) this.check = await this.ports.checkAll(shopping.acknowledged);
     this.isBusy = false;
   }

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { interleavedRounds, type Schedule } from '../interleaved-rounds.js';
 import { lightGetLoad } from '../light-get-load.js';
-import { startServer, type Yardstick } from '../yardstick.js';
+import { startServer, type Yardstick } from '../server-process.js';
 import type { Pair } from './checkout.js';
 import { budgets, type Compared, type Comparison } from './comparison.js';
 

@@ -5,7 +5,7 @@ import { cpuMicrosOf } from '../cpu-time.js';
 import { sum } from '../figures.js';
 import { orderServiceNames } from '../order-service-names.js';
 import type { OrderService } from '../order-services.js';
-import { startYardstick, type Yardstick } from '../yardstick.js';
+import { startYardstick, type Yardstick } from '../server-process.js';
 
 /**
  * Starts the floor: five bare Node.js processes that exchange the same eight messages per order as the store and make

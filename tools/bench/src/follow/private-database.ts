@@ -1,6 +1,6 @@
 import { startPostgres } from '@quorumkit/leader/internal/testing';
 import pg from 'pg';
-import { startYardstick, type Yardstick } from '../yardstick.js';
+import { startYardstick, type Yardstick } from '../server-process.js';
 
 /** A PostgreSQL server for one measurement, with the clients and applications that use it. */
 export class PrivateDatabase {

@@ -4,7 +4,7 @@ import { interleavedRounds } from '../interleaved-rounds.js';
 import { type GetRound, lightGetLoad } from '../light-get-load.js';
 import type { Measurement } from '../measurement.js';
 import { type RedisServer, startRedis } from '../redis-server.js';
-import type { Yardstick } from '../yardstick.js';
+import type { Yardstick } from '../server-process.js';
 import { articlesSql, newestArticleId } from './articles.js';
 import { machineConditions, withoutPostgres } from './conditions.js';
 import { PrivateDatabase } from './private-database.js';

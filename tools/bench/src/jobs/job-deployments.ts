@@ -48,7 +48,7 @@ export function benchJobDeployments({ restarts }: { readonly restarts: number })
 }
 
 async function deploy(group: JobGroup, restarts: number, callLog: string): Promise<Omit<Findings, 'name'>> {
-  await (await group.leader()).ask('addMinutely', schedules);
+  await (await group.leader()).request('addMinutely', schedules);
   const kills: Kill[] = [];
   const from = Date.now();
   for (let restart = 0; restart < restarts; restart++) {
@@ -62,9 +62,9 @@ async function deploy(group: JobGroup, restarts: number, callLog: string): Promi
   }
   const through = Date.now();
   await sleep(3000);
-  await (await group.leader()).ask('pauseAll');
+  await (await group.leader()).request('pauseAll');
   const rows = await until('every run to end', async () => {
-    const found = await (await group.leader()).ask('histories');
+    const found = await (await group.leader()).request('histories');
     await sleep(1000);
     return found.some(({ outcome }) => outcome === 'running' || outcome === 'waiting') ? undefined : found;
   });

@@ -14,7 +14,7 @@ const patienceMs = 120_000;
 export class JobMember {
   private child: ChildProcess | undefined;
   private isFrozen = false;
-  private waiting: { resolve(answer: unknown): void; reject(error: Error): void } | undefined;
+  private waiting: { resolve(result: unknown): void; reject(error: Error): void } | undefined;
 
   constructor(
     private readonly setup: Omit<MemberSetup, 'clockAheadMs'>,
@@ -34,17 +34,17 @@ export class JobMember {
     this.child = child;
     this.isFrozen = false;
     child.on('message', (message: MemberMessage) =>
-      'call' in message ? this.calls.push(message.call) : this.waiting?.resolve(message.answer),
+      'call' in message ? this.calls.push(message.call) : this.waiting?.resolve(message.result),
     );
     child.on('exit', (code) =>
       this.waiting?.reject(new Error(`Member ${this.setup.nodeId} exited with code ${code}.`)),
     );
-    await this.answer();
+    await this.result();
   }
 
-  ask<N extends keyof MemberAnswers>(name: N, argument = 0): Promise<Awaited<ReturnType<MemberAnswers[N]>>> {
+  request<N extends keyof MemberAnswers>(name: N, argument = 0): Promise<Awaited<ReturnType<MemberAnswers[N]>>> {
     this.child?.send([name, argument]);
-    return this.answer() as Promise<Awaited<ReturnType<MemberAnswers[N]>>>;
+    return this.result() as Promise<Awaited<ReturnType<MemberAnswers[N]>>>;
   }
 
   get pid(): number | undefined {
@@ -64,7 +64,7 @@ export class JobMember {
     this.child?.kill('SIGSTOP');
   }
 
-  private answer(): Promise<unknown> {
+  private result(): Promise<unknown> {
     return new Promise((resolve, reject) => (this.waiting = { resolve, reject }));
   }
 }
@@ -96,7 +96,7 @@ export class JobGroup {
   leader(): Promise<JobMember> {
     return until('a leader', async () => {
       const up = this.members.filter(({ isUp }) => isUp);
-      const all = await Promise.all(up.map((member) => member.ask('status')));
+      const all = await Promise.all(up.map((member) => member.request('status')));
       const agree = all.every(({ isReady, term }) => isReady && term === all[0]?.term);
       return agree ? up[all.findIndex(({ serving }) => serving)] : undefined;
     });

@@ -43,10 +43,10 @@ async function killLeaders(group: JobGroup, kills: number): Promise<Findings> {
     await leader.kill();
     findings.lateMs.push((await runFrom(nextDueAt)).at - nextDueAt);
     await leader.start();
-    note(findings, await leader.ask('history'));
+    note(findings, await leader.request('history'));
   }
   const { dueAt: end } = await runFrom(Date.now());
-  for (const member of group.members) note(findings, await member.ask('history'));
+  for (const member of group.members) note(findings, await member.request('history'));
   check(findings, group.calls, end);
   return findings;
 }

@@ -166,6 +166,6 @@ const answers: MemberAnswers = {
 };
 
 process.on('message', ([name, argument]: Question) => {
-  void Promise.resolve(answers[name](argument)).then((answer) => tell({ answer }));
+  void Promise.resolve(answers[name](argument)).then((result) => tell({ result }));
 });
-tell({ answer: 'started' });
+tell({ result: 'started' });

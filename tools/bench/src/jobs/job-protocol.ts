@@ -54,4 +54,4 @@ export interface MemberAnswers {
 }
 
 export type Question = readonly [name: keyof MemberAnswers, argument: number];
-export type MemberMessage = { readonly call: Call } | { readonly answer: unknown };
+export type MemberMessage = { readonly call: Call } | { readonly result: unknown };

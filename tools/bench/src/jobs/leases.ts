@@ -113,7 +113,7 @@ async function firstWrite(group: JobGroup, rounds: number, fail: (leader: JobMem
     const leader = await group.leader();
     await fail(leader);
     const follower = group.members.find((member) => member !== leader) as JobMember;
-    seconds.push((await follower.ask('mutateMs')) / 1000);
+    seconds.push((await follower.request('mutateMs')) / 1000);
     await leader.kill();
     await leader.start();
   }

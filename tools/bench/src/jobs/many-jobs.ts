@@ -37,15 +37,15 @@ export function benchManyJobs(): Promise<Measurement> {
 }
 
 async function measure(group: JobGroup): Promise<number[]> {
-  const settle = () => until('the jobs to run', async () => (await group.leader()).ask('settle'));
+  const settle = () => until('the jobs to run', async () => (await group.leader()).request('settle'));
   await settle();
   const weighed = await group.leader();
-  const empty = await weighed.ask('weigh');
+  const empty = await weighed.request('weigh');
   for (let run = 1; run <= runs; run++) {
-    await Promise.all(group.members.map((member) => member.ask('setClock', run * minuteMs)));
+    await Promise.all(group.members.map((member) => member.request('setClock', run * minuteMs)));
     await settle();
   }
-  const full = await weighed.ask('weigh');
+  const full = await weighed.request('weigh');
 
   const leader = await group.leader();
   const killedAt = performance.now();
@@ -56,7 +56,7 @@ async function measure(group: JobGroup): Promise<number[]> {
   await group.kill();
   await Promise.all(group.members.map((member) => member.start((runs + 60) * minuteMs)));
   const { servedMs, stallMs } = await settle();
-  const history = await (await group.leader()).ask('history');
+  const history = await (await group.leader()).request('history');
   if (history.length < runs || !history.some(({ count }) => (count ?? 0) >= 59))
     throw new Error(`The hour is not in the history: ${JSON.stringify(history.slice(0, 3))}`);
 

@@ -66,19 +66,19 @@ async function measure(
   try {
     const first = await group.leader();
     const createdMs =
-      (await first.ask('addYearly', count - everySecond - minutely)) +
-      (await first.ask('addMinutely', minutely)) +
-      (await first.ask('addEverySecond', everySecond));
+      (await first.request('addYearly', count - everySecond - minutely)) +
+      (await first.request('addMinutely', minutely)) +
+      (await first.request('addEverySecond', everySecond));
     await sleep(warmUpMs);
     const leader = await group.leader();
-    const before = await leader.ask('usage');
+    const before = await leader.request('usage');
     await sleep(windowMs);
-    const after = await leader.ask('usage');
+    const after = await leader.request('usage');
     return {
       cpuMsPerRun: (after.cpuMs - before.cpuMs) / (after.runs - before.runs),
       createdPerSecond: (1000 * count) / createdMs,
-      listMs: await leader.ask('listMs'),
-      heapMb: (await leader.ask('weigh')).heapBytes / 1e6,
+      listMs: await leader.request('listMs'),
+      heapMb: (await leader.request('weigh')).heapBytes / 1e6,
     };
   } finally {
     await group.kill();

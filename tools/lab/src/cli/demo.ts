@@ -13,37 +13,37 @@ import { stopOnHangUp } from './stop-on-hang-up.js';
  * Starts a temporary store, runs the guided tour unattended, and reports whether every guarantee held. Resolves to the
  * exit code.
  */
-export async function demo({ say }: { readonly say: (line: string) => void }): Promise<number> {
+export async function demo({ log }: { readonly log: (line: string) => void }): Promise<number> {
   const dataDir = await mkdtemp(join(tmpdir(), 'toystore-demo-'));
   let store: LocalStore | undefined;
   const interrupts = new Interrupts({
     onFirst: () => {
-      say('\nStopping the store. Press Ctrl-C again to stop it immediately.');
+      log('\nStopping the store. Press Ctrl-C again to stop it immediately.');
       void store?.stop();
     },
   });
-  stopOnHangUp(interrupts, () => store, say);
+  stopOnHangUp(interrupts, () => store, log);
   const { signal } = interrupts;
   const interrupted = once(signal, 'abort').then(() => false);
   let isKept = false;
   try {
-    say('Starting a store …');
+    log('Starting a store …');
     const onStarting = (starting: LocalStore): void => {
       store = starting;
       if (signal.aborted) void starting.stop();
     };
     const started = await startStore({ dataDir, faults: true, env: { RESTOCK: 'on' }, onStarting });
-    isKept = await Promise.race([isTourKept(started, { say, signal }), interrupted]);
+    isKept = await Promise.race([isTourKept(started, { log, signal }), interrupted]);
   } catch (error) {
     if (!signal.aborted) throw error;
   } finally {
     await store?.stop();
   }
   if (!isKept && !signal.aborted) {
-    say(`\nA guarantee was violated. The logs and data of the processes are in ${dataDir}.`);
+    log(`\nA guarantee was violated. The logs and data of the processes are in ${dataDir}.`);
     return 1;
   }
-  if (isKept) say('\nEvery guarantee held.');
+  if (isKept) log('\nEvery guarantee held.');
   await rm(dataDir, { recursive: true, force: true });
   return interrupts.exitCode ?? 0;
 }
@@ -51,15 +51,15 @@ export async function demo({ say }: { readonly say: (line: string) => void }): P
 /** Runs the steps of the tour until one fails. Returns whether all of them succeeded. */
 async function isTourKept(
   store: LocalStore,
-  { say, signal }: { readonly say: (line: string) => void; readonly signal: AbortSignal },
+  { log, signal }: { readonly log: (line: string) => void; readonly signal: AbortSignal },
 ): Promise<boolean> {
-  for (const page of store.pageUrls) say(`Watch it: ${page}`);
+  for (const page of store.pageUrls) log(`Watch it: ${page}`);
   for (const [offset, { title, look, why, run }] of tourOf(store).entries()) {
-    say(`\n${offset + 1}. ${title}\n   ${look}`);
+    log(`\n${offset + 1}. ${title}\n   ${look}`);
     const { ok, found } = await run(store).catch((error: unknown) => ({ ok: false, found: messageOf(error) }));
     // The result of a step is meaningless if the store was being stopped, so it is not reported.
     if (signal.aborted) return false;
-    say(`   ${ok ? '✓' : '✗'} ${found}\n   ${why}`);
+    log(`   ${ok ? '✓' : '✗'} ${found}\n   ${why}`);
     if (!ok) return false;
   }
   return true;

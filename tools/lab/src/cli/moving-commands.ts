@@ -3,7 +3,7 @@ import type { LabCommand } from '../control/lab-command.js';
 import { shellWord } from '../hints/shell-word.js';
 import type { ExportReport } from '../moving/export-store.js';
 import { defaultDataDir } from '../store/defaults.js';
-import { hasPassword, shownEngine } from '../store/shown-engine.js';
+import { hasPassword, shownEngine } from '../store/redact-engine.js';
 import { typedPath } from './typed-path.js';
 
 interface MovingOptions {

@@ -24,6 +24,7 @@ import { explanationLines } from './explanation-lines.js';
 import { addMovingCommands, type ImportStore } from './moving-commands.js';
 import { addToysCommand } from './toys-command.js';
 import { typedPath } from './typed-path.js';
+import type { UpOptions } from './up.js';
 
 interface ClientOptions {
   readonly dataDir: string;
@@ -62,16 +63,7 @@ export interface ProgramPorts {
   readonly send: typeof sendCommand;
   /** Like `send`, for processes that the lab did not start. Their addresses come from the environment file. */
   readonly sendToMembers: (environmentFile: string, command: LabCommand) => Promise<unknown>;
-  readonly up: (options: {
-    port: number;
-    dataDir: string;
-    faults: boolean;
-    frontends: number;
-    catalogs?: number;
-    engine?: string;
-    currency?: string;
-    restock?: boolean;
-  }) => Promise<void>;
+  readonly up: (options: UpOptions) => Promise<void>;
   readonly importStore: ImportStore;
   /** Runs the demo and resolves to the exit code, which is 0 if every step of the tour succeeded. */
   readonly demo: () => Promise<number>;

@@ -12,21 +12,21 @@ import type { LocalStore } from '../store/local-store.js';
 export function stopOnHangUp(
   interrupts: Interrupts,
   store: () => LocalStore | undefined,
-  say: (line: string) => void,
+  log: (line: string) => void,
 ): void {
   onHangUp((hangUp) => {
-    if (hangUp === 'detached') return say('SIGHUP was ignored because the lab has no terminal.');
+    if (hangUp === 'detached') return log('SIGHUP was ignored because the lab has no terminal.');
     if (interrupts.signal.aborted) return;
     interrupts.hangUp();
     const reason = 'SIGHUP: the terminal was closed. Stopping the store.';
-    say(reason);
+    log(reason);
     const running = store();
     if (running === undefined) return;
     try {
       // The line above has usually gone to the closed terminal.
       appendFileSync(join(running.dataDir, 'lab.log'), `${new Date().toISOString()} ${reason}\n`);
     } catch (error) {
-      say(`lab.log cannot be written: ${messageOf(error)}`);
+      log(`lab.log cannot be written: ${messageOf(error)}`);
     }
     void running.stop();
   });

@@ -10,7 +10,7 @@ import { commandsForStore } from '../hints/commands-for-store.js';
 import { shellWord } from '../hints/shell-word.js';
 import { shopSettings } from './shop-settings.js';
 import { storeSettings } from './store-settings.js';
-import { hasPassword, shownEngine } from '../store/shown-engine.js';
+import { hasPassword, shownEngine } from '../store/redact-engine.js';
 import { engineEnvironment } from '../store/store-name.js';
 import { LabError } from '../lab-error.js';
 import { watchFirstImport } from '../toys/first-import.js';
@@ -18,11 +18,7 @@ import { stopOnHangUp } from './stop-on-hang-up.js';
 import { typedPath } from './typed-path.js';
 import { welcome } from './welcome.js';
 
-/**
- * Runs the store in the foreground until a signal or `lab down` stops it. The processes write to their log files, not
- * to the terminal. The first signal stops the store gracefully, and a second one stops it immediately.
- */
-export async function up(options: {
+export interface UpOptions {
   port: number;
   dataDir: string;
   faults: boolean;
@@ -31,11 +27,16 @@ export async function up(options: {
   engine?: string;
   currency?: string;
   restock?: boolean;
-  say: (line: string) => void;
-}): Promise<void> {
+}
+
+/**
+ * Runs the store in the foreground until a signal or `lab down` stops it. The processes write to their log files, not
+ * to the terminal. The first signal stops the store gracefully, and a second one stops it immediately.
+ */
+export async function up(options: UpOptions & { log: (line: string) => void }): Promise<void> {
   const { port, faults, frontends, catalogs } = options;
   const dataDir = resolve(options.dataDir);
-  const say = (text: string): void => options.say(commandsForStore(text, { dataDir, port }));
+  const log = (text: string): void => options.log(commandsForStore(text, { dataDir, port }));
   const env = {
     ...storeSettings(process.env, typedPath),
     ...(options.engine !== undefined && { ENGINE: options.engine }),
@@ -43,11 +44,11 @@ export async function up(options: {
   };
   const toys = (env as Record<string, string | undefined>)['TOYS_CSV'];
   if (toys !== undefined && existsSync(join(dataDir, 'catalog', 'catalog.csv')))
-    say(
+    log(
       `${toys} is ignored: the store in ${dataDir} imported its toys when it first started. To import new toys and prices while it runs: npm run lab -- toys import ${[shellWord(toys), process.env['TOYS_CSV_OPTIONS']].filter(Boolean).join(' ')}`,
     );
   if (options.engine !== undefined && options.engine !== process.env['ENGINE'] && hasPassword(options.engine))
-    say(
+    log(
       `The password in --engine is visible to every user of this machine in the process list. Put it into a file instead, set ENGINE_PASSWORD_FILE to the path of that file, and run: npm start -- --engine ${shellWord(shownEngine(options.engine))}`,
     );
   const firstImport = watchFirstImport(dataDir);
@@ -55,15 +56,15 @@ export async function up(options: {
   let ready = false;
   const interrupts = new Interrupts({
     onFirst: (signal) => {
-      say(`${signal}: stopping the store. A second signal stops it immediately.`);
+      log(`${signal}: stopping the store. A second signal stops it immediately.`);
       void starting?.stop();
     },
     onAgain: (signal) => {
-      say(`${signal} again: stopping immediately.`);
+      log(`${signal} again: stopping immediately.`);
       void starting?.stopNow();
     },
   });
-  stopOnHangUp(interrupts, () => starting, say);
+  stopOnHangUp(interrupts, () => starting, log);
 
   try {
     const store = await startStore({
@@ -73,44 +74,44 @@ export async function up(options: {
       frontends,
       ...(catalogs !== undefined && { catalogs }),
       env,
-      onNetworkTrouble: say,
-      onNotice: say,
+      onNetworkTrouble: log,
+      onNotice: log,
       onMissing: ({ name, why }) =>
-        say(
+        log(
           `${name} is missing, and the store opens without it. ${why}\nTo start it again: npm run lab -- start ${name}`,
         ),
       onStarting: (store) => {
         starting = store;
-        say(
+        log(
           `Starting ${several(store, 'catalog')}, three order replicas and ${several(store, 'frontend')} in ${dataDir} …`,
         );
         void serverTrouble({ ...env, ...engineEnvironment({ ...process.env, ...env }, dataDir) }).then((trouble) => {
           if (trouble !== undefined)
-            say(`The store will open when its log server is available. Current problem: ${trouble}`);
+            log(`The store will open when its log server is available. Current problem: ${trouble}`);
         });
         if (interrupts.signal.aborted) void store.stop();
       },
       onUnexpectedExit: (name, exit) => {
         // During startup, the error from startStore already reports the exit, with the last log lines.
         if (ready)
-          say(
+          log(
             `${name} (pid ${exit.pid}) ended unexpectedly${howItEnded(exit)}. It stays down until it is started again: npm run lab -- start ${name}. Its log: ${serviceLogPath(`${dataDir}/${name}`)}`,
           );
       },
     });
     ready = true;
     const report = firstImport();
-    if (report !== undefined) options.say(report.text);
-    say(welcome(store));
+    if (report !== undefined) options.log(report.text);
+    log(welcome(store));
     await store.stopped;
-    say('Everything has stopped.');
+    log('Everything has stopped.');
   } catch (error) {
     if (!interrupts.signal.aborted) {
       const report = firstImport();
       throw report?.usable === false ? new LabError('start-failed', report.text, { cause: error }) : error;
     }
     await starting?.stopped;
-    say('Everything has stopped.');
+    log('Everything has stopped.');
   }
 }
 

@@ -30,8 +30,8 @@ async function wish(
   const spec = specs.find((each) => each.name === name);
   if (spec === undefined) throw new TypeError(name);
   const transport = new MemoryTransport(() => answer, name);
-  const standing: ServiceStanding = { name, pid: 4711, state, spec };
-  const asked = wishFault(standing, new ServicePeers(specs, () => transport).peer(name), wanted);
+  const supervised: ServiceStanding = { name, pid: 4711, state, spec };
+  const asked = wishFault(supervised, new ServicePeers(specs, () => transport).peer(name), wanted);
   const settled = await asked.catch((error: unknown) => error);
   return {
     settled,
@@ -62,7 +62,7 @@ describe('a fault injection request', () => {
       /npm start -- --faults/,
     ],
     [
-      'a process that refuses it',
+      'a process that rejects it',
       {
         answer: {
           kind: 'answer',
@@ -74,7 +74,7 @@ describe('a fault injection request', () => {
       'invalid-command',
       /It has no points\./,
     ],
-    ['a process that does not answer', { answer: { kind: 'stay_silent' } }, 'no-answer', /order-2 did not respond/],
+    ['a process that does not respond', { answer: { kind: 'stay_silent' } }, 'no-answer', /order-2 did not respond/],
   ])('is rejected by the lab for %s', async (_whom, how, code, message) => {
     const { settled } = await wish({ kind: 'sync-error' }, how);
 

@@ -37,11 +37,11 @@ export function parseFaultWish(order: Readonly<Record<string, unknown>>): FaultW
 
 /** Sends a fault request to a process that was started with fault injection. */
 export async function wishFault(
-  standing: ServiceStanding,
+  supervised: ServiceStanding,
   peer: ServicePeer,
   wish: FaultWish,
 ): Promise<FaultedProcess> {
-  const { name, pid, state, spec } = standing;
+  const { name, pid, state, spec } = supervised;
   if (spec.kind === 'frontend')
     throw refusal(`${name} stores no data and does not support fault injection; name an order replica or the catalog`);
   if (state === 'dead') throw new LabError('already-dead', `${name} is dead. Start it: npm run lab -- start ${name}`);

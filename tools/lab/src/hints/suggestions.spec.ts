@@ -19,7 +19,7 @@ describe('the suggested commands for a running store', () => {
       'kill --data-dir /tmp/store catalog-leader',
       'another catalog takes over',
     ],
-    ['a log of its own', {}, 'cut --data-dir /tmp/store order-3 order-2', 'create a network partition'],
+    ['embedded Raft', {}, 'cut --data-dir /tmp/store order-3 order-2', 'create a network partition'],
     [
       'a log on a server',
       { isOnServer: true },

@@ -9,7 +9,7 @@ describe('installedIn', () => {
   it.each([
     ['a checkout', '/home/me/toystore/tools/lab/dist/main.js', undefined],
     ['an application', '/home/me/shop/node_modules/toystore/dist/tools/lab/dist/main.js', '/home/me/shop'],
-    ['one of pnpm', '/shop/node_modules/.pnpm/toystore@1/node_modules/toystore/dist/tools/lab/dist/main.js', '/shop'],
+    ['a pnpm installation', '/shop/node_modules/.pnpm/toystore@1/node_modules/toystore/dist/tools/lab/dist/main.js', '/shop'],
   ])('recognizes %s', (_, file, folder) => {
     expect(installedIn(file)).toBe(folder);
   });
@@ -38,12 +38,12 @@ describe('commands in a message', () => {
       'Start it: npx toystore start order-1. Or npx toystore up --faults, npx toystore up, npx toystore-client --clients 5',
     ],
     [
-      'what npx keeps for itself',
+      'an installation in the npx cache',
       { _npx: { packages: ['git+file:///my repo.git'] } },
       "Start it: npx 'git+file:///my repo.git' start order-1. Or npx 'git+file:///my repo.git' up --faults, npx 'git+file:///my repo.git' up, npx --package='git+file:///my repo.git' -- toystore-client --clients 5",
     ],
     [
-      'what npx keeps, several packages at once',
+      'an installation of several packages in the npx cache',
       { _npx: { packages: ['github:a/b', 'c'] } },
       'Start it: npx --package=github:a/b --package=c -- toystore start order-1. Or npx --package=github:a/b --package=c -- toystore up --faults, npx --package=github:a/b --package=c -- toystore up, npx --package=github:a/b --package=c -- toystore-client --clients 5',
     ],

@@ -35,7 +35,8 @@ function portableCommandsIn(folder: string | undefined, env: NodeJS.ProcessEnv):
   }
   if (folder === undefined) return ofCheckout;
   const manifest = join(folder, 'package.json');
-  if (!existsSync(manifest)) return named('toystore', 'toystore-client'); // The folder has no manifest after `npm install --global`.
+  // The folder has no manifest after `npm install --global`.
+  if (!existsSync(manifest)) return named('toystore', 'toystore-client');
   const { _npx: run } = JSON.parse(readFileSync(manifest, 'utf8')) as { _npx?: { packages: readonly string[] } };
   if (run === undefined) return named('npx toystore', 'npx toystore-client');
   // The store was started with `npx URL` and is not installed elsewhere. Given only its name, npx would look for it in

@@ -1,5 +1,5 @@
 import { catalogRoutes, type OrderAudit, orderRoutes, type CatalogAudit } from '@toystore/contracts';
-import { asFileRefusal } from '../file-refusal.js';
+import { asFileRefusal } from '../file-error.js';
 import { LabError, messageOf } from '../lab-error.js';
 import type { ServicePeer } from '../observation/service-peers.js';
 import { salesViolations } from '../verification/orders-are-sales.js';

@@ -59,7 +59,7 @@ describe('FaultNetwork', () => {
       { code: 'invalid-command', message: expect.stringContaining('catalog opens no connections to order-1') },
     ],
     [
-      'healing a pair that is not cut',
+      'healing a pair that is not partitioned',
       () => network.heal({ a: 'order-1', b: 'order-3' }),
       { code: 'not-cut', exitCode: 1 },
     ],

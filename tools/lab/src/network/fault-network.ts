@@ -32,14 +32,14 @@ export class FaultNetwork {
   /** `onTrouble` is called when a link cannot reopen its port. */
   constructor(
     links: readonly StoreLink[],
-    { onTrouble = () => undefined }: { onTrouble?: (message: string) => void } = {},
+    { onError = () => undefined }: { onError?: (message: string) => void } = {},
   ) {
     this.names = [...new Set(links.flatMap(({ from, to }) => [from, to]))].sort();
     const targets = new Map(links.map(({ targetPort }) => [targetPort, new TargetPort(targetPort)]));
     this.targets = targets;
     this.proxies = links.map(
       (link) =>
-        new LinkProxy(link, { target: targets.get(link.targetPort) ?? new TargetPort(link.targetPort), onTrouble }),
+        new LinkProxy(link, { target: targets.get(link.targetPort) ?? new TargetPort(link.targetPort), onError }),
     );
     for (const target of targets.values()) target.watch();
   }

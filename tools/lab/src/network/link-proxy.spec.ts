@@ -92,7 +92,7 @@ beforeEach(async () => {
   target = new TargetPort(targetPort);
   proxy = new LinkProxy(
     { from: 'a', to: 'b', port: await freePort(), targetPort },
-    { target, onTrouble: () => undefined },
+    { target, onError: () => undefined },
   );
   target.watch();
   await until('the link is open', async () => !(await refused()));
@@ -293,7 +293,7 @@ describe('a link whose port is in use', () => {
     const troubles: string[] = [];
     const second = new LinkProxy(
       { from: 'a', to: 'b', port: (occupant.address() as AddressInfo).port, targetPort: target.port },
-      { target, onTrouble: (message) => troubles.push(message) },
+      { target, onError: (message) => troubles.push(message) },
     );
 
     await second.apply(whole);

@@ -18,7 +18,7 @@ const listenRetryMs = 500;
 export class LinkProxy {
   readonly link: StoreLink;
   private readonly target: TargetPort;
-  private readonly onTrouble: (message: string) => void;
+  private readonly onError: (message: string) => void;
   private readonly connections = new Set<LinkConnection>();
   private fate: LinkFate = { refused: false, forwardHeld: false, backHeld: false };
   private server: Server | undefined;
@@ -27,10 +27,10 @@ export class LinkProxy {
   /** Serializes the opening and closing of the port, because opening is asynchronous. */
   private settled: Promise<void> = Promise.resolve();
 
-  constructor(link: StoreLink, options: { target: TargetPort; onTrouble: (message: string) => void }) {
+  constructor(link: StoreLink, options: { target: TargetPort; onError: (message: string) => void }) {
     this.link = link;
     this.target = options.target;
-    this.onTrouble = options.onTrouble;
+    this.onError = options.onError;
     this.target.onChange(() => void this.openOrShut());
   }
 
@@ -81,7 +81,7 @@ export class LinkProxy {
       this.server = server;
     } catch (error) {
       const { from, to, port } = this.link;
-      this.onTrouble(
+      this.onError(
         `Port ${port}, where ${from} reaches ${to}, cannot be opened (${messageOf(error)}). Connections from ${from} are refused until it opens. Retrying.`,
       );
       if (!this.closed) this.retry = setTimeout(() => void this.openOrShut(), listenRetryMs);
@@ -104,7 +104,7 @@ export class LinkProxy {
   private dial(): Socket {
     const socket = connect({ port: this.target.port, host, allowHalfOpen: true, noDelay: true });
     socket.once('error', (error: NodeJS.ErrnoException) => {
-      if (error.code === 'ECONNREFUSED') this.target.noteRefused();
+      if (error.code === 'ECONNREFUSED') this.target.markClosed();
     });
     return socket;
   }

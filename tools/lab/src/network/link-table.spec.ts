@@ -8,25 +8,25 @@ const tableOf = (...cuts: readonly Cut[]) => cuts.reduce(addCut, wholeNetwork);
 describe('fateOf', () => {
   it.each<[string, Cut, LinkFate, LinkFate]>([
     [
-      'a cut holds both directions of every connection',
+      'a partition holds back both directions of every connection',
       cut('a', 'b'),
       { ...whole, forwardHeld: true, backHeld: true },
       { ...whole, forwardHeld: true, backHeld: true },
     ],
     [
-      "a one-way cut holds a's requests, and a's answers to b",
+      "a one-way partition holds back a's requests, and a's responses to b",
       cut('a', 'b', { oneWay: true }),
       { ...whole, forwardHeld: true },
       { ...whole, backHeld: true },
     ],
     [
-      'a refusal refuses the connections of both',
+      'a refusing partition refuses the connections of both processes',
       cut('a', 'b', { refuse: true }),
       { ...whole, refused: true },
       { ...whole, refused: true },
     ],
     [
-      'a one-way refusal leaves the connections of b alone',
+      'a one-way refusing partition does not affect the connections that b opens',
       cut('a', 'b', { refuse: true, oneWay: true }),
       { ...whole, refused: true },
       whole,

@@ -42,7 +42,7 @@ export class TargetPort {
   }
 
   /** Records that a connection was refused, which means that the process no longer listens. */
-  noteRefused(): void {
+  markClosed(): void {
     if (!this.isOpen) return;
     this.turn(false);
     this.watch();

@@ -42,7 +42,7 @@ describe('cacheWaitsOf', () => {
   it.each<[string, ProcessState, MemoryPeer]>([
     ['is dead', 'dead', answering(metrics)],
     ['is paused', 'paused', answering(metrics)],
-    ['does not answer', 'running', () => ({ kind: 'stay_silent' })],
+    ['does not respond', 'running', () => ({ kind: 'stay_silent' })],
     ['refuses', 'running', () => ({ kind: 'answer', status: 503, json: {} })],
   ])('returns undefined for a catalog that %s', async (_, state, answer) => {
     expect(await cacheWaitsOf(...catalog(state, answer))).toBeUndefined();

@@ -13,7 +13,7 @@ interface Member {
 async function find(members: Readonly<Record<string, Member>>): Promise<boolean | undefined> {
   const report = reportStatus(
     Object.keys(members).map((name) => ({
-      standing: { name, pid: null, state: 'running', spec: { kind: name === 'catalog' ? name : 'order', url: '' } },
+      supervised: { name, pid: null, state: 'running', spec: { kind: name === 'catalog' ? name : 'order', url: '' } },
       observation: { ...unobserved, term: 1 },
     })),
   );

@@ -10,12 +10,12 @@ import type { ServicePeer } from './service-peers.js';
 const spec = storeTopology({ basePort: 8080, frontends: 2, dataDir: '/d', repoRoot: '/r' }).at(-1);
 if (spec === undefined) throw new Error('The topology is empty.');
 
-function frontend(state: ProcessState, answer: MemoryPeer): { standing: ServiceStanding; peer: ServicePeer } {
+function frontend(state: ProcessState, answer: MemoryPeer): { supervised: ServiceStanding; peer: ServicePeer } {
   if (spec === undefined) throw new Error('The topology is empty.');
   const internal = new MemoryTransport(answer, spec.name);
   const transport = new MemoryTransport(() => ({ kind: 'stay_silent' }), 'the public port');
   const peer = { spec, transport, internal, orders: new OrderClient(transport), catalog: new CatalogClient(transport) };
-  return { standing: { name: spec.name, pid: 1, state, spec } as ServiceStanding, peer };
+  return { supervised: { name: spec.name, pid: 1, state, spec } as ServiceStanding, peer };
 }
 
 const held = {
@@ -35,12 +35,12 @@ const held = {
 describe('explainAt', () => {
   it('queries the internal listener of the frontend and returns its explanation', async () => {
     const paths: string[] = [];
-    const { standing, peer } = frontend('running', ({ path }) => {
+    const { supervised, peer } = frontend('running', ({ path }) => {
       paths.push(path);
       return { kind: 'answer', status: 200, json: held };
     });
 
-    expect(await explainAt(standing, peer, 'toy car')).toEqual({
+    expect(await explainAt(supervised, peer, 'toy car')).toEqual({
       name: 'frontend-2',
       kind: 'explained',
       wouldServe: 'hit',
@@ -58,9 +58,9 @@ describe('explainAt', () => {
 
   it('reports no version or age for a product that is not cached', async () => {
     const nothing = { wouldServe: 'pass', leaseRemainingMs: 0, because: 'The lease ran out.' };
-    const { standing, peer } = frontend('running', () => ({ kind: 'answer', status: 200, json: nothing }));
+    const { supervised, peer } = frontend('running', () => ({ kind: 'answer', status: 200, json: nothing }));
 
-    expect(await explainAt(standing, peer, 'tux')).toMatchObject({
+    expect(await explainAt(supervised, peer, 'tux')).toMatchObject({
       version: null,
       ageMs: null,
       wouldServe: 'pass',
@@ -70,12 +70,12 @@ describe('explainAt', () => {
 
   it.each<[string, ProcessState, MemoryPeer, RegExp]>([
     ['is paused', 'paused', () => ({ kind: 'answer', status: 200, json: held }), /it is paused/],
-    ['does not answer', 'running', () => ({ kind: 'stay_silent' }), /./],
+    ['does not respond', 'running', () => ({ kind: 'stay_silent' }), /./],
     ['refuses', 'running', () => ({ kind: 'answer', status: 401, json: {} }), /responded with 401/],
   ])('gives the reason why there is no explanation from a frontend that %s', async (_, state, answer, why) => {
-    const { standing, peer } = frontend(state, answer);
+    const { supervised, peer } = frontend(state, answer);
 
-    expect(await explainAt(standing, peer, 'tux')).toMatchObject({ kind: 'silent', why: expect.stringMatching(why) });
+    expect(await explainAt(supervised, peer, 'tux')).toMatchObject({ kind: 'silent', why: expect.stringMatching(why) });
   });
 });
 

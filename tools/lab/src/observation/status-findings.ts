@@ -1,5 +1,5 @@
 import { findEarlierRelease } from './earlier-release.js';
-import { withRefusal } from './refused-orders.js';
+import { withRefusal } from './order-availability.js';
 import type { ServicePeer } from './service-peers.js';
 import type { StatusReport } from './status-report.js';
 

@@ -9,12 +9,12 @@ const topology = storeTopology({ basePort: 8080, dataDir: '/d', repoRoot: '/r' }
 function service(
   name: string,
   over: { state?: ProcessState; role?: string; term?: number } = {},
-): { standing: ServiceStanding; observation: Observation } {
+): { supervised: ServiceStanding; observation: Observation } {
   const spec = topology.find((candidate) => candidate.name === name);
   if (spec === undefined) throw new Error(`no ${name} in the topology`);
   const { state = 'running', role = null, term = null } = over;
   return {
-    standing: { name, state, pid: state === 'dead' ? null : 4711, spec },
+    supervised: { name, state, pid: state === 'dead' ? null : 4711, spec },
     observation: { ...unobserved, role, term },
   };
 }
@@ -52,8 +52,8 @@ describe('reportStatus', () => {
 
   it('reports how far a replica is behind the commit index of its own group', () => {
     const applied = (name: string, appliedIndex: number | null, commitIndex = appliedIndex) => {
-      const { standing } = service(name);
-      return { standing, observation: { ...unobserved, appliedIndex, commitIndex } };
+      const { supervised } = service(name);
+      return { supervised, observation: { ...unobserved, appliedIndex, commitIndex } };
     };
 
     const { services } = reportStatus([

@@ -62,10 +62,10 @@ export const unobserved: Observation = {
 type Standing = Pick<ServiceStatus, 'name' | 'pid' | 'state'> & { readonly spec: Pick<ServiceSpec, 'kind' | 'url'> };
 
 export function reportStatus(
-  services: readonly { readonly standing: Standing; readonly observation: Observation }[],
+  services: readonly { readonly supervised: Standing; readonly observation: Observation }[],
   cut: readonly Cut[] = [],
 ): StatusReport {
-  const rows = services.map(({ standing: { name, pid, state, spec }, observation }): ServiceStatus => ({
+  const rows = services.map(({ supervised: { name, pid, state, spec }, observation }): ServiceStatus => ({
     name,
     kind: spec.kind,
     pid,

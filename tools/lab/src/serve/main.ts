@@ -4,18 +4,18 @@ import { fileURLToPath } from 'node:url';
 import { Interrupts } from '@toystore/contracts';
 import { endProcess } from '../cli/end-process.js';
 import { printFailure } from '../cli/output.js';
-import { asFileRefusal } from '../file-refusal.js';
+import { asFileRefusal } from '../file-error.js';
 import { LabError } from '../lab-error.js';
 
 const checkout = fileURLToPath(new URL('../../../../', import.meta.url));
-const say = (text: string): void => void process.stdout.write(`${text}\n`);
+const log = (text: string): void => void process.stdout.write(`${text}\n`);
 const [, , target = '', ...options] = process.argv;
 
 const interrupts = new Interrupts({ onFirst: () => undefined });
 process.on('SIGHUP', () => interrupts.hangUp());
 // Nx has ended, or the terminal was closed.
 process.stdout.on('error', () => interrupts.hangUp());
-const context = { checkout, say, signal: interrupts.signal };
+const context = { checkout, log, signal: interrupts.signal };
 
 try {
   if (options.length > 0)
@@ -26,6 +26,6 @@ try {
   if (target === 'watch') await (await import('./watch-sources.js')).watchSources(context);
   else await (await import('./serve.js')).serve(target, context);
 } catch (error) {
-  process.exitCode = printFailure({ json: false, stdout: say, stderr: say }, asFileRefusal(error));
+  process.exitCode = printFailure({ json: false, stdout: log, stderr: log }, asFileRefusal(error));
 }
 endProcess();

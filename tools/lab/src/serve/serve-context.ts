@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 export interface ServeContext {
   /** The absolute path of the repository root. */
   readonly checkout: string;
-  readonly say: (text: string) => void;
+  readonly log: (text: string) => void;
   /** Aborted when the user stops the task. */
   readonly signal: AbortSignal;
 }

@@ -13,7 +13,7 @@ import { servedStore } from './served-store.js';
 /** Runs the processes whose kind or name is `target`, until the task is stopped. */
 export async function serve(target: string, context: ServeContext): Promise<void> {
   unloadNxSettings(context.checkout, process.env);
-  for (const notice of loadLabSettings()) context.say(notice);
+  for (const notice of loadLabSettings()) context.log(notice);
   const store = servedStore(context.checkout, process.env);
   const served = store.filter(({ kind, name }) => kind === target || name === target);
   if (served.length === 0) throw new LabError('unknown-name', `The store has no process named '${target}'.`);
@@ -23,7 +23,7 @@ export async function serve(target: string, context: ServeContext): Promise<void
     served.map((spec) =>
       serveProcess(spec, context, async (ended) => {
         if (spec.kind === 'frontend' && (await untilOpen(store, ended)))
-          context.say(`The toy store is open: ${spec.url}`);
+          context.log(`The toy store is open: ${spec.url}`);
       }),
     ),
   );

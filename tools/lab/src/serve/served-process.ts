@@ -26,7 +26,7 @@ export async function serveProcess(
   context: ServeContext,
   onStart: (ended: AbortSignal) => Promise<void>,
 ): Promise<void> {
-  const { checkout, say, signal } = context;
+  const { checkout, log, signal } = context;
   while (!signal.aborted) {
     let build = lastBuild(checkout);
     const digest = outputDigest(checkout, spec.kind);
@@ -37,13 +37,13 @@ export async function serveProcess(
       build = lastBuild(checkout);
       return build !== previous && (run.ended.aborted || outputDigest(checkout, spec.kind) !== digest);
     };
-    if (await pollUntil(isOutdated, signal)) say(readableLine(spec.name, 'Restarting …'));
+    if (await pollUntil(isOutdated, signal)) log(readableLine(spec.name, 'Restarting …'));
     await run.stop();
     await started;
   }
 }
 
-function start(spec: ServiceSpec, { say }: ServeContext): Run {
+function start(spec: ServiceSpec, { log }: ServeContext): Run {
   const child = spawn(process.execPath, ['--enable-source-maps', `--import=${orphanGuard}`, spec.entry], {
     env: { SHUTDOWN_DELAY_MS: '0', ...process.env, ...spec.env },
     stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
@@ -53,7 +53,7 @@ function start(spec: ServiceSpec, { say }: ServeContext): Run {
   });
   for (const input of [child.stdout, child.stderr].filter((stream) => stream !== null))
     createInterface({ input }).on('line', (line) => {
-      if (!line.includes(`"path":"${publicRoutes.ready}"`)) say(readableLine(spec.name, line));
+      if (!line.includes(`"path":"${publicRoutes.ready}"`)) log(readableLine(spec.name, line));
     });
   const ended = new AbortController();
   let isStopping = false;
@@ -61,7 +61,7 @@ function start(spec: ServiceSpec, { say }: ServeContext): Run {
     ended.abort();
     if (isStopping || code === 0) return;
     const cause = String(signal ?? `exit code ${String(code)}`);
-    say(readableLine(spec.name, `The process has ended (${cause}). It starts again when you save a source file.`));
+    log(readableLine(spec.name, `The process has ended (${cause}). It starts again when you save a source file.`));
   });
   return {
     ended: ended.signal,

@@ -3,10 +3,10 @@ import { join } from 'node:path';
 import { storeSettings } from '../cli/store-settings.js';
 import { typedPath } from '../cli/typed-path.js';
 import { LabError } from '../lab-error.js';
-import { requireNoHalfImport } from '../moving/found-store.js';
+import { requireNoHalfImport } from '../moving/bootstrap-store.js';
 import { catalogsIn } from '../store/catalog-count.js';
 import { defaultPort } from '../store/defaults.js';
-import { requireKeptEngine } from '../store/kept-engine.js';
+import { requireKeptEngine } from '../store/unchanged-engine.js';
 import { engineEnvironment } from '../store/store-name.js';
 import { type ServiceSpec, storeTopology } from '../topology/store-topology.js';
 

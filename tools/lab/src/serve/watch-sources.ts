@@ -14,20 +14,20 @@ const apps = ['catalog', 'order', 'frontend'];
  * It compares file metadata instead of subscribing to file events. `tsc --watch` misses files that are replaced by a
  * rename, and @parcel/watcher misses the files in a folder that was moved into place on Linux.
  */
-export async function watchSources({ checkout, say, signal }: ServeContext): Promise<void> {
+export async function watchSources({ checkout, log, signal }: ServeContext): Promise<void> {
   let built = new Map<string, string>();
   let current = built;
   const isChanged = ([project, state]: readonly [string, string]): boolean => built.get(project) !== state;
 
   while (await pollUntil(() => [...(current = sourceStates(checkout))].some(isChanged), signal)) {
-    if (built.size > 0) say('A source file has changed. Building …');
+    if (built.size > 0) log('A source file has changed. Building …');
     for (const [project] of [...current].filter(isChanged)) expireBuild(project);
     // This state was read before the build, so a save during the build causes another one.
     built = current;
     if (await compile(checkout)) {
       announceBuild(checkout);
-      say('The build is up to date. Watching for file changes.');
-    } else if (!signal.aborted) say('The build failed, so no service was restarted. Watching for file changes.');
+      log('The build is up to date. Watching for file changes.');
+    } else if (!signal.aborted) log('The build failed, so no service was restarted. Watching for file changes.');
   }
 }
 

@@ -213,12 +213,12 @@ export class LocalStore {
   async fault(name: string, wish: FaultWish): Promise<FaultedProcess> {
     this.faulty();
     const resolved = await this.resolve(name);
-    const standing = this.supervisor.services().find((service) => service.name === resolved);
-    if (standing === undefined) {
+    const supervised = this.supervisor.services().find((service) => service.name === resolved);
+    if (supervised === undefined) {
       const names = this.supervisor.services().map((service) => service.name);
       throw new LabError('unknown-name', `There is no process named '${resolved}'. Names: ${names.join(', ')}`);
     }
-    return wishFault(standing, this.peers.peer(resolved), wish);
+    return wishFault(supervised, this.peers.peer(resolved), wish);
   }
 
   waitUntilReady(options: { limitMs: number; names?: readonly string[] }): Promise<void> {
@@ -230,10 +230,10 @@ export class LocalStore {
     const standings = this.supervisor.services();
     return reportStatus(
       await Promise.all(
-        standings.map(async (standing) => ({
-          standing,
+        standings.map(async (supervised) => ({
+          supervised,
           // A dead or paused process cannot respond, so a query would only wait for its deadline.
-          observation: standing.state === 'running' ? await observeService(this.peers.peer(standing.name)) : unobserved,
+          observation: supervised.state === 'running' ? await observeService(this.peers.peer(supervised.name)) : unobserved,
         })),
       ),
       this.network?.cuts,
@@ -258,7 +258,7 @@ export class LocalStore {
     return {
       product: name,
       frontends: await Promise.all(
-        frontends.map((standing) => explainAt(standing, this.peers.peer(standing.name), name)),
+        frontends.map((supervised) => explainAt(supervised, this.peers.peer(supervised.name), name)),
       ),
     };
   }

@@ -138,7 +138,7 @@ class MemberStore {
     const rows = this.specs.map(async (spec) => {
       const observation = await observeService(this.peers.peer(spec.name));
       const state = observation.rejection !== undefined ? 'rejected' : observation.term === null ? 'silent' : 'running';
-      return { standing: { name: spec.name, pid: null, state, spec }, observation } as const;
+      return { supervised: { name: spec.name, pid: null, state, spec }, observation } as const;
     });
     return reportStatus(await Promise.all(rows));
   }

@@ -2,7 +2,7 @@ import { Lessons, simulatorRules } from '@toystore/demo/lessons';
 import { tourOf, tourStep } from '@toystore/demo/tour';
 import type { LabCommand } from '../control/lab-command.js';
 import { parseFaultWish } from '../faults/process-faults.js';
-import { breakagesOf } from '../hints/breakages.js';
+import { breakagesOf } from '../hints/fault-shortcuts.js';
 import { suggestionsFor } from '../hints/suggestions.js';
 import { labViewOf } from './lab-view.js';
 import type { LocalStore } from './local-store.js';

@@ -9,9 +9,9 @@ import { commandsForStore } from '../hints/commands-for-store.js';
 import { shellWord } from '../hints/shell-word.js';
 import { folderIdentity } from '../control/folder-identity.js';
 import { claimLabFile, discardLabFile, isCopied, readLabFile, type LabFile } from '../control/lab-file.js';
-import { asFileRefusal } from '../file-refusal.js';
+import { asFileRefusal } from '../file-error.js';
 import { LabError } from '../lab-error.js';
-import { finishImport, foundStore, requireNewStore, requireNoHalfImport } from '../moving/found-store.js';
+import { finishImport, foundStore, requireNewStore, requireNoHalfImport } from '../moving/bootstrap-store.js';
 import { readStoreFile } from '../moving/store-file.js';
 import { FaultNetwork } from '../network/fault-network.js';
 import { probeReadiness } from '../observation/observe-service.js';
@@ -30,7 +30,7 @@ import {
 } from '../topology/store-topology.js';
 import { storeLinks } from '../topology/store-links.js';
 import { catalogsIn, requireCatalogs } from './catalog-count.js';
-import { requireKeptEngine } from './kept-engine.js';
+import { requireKeptEngine } from './unchanged-engine.js';
 import { LocalStore } from './local-store.js';
 import { runCommand } from './run-command.js';
 import { engineEnvironment } from './store-name.js';
@@ -193,7 +193,7 @@ async function start(options: StartStoreOptions): Promise<LocalStore> {
     await control.close();
   };
   const network = faults
-    ? new FaultNetwork(links, { ...(options.onNetworkTrouble && { onTrouble: options.onNetworkTrouble }) })
+    ? new FaultNetwork(links, { ...(options.onNetworkTrouble && { onError: options.onNetworkTrouble }) })
     : undefined;
   const store = new LocalStore({ dataDir, urls, pageUrls, supervisor, peers, release, ...(network && { network }) });
   try {

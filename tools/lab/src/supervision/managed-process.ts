@@ -52,7 +52,7 @@ export class ManagedProcess {
     this.onExit = options.onExit;
   }
 
-  standing(): ProcessStanding {
+  status(): ProcessStanding {
     return { name: this.spec.name, state: this.state, pid: this.run?.pid ?? null };
   }
 
@@ -67,7 +67,7 @@ export class ManagedProcess {
 
   /** Spawns the process and returns its pid, without waiting for it to be ready. */
   start(): number {
-    const next = decideAction('start', this.standing());
+    const next = decideAction('start', this.status());
     const log = openServiceLog(this.spec.dataDir);
     let child: ChildProcess;
     let spawnFailure: unknown;
@@ -108,7 +108,7 @@ export class ManagedProcess {
   /** Sends SIGSTOP, and starts a watchdog that resumes the process if the lab dies. */
   pause(): number {
     requirePausing();
-    const next = decideAction('pause', this.standing());
+    const next = decideAction('pause', this.status());
     const run = this.running();
     run.watch = new PauseWatch(run.pid);
     this.deliver(run, 'SIGSTOP');
@@ -118,7 +118,7 @@ export class ManagedProcess {
 
   resume(): number {
     requirePausing();
-    const next = decideAction('resume', this.standing());
+    const next = decideAction('resume', this.status());
     const run = this.running();
     this.endWatch(run);
     this.deliver(run, 'SIGCONT');
@@ -131,7 +131,7 @@ export class ManagedProcess {
    * resolve.
    */
   kill(signal: NodeJS.Signals): { pid: number; exited: Promise<ProcessExit> } {
-    decideAction('kill', this.standing());
+    decideAction('kill', this.status());
     const run = this.running();
     this.deliver(run, signal);
     run.asked = true;

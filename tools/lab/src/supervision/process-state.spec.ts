@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { decideAction, type ProcessAction, type ProcessState } from './process-state.js';
 
-const standing = (state: ProcessState) => ({ name: 'order-2', state, pid: state === 'dead' ? null : 4711 });
+const supervised = (state: ProcessState) => ({ name: 'order-2', state, pid: state === 'dead' ? null : 4711 });
 
 describe('decideAction', () => {
   it.each<[ProcessAction, ProcessState, ProcessState]>([
@@ -11,7 +11,7 @@ describe('decideAction', () => {
     ['pause', 'running', 'paused'],
     ['resume', 'paused', 'running'],
   ])('%s of a %s process leaves it %s', (action, state, next) => {
-    expect(decideAction(action, standing(state))).toBe(next);
+    expect(decideAction(action, supervised(state))).toBe(next);
   });
 
   it.each<[ProcessAction, ProcessState, string, RegExp]>([
@@ -23,7 +23,7 @@ describe('decideAction', () => {
     ['resume', 'dead', 'already-dead', /cannot be resumed/],
     ['resume', 'running', 'not-paused', /not paused \(pid 4711\)/],
   ])('%s of a %s process is rejected as %s', (action, state, code, message) => {
-    expect(() => decideAction(action, standing(state))).toThrow(
+    expect(() => decideAction(action, supervised(state))).toThrow(
       expect.objectContaining({ code, message: expect.stringMatching(message) }),
     );
   });

@@ -13,8 +13,8 @@ export interface ProcessStanding {
  * Returns the state after an action, or throws a `LabError` that suggests what to do instead. After `kill`, the state
  * becomes `dead` only once the process has exited.
  */
-export function decideAction(action: ProcessAction, standing: ProcessStanding): ProcessState {
-  const { name, state, pid } = standing;
+export function decideAction(action: ProcessAction, supervised: ProcessStanding): ProcessState {
+  const { name, state, pid } = supervised;
   switch (action) {
     case 'start':
       if (state === 'running') throw new LabError('already-running', `${name} is already running (pid ${pid}).`);

@@ -64,7 +64,7 @@ export class Supervisor {
   }
 
   services(): readonly ServiceStanding[] {
-    return [...this.processes.values()].map((managed) => ({ ...managed.standing(), spec: managed.spec }));
+    return [...this.processes.values()].map((managed) => ({ ...managed.status(), spec: managed.spec }));
   }
 
   start(name: string): NamedProcess {
@@ -86,7 +86,7 @@ export class Supervisor {
       names.map(async (name) => {
         const managed = this.find(name);
         // Whatever responds before the start is another program on this port, and must not pass for the new process.
-        const isPortTaken = managed.standing().state === 'dead' && hasResponded(await this.probe(managed.spec));
+        const isPortTaken = managed.status().state === 'dead' && hasResponded(await this.probe(managed.spec));
         const started = start(name);
         await this.waitUntilUp(managed, { limitMs, isPortTaken });
         return started;
@@ -113,7 +113,7 @@ export class Supervisor {
   /** Sends the signal. Resolves once the process has ended, or, when it survives the signal or is paused, after a limited wait. */
   async kill(name: string, signal: NodeJS.Signals = 'SIGKILL'): Promise<NamedProcess> {
     const managed = this.find(name);
-    const { state } = managed.standing();
+    const { state } = managed.status();
     const { pid, exited } = managed.kill(signal);
     // A paused process acts on anything but KILL only after it is resumed.
     if (signal === 'SIGKILL') await exited;
@@ -204,14 +204,14 @@ export class Supervisor {
     while (performance.now() < (watchEnd ?? deadline)) {
       await new Promise((resolve) => setTimeout(resolve, readyPollMs));
       const readiness = isPortTaken ? undefined : await this.probe(managed.spec);
-      const { state } = managed.standing();
+      const { state } = managed.status();
       if (state === 'dead') throw endedWhileStarting(managed);
       // A process that the user has paused in the meantime cannot respond.
       if (state === 'paused' || readiness?.ready === true) return;
       if (readiness?.isListening === true) watchEnd ??= performance.now() + startWatchMs;
     }
     if (watchEnd !== undefined) return;
-    const { name, pid } = managed.standing();
+    const { name, pid } = managed.status();
     const finding = `${name} (pid ${pid}) did not respond within ${limitMs / 1000} s. It is still running.`;
     throw new LabError('not-ready', withLog(finding, managed), { definite: false });
   }
@@ -220,7 +220,7 @@ export class Supervisor {
     const { name } = managed.spec;
     let reason = 'it has not responded yet';
     while (performance.now() < limit.deadline) {
-      if (managed.standing().state === 'dead') throw endedWhileStarting(managed);
+      if (managed.status().state === 'dead') throw endedWhileStarting(managed);
       const answer = await this.probe(managed.spec);
       if (answer.ready) return;
       reason = answer.reason;

@@ -1,7 +1,7 @@
 import type { CatalogAudit, OrderAudit, OrderView } from '@toystore/contracts';
 import { messageOf } from '../lab-error.js';
 import type { ServicePeer } from '../observation/service-peers.js';
-import { isUnchanged, whyNotAtRest, whyUnrecorded } from './at-rest.js';
+import { isUnchanged, whyNotAtRest, whyUnrecorded } from './idle-check.js';
 import { type CatalogCopy, leadingCopy, whyCopiesDiffer } from './catalog-copies.js';
 import type { StoreSnapshot, UncheckedReplica } from './store-snapshot.js';
 

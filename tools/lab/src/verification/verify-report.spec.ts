@@ -111,14 +111,14 @@ describe('judgeStore', () => {
       /ff.*fe/,
     ],
     [
-      'sold pieces that no order holds',
+      'sold items that belong to no order',
       { ...sound, catalog: catalog({}, { sold: 6, current: 94 }) },
       'orders-are-sales',
       'order-1',
       /add up to 5 of tux; the catalog sold 6/,
     ],
     [
-      'a count of its own that its orders contradict',
+      "a replica's order count that contradicts its orders",
       with2(replica('order-2', { audit: { soldByProduct: [{ name: 'tux', quantity: 5 }] } })),
       'orders-are-sales',
       'order-2',

@@ -4,7 +4,7 @@ import { withRegistryLinks } from './registry-links.js';
 describe('withRegistryLinks', () => {
   it.each([
     ['a page of the repository', '[why](../../docs/decisions.md#fences)', '[why](REPO/docs/decisions.md#fences)'],
-    ['a file beside the README', '[rules](src/core/rules.ts)', '[rules](REPO/libs/cache/src/core/rules.ts)'],
+    ['a file next to the README', '[rules](src/core/rules.ts)', '[rules](REPO/libs/cache/src/core/rules.ts)'],
     ['a section of the page itself', '[below](#errors)', '[below](#errors)'],
     ['another site', '[Raft](https://raft.github.io)', '[Raft](https://raft.github.io)'],
   ])('links to %s', (_, link, absolute) => {

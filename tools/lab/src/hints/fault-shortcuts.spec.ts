@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { parseLabCommand } from '../control/lab-command.js';
 import { parseFaultWish } from '../faults/process-faults.js';
-import { breakagesOf } from './breakages.js';
+import { breakagesOf } from './fault-shortcuts.js';
 
 const traits = { dataDir: '/tmp/store', hasFaults: true, isOnServer: false, hasStandByCatalogs: false };
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { withRefusal } from './refused-orders.js';
+import { withRefusal } from './order-availability.js';
 import type { ServicePeer } from './service-peers.js';
 import { reportStatus, unobserved, type StatusReport } from './status-report.js';
 
@@ -9,7 +9,7 @@ function store(roles: { order: readonly Role[]; catalog: readonly Role[] }): Sta
   return reportStatus(
     (['order', 'catalog'] as const).flatMap((kind) =>
       roles[kind].map((role, offset) => ({
-        standing: {
+        supervised: {
           name: `${kind}-${offset + 1}`,
           pid: null,
           state: role === 'silent' || role === 'dead' ? role : ('running' as const),
@@ -33,7 +33,7 @@ const unfit = { fit: false, why: 'the catalog did not answer within 1000 ms' };
 describe('the reason why orders are rejected', () => {
   it.each<[string, Parameters<typeof store>[0], string]>([
     [
-      'most order replicas are gone',
+      'most order replicas are dead',
       { ...healthy, order: ['follower', 'dead', 'dead'] },
       'no order replica is the leader, and 1 of 3 responds',
     ],
@@ -48,7 +48,7 @@ describe('the reason why orders are rejected', () => {
       'no catalog is the leader, and 0 of 1 respond',
     ],
     [
-      'nobody reaches the catalog',
+      'no process reaches the catalog',
       healthy,
       'order-1 leads the order replicas but cannot reach the catalog (the catalog did not answer within 1000 ms)',
     ],
@@ -70,7 +70,7 @@ describe('the reason why orders are rejected', () => {
 
   it.each([
     ['a leader that reaches the catalog', saying(200, { fit: true, why: null })],
-    ['a leader of a release that is not asked', saying(404, {})],
+    ['a leader whose release cannot report it', saying(404, {})],
   ])('is not reported for %s', async (_, peer) => {
     expect(await withRefusal(store(healthy), peer)).not.toHaveProperty('ordersRefused');
   });

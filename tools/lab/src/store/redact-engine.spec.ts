@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { hasPassword, shownEngine } from './shown-engine.js';
+import { hasPassword, shownEngine } from './redact-engine.js';
 
 describe('the address of a server in a message', () => {
   it.each([

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { requireKeptEngine } from './kept-engine.js';
+import { requireKeptEngine } from './unchanged-engine.js';
 
 const server = 'etcd://127.0.0.1:2379';
 let folder: string;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import type { OrderAudit } from '@toystore/contracts';
-import { isUnchanged, whyNotAtRest, whyUnrecorded } from './at-rest.js';
+import { isUnchanged, whyNotAtRest, whyUnrecorded } from './idle-check.js';
 
 function audit(replica: string, over: Partial<OrderAudit> = {}): OrderAudit {
   return {
@@ -52,9 +52,9 @@ describe('whyUnrecorded', () => {
   const leader = audit('order-3', { role: 'leader' });
 
   it.each<[string, OrderAudit[], number, string[]]>([
-    ['nothing while one leads', [audit('order-1'), leader], 1, []],
+    ['nothing while there is a leader', [audit('order-1'), leader], 1, []],
     ['that a majority has no leader yet', [audit('order-1'), audit('order-2')], 1, ['no replica is the leader']],
-    ['nothing where there can be none', [audit('order-1')], 2, []],
+    ['nothing if no leader can be elected', [audit('order-1')], 2, []],
   ])('reports %s', (_, audits, notRunning, reasons) => {
     expect(whyUnrecorded(audits, { notRunning })).toEqual(reasons);
   });
@@ -62,13 +62,13 @@ describe('whyUnrecorded', () => {
 
 describe('isUnchanged', () => {
   it.each<[string, OrderAudit[], boolean]>([
-    ['the same', [audit('order-1')], true],
-    ['an entry that is no order', [audit('order-1', { lastLogIndex: 6, appliedIndex: 6 })], true],
-    ['one order more', [audit('order-1', { orders: 3 })], false],
-    ['an order under way', [audit('order-1', { openIntents: 1 })], false],
+    ['identical audits', [audit('order-1')], true],
+    ['a new entry that is not an order', [audit('order-1', { lastLogIndex: 6, appliedIndex: 6 })], true],
+    ['an additional order', [audit('order-1', { orders: 3 })], false],
+    ['an order in flight', [audit('order-1', { openIntents: 1 })], false],
     ['other contents', [audit('order-1', { hash: 'ab' })], false],
     ['another replica', [audit('order-2')], false],
-    ['one replica less', [], false],
+    ['a missing replica', [], false],
   ])('compares with %s', (_, after, unchanged) => {
     expect(isUnchanged([audit('order-1')], after)).toBe(unchanged);
   });

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { asFileRefusal } from './file-refusal.js';
+import { asFileRefusal } from './file-error.js';
 import { startStore } from './store/start-store.js';
 
 describe('a data folder that cannot be used', () => {
