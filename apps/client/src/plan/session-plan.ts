@@ -1,6 +1,6 @@
 import type { Prng } from '../random/prng.js';
 
-export const orderQuantityMin = 1;
+const orderQuantityMin = 1;
 export const orderQuantityMax = 5;
 
 /** One step of a session: a product query, followed by an order if `order` is set and the product is in stock. */

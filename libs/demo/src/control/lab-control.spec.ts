@@ -52,7 +52,7 @@ describe("the lab page's access to the lab", () => {
     },
   );
 
-  it('fetches the faults that the store supports, and offers none if the lab returns none', async () => {
+  it('fetches the faults that the store supports, and offers none if the lab does not know the command', async () => {
     const breakages = [{ key: 'l', title: 'Kill the leader', what: '…', command: '…', order: { kind: 'kill' } }];
     const { url } = await lab(200, JSON.stringify({ breakages }));
     const earlier = await lab(409, '{"error":{"code":"invalid-command","message":"Unknown command"}}');

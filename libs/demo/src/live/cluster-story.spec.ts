@@ -152,7 +152,7 @@ describe('ClusterStory', () => {
 });
 
 describe('entriesBehind', () => {
-  it('counts up to the highest commit index in the group, and nothing for an unresponsive member', () => {
+  it('counts up to the highest commit index in the group, and 0 for a dead member', () => {
     const ahead = member({ id: 'order-3', lastLogIndex: 25, commitIndex: 22 });
 
     expect(entriesBehind(member({ lastLogIndex: 20 }), [ahead])).toBe(2);

@@ -60,7 +60,7 @@ export type LabCommand =
   | { readonly kind: 'export'; readonly file: string; readonly down: boolean }
   | { readonly kind: 'down' };
 
-export const restWaitMsMax = 600_000;
+const restWaitMsMax = 600_000;
 
 /** Validates a received command. Throws a `LabError` that describes what is wrong with it. */
 export function parseLabCommand(value: unknown): LabCommand {

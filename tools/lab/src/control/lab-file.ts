@@ -42,7 +42,7 @@ export function readLabFile(dataDir: string): LabFile | undefined {
   return parseLabFile(content);
 }
 
-export function parseLabFile(content: string): LabFile | undefined {
+function parseLabFile(content: string): LabFile | undefined {
   let value: unknown;
   try {
     value = JSON.parse(content);

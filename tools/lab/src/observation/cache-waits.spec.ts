@@ -43,7 +43,7 @@ describe('cacheWaitsOf', () => {
     ['is dead', 'dead', answering(metrics)],
     ['is paused', 'paused', answering(metrics)],
     ['does not respond', 'running', () => ({ kind: 'stay_silent' })],
-    ['refuses', 'running', () => ({ kind: 'answer', status: 503, json: {} })],
+    ['responds with 503', 'running', () => ({ kind: 'answer', status: 503, json: {} })],
   ])('returns undefined for a catalog that %s', async (_, state, answer) => {
     expect(await cacheWaitsOf(...catalog(state, answer))).toBeUndefined();
   });

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 
 const tailBytesMax = 64 * 1024;
 /** A log beyond this size is rotated to `service.log.1`, which replaces the previous one. */
-export const logBytesMax = 10 * 1024 * 1024;
+const logBytesMax = 10 * 1024 * 1024;
 const pieceBytes = 1024 * 1024;
 
 /** Where a process's output goes. */

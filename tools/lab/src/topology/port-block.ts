@@ -26,9 +26,9 @@ export interface PortBlock {
 }
 
 /** The number of frontends that fit into the ports below those of the order replicas. */
-export const frontendsMax = 5;
+const frontendsMax = 5;
 /** More catalogs would fit into the ports below those of the links, but a larger group is only slower. */
-export const catalogsMax = 5;
+const catalogsMax = 5;
 const highestOffsetOf = (catalogs: number): number => 12 + catalogs;
 
 /** How many processes of a kind a store has. */
