@@ -68,7 +68,7 @@ async function run({
     process.exitCode = hasFailed || report.runs.some(isWrong) ? 1 : (interrupts.exitCode ?? (report.ok ? 0 : 1));
   } catch (error) {
     progress.stop();
-    if (!isRefusal(error)) throw error;
+    if (!isExpectedError(error)) throw error;
     process.stderr.write(`${error.message}\n`);
     if (json === true)
       process.stdout.write(`${JSON.stringify({ error: { code: error.code, message: error.message } })}\n`);
@@ -79,7 +79,7 @@ async function run({
 /**
  * Whether the error is an expected one, whose message is enough for the user. Any other error is a bug in the client.
  */
-function isRefusal(error: unknown): error is StoreUnreachableError | RecordsError | ReportFileError {
+function isExpectedError(error: unknown): error is StoreUnreachableError | RecordsError | ReportFileError {
   return error instanceof StoreUnreachableError || error instanceof RecordsError || error instanceof ReportFileError;
 }
 

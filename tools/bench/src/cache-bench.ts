@@ -7,7 +7,7 @@ import { startNginxCache } from './cache-nginx.js';
 import { type CacheGeneration, reportCache, titles } from './cache-report.js';
 import { loadGet, type LoadFigures } from './http-load.js';
 import type { Measurement } from './measurement.js';
-import { startYardstick, type Yardstick } from './server-process.js';
+import { startBenchServer, type ServerProcess } from './server-process.js';
 
 const path = '/products/tux';
 const connections = 16;
@@ -60,18 +60,18 @@ async function measureGeneration(
   { secret, rounds, seconds, deletes }: Extent,
 ): Promise<CacheGeneration> {
   const body = await (await fetch(`${store.url}${path}`)).text();
-  const started: Yardstick[] = [];
+  const started: ServerProcess[] = [];
   const contestants: Contestant[] = [];
   const enter = (name: string, { url, pid }: { readonly url: string; readonly pid: number }): void => {
     contestants.push({ name, url: `${url}${path}`, pid, rounds: [] });
   };
   try {
-    const bare = await startYardstick('bare-fastify.js', { BODY: body });
+    const bare = await startBenchServer('bare-fastify.js', { BODY: body });
     started.push(bare);
     enter(titles.bare, bare);
     enter(titles.store, { url: store.url, pid: await pidOf(store, 'frontend') });
     for (const contestant of cacheContestants) {
-      const server = await startYardstick('cache-server.js', { BODY: body, CONTESTANT: contestant });
+      const server = await startBenchServer('cache-server.js', { BODY: body, CONTESTANT: contestant });
       started.push(server);
       enter(contestantTitles[contestant], server);
     }
@@ -83,11 +83,11 @@ async function measureGeneration(
     for (const { name, url } of contestants) await requireSameBody(name, url, body);
     await runRounds(contestants, { rounds, seconds });
     const receiver = 'cache';
-    const cacheAlone = async (way: 'framework' | 'raw'): Promise<string> => {
-      const server = await startYardstick('invalidation-server.js', {
+    const cacheAlone = async (mode: 'framework' | 'raw'): Promise<string> => {
+      const server = await startBenchServer('invalidation-server.js', {
         CLUSTER_SECRET: secret,
         RECEIVER: receiver,
-        WAY: way,
+        WAY: mode,
         ENTRIES: String(warmUpCount + deleteRounds * deletes),
       });
       started.push(server);

@@ -41,7 +41,7 @@ export async function measureDeletes(
     coldMs: [] as number[],
     latenciesMs: [] as number[],
   }));
-  await compileTheSender(targets, secret);
+  await warmUpSender(targets, secret);
   try {
     for (const { sender, coldMs } of measured) {
       coldMs.push(...(await sender.send(coldCount)));
@@ -56,7 +56,7 @@ export async function measureDeletes(
 }
 
 /** Warms up the sender, so that the cold latencies reflect only the target's compilation and the new connection. */
-async function compileTheSender([target]: readonly DeleteTarget[], secret: string): Promise<void> {
+async function warmUpSender([target]: readonly DeleteTarget[], secret: string): Promise<void> {
   if (target === undefined) return;
   const sender = new DeleteSender(target, secret);
   await sender.send(warmUpCount);

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { freePort } from '@quorumkit/leader/testing';
-import type { Yardstick } from './server-process.js';
+import type { ServerProcess } from './server-process.js';
 
 const startAttempts = 50;
 const startPollMs = 100;
@@ -14,7 +14,7 @@ const startPollMs = 100;
  * Starts an nginx `proxy_cache` in front of `upstream`, with the response for `path` cached. Resolves to undefined if
  * nginx is not installed.
  */
-export async function startNginxCache(upstream: string, path: string): Promise<Yardstick | undefined> {
+export async function startNginxCache(upstream: string, path: string): Promise<ServerProcess | undefined> {
   if (spawnSync('nginx', ['-v']).error !== undefined) return undefined;
   const folder = await mkdtemp(join(tmpdir(), 'toystore-nginx-'));
   const port = await freePort();
@@ -72,12 +72,12 @@ function nginxConfiguration({ folder, port, upstream }: { folder: string; port: 
 async function untilHit(url: string): Promise<void> {
   let last = 'nothing';
   for (let attempt = 0; attempt < startAttempts; attempt += 1) {
-    const answer = await fetch(url).catch((error: Error) => error);
-    if (answer instanceof Response) {
-      await answer.arrayBuffer();
-      last = `${answer.status}, X-Cache: ${answer.headers.get('x-cache')}`;
-      if (answer.headers.get('x-cache') === 'HIT') return;
-    } else last = answer.message;
+    const response = await fetch(url).catch((error: Error) => error);
+    if (response instanceof Response) {
+      await response.arrayBuffer();
+      last = `${response.status}, X-Cache: ${response.headers.get('x-cache')}`;
+      if (response.headers.get('x-cache') === 'HIT') return;
+    } else last = response.message;
     await sleep(startPollMs);
   }
   throw new Error(`nginx did not serve ${url} from its cache; its last response was ${last}.`);

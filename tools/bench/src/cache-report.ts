@@ -96,7 +96,7 @@ export function reportCache(
       },
       {
         goal: 'a signed DELETE acknowledged within 1 ms at p99, in front of the framework and in the store',
-        measured: deletes.map(deleteWords).join('; '),
+        measured: deletes.map(describeDeletes).join('; '),
         met: ownDeletes.length === 2 && ownDeletes.every(({ latenciesMs }) => quantile(latenciesMs, 0.99) < 1),
       },
     ],
@@ -126,7 +126,7 @@ function poolDeletes(generations: readonly CacheGeneration[]): readonly DeleteSa
   return [...pooled.values()];
 }
 
-function deleteWords({ name, coldMs, latenciesMs }: DeleteSamples): string {
+function describeDeletes({ name, coldMs, latenciesMs }: DeleteSamples): string {
   const figure = (samples: readonly number[], q: number): string => `${round(quantile(samples, q), 3)} ms`;
   return `${name}: p50 ${figure(latenciesMs, 0.5)}, p99 ${figure(latenciesMs, 0.99)}, of the first ${coldCount} calls ${figure(coldMs, 0.99)}`;
 }

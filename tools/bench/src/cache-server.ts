@@ -152,11 +152,11 @@ async function start(contestant: CacheContestant): Promise<NestFastifyApplicatio
     case 'hook':
       return open(ContestantModule.of(HookController, [ours()]));
     case 'raw': {
-      let answerHit: (request: IncomingMessage, response: ServerResponse) => boolean = () => false;
+      let serveHit: (request: IncomingMessage, response: ServerResponse) => boolean = () => false;
       const app = await open(ContestantModule.of(OpenController, [ours()]), (request, response) =>
-        answerHit(request, response),
+        serveHit(request, response),
       );
-      answerHit = createRawFastPath(app.get(CoherentCache), { prefix: '/products/', key: keyOf, before: app });
+      serveHit = createRawFastPath(app.get(CoherentCache), { prefix: '/products/', key: keyOf, before: app });
       return app;
     }
   }
@@ -178,9 +178,9 @@ async function open(
   return NestFactory.create<NestFastifyApplication>(module, adapter, { logger: ['error', 'warn'] });
 }
 
-const asked = cacheContestants.find((each) => each === process.env['CONTESTANT']);
-if (asked === undefined) throw new Error(`CONTESTANT is one of ${cacheContestants.join(', ')}.`);
-const app = await start(asked);
+const requested = cacheContestants.find((each) => each === process.env['CONTESTANT']);
+if (requested === undefined) throw new Error(`CONTESTANT is one of ${cacheContestants.join(', ')}.`);
+const app = await start(requested);
 await app.listen(0, '127.0.0.1');
 process.stdout.write(`${new URL(await app.getUrl()).port}\n`);
 process.on('disconnect', () => process.exit(0));

@@ -29,16 +29,16 @@ export async function benchFailover({ kills = killsDefault, shoppers = 4 } = {})
       for (let kill = 0; kill < kills; kill++) outages.push(await killLeaderOnce(store, samples));
     });
     const report = await store.verify();
-    const silences = outages.map(({ silentMs }) => silentMs);
-    const p50 = Math.round(quantile(silences, 0.5));
-    const p99 = Math.round(quantile(silences, 0.99));
+    const gaps = outages.map(({ silentMs }) => silentMs);
+    const p50 = Math.round(quantile(gaps, 0.5));
+    const p99 = Math.round(quantile(gaps, 0.99));
     return {
       title: 'Time without orders after kill -9 of the leader',
       conditions: `${kills} kills under the load of ${shoppers} shoppers, each replica restarted after its successor took over; ms`,
       columns: ['', 'kills', 'min', 'p50', 'p90', 'p99', 'max', 'orders', 'verify'],
       rows: [
         ['the goal', '', '', `≤ ${goalMs.p50}`, '', `≤ ${goalMs.p99}`, '', '', ''],
-        ['without an acknowledgement', ...distribution(silences), report.orders, report.ok ? 'ok' : 'BROKEN'],
+        ['without an acknowledgement', ...distribution(gaps), report.orders, report.ok ? 'ok' : 'BROKEN'],
         [
           'until the first order sent after the kill',
           ...distribution(outages.map(({ firstSentAfterMs }) => firstSentAfterMs)),
@@ -83,12 +83,12 @@ export async function killLeaderOnce(store: LocalStore, samples: OrderSample[]):
   // The restarted replica catches up before the next kill, or two of three would be down.
   await waitUntilCaughtUp(store, name);
   return {
-    silentMs: longestSilence(samples.slice(offset), { fromMs: killedAtMs, toMs: first.acknowledgedAtMs }),
+    silentMs: longestGap(samples.slice(offset), { fromMs: killedAtMs, toMs: first.acknowledgedAtMs }),
     firstSentAfterMs: first.acknowledgedAtMs - killedAtMs,
   };
 }
 
-function longestSilence(samples: readonly OrderSample[], { fromMs, toMs }: { fromMs: number; toMs: number }): number {
+function longestGap(samples: readonly OrderSample[], { fromMs, toMs }: { fromMs: number; toMs: number }): number {
   const acknowledged = samples.map((sample) => sample.acknowledgedAtMs).filter((atMs) => atMs > fromMs && atMs <= toMs);
   const times = [fromMs, ...acknowledged.sort((left, right) => left - right)];
   return Math.max(...times.slice(1).map((atMs, offset) => atMs - (times[offset] as number)));

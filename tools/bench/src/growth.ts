@@ -96,7 +96,7 @@ async function measure(dataDir: string, importFrom: string, seconds: number): Pr
   try {
     const samples = await load(store, seconds);
     const took = samples.map(({ startedAtMs, acknowledgedAtMs }) => acknowledgedAtMs - startedAtMs);
-    const catchUpMs = await missSome(store);
+    const catchUpMs = await measureCatchUp(store);
     const memory = await Promise.all(
       [...replicas, 'catalog'].map(async (name) => residentMb(await pidOf(store, name))),
     );
@@ -119,7 +119,7 @@ function load(store: LocalStore, seconds: number): Promise<readonly OrderSample[
 }
 
 /** Kills a follower for a few seconds of load, and measures how long it takes to catch up. */
-async function missSome(store: LocalStore): Promise<number> {
+async function measureCatchUp(store: LocalStore): Promise<number> {
   const { leader } = await store.status();
   const follower = replicas.find((name) => name !== leader) as string;
   await store.kill(follower, 'SIGKILL');

@@ -26,15 +26,15 @@ export async function loadGet({ url, pid, seconds, connections, headers }: LoadO
     ...(headers === undefined ? {} : { headers }),
   });
   const cpuAfter = cpuMicrosOf(pid);
-  const answered = result['2xx'];
-  if (result.errors + result.non2xx > 0 || answered === 0) {
+  const successCount = result['2xx'];
+  if (result.errors + result.non2xx > 0 || successCount === 0) {
     throw new Error(
-      `${url}: ${result.errors} errors and ${result.non2xx} responses other than 2xx among ${answered}; the figures would not be valid.`,
+      `${url}: ${result.errors} errors and ${result.non2xx} responses other than 2xx among ${successCount}; the figures would not be valid.`,
     );
   }
   return {
-    requestsPerSecond: answered / result.duration,
-    cpuMicrosPerRequest: (cpuAfter - cpuBefore) / answered,
+    requestsPerSecond: successCount / result.duration,
+    cpuMicrosPerRequest: (cpuAfter - cpuBefore) / successCount,
     p99Ms: result.latency.p99,
   };
 }

@@ -25,13 +25,13 @@ const cache = createTestingCache({ name: 'frontend', auth, capacity: entries });
 for (let number = 1; number <= entries; number += 1)
   await cache.fetch(`products/p${number}`, async () => ({ value: { name: 'tux' }, epoch: 1, sequence: 0 }));
 const isRaw = process.env['WAY'] === 'raw';
-const answerDelete = createRawInvalidation(cache, { verify: auth.verify });
+const serveDelete = createRawInvalidation(cache, { verify: auth.verify });
 const app = await NestFactory.create<NestFastifyApplication>(
   CacheInvalidationModule.forRoot({ cache, auth }),
   new FastifyAdapter({
     serverFactory: (handler: RequestListener) =>
       createServer((request, response) => {
-        if (!isRaw || !answerDelete(request, response)) handler(request, response);
+        if (!isRaw || !serveDelete(request, response)) handler(request, response);
       }),
   }),
   { rawBody: true, logger: ['error', 'warn'] },

@@ -46,7 +46,7 @@ function orderOver(endsAt: number, socket: Socket, latenciesMs: number[]): Promi
     socket.setEncoding('latin1');
     socket.on('data', (text: string) => {
       received += text;
-      if (!isWhole(received)) return;
+      if (!isComplete(received)) return;
       if (!received.startsWith('HTTP/1.1 200 ')) {
         const others = `${latenciesMs.length - placedBefore} others were placed in the ${Math.round(performance.now() - sentAt)} ms meanwhile`;
         return reject(new Error(`An order was not placed; ${others}:\n${received}`));
@@ -68,9 +68,9 @@ function orderRequest(): string {
   return `POST /orders HTTP/1.1\r\nhost: shop\r\ncontent-type: application/json\r\nidempotency-key: ${randomUUID()}\r\ncontent-length: ${body.length}\r\n\r\n${body}`;
 }
 
-function isWhole(answer: string): boolean {
-  const headEnd = answer.indexOf('\r\n\r\n');
+function isComplete(response: string): boolean {
+  const headEnd = response.indexOf('\r\n\r\n');
   if (headEnd === -1) return false;
-  const [, length] = /\r\ncontent-length: (\d+)/i.exec(answer) ?? [];
-  return answer.length >= headEnd + 4 + Number(length);
+  const [, length] = /\r\ncontent-length: (\d+)/i.exec(response) ?? [];
+  return response.length >= headEnd + 4 + Number(length);
 }

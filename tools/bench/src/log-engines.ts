@@ -20,11 +20,11 @@ export async function startLogEngines(): Promise<readonly LogEngine[]> {
   const engines: LogEngine[] = [{ name: 'Raft, three members', server: undefined, dispose: () => Promise.resolve() }];
   try {
     if (hasPostgres) {
-      engines.push(keptBy('PostgreSQL, alone', [await startPostgres()]));
+      engines.push(serverEngine('PostgreSQL, alone', [await startPostgres()]));
       const { primary, standby } = await startPostgresPair();
-      engines.push(keptBy('PostgreSQL, synchronous standby', [primary, standby], primary.url));
+      engines.push(serverEngine('PostgreSQL, synchronous standby', [primary, standby], primary.url));
     }
-    if (hasEtcd) engines.push(keptBy('etcd, three members', await startEtcdCluster(3)));
+    if (hasEtcd) engines.push(serverEngine('etcd, three members', await startEtcdCluster(3)));
     return engines;
   } catch (error) {
     await Promise.all(engines.map((engine) => engine.dispose()));
@@ -32,7 +32,7 @@ export async function startLogEngines(): Promise<readonly LogEngine[]> {
   }
 }
 
-function keptBy(
+function serverEngine(
   name: string,
   servers: readonly TestServer[],
   address = servers.map(({ url }) => url).join(),

@@ -94,9 +94,9 @@ async function measure(callers: number, roundMs: number, call: () => Promise<voi
   const caller = async (): Promise<void> => {
     for (let now = performance.now(); now - startedAt < roundMs;) {
       await call();
-      const answeredAt = performance.now();
-      latencies.push(answeredAt - now);
-      now = answeredAt;
+      const completedAt = performance.now();
+      latencies.push(completedAt - now);
+      now = completedAt;
     }
   };
   await Promise.all(Array.from({ length: callers }, caller));

@@ -23,7 +23,7 @@ import { benchOverload } from './overload.js';
 import { benchProductLists } from './product-lists.js';
 import { benchReplicatedLog } from './replicated-log-bench.js';
 import { benchRestart } from './restart.js';
-import { leaveNothingBehind } from './scratch-folder.js';
+import { useScratchFolder } from './scratch-folder.js';
 import { benchSplit } from './split-stores.js';
 
 function positiveCount(text: string): string {
@@ -145,19 +145,19 @@ const program = new Command('bench')
 
 const hasBaseline = given().baseline !== undefined;
 const all = Object.keys(measurements).filter((name) => name !== 'compare' || hasBaseline);
-const asked = program.args.length > 0 ? program.args : all;
-const unknown = asked.filter((name) => !Object.hasOwn(measurements, name));
+const requested = program.args.length > 0 ? program.args : all;
+const unknown = requested.filter((name) => !Object.hasOwn(measurements, name));
 if (unknown.length > 0)
   program.error(`There is no measurement '${unknown.join(', ')}'. There are: ${Object.keys(measurements).join(', ')}.`);
-if (asked.includes('compare') && !hasBaseline)
+if (requested.includes('compare') && !hasBaseline)
   program.error('compare needs another built checkout: npm run bench -- compare --baseline <dir>');
-if (!asked.includes('compare') && (hasBaseline || given().only !== undefined))
+if (!requested.includes('compare') && (hasBaseline || given().only !== undefined))
   program.error('--baseline and --only apply only to compare.');
 
-leaveNothingBehind();
+useScratchFolder();
 const print = given().json ? JSON.stringify : given().markdown ? measurementAsMarkdown : printMeasurement;
 let missed = 0;
-for (const measure of asked.flatMap((name) => measurements[name] ?? [])) {
+for (const measure of requested.flatMap((name) => measurements[name] ?? [])) {
   for (const measurement of [await measure()].flat()) {
     missed += measurement.goals.filter((goal) => !goal.met).length;
     console.log(print(measurement));

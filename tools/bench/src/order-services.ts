@@ -5,7 +5,7 @@ import type { LocalStore } from '@toystore/lab';
 import { benchProducts, pidOf } from './bench-store.js';
 import { cpuMicrosOf, cpuMicrosOfFamily } from './cpu-time.js';
 import { orderServiceNames } from './order-service-names.js';
-import { startYardstick } from './server-process.js';
+import { startBenchServer } from './server-process.js';
 
 /** A service that implements the store's `POST /orders`. */
 export interface OrderService {
@@ -37,7 +37,7 @@ export async function storeService(store: LocalStore): Promise<OrderService> {
 
 /** A route that responds immediately, which measures the cost of one HTTP round trip on this machine. */
 export async function bareRoute(): Promise<OrderService> {
-  const { url, pid, stop } = await startYardstick('bare-fastify.js', {});
+  const { url, pid, stop } = await startBenchServer('bare-fastify.js', {});
   return { name: orderServiceNames.bareRoute, url, cpuMicros: () => ({ route: cpuMicrosOf(pid) }), stop };
 }
 
@@ -51,7 +51,7 @@ export async function plainService(): Promise<OrderService | undefined> {
   const dispose = async (): Promise<void> => void (await Promise.all([primary.dispose(), standby.dispose()]));
   try {
     const env = { DATABASE_URL: primary.url, TOYS: benchProducts.join() };
-    const service = await startYardstick('plain-order-service.js', env);
+    const service = await startBenchServer('plain-order-service.js', env);
     const servers = await Promise.all([primary, standby].map(postmasterOf));
     return {
       name: orderServiceNames.plain,

@@ -9,7 +9,7 @@ import type { Measurement } from './measurement.js';
 import { storeService } from './order-services.js';
 
 /** The number of orders that a frontend handles concurrently (`ORDERS_MAX`). */
-const servedAtOnce = 160;
+const concurrentOrdersMax = 160;
 
 interface Tally {
   readonly placedMs: number[];
@@ -49,9 +49,9 @@ export async function benchOverload({ seconds = 6, warmUpSeconds = 8 } = {}): Pr
     };
     const term = await termOf(store);
     const calm = await measure('few', 16);
-    const best = await measure('as many as are served concurrently', servedAtOnce);
-    const double = await measure('twice as many', 2 * servedAtOnce);
-    const five = await measure('five times as many', 5 * servedAtOnce);
+    const best = await measure('as many as are served concurrently', concurrentOrdersMax);
+    const double = await measure('twice as many', 2 * concurrentOrdersMax);
+    const five = await measure('five times as many', 5 * concurrentOrdersMax);
     const after = await measure('low load again, immediately afterwards', 16, 5);
     const terms = (await termOf(store)) - term;
     const least = Math.min(double.rate, five.rate) / Math.max(best.rate, calm.rate);

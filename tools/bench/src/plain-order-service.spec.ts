@@ -21,10 +21,10 @@ import { type OrderService, plainService } from './order-services.js';
   }
 
   it('places an order once, even if it is sent repeatedly and concurrently', async () => {
-    const answers = await Promise.all(Array.from({ length: 20 }, () => order('once', { name: 'tux', quantity: 3 })));
+    const responses = await Promise.all(Array.from({ length: 20 }, () => order('once', { name: 'tux', quantity: 3 })));
 
-    expect(new Set(answers.map(({ status }) => status))).toEqual(new Set([200]));
-    expect(new Set(answers.map(({ number }) => number)).size).toBe(1);
+    expect(new Set(responses.map(({ status }) => status))).toEqual(new Set([200]));
+    expect(new Set(responses.map(({ number }) => number)).size).toBe(1);
   });
 
   it.each([

@@ -67,7 +67,7 @@ function toMeasurement(
   const [small, ...others] = lists as [List, ...List[]];
   const ratios = ({ micros }: List): readonly number[] =>
     micros.map((each, number) => each / (small.micros[number] as number));
-  const dearest = round(Math.max(...others.map((list) => median(ratios(list)))), 2);
+  const highestRatio = round(Math.max(...others.map((list) => median(ratios(list)))), 2);
   return {
     title: 'The list of toys',
     conditions: `GET /products over 4 connections; medians of ${rounds} interleaved rounds of ${seconds} s; CPU of frontend and catalog`,
@@ -82,8 +82,8 @@ function toMeasurement(
     goals: [
       {
         goal: 'the CPU time per toy is no higher in a large catalog',
-        measured: `at most ${dearest} times as much`,
-        met: dearest <= 1,
+        measured: `at most ${highestRatio} times as much`,
+        met: highestRatio <= 1,
       },
     ],
   };

@@ -73,7 +73,7 @@ function toMeasurement(
     contestant?.rounds.get(count) ?? [];
   const [own] = contestants;
   const rows = proposerCounts.flatMap((count) => {
-    const yardstick = roundsOf(own, count).map(perSecond);
+    const baseline = roundsOf(own, count).map(perSecond);
     return contestants.map((contestant) => {
       const done = roundsOf(contestant, count);
       const rates = done.map(perSecond);
@@ -81,7 +81,7 @@ function toMeasurement(
         count,
         contestant.engine.name,
         Math.round(median(rates)),
-        spread(rates.map((rate, number) => rate / (yardstick[number] as number))),
+        spread(rates.map((rate, number) => rate / (baseline[number] as number))),
         median(done.map(({ p50Ms }) => p50Ms)).toFixed(2),
         median(done.map(({ p99Ms }) => p99Ms)).toFixed(2),
         Math.round(median(done.map(({ cpuMs, commits }) => (cpuMs * 1000) / commits))),

@@ -9,7 +9,7 @@ import { loadingCpuSeconds, measureStarts } from './store-starts.js';
 
 const shoppers = 4;
 const manyOrders = 130_000;
-const patienceMs = 60_000;
+const waitLimitMs = 60_000;
 
 /** Measures how long a store takes to start, and to recover after all its order replicas were killed. */
 export async function benchRestart({ rounds = 3 } = {}): Promise<Measurement> {
@@ -43,12 +43,12 @@ export function outageSeconds(store: LocalStore): Promise<number> {
     await Promise.all(replicas.map(({ name }) => store.kill(name)));
     const deadAtMs = performance.now();
     store.startDead();
-    for (; performance.now() < deadAtMs + patienceMs; await sleep(50)) {
+    for (; performance.now() < deadAtMs + waitLimitMs; await sleep(50)) {
       const next = samples.find(({ startedAtMs }) => startedAtMs > deadAtMs);
       if (next === undefined) continue;
-      await store.waitUntilReady({ limitMs: patienceMs });
+      await store.waitUntilReady({ limitMs: waitLimitMs });
       return (next.acknowledgedAtMs - killedAtMs) / 1000;
     }
-    throw new Error(`No order was acknowledged within ${patienceMs / 1000} s of the restart of all replicas.`);
+    throw new Error(`No order was acknowledged within ${waitLimitMs / 1000} s of the restart of all replicas.`);
   });
 }

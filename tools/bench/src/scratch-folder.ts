@@ -6,7 +6,7 @@ import { join } from 'node:path';
  * Redirects the temporary files of this process and its children to one folder, which is removed on exit, even after an
  * interrupt.
  */
-export function leaveNothingBehind(): void {
+export function useScratchFolder(): void {
   const folder = mkdtempSync(join(tmpdir(), 'bench-'));
   // If the benchmark runs as root, PostgreSQL runs as another user, which must be able to enter the folder.
   chmodSync(folder, 0o711);

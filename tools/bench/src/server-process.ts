@@ -2,20 +2,20 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 
-export interface Yardstick {
+export interface ServerProcess {
   readonly url: string;
   readonly pid: number;
   stop(): Promise<void>;
 }
 
 /** Starts one of this folder's baseline servers as a separate process, so that its CPU time can be measured. */
-export function startYardstick(script: string, env: Record<string, string>): Promise<Yardstick> {
+export function startBenchServer(script: string, env: Record<string, string>): Promise<ServerProcess> {
   // The compiled script is used even when a test runs this module from its source.
   return startServer(fileURLToPath(new URL(`../dist/${script}`, import.meta.url)), env);
 }
 
 /** Starts a script that prints its port, and exits when its IPC channel closes. */
-export async function startServer(entry: string, env: Record<string, string>): Promise<Yardstick> {
+export async function startServer(entry: string, env: Record<string, string>): Promise<ServerProcess> {
   const child: ChildProcess = spawn(process.execPath, [entry], {
     env: { ...process.env, ...env },
     stdio: ['ignore', 'pipe', 'inherit', 'ipc'],

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { asFileRefusal } from './file-error.js';
+import { asFileError } from './file-error.js';
 import { startStore } from './store/start-store.js';
 
 describe('a data folder that cannot be used', () => {
@@ -30,7 +30,7 @@ describe('a data folder that cannot be used', () => {
       path: '/srv/lab.json',
     });
 
-    expect(asFileRefusal(error)).toMatchObject({
+    expect(asFileError(error)).toMatchObject({
       message: expect.stringContaining('lab.json cannot be created or written: the disk is full.'),
     });
   });
@@ -38,6 +38,6 @@ describe('a data folder that cannot be used', () => {
   it('is not blamed for errors that do not come from the file system', () => {
     const error = new TypeError('a mistake');
 
-    expect(asFileRefusal(error)).toBe(error);
+    expect(asFileError(error)).toBe(error);
   });
 });

@@ -15,16 +15,16 @@ const reasons: Readonly<Record<string, string>> = {
  * Converts an expected file system error to a `LabError` with a message for the user. Other errors are returned
  * unchanged.
  */
-export function asFileRefusal(error: unknown): unknown {
-  if (error instanceof ClusterSecretError) return refusal(messageOf(error).replace(/\.?$/, '.'), error);
+export function asFileError(error: unknown): unknown {
+  if (error instanceof ClusterSecretError) return fileError(messageOf(error).replace(/\.?$/, '.'), error);
   const { code = '', path } = error as NodeJS.ErrnoException;
   const reason = reasons[code];
   return reason === undefined || path === undefined
     ? error
-    : refusal(`${path} cannot be created or written: ${reason}.`, error);
+    : fileError(`${path} cannot be created or written: ${reason}.`, error);
 }
 
-function refusal(what: string, cause: unknown): LabError {
+function fileError(what: string, cause: unknown): LabError {
   return new LabError(
     'data-folder',
     `${what} No store is running there. Fix the problem, or choose another folder with --data-dir.`,

@@ -1,5 +1,9 @@
 export { endProcess } from './cli/end-process.js';
-export { parseFaultWish, type FaultedProcess, type FaultWish } from './faults/process-faults.js';
+export {
+  parseFaultCommand as parseFaultWish,
+  type FaultedProcess,
+  type FaultCommand as FaultWish,
+} from './faults/process-faults.js';
 export { LabError, type LabErrorCode } from './lab-error.js';
 export type { CutReport } from './network/fault-network.js';
 export type { Cut, ProcessPair } from './network/link-table.js';
@@ -15,7 +19,7 @@ export type { ProcessState } from './supervision/process-state.js';
 export {
   Supervisor,
   type NamedProcess,
-  type ServiceStanding,
+  type SupervisedService as ServiceStanding,
   type SupervisorOptions,
 } from './supervision/supervisor.js';
 export { findFreeBasePort, isPortFree } from './topology/free-ports.js';

@@ -2,7 +2,7 @@ import { join, relative } from 'node:path';
 import { assemble } from './one-package/assemble.js';
 import { buildCommonJs } from './scoped-package/build-commonjs.js';
 import { checkPackedFiles, restoreBuild, trimBuild } from './scoped-package/packed-build.js';
-import { dressReadme, restoreReadme } from './scoped-package/packed-readme.js';
+import { writeRegistryReadme, restoreReadme } from './scoped-package/packed-readme.js';
 import { isQuorumkit, readManifest } from './workspace-package.js';
 
 const root = join(import.meta.dirname, '../../..');
@@ -14,7 +14,7 @@ switch (command) {
   case 'prepack':
     buildCommonJs(root, folder);
     if (isQuorumkit(readManifest(process.cwd()))) prepareFiles();
-    dressReadme(root, folder);
+    writeRegistryReadme(root, folder);
     break;
   case 'postpack':
     restoreReadme(root, folder);

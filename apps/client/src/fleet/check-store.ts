@@ -45,13 +45,13 @@ async function findOtherOrders(history: History, { connection, interruption }: C
   const { gaps, outside } = numbersToLookUp(history);
   const found: OtherOrder[] = [];
   for (const number of [...gaps, ...outside]) {
-    const answer = await connection
+    const response = await connection
       .store()
       .order(number, { deadlineMs, signal: interruption.giveUp })
       .catch(readFailure);
-    if (answer.kind === 'absent') continue;
-    if (answer.kind === 'order') {
-      found.push({ number, content: { toy: answer.order.name, quantity: answer.order.quantity } });
+    if (response.kind === 'absent') continue;
+    if (response.kind === 'order') {
+      found.push({ number, content: { toy: response.order.name, quantity: response.order.quantity } });
       if (firstOutsideOrder({ ...history, otherOrders: found }) !== undefined) return found;
       continue;
     }
@@ -72,8 +72,8 @@ async function sendOversizedOrder(
   const toy = orders.find(({ outcome }) => outcome.kind === 'placed')?.toy;
   const quantity = reads.reduce((peak, read) => Math.max(peak, read.quantity), 0) + oversizeMargin;
   if (toy === undefined || quantity > int32Max) return undefined;
-  const answer = await store
+  const response = await store
     .placeOrder({ key: randomUUID(), name: toy, quantity, deadlineMs, signal })
     .catch(readFailure);
-  return { toy, quantity, isPlaced: answer.kind === 'placed' };
+  return { toy, quantity, isPlaced: response.kind === 'placed' };
 }

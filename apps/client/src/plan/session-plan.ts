@@ -22,7 +22,7 @@ export interface PlanOptions {
  * lazily, because generating a million up front would block every other session in the process.
  */
 export function* planSession(prng: Prng, { requests, prob, products }: PlanOptions): Generator<Visit> {
-  const ordering = drawPositions(prng, { from: requests, count: Math.round(requests * prob) });
+  const ordering = pickPositions(prng, { from: requests, count: Math.round(requests * prob) });
   for (let position = 0; position < requests; position += 1) {
     const product = products[prng.below(products.length)];
     if (product === undefined) throw new TypeError('A session cannot be planned without products.');
@@ -33,14 +33,14 @@ export function* planSession(prng: Prng, { requests, prob, products }: PlanOptio
 }
 
 /** Marks `count` different positions out of `from` with 1, each set equally likely (a Fisher–Yates shuffle). */
-function drawPositions(prng: Prng, { from, count }: { from: number; count: number }): Uint8Array {
+function pickPositions(prng: Prng, { from, count }: { from: number; count: number }): Uint8Array {
   const positions = new Uint32Array(from).map((_, position) => position);
   const marks = new Uint8Array(from);
-  for (let drawn = 0; drawn < from; drawn += 1) {
-    const other = drawn + prng.below(from - drawn);
+  for (let picked = 0; picked < from; picked += 1) {
+    const other = picked + prng.below(from - picked);
     const chosen = positions[other] as number;
-    positions[other] = positions[drawn] as number;
-    if (drawn < count) marks[chosen] = 1;
+    positions[other] = positions[picked] as number;
+    if (picked < count) marks[chosen] = 1;
   }
   return marks;
 }

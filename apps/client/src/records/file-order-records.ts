@@ -67,7 +67,7 @@ export class FileOrderRecords implements OrderRecords {
 
   async intend(order: IntendedOrder): Promise<void> {
     this.openByKey.set(order.key, order);
-    await this.note({ kind: 'intended', store: this.files.store, ...order });
+    await this.appendToJournal({ kind: 'intended', store: this.files.store, ...order });
   }
 
   async acknowledge(order: AcknowledgedOrder): Promise<void> {
@@ -86,10 +86,10 @@ export class FileOrderRecords implements OrderRecords {
 
   private async settle(key: string): Promise<void> {
     this.openByKey.delete(key);
-    await this.note({ kind: 'settled', key });
+    await this.appendToJournal({ kind: 'settled', key });
   }
 
-  private note(line: JournalLine): Promise<void> {
+  private appendToJournal(line: JournalLine): Promise<void> {
     return explained(this.files, { definite: false }, () => appendDurably(this.journal, formatJournalLine(line)));
   }
 }
@@ -134,10 +134,10 @@ async function syncFolder(path: string): Promise<void> {
 async function openForAppending(path: string): Promise<{ handle: FileHandle; text: string }> {
   const handle = await open(path, 'a+');
   const bytes = await readFile(path);
-  const whole = bytes.lastIndexOf(0x0a) + 1;
+  const completeBytes = bytes.lastIndexOf(0x0a) + 1;
   // By path, because Windows cannot truncate through a handle that was opened for appending.
-  if (whole < bytes.length) await truncate(path, whole);
-  return { handle, text: bytes.toString('utf8', 0, whole) };
+  if (completeBytes < bytes.length) await truncate(path, completeBytes);
+  return { handle, text: bytes.toString('utf8', 0, completeBytes) };
 }
 
 async function appendDurably(handle: FileHandle, text: string): Promise<void> {

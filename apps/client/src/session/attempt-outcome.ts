@@ -24,22 +24,22 @@ export type OrderAttempt =
   | Retryable;
 
 /** Classifies a response to `POST /orders`. */
-export function readOrderAnswer(answer: OrderOutcome): OrderAttempt {
-  switch (answer.kind) {
+export function classifyOrderResponse(response: OrderOutcome): OrderAttempt {
+  switch (response.kind) {
     case 'placed':
-      return { kind: 'placed', orderNumber: answer.orderNumber, cost: answer.cost };
+      return { kind: 'placed', orderNumber: response.orderNumber, cost: response.cost };
     case 'insufficient_stock':
     case 'unknown_product':
-      return { kind: 'refused', reason: answer.kind, detail: answer.detail };
+      return { kind: 'refused', reason: response.kind, detail: response.detail };
     case 'invalid':
     case 'key_reused':
-      return { kind: 'wrong', detail: answer.detail };
+      return { kind: 'wrong', detail: response.detail };
     case 'no_leader':
     case 'overloaded':
     case 'unavailable':
-      return { kind: 'retryable', definite: true, detail: answer.detail };
+      return { kind: 'retryable', definite: true, detail: response.detail };
     case 'outcome_unknown':
-      return { kind: 'retryable', definite: false, detail: answer.detail };
+      return { kind: 'retryable', definite: false, detail: response.detail };
   }
 }
 

@@ -5,18 +5,18 @@ import type { AcknowledgedOrder } from '../records/order-records.js';
  * Compares the response to `GET /orders/:number` with the client's record. Returns a description of the mismatch, or
  * undefined if they match.
  */
-export function compareWithRecord(record: AcknowledgedOrder, answer: StoreOrderResult): string | undefined {
+export function compareWithRecord(record: AcknowledgedOrder, response: StoreOrderResult): string | undefined {
   const { number, name, quantity } = record;
-  switch (answer.kind) {
+  switch (response.kind) {
     case 'order': {
-      const { order } = answer;
+      const { order } = response;
       if (order.number === number && isSameContent(order, record)) return compareCosts(record, order.cost);
       return `order ${number} was acknowledged as ${quantity} ${name}, but the store returns ${order.quantity} ${order.name} as order ${order.number}`;
     }
     case 'absent':
       return `order ${number} (${quantity} ${name}) was acknowledged, but the store does not have it`;
     case 'unavailable':
-      return `order ${number} could not be checked: ${answer.detail}`;
+      return `order ${number} could not be checked: ${response.detail}`;
   }
 }
 

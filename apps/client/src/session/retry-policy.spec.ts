@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import type { OrderAttempt } from './attempt-outcome.js';
 import { decideAfterAttempt, retryPolicyDefault } from './retry-policy.js';
 
-const refusedService: OrderAttempt = { kind: 'retryable', definite: true, detail: 'no leader' };
+const unavailable: OrderAttempt = { kind: 'retryable', definite: true, detail: 'no leader' };
 const brokenConnection: OrderAttempt = { kind: 'retryable', definite: false, detail: 'connection reset' };
 const fresh = { retries: 0, mayBePlaced: false };
 const spent = { retries: 3, mayBePlaced: false };
@@ -18,7 +18,7 @@ describe('decideAfterAttempt', () => {
 
   it('retries after two seconds while one of its three retries is left', () => {
     for (const retries of [0, 1, 2]) {
-      expect(decideAfterAttempt(refusedService, { retries, mayBePlaced: false }, retryPolicyDefault)).toEqual({
+      expect(decideAfterAttempt(unavailable, { retries, mayBePlaced: false }, retryPolicyDefault)).toEqual({
         kind: 'retry',
         afterMs: 2000,
         mayBePlaced: false,
@@ -27,7 +27,7 @@ describe('decideAfterAttempt', () => {
   });
 
   it('gives up as failed when every attempt certainly placed nothing', () => {
-    expect(decideAfterAttempt(refusedService, spent, retryPolicyDefault)).toEqual({
+    expect(decideAfterAttempt(unavailable, spent, retryPolicyDefault)).toEqual({
       kind: 'done',
       outcome: { kind: 'failed', detail: 'no leader' },
     });
@@ -43,7 +43,7 @@ describe('decideAfterAttempt', () => {
     const next = decideAfterAttempt(brokenConnection, fresh, retryPolicyDefault);
 
     expect(next).toMatchObject({ kind: 'retry', mayBePlaced: true });
-    expect(decideAfterAttempt(refusedService, { retries: 3, mayBePlaced: true }, retryPolicyDefault)).toMatchObject({
+    expect(decideAfterAttempt(unavailable, { retries: 3, mayBePlaced: true }, retryPolicyDefault)).toMatchObject({
       outcome: { kind: 'unresolved' },
     });
   });

@@ -48,7 +48,7 @@ async function shop(
   return { report, clock, latencies, records };
 }
 
-const look = (product: string): Visit => ({ product, order: undefined });
+const queryOnly = (product: string): Visit => ({ product, order: undefined });
 const buy = (product: string, quantity = 1): Visit => ({ product, order: { quantity } });
 /** Returns a visit that interrupts the session as soon as it starts. */
 const stopsAt = (stop: AbortController, product: string): Visit => ({
@@ -63,7 +63,7 @@ describe('runSession', () => {
   it('queries each product, places the planned orders and reads them back', async () => {
     const store = new FakeStore();
 
-    const { report, latencies, records } = await shop(store, [look('tux'), buy('lego', 3), buy('tux', 2)]);
+    const { report, latencies, records } = await shop(store, [queryOnly('tux'), buy('lego', 3), buy('tux', 2)]);
 
     expect(report).toMatchObject({ queries: 3, placed: 2, refused: 0, retries: 0, mismatches: [], wrongAnswers: [] });
     expect(store.orders).toEqual([
@@ -84,13 +84,13 @@ describe('runSession', () => {
   ])('records the acknowledged cost and checks it against a stored cost of %s', async (stored, details) => {
     const store = new FakeStore();
     store.priceCents = 2_599;
-    const answer: FakeStore['answer'] = (call) => {
+    const respond: FakeStore['answer'] = (call) => {
       if (stored === undefined) store.costs.delete(0);
       else store.costs.set(0, stored);
       return store.answer(call);
     };
 
-    const { report, records } = await shop({ answer }, [buy('tux', 3)]);
+    const { report, records } = await shop({ answer: respond }, [buy('tux', 3)]);
 
     expect(records.acknowledged()).toMatchObject([{ number: 0, cost: 77.97 }]);
     expect(report.mismatches.map(({ detail }) => detail)).toEqual(details);
@@ -109,7 +109,7 @@ describe('runSession', () => {
     const store = new FakeStore();
     store.stock = 0;
 
-    const { report } = await shop(store, [buy('tux'), look('tux')]);
+    const { report } = await shop(store, [buy('tux'), queryOnly('tux')]);
 
     expect(store.keysSeen).toEqual([]);
     expect(report).toMatchObject({ wanted: 1, soldOut: 1, placed: 0 });
@@ -246,7 +246,7 @@ describe('runSession', () => {
   it('keeps the order in flight pending and reports unverified orders when it has to give up', async () => {
     const [stop, giveUp] = [new AbortController(), new AbortController()];
     const store = new FakeStore();
-    const answer: FakeStore['answer'] = (call) => {
+    const respond: FakeStore['answer'] = (call) => {
       if (store.orders.length === 1 && call.method === 'POST') {
         stop.abort();
         giveUp.abort();
@@ -255,7 +255,7 @@ describe('runSession', () => {
     };
 
     const { report, records, clock } = await shop(
-      { answer },
+      { answer: respond },
       [buy('tux'), buy('lego'), buy('barbie')],
       new MemoryOrderRecords(),
       { stop: stop.signal, giveUp: giveUp.signal },
@@ -273,7 +273,7 @@ describe('runSession', () => {
 
     await runSession(
       { store, records: new MemoryOrderRecords(), clock, observer, newKey: () => 'key' },
-      { client: 'client-1', visits: [look('tux'), buy('tux')], pauseMs: 50 },
+      { client: 'client-1', visits: [queryOnly('tux'), buy('tux')], pauseMs: 50 },
     );
 
     expect(clock.sleeps).toEqual([50, 50]);

@@ -4,7 +4,7 @@ import type { HistoryRecorder, OrderEvent } from '../checks/history.js';
 import type { Visit } from '../plan/session-plan.js';
 import type { AcknowledgedOrder, IntendedOrder, OrderRecords } from '../records/order-records.js';
 import { excerpt } from '../report/printable.js';
-import { readFailure, readOrderAnswer, type OrderAttempt } from './attempt-outcome.js';
+import { readFailure, classifyOrderResponse, type OrderAttempt } from './attempt-outcome.js';
 import { compareWithRecord } from './order-check.js';
 import { decideAfterAttempt, retryPolicyDefault, type OrderConclusion, type RetryPolicy } from './retry-policy.js';
 
@@ -197,11 +197,11 @@ class Session {
     // The earlier run may have placed the order, so its sale can predate everything that this run observes.
     const outcome = await this.place(order, { sentMs: -Infinity, mayBePlaced: true });
     if (outcome.kind !== 'unresolved') this.counts.resumed += 1;
-    await this.note(order, outcome);
+    await this.recordOutcome(order, outcome);
   }
 
   private async visit({ product: name, order }: Visit): Promise<void> {
-    const product = await this.lookAt(name);
+    const product = await this.queryProduct(name);
     if (order === undefined || this.isStopped) return;
     this.counts.wanted += 1;
     if (product === undefined) this.counts.unseen += 1;
@@ -216,25 +216,25 @@ class Session {
     const startMs = this.ports.clock.now();
     const outcome = await this.place(intended, { sentMs: startMs, mayBePlaced: false });
     this.ports.observer.ordered(this.ports.clock.now() - startMs, outcome.kind);
-    await this.note(intended, outcome);
+    await this.recordOutcome(intended, outcome);
     // The session pauses as it would before a retry, so that it does not use up its visits during a failover.
     if (outcome.kind === 'unresolved' && !this.idempotencyKeys)
       await this.ports.clock.sleep(this.retry.retryDelayMs, this.interruption?.stop);
   }
 
-  private async lookAt(name: string): Promise<ProductView | undefined> {
+  private async queryProduct(name: string): Promise<ProductView | undefined> {
     const startMs = this.ports.clock.now();
     // A product query has no side effects, so it is aborted as soon as the session is asked to stop.
-    const answer = await this.query((options) => this.ports.store.product(name, options), this.interruption?.stop);
-    if (answer.kind === 'unavailable' && this.isStopped) return undefined;
+    const response = await this.query((options) => this.ports.store.product(name, options), this.interruption?.stop);
+    if (response.kind === 'unavailable' && this.isStopped) return undefined;
     this.ports.observer.queried(this.ports.clock.now() - startMs);
     this.counts.queries += 1;
-    if (answer.kind === 'product') {
-      const { quantity } = answer.product;
+    if (response.kind === 'product') {
+      const { quantity } = response.product;
       this.ports.history?.read({ toy: name, quantity, sentMs: startMs, endedMs: this.ports.clock.now() });
-      return answer.product;
+      return response.product;
     }
-    if (answer.kind === 'absent') this.counts.notFound += 1;
+    if (response.kind === 'absent') this.counts.notFound += 1;
     else this.counts.failedQueries += 1;
     return undefined;
   }
@@ -270,7 +270,7 @@ class Session {
 
   private async tryToPlace(order: IntendedOrder): Promise<OrderAttempt> {
     try {
-      return readOrderAnswer(
+      return classifyOrderResponse(
         await this.ports.store.placeOrder({
           ...order,
           include: 'cost',
@@ -282,7 +282,7 @@ class Session {
     }
   }
 
-  private async note(order: IntendedOrder, outcome: OrderConclusion): Promise<void> {
+  private async recordOutcome(order: IntendedOrder, outcome: OrderConclusion): Promise<void> {
     const { records } = this.ports;
     switch (outcome.kind) {
       case 'placed': {
@@ -309,19 +309,19 @@ class Session {
   }
 
   private async check(order: AcknowledgedOrder): Promise<void> {
-    const answer =
+    const response =
       this.isGivenUp || this.readBackFailures >= this.readBackFailuresMax
         ? undefined
         : await this.query(
             (options) => this.ports.store.order(order.number, { ...options, include: 'cost' }),
             this.interruption?.giveUp,
           );
-    if (answer === undefined || (answer.kind === 'unavailable' && this.isGivenUp)) {
+    if (response === undefined || (response.kind === 'unavailable' && this.isGivenUp)) {
       this.counts.unverified += 1;
       return;
     }
-    const detail = compareWithRecord(order, answer);
-    const unavailable = answer.kind === 'unavailable';
+    const detail = compareWithRecord(order, response);
+    const unavailable = response.kind === 'unavailable';
     this.readBackFailures = unavailable ? this.readBackFailures + 1 : 0;
     if (detail === undefined) return;
     this.mismatches.push({
@@ -337,12 +337,13 @@ class Session {
    * returned as `unavailable`.
    */
   private async query<T extends { readonly kind: string }>(
-    ask: (options: CallOptions) => Promise<T>,
+    send: (options: CallOptions) => Promise<T>,
     signal: AbortSignal | undefined,
   ): Promise<T | Unavailable> {
     for (let retries = 0; ; retries += 1) {
-      const answer = await ask(this.callOptions(signal)).catch((error: unknown) => this.readQueryFailure(error));
-      if (answer.kind !== 'unavailable' || retries >= this.retry.retriesMax || signal?.aborted === true) return answer;
+      const response = await send(this.callOptions(signal)).catch((error: unknown) => this.readQueryFailure(error));
+      if (response.kind !== 'unavailable' || retries >= this.retry.retriesMax || signal?.aborted === true)
+        return response;
       await this.pauseBeforeRetry(signal);
     }
   }

@@ -120,13 +120,13 @@ export class AssignmentStore implements ShopperApi {
   private async send(request: Request, options: CallOptions): Promise<AssignmentResponse> {
     const { isReliable } = this.keepAlive;
     try {
-      const answer = await this.transport.request({
+      const response = await this.transport.request({
         ...request,
         headers: { ...request.headers, ...(!isReliable && { connection: 'close' }) },
         deadlineMs: options.deadlineMs ?? callDeadlineMsDefault,
         ...(options.signal && { signal: options.signal }),
       });
-      return readAssignmentResponse(answer);
+      return readAssignmentResponse(response);
     } catch (error) {
       if (!(error instanceof ConnectionFailedError) || error.definite) throw error;
       this.keepAlive.isReliable = false;

@@ -157,16 +157,17 @@ export class StoreConnector {
   private async requestToys({ url, store, transport }: Link): Promise<readonly string[]> {
     const { toys, stop: signal } = this.options;
     if (toys === undefined) {
-      const answer = await store().products({ deadlineMs, signal });
-      if (answer.kind === 'unavailable') throw new Error(answer.detail);
-      if (answer.products.length === 0) throw new StoreUnreachableError(url, 'it has no products');
-      return answer.products.map(({ name }) => name);
+      const response = await store().products({ deadlineMs, signal });
+      if (response.kind === 'unavailable') throw new Error(response.detail);
+      if (response.products.length === 0) throw new StoreUnreachableError(url, 'it has no products');
+      return response.products.map(({ name }) => name);
     }
     let unavailable: UnavailableError | undefined;
     for (const toy of toys) {
-      const answer = await store().product(toy, { deadlineMs, signal });
-      if (answer.kind === 'product') return toys;
-      if (answer.kind === 'unavailable') unavailable ??= new UnavailableError(answer.detail, transport.lastFailure());
+      const response = await store().product(toy, { deadlineMs, signal });
+      if (response.kind === 'product') return toys;
+      if (response.kind === 'unavailable')
+        unavailable ??= new UnavailableError(response.detail, transport.lastFailure());
     }
     if (unavailable !== undefined) throw unavailable;
     throw new StoreUnreachableError(url, `it has none of the toys ${toys.join(', ')}; check the spelling in --toys`, {

@@ -54,9 +54,9 @@ export class FakeStore {
     const fault = this.faults.shift();
     // With a broken connection, the order still reaches the store and only the response is lost.
     if (fault !== undefined && fault.kind !== 'break_connection') return fault;
-    const answer = this.byKey.get(key) ?? this.decide({ name, quantity }, withCost);
-    this.byKey.set(key, answer);
-    return fault ?? answer;
+    const response = this.byKey.get(key) ?? this.decide({ name, quantity }, withCost);
+    this.byKey.set(key, response);
+    return fault ?? response;
   }
 
   private decide({ name, quantity }: { name: string; quantity: number }, withCost: boolean): PeerAnswer {

@@ -123,10 +123,10 @@ class ModelStore {
 
   /** An order whose client has given up. It is dropped, placed late, or debited and then rolled back. */
   private *abandonedOrder(toy: string, quantity: number): Process {
-    const fate = this.prng.below(3);
+    const outcome = this.prng.below(3);
     yield* this.delay();
-    if (fate === 0) yield* this.sell(toy, quantity);
-    if (fate !== 1 || this.stockOf(toy) <= quantity || this.options.restock !== 'never') return;
+    if (outcome === 0) yield* this.sell(toy, quantity);
+    if (outcome !== 1 || this.stockOf(toy) <= quantity || this.options.restock !== 'never') return;
     this.stock.set(toy, this.stockOf(toy) - quantity);
     this.cache.delete(toy);
     yield* this.delay();

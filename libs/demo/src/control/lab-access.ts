@@ -10,10 +10,10 @@ const storageKey = 'lab-access';
 export async function findLabAccess(): Promise<LabAccess | undefined> {
   const given = location.hash;
   const access = parseLabAccess(given);
-  if (access === undefined) return parseLabAccess(kept());
+  if (access === undefined) return parseLabAccess(storedFragment());
   history.replaceState(null, '', location.pathname);
-  if (!(await isLab(access))) return parseLabAccess(kept());
-  keep(given);
+  if (!(await isLab(access))) return parseLabAccess(storedFragment());
+  storeFragment(given);
   return access;
 }
 
@@ -28,7 +28,7 @@ export function watchForAnotherAccess(): void {
 }
 
 // Returns the stored fragment, or an empty string if there is none or the browser blocks storage.
-function kept(): string {
+function storedFragment(): string {
   try {
     return sessionStorage.getItem(storageKey) ?? '';
   } catch {
@@ -36,7 +36,7 @@ function kept(): string {
   }
 }
 
-function keep(fragment: string): void {
+function storeFragment(fragment: string): void {
   try {
     sessionStorage.setItem(storageKey, fragment);
   } catch {

@@ -3,13 +3,13 @@ import type { AddressInfo } from 'node:net';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { labCommandsPath, labPagePath } from '@toystore/contracts';
 import {
-  ask,
+  sendCommand,
   command,
-  commandWords,
+  describeCommandResult,
   fetchBreakages,
   fetchLabView,
   isLab,
-  orderWords,
+  describeActionResult,
   parseLabAccess,
 } from './lab-control.js';
 
@@ -24,18 +24,18 @@ async function lab(
   status: number,
   answer: string,
 ): Promise<{ url: string; heard: { token: unknown; body: string }[] }> {
-  const heard: { token: unknown; body: string }[] = [];
+  const received: { token: unknown; body: string }[] = [];
   const server = createServer((request, response) => {
     let body = '';
     request.on('data', (chunk: Buffer) => (body += chunk.toString()));
     request.on('end', () => {
-      heard.push({ token: request.headers.authorization, body });
+      received.push({ token: request.headers.authorization, body });
       response.writeHead(status).end(answer);
     });
   });
   servers.push(server);
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  return { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/commands`, heard };
+  return { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/commands`, heard: received };
 }
 
 describe("the lab page's access to the lab", () => {
@@ -62,35 +62,37 @@ describe("the lab page's access to the lab", () => {
   });
 
   it("starts the shoppers and fetches the lab's view in one request", async () => {
-    const { url, heard } = await lab(200, '{"hasFaults":false}');
+    const { url, heard: received } = await lab(200, '{"hasFaults":false}');
 
-    const answers = [await fetchLabView({ url, token }), await fetchLabView({ url, token }, 'stop')];
+    const responses = [await fetchLabView({ url, token }), await fetchLabView({ url, token }, 'stop')];
 
-    expect(answers).toEqual([
+    expect(responses).toEqual([
       { kind: 'done', body: { hasFaults: false } },
       { kind: 'done', body: { hasFaults: false } },
     ]);
-    expect(heard.map(({ body }) => body)).toEqual(['{"kind":"watch"}', '{"kind":"traffic","wish":"stop"}']);
+    expect(received.map(({ body }) => body)).toEqual(['{"kind":"watch"}', '{"kind":"traffic","wish":"stop"}']);
   });
 
   it('reports an action by its title, with the reason if it failed', async () => {
     const { url } = await lab(200, '{"name":"order-2","pid":4711}');
-    const refusing = await lab(409, '{"error":{"code":"no-leader","message":"No order replica leads."}}');
+    const rejecting = await lab(409, '{"error":{"code":"no-leader","message":"No order replica leads."}}');
     const order = { kind: 'pause', name: 'leader' };
 
-    expect(orderWords('Pause the leader', await ask({ url, token }, order))).toBe('You: Pause the leader: order-2.');
-    expect(orderWords('Pause the leader', await ask({ url: refusing.url, token }, order))).toBe(
+    expect(describeActionResult('Pause the leader', await sendCommand({ url, token }, order))).toBe(
+      'You: Pause the leader: order-2.',
+    );
+    expect(describeActionResult('Pause the leader', await sendCommand({ url: rejecting.url, token }, order))).toBe(
       '“Pause the leader” failed: No order replica leads.',
     );
   });
 
   it('sends a command and describes its result', async () => {
-    const { url, heard } = await lab(200, '{"name":"order-1","pid":4711}');
+    const { url, heard: received } = await lab(200, '{"name":"order-1","pid":4711}');
 
-    const answer = await command({ url, token }, 'kill', 'order-1');
+    const response = await command({ url, token }, 'kill', 'order-1');
 
-    expect(heard).toEqual([{ token: `Bearer ${token}`, body: '{"kind":"kill","name":"order-1","signal":"KILL"}' }]);
-    expect(commandWords('kill', 'order-1', answer)).toBe('You: order-1 (pid 4711) was killed (SIGKILL).');
+    expect(received).toEqual([{ token: `Bearer ${token}`, body: '{"kind":"kill","name":"order-1","signal":"KILL"}' }]);
+    expect(describeCommandResult('kill', 'order-1', response)).toBe('You: order-1 (pid 4711) was killed (SIGKILL).');
   });
 
   it.each([
@@ -101,10 +103,12 @@ describe("the lab page's access to the lab", () => {
       '{"error":{"code":"invalid-command","message":"wrong token"}}',
       /the lab is unreachable or has not authorized this page/,
     ],
-  ])('explains why a command failed: %d %s', async (status, body, words) => {
+  ])('explains why a command failed: %d %s', async (status, body, message) => {
     const { url } = await lab(status, body);
 
-    expect(commandWords('start', 'order-1', await command({ url, token }, 'start', 'order-1'))).toMatch(words);
+    expect(describeCommandResult('start', 'order-1', await command({ url, token }, 'start', 'order-1'))).toMatch(
+      message,
+    );
   });
 
   it('recognizes a lab by whether it accepts the token', async () => {

@@ -36,8 +36,8 @@ export async function isLab(access: LabAccess): Promise<boolean> {
 }
 
 /** Sends a process command to the lab. Never rejects. */
-export function command(access: LabAccess, kind: ProcessCommand, name: string): Promise<LabAnswer<{ pid: number }>> {
-  return ask(access, kind === 'kill' ? { kind, name, signal: 'KILL' } : { kind, name });
+export function command(access: LabAccess, kind: ProcessCommand, name: string): Promise<LabResponse<{ pid: number }>> {
+  return sendCommand(access, kind === 'kill' ? { kind, name, signal: 'KILL' } : { kind, name });
 }
 
 /**
@@ -45,16 +45,16 @@ export function command(access: LabAccess, kind: ProcessCommand, name: string): 
  * their commands.
  */
 export async function fetchBreakages(access: LabAccess): Promise<readonly Breakage[]> {
-  const answer = await ask<{ readonly breakages: readonly Breakage[] }>(access, { kind: 'suggestions' });
-  return answer.kind === 'done' ? answer.body.breakages : [];
+  const response = await sendCommand<{ readonly breakages: readonly Breakage[] }>(access, { kind: 'suggestions' });
+  return response.kind === 'done' ? response.body.breakages : [];
 }
 
 /** Fetches the lab's view of the store, after starting or stopping the shoppers if that is requested. */
-export function fetchLabView(access: LabAccess, wish?: TrafficWish | 'stop'): Promise<LabAnswer<LabView>> {
-  return ask(access, wish === undefined ? { kind: 'watch' } : { kind: 'traffic', wish });
+export function fetchLabView(access: LabAccess, settings?: TrafficWish | 'stop'): Promise<LabResponse<LabView>> {
+  return sendCommand(access, settings === undefined ? { kind: 'watch' } : { kind: 'traffic', wish: settings });
 }
 
-export type LabAnswer<T> =
+export type LabResponse<T> =
   | { readonly kind: 'done'; readonly body: T }
   /** The lab rejected the command and changed nothing. */
   | { readonly kind: 'refused'; readonly why: string }
@@ -62,13 +62,17 @@ export type LabAnswer<T> =
   | { readonly kind: 'unanswered' };
 
 /** Sends a command to the lab and classifies the response. Never rejects. */
-export async function ask<T>(access: LabAccess, order: object, limitMs = timeoutOf(order)): Promise<LabAnswer<T>> {
-  const answer = await post(access, order, limitMs);
-  const body = await (answer?.json() as Promise<T & { readonly error?: { readonly message: string } }>)?.catch(
+export async function sendCommand<T>(
+  access: LabAccess,
+  order: object,
+  limitMs = timeoutOf(order),
+): Promise<LabResponse<T>> {
+  const response = await post(access, order, limitMs);
+  const body = await (response?.json() as Promise<T & { readonly error?: { readonly message: string } }>)?.catch(
     () => undefined,
   );
-  if (answer?.status === 409 && body?.error) return { kind: 'refused', why: body.error.message };
-  return answer?.status === 200 && body !== undefined ? { kind: 'done', body } : { kind: 'unanswered' };
+  if (response?.status === 409 && body?.error) return { kind: 'refused', why: body.error.message };
+  return response?.status === 200 && body !== undefined ? { kind: 'done', body } : { kind: 'unanswered' };
 }
 
 function timeoutOf(order: object): number {
@@ -92,24 +96,28 @@ const done: Readonly<Record<ProcessCommand, string>> = {
   start: 'was started',
 };
 
-export function commandWords(kind: ProcessCommand, name: string, answer: LabAnswer<{ pid: number }>): string {
-  switch (answer.kind) {
+export function describeCommandResult(
+  kind: ProcessCommand,
+  name: string,
+  response: LabResponse<{ pid: number }>,
+): string {
+  switch (response.kind) {
     case 'done':
-      return `You: ${name} (pid ${answer.body.pid}) ${done[kind]}.`;
+      return `You: ${name} (pid ${response.body.pid}) ${done[kind]}.`;
     case 'refused':
-      return `Could not ${kind} ${name}: ${answer.why}`;
+      return `Could not ${kind} ${name}: ${response.why}`;
     case 'unanswered':
       return `The command to ${kind} ${name} was not confirmed: the lab is unreachable or has not authorized this page. Open the address that npm start printed.`;
   }
 }
 
 /** Describes the result of the action with this title. */
-export function orderWords(title: string, answer: LabAnswer<{ readonly name?: string }>): string {
-  switch (answer.kind) {
+export function describeActionResult(title: string, response: LabResponse<{ readonly name?: string }>): string {
+  switch (response.kind) {
     case 'done':
-      return answer.body.name === undefined ? `You: ${title}.` : `You: ${title}: ${answer.body.name}.`;
+      return response.body.name === undefined ? `You: ${title}.` : `You: ${title}: ${response.body.name}.`;
     case 'refused':
-      return `“${title}” failed: ${answer.why}`;
+      return `“${title}” failed: ${response.why}`;
     case 'unanswered':
       return `“${title}” was not confirmed: the lab is unreachable or has not authorized this page. Open the address that npm start printed.`;
   }

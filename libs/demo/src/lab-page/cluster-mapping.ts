@@ -49,15 +49,15 @@ function cachedProduct({ key, version, ageMs }: CacheExplanation): CachedProduct
   return [{ name: productNameIn(key), epoch: version.epoch, sequence: version.sequence, ageMs: Math.round(ageMs) }];
 }
 
-export function explanationView({ key, ...said }: CacheExplanation): ExplanationView {
+export function explanationView({ key, ...explanation }: CacheExplanation): ExplanationView {
   return {
     name: productNameIn(key),
-    wouldServe: said.wouldServe,
-    because: said.because,
-    version: said.version === undefined ? null : formatVersion(said.version),
-    floor: formatVersion(said.floor),
-    ageMs: said.ageMs === undefined ? null : Math.round(said.ageMs),
-    pastRequests: said.pastRequests.map(({ outcome, because, count, lastAgoMs }) => ({
+    wouldServe: explanation.wouldServe,
+    because: explanation.because,
+    version: explanation.version === undefined ? null : formatVersion(explanation.version),
+    floor: formatVersion(explanation.floor),
+    ageMs: explanation.ageMs === undefined ? null : Math.round(explanation.ageMs),
+    pastRequests: explanation.pastRequests.map(({ outcome, because, count, lastAgoMs }) => ({
       outcome,
       because,
       count,

@@ -35,8 +35,8 @@ export class CachePanel {
     showText(part(lease, '.lease-text'), leaseLine(cache));
     if (lease.title !== leaseTerm(cache)) lease.title = leaseTerm(cache);
     slots.dataset['lease'] = cache.isLeaseInForce ? 'in-force' : 'none';
-    const untold = cache.entryCount - cache.entries.length;
-    showText(rest, untold > 0 ? `Not shown: ${untold} more, which will be evicted before these.` : '');
+    const omittedCount = cache.entryCount - cache.entries.length;
+    showText(rest, omittedCount > 0 ? `Not shown: ${omittedCount} more, which will be evicted before these.` : '');
     const held = new Set(cache.entries.map(({ name }) => name));
     for (const name of [...this.tiles.keys()]) if (!held.has(name)) this.tiles.delete(name);
     const tiles = cache.entries.map((entry) => this.tileOf(entry).element);

@@ -1,10 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
 import type { ClusterView } from '@toystore/contracts';
-import { cache, member, mute, view, withReplica } from '../testing/views.js';
+import { cache, member, unresponsive, view, withReplica } from '../testing/views.js';
 import { ClusterStory, entriesBehind } from './cluster-story.js';
 
 /** Returns the events that are reported for all views after the first. */
-function told(...views: readonly ClusterView[]): string[] {
+function reportedEvents(...views: readonly ClusterView[]): string[] {
   const story = new ClusterStory();
   story.next(view());
   return views.flatMap((next) => story.next(next)).map(({ text }) => text);
@@ -22,16 +22,16 @@ describe('ClusterStory', () => {
     const busy = view({ cache: cache({ hits: 900, invalidations: 40 }) });
     const behind = withReplica(member({ lastLogIndex: 17, commitIndex: 17 }));
 
-    expect(told(view(), busy, behind, view())).toEqual([]);
+    expect(reportedEvents(view(), busy, behind, view())).toEqual([]);
   });
 
   it("reports the leader's death, the election and the return of the killed replica", () => {
-    const dead = mute('order-3', 'gone');
+    const dead = unresponsive('order-3', 'gone');
     const elected = { leader: { id: 'order-2', term: 5 } };
     const back = member({ id: 'order-3', lastLogIndex: 12, commitIndex: 12 });
 
     expect(
-      told(
+      reportedEvents(
         withReplica(dead),
         withReplica(dead, { leader: null }),
         withReplica(dead, elected),
@@ -51,32 +51,37 @@ describe('ClusterStory', () => {
   });
 
   it('reports a member once when it stays unresponsive, and again when it returns', () => {
-    const silent = withReplica(mute('order-1', 'silent'));
+    const silent = withReplica(unresponsive('order-1', 'silent'));
 
-    expect(told(silent, view(), silent)).toEqual([]);
-    expect(told(silent, silent, silent, view())).toEqual([
+    expect(reportedEvents(silent, view(), silent)).toEqual([]);
+    expect(reportedEvents(silent, silent, silent, view())).toEqual([
       'order-1 does not respond: it is paused, partitioned from this frontend, or failing.',
       'order-1 is back.',
     ]);
   });
 
   it('reports the return of a dead member even if its first response is late', () => {
-    const gone = withReplica(mute('order-1', 'gone'));
-    const silent = withReplica(mute('order-1', 'silent'));
+    const gone = withReplica(unresponsive('order-1', 'gone'));
+    const silent = withReplica(unresponsive('order-1', 'silent'));
 
-    expect(told(gone, silent, view())).toEqual(['order-1 is down: it refuses connections.', 'order-1 is back.']);
+    expect(reportedEvents(gone, silent, view())).toEqual([
+      'order-1 is down: it refuses connections.',
+      'order-1 is back.',
+    ]);
   });
 
   it('reports a death once, even if the port occasionally times out', () => {
-    const gone = withReplica(mute('order-1', 'gone'));
-    const silent = withReplica(mute('order-1', 'silent'));
+    const gone = withReplica(unresponsive('order-1', 'gone'));
+    const silent = withReplica(unresponsive('order-1', 'silent'));
 
-    expect(told(gone, silent, gone, silent, silent, gone)).toEqual(['order-1 is down: it refuses connections.']);
+    expect(reportedEvents(gone, silent, gone, silent, silent, gone)).toEqual([
+      'order-1 is down: it refuses connections.',
+    ]);
   });
 
   it('reports a member that is missing from the start, and later its return', () => {
     const story = new ClusterStory();
-    const gone = withReplica(mute('order-1', 'gone'));
+    const gone = withReplica(unresponsive('order-1', 'gone'));
 
     expect(story.next(gone).map(({ text }) => text)).toEqual([
       'Watching through frontend-1. order-3 leads in term 4.',
@@ -86,23 +91,23 @@ describe('ClusterStory', () => {
   });
 
   it('does not report a member as caught up before its log is open', () => {
-    const gone = withReplica(mute('order-1', 'gone'));
+    const gone = withReplica(unresponsive('order-1', 'gone'));
     const starting = withReplica(member({ role: 'stopped', term: 0, lastLogIndex: 0, commitIndex: 0, leader: null }));
     const behind = withReplica(member({ lastLogIndex: 12, commitIndex: 12 }));
 
-    expect(told(gone, starting, behind, view())).toEqual([
+    expect(reportedEvents(gone, starting, behind, view())).toEqual([
       'order-1 is down: it refuses connections.',
       'order-1 is back.',
     ]);
-    expect(told(gone, behind, starting, view())).toContain('order-1 has caught up to entry 20.');
-    expect(told(gone, behind, starting)).not.toContain('order-1 has caught up to entry 0.');
+    expect(reportedEvents(gone, behind, starting, view())).toContain('order-1 has caught up to entry 20.');
+    expect(reportedEvents(gone, behind, starting)).not.toContain('order-1 has caught up to entry 0.');
   });
 
   it('reports that an unresponsive process died, and nothing more while it stays dead', () => {
-    const silent = withReplica(mute('order-1', 'silent'));
-    const gone = withReplica(mute('order-1', 'gone'));
+    const silent = withReplica(unresponsive('order-1', 'silent'));
+    const gone = withReplica(unresponsive('order-1', 'gone'));
 
-    expect(told(silent, silent, gone, gone)).toEqual([
+    expect(reportedEvents(silent, silent, gone, gone)).toEqual([
       'order-1 does not respond: it is paused, partitioned from this frontend, or failing.',
       'order-1 is down: it refuses connections.',
     ]);
@@ -114,7 +119,7 @@ describe('ClusterStory', () => {
     const grown = view({ replicas: [...replicas, learner] });
     const promoted = view({ replicas: [...replicas, { ...learner, kind: 'voter' }] });
 
-    expect(told(grown, promoted, view())).toEqual([
+    expect(reportedEvents(grown, promoted, view())).toEqual([
       'order-4 has joined as a learner.',
       'order-4 is a voter now.',
       'order-4 is no longer a member.',
@@ -125,7 +130,7 @@ describe('ClusterStory', () => {
     const full = withReplica(member({ isDiskFull: true }));
     const candidate = withReplica(member({ role: 'candidate', term: 5, leader: null }));
 
-    expect(told(full, view(), candidate)).toEqual([
+    expect(reportedEvents(full, view(), candidate)).toEqual([
       'The disk of order-1 is full.',
       'The disk of order-1 has space again.',
       'order-1 starts an election in term 5.',
@@ -134,9 +139,9 @@ describe('ClusterStory', () => {
 
   it("reports a lost and a renewed lease, and that the catalog's restart emptied the cache", () => {
     const lost = view({ cache: cache({ isLeaseInForce: false, leaseRemainingMs: 0 }) });
-    const anew = view({ cache: cache({ epoch: 4 }) });
+    const restarted = view({ cache: cache({ epoch: 4 }) });
 
-    expect(told(lost, anew)).toEqual([
+    expect(reportedEvents(lost, restarted)).toEqual([
       'The cache has lost its lease: it serves nothing until the catalog renews it.',
       'The catalog restarted or failed over (epoch 4), so the cache was cleared.',
       'The cache has a lease again.',
@@ -145,9 +150,11 @@ describe('ClusterStory', () => {
 
   it('detects a catalog restart across a period without a session', () => {
     const none = view({ cache: cache({ isLeaseInForce: false, leaseRemainingMs: 0, epoch: null }) });
-    const anew = view({ cache: cache({ epoch: 4 }) });
+    const restarted = view({ cache: cache({ epoch: 4 }) });
 
-    expect(told(none, anew)).toContain('The catalog restarted or failed over (epoch 4), so the cache was cleared.');
+    expect(reportedEvents(none, restarted)).toContain(
+      'The catalog restarted or failed over (epoch 4), so the cache was cleared.',
+    );
   });
 });
 
@@ -157,6 +164,6 @@ describe('entriesBehind', () => {
 
     expect(entriesBehind(member({ lastLogIndex: 20 }), [ahead])).toBe(2);
     expect(entriesBehind(ahead, [member()])).toBe(0);
-    expect(entriesBehind(mute('order-1', 'gone'), [ahead])).toBe(0);
+    expect(entriesBehind(unresponsive('order-1', 'gone'), [ahead])).toBe(0);
   });
 });

@@ -3,13 +3,13 @@ import type { CacheView, ClusterView, MemberView } from '@toystore/contracts';
 export type Tone = 'plain' | 'good' | 'warn' | 'bad';
 
 /** An event that has occurred since the previous view. */
-export interface Happening {
+export interface ClusterEvent {
   readonly tone: Tone;
   readonly text: string;
 }
 
 /** A single late response is not worth reporting. */
-const missedUntilTold = 2;
+const missedViewsMin = 2;
 
 /**
  * Derives events from consecutive views of the store. It misses a change that is undone between two views. Sales and
@@ -27,7 +27,7 @@ export class ClusterStory {
   private epoch: number | null = null;
 
   /** Returns the events since the previous view, in reading order. */
-  next(view: ClusterView): readonly Happening[] {
+  next(view: ClusterView): readonly ClusterEvent[] {
     const before = this.before;
     this.before = view;
     const epochBefore = this.epoch;
@@ -41,16 +41,16 @@ export class ClusterStory {
     ];
   }
 
-  private members(before: readonly MemberView[], now: readonly MemberView[]): Happening[] {
+  private members(before: readonly MemberView[], now: readonly MemberView[]): ClusterEvent[] {
     const left = before.filter(({ id }) => now.every((member) => member.id !== id));
     for (const { id } of left) this.forget(id);
     return [
-      ...left.map(({ id }): Happening => ({ tone: 'plain', text: `${id} is no longer a member.` })),
+      ...left.map(({ id }): ClusterEvent => ({ tone: 'plain', text: `${id} is no longer a member.` })),
       ...now.flatMap((member) => {
         const earlier = before.find(({ id }) => id === member.id);
         return earlier === undefined
           ? [{ tone: 'plain' as const, text: `${member.id} has joined as a ${member.kind}.` }]
-          : [...this.answers(member, now), ...states(earlier, member)];
+          : [...this.responsiveEvents(member, now), ...states(earlier, member)];
       }),
     ];
   }
@@ -61,15 +61,15 @@ export class ClusterStory {
     this.behind.delete(id);
   }
 
-  private answers(now: MemberView, group: readonly MemberView[]): Happening[] {
+  private responsiveEvents(now: MemberView, group: readonly MemberView[]): ClusterEvent[] {
     const { id, answer } = now;
     const missed = answer === 'silent' ? (this.missed.get(id) ?? 0) + 1 : 0;
     this.missed.set(id, missed);
     if (answer === 'status') return this.present(now, group);
     this.behind.delete(id);
-    const told = this.lost.get(id);
+    const reported = this.lost.get(id);
     // A dead member stays dead, even if its port, or a proxy in front of it, times out once.
-    if (told === 'gone' || told === answer || (answer === 'silent' && missed < missedUntilTold)) return [];
+    if (reported === 'gone' || reported === answer || (answer === 'silent' && missed < missedViewsMin)) return [];
     this.lost.set(id, answer);
     return [
       answer === 'gone'
@@ -78,7 +78,7 @@ export class ClusterStory {
     ];
   }
 
-  private present(now: MemberView, group: readonly MemberView[]): Happening[] {
+  private present(now: MemberView, group: readonly MemberView[]): ClusterEvent[] {
     const { id } = now;
     const behind = entriesBehind(now, group);
     if (this.lost.delete(id)) {
@@ -106,15 +106,15 @@ export function entries(count: number): string {
   return count === 1 ? '1 entry' : `${count} entries`;
 }
 
-function first({ frontend, leader }: ClusterView): Happening {
+function first({ frontend, leader }: ClusterView): ClusterEvent {
   return leader === null
     ? { tone: 'warn', text: `Watching through ${frontend}, which knows no leader.` }
     : { tone: 'plain', text: `Watching through ${frontend}. ${leader.id} leads in term ${leader.term}.` };
 }
 
-function states(before: MemberView, now: MemberView): Happening[] {
+function states(before: MemberView, now: MemberView): ClusterEvent[] {
   if (now.answer !== 'status') return [];
-  const news: Happening[] = [];
+  const news: ClusterEvent[] = [];
   if (now.kind !== before.kind) news.push({ tone: 'plain', text: `${now.id} is a ${now.kind} now.` });
   if (now.isDiskFull && !before.isDiskFull) news.push({ tone: 'bad', text: `The disk of ${now.id} is full.` });
   if (!now.isDiskFull && before.isDiskFull) news.push({ tone: 'good', text: `The disk of ${now.id} has space again.` });
@@ -123,15 +123,15 @@ function states(before: MemberView, now: MemberView): Happening[] {
   return news;
 }
 
-function leaderNews({ leader: before }: ClusterView, { frontend, leader: now }: ClusterView): Happening[] {
+function leaderNews({ leader: before }: ClusterView, { frontend, leader: now }: ClusterView): ClusterEvent[] {
   if (now === null)
     return before === null ? [] : [{ tone: 'warn', text: `${frontend} knows no leader: its orders wait.` }];
   if (before !== null && before.id === now.id && before.term === now.term) return [];
   return [{ tone: 'good', text: `${now.id} leads in term ${now.term}.` }];
 }
 
-function cacheNews(before: CacheView, now: CacheView, epochBefore: number | null): Happening[] {
-  const news: Happening[] = [];
+function cacheNews(before: CacheView, now: CacheView, epochBefore: number | null): ClusterEvent[] {
+  const news: ClusterEvent[] = [];
   if (before.isLeaseInForce && !now.isLeaseInForce)
     news.push({ tone: 'warn', text: 'The cache has lost its lease: it serves nothing until the catalog renews it.' });
   if (now.epoch !== null && epochBefore !== null && now.epoch !== epochBefore)

@@ -3,7 +3,7 @@ import { byId, showText } from '../picture/page-elements.js';
 import { whenPressed } from './process-buttons.js';
 
 /** The commands that create and heal a partition. */
-export type CutOrder =
+export type CutCommand =
   | { readonly kind: 'cut'; readonly a: string; readonly b: string; readonly oneWay: boolean; readonly refuse: false }
   | { readonly kind: 'heal'; readonly pair: { readonly a: string; readonly b: string } };
 
@@ -14,7 +14,7 @@ export class CutPanel {
   private names = '';
   private cuts = '';
 
-  constructor(private readonly onCut: (order: CutOrder) => Promise<void>) {
+  constructor(private readonly onCut: (order: CutCommand) => Promise<void>) {
     const oneWay = byId<HTMLInputElement>('cut-one-way');
     whenPressed(byId<HTMLButtonElement>('cut'), () =>
       this.onCut({ kind: 'cut', a: this.a.value, b: this.b.value, oneWay: oneWay.checked, refuse: false }),

@@ -1,5 +1,5 @@
 import type { ExplanationView } from '@toystore/contracts';
-import { type Asked, askFor, fetchExplanation, fetchToyNames } from './lab-api.js';
+import { type ProductProbe, probeProduct, fetchExplanation, fetchToyNames } from './lab-api.js';
 import { showText } from '../picture/page-elements.js';
 import { ago, servingLine } from './words.js';
 
@@ -27,8 +27,8 @@ export class ExplanationPanel {
     toy.addEventListener('change', () => this.begin());
     ask.addEventListener('click', () => {
       const name = toy.value;
-      void askFor(name).then((answer) => {
-        if (toy.value === name) showText(asked, askedWords(name, answer));
+      void probeProduct(name).then((response) => {
+        if (toy.value === name) showText(asked, describeProbe(name, response));
         return this.refresh();
       });
     });
@@ -95,9 +95,9 @@ export class ExplanationPanel {
   }
 }
 
-function askedWords(name: string, answer: Asked | undefined): string {
-  if (answer === undefined) return 'This frontend does not respond.';
-  const { status, cacheStatus, quantity } = answer;
+function describeProbe(name: string, response: ProductProbe | undefined): string {
+  if (response === undefined) return 'This frontend does not respond.';
+  const { status, cacheStatus, quantity } = response;
   return `${quantity === undefined ? `HTTP status ${status}` : `${quantity} × ${name}`}. Cache-Status: ${cacheStatus}`;
 }
 

@@ -4,7 +4,7 @@ import { arrange, part, showText, showTexts } from '../picture/page-elements.js'
 import { memberCard } from '../picture/member-card.js';
 import { offer, type OnCommand, processButtons } from './process-buttons.js';
 
-const standings: Readonly<Record<LabProcess['state'], { readonly badge: string; readonly tone: string }>> = {
+const badges: Readonly<Record<LabProcess['state'], { readonly badge: string; readonly tone: string }>> = {
   running: { badge: 'running', tone: 'follows' },
   paused: { badge: 'paused', tone: 'dead' },
   dead: { badge: 'down', tone: 'dead' },
@@ -29,7 +29,7 @@ export class FrontendCards {
 
   private shown({ name, state, url }: LabProcess): HTMLElement {
     const card = this.cards.get(name) ?? this.newCard(name);
-    const { badge, tone } = standings[state];
+    const { badge, tone } = badges[state];
     card.dataset['standing'] = tone;
     showText(part(card, '.badge'), badge);
     showTexts(part(card, '.member-facts'), [url === location.origin ? 'Serves this page.' : url]);

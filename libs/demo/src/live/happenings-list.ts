@@ -1,4 +1,4 @@
-import type { Happening } from './cluster-story.js';
+import type { ClusterEvent } from './cluster-story.js';
 
 const shownMax = 60;
 
@@ -10,7 +10,7 @@ export class HappeningsList {
     private readonly latest: HTMLElement,
   ) {}
 
-  add(happenings: readonly Happening[], at: Date): void {
+  add(happenings: readonly ClusterEvent[], at: Date): void {
     for (const { tone, text } of happenings) {
       const item = document.createElement('li');
       const time = document.createElement('time');

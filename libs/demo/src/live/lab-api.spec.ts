@@ -1,31 +1,31 @@
 import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import { explainPath, productPath, publicRoutes } from '@toystore/contracts';
-import { askFor, fetchCluster, fetchExplanation, fetchToyNames } from './lab-api.js';
+import { probeProduct, fetchCluster, fetchExplanation, fetchToyNames } from './lab-api.js';
 
-const asked: { path: string; cache: string | undefined }[] = [];
+const requests: { path: string; cache: string | undefined }[] = [];
 const originalFetch = globalThis.fetch;
 afterEach(() => {
   globalThis.fetch = originalFetch;
-  asked.length = 0;
+  requests.length = 0;
 });
 
-function answer(status: number, body: unknown, headers: Record<string, string> = {}): void {
+function respondWith(status: number, body: unknown, headers: Record<string, string> = {}): void {
   globalThis.fetch = jest.fn<typeof fetch>(async (path, init) => {
-    asked.push({ path: String(path), cache: (init as { cache?: string } | undefined)?.cache });
+    requests.push({ path: String(path), cache: (init as { cache?: string } | undefined)?.cache });
     return new Response(JSON.stringify(body), { status, headers });
   });
 }
 
 describe("the lab page's requests to its frontend", () => {
   it('use the routes of the contract and bypass the browser cache', async () => {
-    answer(200, { data: [] });
+    respondWith(200, { data: [] });
 
     await fetchCluster();
     await fetchExplanation('toy car');
     await fetchToyNames();
-    await askFor('toy car');
+    await probeProduct('toy car');
 
-    expect(asked).toEqual(
+    expect(requests).toEqual(
       [publicRoutes.cluster, explainPath('toy car'), publicRoutes.products, productPath('toy car')].map((path) => ({
         path: path.slice(1),
         cache: 'no-store',
@@ -34,19 +34,19 @@ describe("the lab page's requests to its frontend", () => {
   });
 
   it('return the status and cache outcome of a product request', async () => {
-    answer(200, { data: { name: 'tux', price: 1, quantity: 7 } }, { 'cache-status': 'frontend; hit; ttl=9' });
-    expect(await askFor('tux')).toEqual({ status: 200, cacheStatus: 'frontend; hit; ttl=9', quantity: 7 });
+    respondWith(200, { data: { name: 'tux', price: 1, quantity: 7 } }, { 'cache-status': 'frontend; hit; ttl=9' });
+    expect(await probeProduct('tux')).toEqual({ status: 200, cacheStatus: 'frontend; hit; ttl=9', quantity: 7 });
 
-    answer(503, { title: 'Unavailable' });
-    expect(await askFor('tux')).toEqual({ status: 503, cacheStatus: 'not from the cache', quantity: undefined });
+    respondWith(503, { title: 'Unavailable' });
+    expect(await probeProduct('tux')).toEqual({ status: 503, cacheStatus: 'not from the cache', quantity: undefined });
   });
 
   it('return undefined when the frontend is down or sends an unexpected response', async () => {
-    answer(503, {});
+    respondWith(503, {});
     expect(await fetchCluster()).toBeUndefined();
 
     globalThis.fetch = jest.fn<typeof fetch>(() => Promise.reject(new TypeError('failed to fetch')));
     expect(await fetchCluster()).toBeUndefined();
-    expect(await askFor('tux')).toBeUndefined();
+    expect(await probeProduct('tux')).toBeUndefined();
   });
 });

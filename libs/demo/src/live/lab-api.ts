@@ -6,7 +6,7 @@ const timeoutMs = 2_500;
 const shopperTimeoutMs = 10_000;
 
 /** The outcome of a product request, taken from the response headers. */
-export interface Asked {
+export interface ProductProbe {
   readonly status: number;
   readonly cacheStatus: string;
   readonly quantity: number | undefined;
@@ -27,7 +27,7 @@ export async function fetchToyNames(): Promise<readonly string[] | undefined> {
 }
 
 /** Requests a toy as a shopper would. `no-store` bypasses the browser cache. */
-export async function askFor(name: string): Promise<Asked | undefined> {
+export async function probeProduct(name: string): Promise<ProductProbe | undefined> {
   const response = await send(`products/${encodeURIComponent(name)}`, shopperTimeoutMs);
   if (response === undefined) return undefined;
   return {

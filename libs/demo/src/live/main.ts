@@ -10,12 +10,12 @@ import { listenForKeys } from './keyboard.js';
 import { findLabAccess, watchForAnotherAccess } from '../control/lab-access.js';
 import { fetchCluster } from './lab-api.js';
 import {
-  ask,
+  sendCommand,
   command,
-  commandWords,
+  describeCommandResult,
   fetchBreakages,
   type LabAccess,
-  orderWords,
+  describeActionResult,
   type ProcessCommand,
 } from '../control/lab-control.js';
 import { LabWatch } from './lab-watch.js';
@@ -36,9 +36,9 @@ const lab = access && new LabWatch(access);
 const onCommand =
   access &&
   (async (kind: ProcessCommand, name: string): Promise<void> => {
-    const answer = await command(access, kind, name);
-    const tone = answer.kind === 'done' ? 'plain' : 'warn';
-    happenings.add([{ tone, text: commandWords(kind, name, answer) }], new Date());
+    const response = await command(access, kind, name);
+    const tone = response.kind === 'done' ? 'plain' : 'warn';
+    happenings.add([{ tone, text: describeCommandResult(kind, name, response) }], new Date());
     await lab?.refresh();
   });
 document.body.dataset['commands'] = access ? 'here' : 'elsewhere';
@@ -134,20 +134,23 @@ async function offerToBreak({
   readonly onCommand: OnCommand;
 }): Promise<void> {
   /** Sends a command to the lab and adds its result to the event list. */
-  const carryOut = async (title: string, order: object): Promise<void> => {
-    const answer = await ask<{ readonly name?: string }>(access, order);
-    happenings.add([{ tone: answer.kind === 'done' ? 'plain' : 'warn', text: orderWords(title, answer) }], new Date());
+  const execute = async (title: string, order: object): Promise<void> => {
+    const response = await sendCommand<{ readonly name?: string }>(access, order);
+    happenings.add(
+      [{ tone: response.kind === 'done' ? 'plain' : 'warn', text: describeActionResult(title, response) }],
+      new Date(),
+    );
     await lab.refresh();
   };
-  const traffic = new TrafficPanel((wish) => void lab.refresh(wish));
+  const traffic = new TrafficPanel((settings) => void lab.refresh(settings));
   const frontends = new FrontendCards(byId('frontends'), onCommand);
   const cuts = new CutPanel((order) =>
     order.kind === 'cut'
-      ? carryOut(`Partition ${order.a} from ${order.b}`, order)
-      : carryOut(`Reconnect ${order.pair.a} and ${order.pair.b}`, order),
+      ? execute(`Partition ${order.a} from ${order.b}`, order)
+      : execute(`Reconnect ${order.pair.a} and ${order.pair.b}`, order),
   );
   const breakages = new BreakageList(byId('breakages'), byId<HTMLTemplateElement>('breakage'), ({ title, order }) =>
-    carryOut(title, order),
+    execute(title, order),
   );
   const trace = new TracePanel(access, (logs) => replicas.showLogs(logs));
   lab.start((view) => {

@@ -5,7 +5,7 @@ import { showLog } from '../picture/log-row.js';
 import { arrange, element, part, showText, showTexts } from '../picture/page-elements.js';
 import { memberCard } from '../picture/member-card.js';
 import { offer, type OnCommand, processButtons } from './process-buttons.js';
-import { logFacts, memberFacts, standingOf } from './words.js';
+import { logFacts, memberFacts, badgeOf } from './words.js';
 
 interface Card {
   readonly element: HTMLElement;
@@ -86,7 +86,7 @@ function showMember(
   member: MemberView,
   { members, longest }: { readonly members: readonly MemberView[]; readonly longest: number },
 ): void {
-  const { badge, tone } = standingOf(member);
+  const { badge, tone } = badgeOf(member);
   card.dataset['standing'] = tone;
   showText(part(card, '.badge'), badge);
   showTexts(part(card, '.member-facts'), memberFacts(member, members));

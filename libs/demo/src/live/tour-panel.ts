@@ -1,5 +1,5 @@
 import type { TourResult, TourStep } from '@toystore/contracts';
-import { ask, type LabAccess } from '../control/lab-control.js';
+import { sendCommand, type LabAccess } from '../control/lab-control.js';
 import { byId, part, showText } from '../picture/page-elements.js';
 import { whenPressed } from './process-buttons.js';
 
@@ -25,11 +25,11 @@ export class TourPanel {
   }
 
   async show(): Promise<void> {
-    const answer = await ask<{ readonly steps: readonly TourStep[] }>(this.access, { kind: 'tour' });
-    if (answer.kind !== 'done') return;
+    const response = await sendCommand<{ readonly steps: readonly TourStep[] }>(this.access, { kind: 'tour' });
+    if (response.kind !== 'done') return;
     const template = byId<HTMLTemplateElement>('tour-step');
     this.list.replaceChildren(
-      ...answer.body.steps.map(({ id, title, look, why }) => {
+      ...response.body.steps.map(({ id, title, look, why }) => {
         const row = part(template.content.cloneNode(true) as DocumentFragment, 'li');
         const button = part<HTMLButtonElement>(row, 'button');
         showText(button, title);
@@ -53,14 +53,18 @@ export class TourPanel {
     const found = part(row, '.tour-found');
     row.dataset['step'] = 'begun';
     showText(found, 'Running …');
-    const answer = await ask<TourResult>(this.access, { kind: 'tour', step }, stepLimitMs);
-    const isKept = answer.kind === 'done' && answer.body.ok;
-    row.dataset['step'] = isKept ? 'kept' : 'broken';
+    const response = await sendCommand<TourResult>(this.access, { kind: 'tour', step }, stepLimitMs);
+    const hasPassed = response.kind === 'done' && response.body.ok;
+    row.dataset['step'] = hasPassed ? 'kept' : 'broken';
     showText(
       found,
-      answer.kind === 'done' ? answer.body.found : answer.kind === 'refused' ? answer.why : 'The lab does not respond.',
+      response.kind === 'done'
+        ? response.body.found
+        : response.kind === 'refused'
+          ? response.why
+          : 'The lab does not respond.',
     );
-    if (!isKept) return;
+    if (!hasPassed) return;
     offerNext(row.nextElementSibling);
     row.nextElementSibling?.querySelector('button')?.focus();
   }

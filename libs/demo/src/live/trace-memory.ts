@@ -11,7 +11,7 @@ export interface Delivery {
   heardMs: number | undefined;
 }
 
-const keptMs = 30_000;
+const retentionMs = 30_000;
 /** Votes that are further apart than this belong to different elections. */
 const electionPauseMs = 2_000;
 
@@ -24,17 +24,17 @@ export class TraceMemory {
   add(replicas: readonly MessageTrace[]): void {
     for (const { nowMs, notes } of replicas) {
       this.nowMs = Math.max(this.nowMs, nowMs);
-      for (const note of notes) this.note(note);
+      for (const record of notes) this.record(record);
     }
-    for (const [key, said] of this.deliveries) {
-      if (timeOf(said) > this.nowMs - keptMs) break;
+    for (const [key, delivery] of this.deliveries) {
+      if (timeOf(delivery) > this.nowMs - retentionMs) break;
       this.deliveries.delete(key);
     }
   }
 
   between(fromMs: number, toMs: number): readonly Delivery[] {
     return [...this.deliveries.values()]
-      .filter((said) => timeOf(said) >= fromMs && timeOf(said) <= toMs)
+      .filter((delivery) => timeOf(delivery) >= fromMs && timeOf(delivery) <= toMs)
       .sort((one, other) => timeOf(one) - timeOf(other));
   }
 
@@ -49,12 +49,20 @@ export class TraceMemory {
     return toMs === undefined || fromMs === undefined ? undefined : { fromMs, toMs };
   }
 
-  private note({ from, to, kind, isAnswer, request, isSent, atMs, text }: TracedMessage): void {
+  private record({ from, to, kind, isAnswer, request, isSent, atMs, text }: TracedMessage): void {
     const key = `${from}>${to} ${request} ${isAnswer}`;
-    const said = this.deliveries.get(key) ?? { from, to, kind, isAnswer, text, sentMs: undefined, heardMs: undefined };
-    if (isSent) said.sentMs = atMs;
-    else said.heardMs = atMs;
-    this.deliveries.set(key, said);
+    const delivery = this.deliveries.get(key) ?? {
+      from,
+      to,
+      kind,
+      isAnswer,
+      text,
+      sentMs: undefined,
+      heardMs: undefined,
+    };
+    if (isSent) delivery.sentMs = atMs;
+    else delivery.heardMs = atMs;
+    this.deliveries.set(key, delivery);
   }
 }
 

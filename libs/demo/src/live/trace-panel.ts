@@ -1,5 +1,5 @@
 import type { MessageTrace } from '@toystore/contracts';
-import { ask, type LabAccess } from '../control/lab-control.js';
+import { sendCommand, type LabAccess } from '../control/lab-control.js';
 import { byId, part, showText } from '../picture/page-elements.js';
 import { drawTrace } from '../picture/trace-chart.js';
 import { TraceMemory } from './trace-memory.js';
@@ -41,20 +41,20 @@ export class TracePanel {
   start(): void {
     if (this.isStarted) return;
     this.isStarted = true;
-    const look = async (): Promise<void> => {
-      if (!document.hidden) await this.look();
-      setTimeout(() => void look(), pollMs);
+    const poll = async (): Promise<void> => {
+      if (!document.hidden) await this.poll();
+      setTimeout(() => void poll(), pollMs);
     };
-    void look();
+    void poll();
     const isStill = matchMedia('(prefers-reduced-motion: reduce)').matches;
     setInterval(() => this.draw(), isStill ? 1_500 : 100);
   }
 
-  private async look(): Promise<void> {
+  private async poll(): Promise<void> {
     const order = this.details.open ? { kind: 'message-trace', sinceMs: this.memory.nowMs } : { kind: 'message-trace' };
-    const answer = await ask<{ readonly replicas: readonly MessageTrace[] }>(this.access, order);
-    if (answer.kind !== 'done') return;
-    const { replicas } = answer.body;
+    const response = await sendCommand<{ readonly replicas: readonly MessageTrace[] }>(this.access, order);
+    if (response.kind !== 'done') return;
+    const { replicas } = response.body;
     this.memory.add(replicas);
     this.replicas = [...new Set([...this.replicas, ...replicas.map(({ replica }) => replica)])].sort();
     this.onLogs(replicas);
@@ -88,9 +88,13 @@ export class TracePanel {
     if (!this.details.open || document.hidden) return;
     const liveMs = this.memory.nowMs - delayMs;
     const { fromMs, toMs } = this.window(liveMs);
-    const said = this.memory.between(fromMs, toMs);
-    const arrows = said
-      .map(({ sentMs, heardMs, ...message }) => ({ ...message, sentAt: sentMs ?? heardMs ?? liveMs, receivedAt: heardMs }))
+    const deliveries = this.memory.between(fromMs, toMs);
+    const arrows = deliveries
+      .map(({ sentMs, heardMs, ...message }) => ({
+        ...message,
+        sentAt: sentMs ?? heardMs ?? liveMs,
+        receivedAt: heardMs,
+      }))
       .filter(({ sentAt, receivedAt }) => receivedAt !== undefined || liveMs - sentAt > lostAfterMs);
     drawTrace(this.chart, arrows, { lanes: this.replicas, laneHeightPx: 62, fromAt: fromMs, toAt: toMs });
     const names = byId('trace-replicas');
@@ -102,7 +106,7 @@ export class TracePanel {
           return name;
         }),
       );
-    const votes = said.filter(({ kind, heardMs }) => kind === 'vote' && heardMs !== undefined).slice(-linesMax);
+    const votes = deliveries.filter(({ kind, heardMs }) => kind === 'vote' && heardMs !== undefined).slice(-linesMax);
     showText(byId('trace-votes'), votes.map(({ from, to, text }) => `${from} to ${to}: “${text}”`).join('\n'));
   }
 }

@@ -10,7 +10,7 @@ import {
   plotWidth,
   smoothed,
 } from './traffic-plot.js';
-import { silence } from './traffic-words.js';
+import { describeOutage } from './traffic-words.js';
 
 const labelRows = 3;
 /** The padding of a label and the width of one letter, in pixels. */
@@ -67,7 +67,7 @@ export class TrafficChart {
 
   private showMarks(marks: readonly TrafficMark[], spanMs: number): void {
     const widthPx = Math.max(1, this.marks.clientWidth);
-    const texts = marks.map((mark) => ({ what: mark.text, silent: silence(mark) }));
+    const texts = marks.map((mark) => ({ what: mark.text, silent: describeOutage(mark) }));
     const places = placeLabels(
       marks.map(({ agoMs }, offset) => {
         const { what = '', silent = '' } = texts[offset] ?? {};

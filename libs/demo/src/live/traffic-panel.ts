@@ -12,15 +12,15 @@ export class TrafficPanel {
   private readonly chart = new TrafficChart(byId('traffic-chart'));
   private state: TrafficView['state'] = 'idle';
 
-  constructor(private readonly onWish: (wish: TrafficWish | 'stop') => void) {
+  constructor(private readonly onChange: (settings: TrafficWish | 'stop') => void) {
     this.button.addEventListener('click', () => this.toggle());
   }
 
   /** Starts the shoppers, or stops them if they are running. */
   toggle(): void {
     if (this.state === 'leaving') return;
-    if (this.state === 'shopping') return this.onWish('stop');
-    this.onWish({
+    if (this.state === 'shopping') return this.onChange('stop');
+    this.onChange({
       perSecond: Number(byId<HTMLSelectElement>('per-second').value),
       orderShare: Number(byId<HTMLSelectElement>('order-share').value),
       seconds: shoppingSeconds,
@@ -28,9 +28,9 @@ export class TrafficPanel {
   }
 
   show(view: TrafficView): void {
-    const { state, check, wish } = view;
+    const { state, check, wish: settings } = view;
     this.state = state;
-    byId('traffic').dataset['state'] = wish === null ? 'none' : state;
+    byId('traffic').dataset['state'] = settings === null ? 'none' : state;
     showText(byId('shop-caption'), state === 'idle' ? 'Start shoppers' : 'Stop shoppers');
     this.button.setAttribute('aria-disabled', String(state === 'leaving'));
     showText(byId('traffic-state'), stateLine(view));
@@ -47,14 +47,14 @@ export class TrafficPanel {
   }
 }
 
-function stateLine({ state, remainingMs, wish }: TrafficView): string {
+function stateLine({ state, remainingMs, wish: settings }: TrafficView): string {
   switch (state) {
     case 'shopping':
       return `The shoppers stop automatically in ${Math.ceil(remainingMs / 1_000)} s.`;
     case 'leaving':
       return 'The shoppers are stopping, and all their orders are being checked.';
     case 'idle':
-      return wish === null
+      return settings === null
         ? 'No shoppers are running. Start them, then break something.'
         : 'The shoppers have stopped.';
   }

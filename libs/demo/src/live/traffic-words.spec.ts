@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { checkLine, silence } from './traffic-words.js';
+import { checkLine, describeOutage } from './traffic-words.js';
 
 describe('the traffic texts', () => {
   it.each([
@@ -8,7 +8,7 @@ describe('the traffic texts', () => {
     [{ silentMs: 143, isSilent: false }, '0.14 s'],
     [{ silentMs: 12_300, isSilent: true }, '12 s …'],
   ])('state for %j how long no order was acknowledged', (mark, text) => {
-    expect(silence(mark)).toBe(text);
+    expect(describeOutage(mark)).toBe(text);
   });
 
   it('state what was checked and the result', () => {

@@ -1,13 +1,13 @@
 import type { TrafficCheck, TrafficMark, TrafficView } from '@toystore/contracts';
 
 /** A gap shorter than this is the normal interval between two orders, not an outage. */
-const feltMs = 50;
+const outageMsMin = 50;
 
 /**
  * Describes how long no order was acknowledged after an action. Returns an empty string if there was no noticeable gap.
  */
-export function silence({ silentMs, isSilent }: Pick<TrafficMark, 'silentMs' | 'isSilent'>): string {
-  if (silentMs === null || silentMs < feltMs) return '';
+export function describeOutage({ silentMs, isSilent }: Pick<TrafficMark, 'silentMs' | 'isSilent'>): string {
+  if (silentMs === null || silentMs < outageMsMin) return '';
   return `${seconds(silentMs)}${isSilent ? ' …' : ''}`;
 }
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
-import { cache, member, mute, view } from '../testing/views.js';
-import { ago, leaderLine, leaseLine, leaseTerm, logFacts, memberFacts, servingLine, standingOf } from './words.js';
+import { cache, member, unresponsive, view } from '../testing/views.js';
+import { ago, leaderLine, leaseLine, leaseTerm, logFacts, memberFacts, servingLine, badgeOf } from './words.js';
 
 describe('the texts of the lab page', () => {
   it.each([
@@ -9,10 +9,10 @@ describe('the texts of the lab page', () => {
     [member({ role: 'preCandidate' }), { badge: 'pre-candidate', tone: 'campaigns' }],
     [member({ role: 'stopped', term: 0 }), { badge: 'not open', tone: 'campaigns' }],
     [member({ role: 'witness' }), { badge: 'witness', tone: 'campaigns' }],
-    [mute('order-1', 'gone'), { badge: 'down', tone: 'dead' }],
-    [mute('order-1', 'silent'), { badge: 'no response', tone: 'dead' }],
-  ])('give %j a badge', (subject, standing) => {
-    expect(standingOf(subject)).toEqual(standing);
+    [unresponsive('order-1', 'gone'), { badge: 'down', tone: 'dead' }],
+    [unresponsive('order-1', 'silent'), { badge: 'no response', tone: 'dead' }],
+  ])('give %j a badge', (subject, expected) => {
+    expect(badgeOf(subject)).toEqual(expected);
   });
 
   it("state a member's kind, its leader and how far it lags", () => {
@@ -29,7 +29,9 @@ describe('the texts of the lab page', () => {
       'its disk is full',
     ]);
     expect(memberFacts(member({ isLogServerAway: true }), group).at(-1)).toMatch(/^the log server is unreachable/);
-    expect(memberFacts(mute('order-1', 'gone'), group)).toEqual(['Connection refused: stopped or partitioned.']);
+    expect(memberFacts(unresponsive('order-1', 'gone'), group)).toEqual([
+      'Connection refused: stopped or partitioned.',
+    ]);
     expect(memberFacts(member({ role: 'stopped', lastLogIndex: 0 }), group)).toEqual(['Its log is not open.']);
     expect(logFacts(member({ appliedIndex: null }))).toEqual(['log 20', 'committed 20']);
   });
@@ -37,7 +39,7 @@ describe('the texts of the lab page', () => {
   it('name the leader and the state of the cache lease', () => {
     expect(leaderLine(view({ leader: { id: 'order-3', term: 9 } }))).toBe('order-3 leads in term 9');
     expect(leaderLine(view({ leader: null }))).toBe('frontend-1 knows no leader: its orders wait');
-    expect(leaderLine(view({ replicas: [member({ isLogServerAway: true }), mute('order-2', 'gone')] }))).toBe(
+    expect(leaderLine(view({ replicas: [member({ isLogServerAway: true }), unresponsive('order-2', 'gone')] }))).toBe(
       'Orders wait: the log server is unreachable or rejects writes',
     );
     expect(leaseLine(cache())).toBe('Lease expires in 1.6 s unless renewed');
@@ -49,8 +51,8 @@ describe('the texts of the lab page', () => {
     const followers = [member({ id: 'order-2' }), member({ id: 'order-3' })];
 
     expect(leaderLine(view({ replicas: followers }))).toBe('No leader: orders wait');
-    expect(leaderLine(view({ replicas: [mute('order-3', 'gone')] }))).toBe('No leader: orders wait');
-    expect(leaderLine(view({ replicas: [mute('order-3', 'silent')] }))).toBe(
+    expect(leaderLine(view({ replicas: [unresponsive('order-3', 'gone')] }))).toBe('No leader: orders wait');
+    expect(leaderLine(view({ replicas: [unresponsive('order-3', 'silent')] }))).toBe(
       'order-3 does not respond: orders may wait',
     );
   });

@@ -2,14 +2,14 @@ import type { CacheView, ClusterView, ExplanationView, MemberView, Serving } fro
 import { entries, entriesBehind, isOpen } from './cluster-story.js';
 
 /** A member's displayed status: the text of its badge and its colour. */
-export interface Standing {
+export interface MemberBadge {
   readonly badge: string;
   readonly tone: 'leads' | 'follows' | 'campaigns' | 'dead';
 }
 
-const notOpen: Standing = { badge: 'not open', tone: 'campaigns' };
+const notOpen: MemberBadge = { badge: 'not open', tone: 'campaigns' };
 
-const roles: Readonly<Record<string, Standing>> = {
+const roles: Readonly<Record<string, MemberBadge>> = {
   leader: { badge: 'leader', tone: 'leads' },
   follower: { badge: 'follower', tone: 'follows' },
   learner: { badge: 'learner', tone: 'follows' },
@@ -17,21 +17,21 @@ const roles: Readonly<Record<string, Standing>> = {
   preCandidate: { badge: 'pre-candidate', tone: 'campaigns' },
 };
 
-export function standingOf({ answer, role }: MemberView): Standing {
+export function badgeOf({ answer, role }: MemberView): MemberBadge {
   if (answer === 'gone') return { badge: 'down', tone: 'dead' };
   if (answer === 'silent') return { badge: 'no response', tone: 'dead' };
   if (role === null || role === 'stopped') return notOpen;
   return roles[role] ?? { badge: role, tone: 'campaigns' };
 }
 
-const logServerWords = 'the log server is unreachable or rejects writes';
+const logServerMessage = 'the log server is unreachable or rejects writes';
 
 /** Returns the details that are shown below a member's name. */
 export function memberFacts(member: MemberView, group: readonly MemberView[]): readonly string[] {
   const { answer, priority, kind, term, leader, role, isDiskFull, isLogServerAway } = member;
   if (answer === 'gone') return ['Connection refused: stopped or partitioned.'];
   if (answer === 'silent') return ['No valid response: paused, partitioned or failing.'];
-  const ofServer = isLogServerAway ? [logServerWords] : [];
+  const ofServer = isLogServerAway ? [logServerMessage] : [];
   if (!isOpen(member)) return ['Its log is not open.', ...ofServer];
   const behind = entriesBehind(member, group);
   return [
@@ -54,9 +54,9 @@ export function logFacts({ lastLogIndex, commitIndex, appliedIndex }: MemberView
 }
 
 export function leaderLine({ frontend, leader, replicas }: ClusterView): string {
-  const answering = replicas.filter(({ answer }) => answer === 'status');
-  if (answering.length > 0 && answering.every(({ isLogServerAway }) => isLogServerAway))
-    return `Orders wait: ${logServerWords}`;
+  const responding = replicas.filter(({ answer }) => answer === 'status');
+  if (responding.length > 0 && responding.every(({ isLogServerAway }) => isLogServerAway))
+    return `Orders wait: ${logServerMessage}`;
   if (leader === null) return `${frontend} knows no leader: its orders wait`;
   if (replicas.some(({ id, answer }) => id === leader.id && answer === 'silent'))
     return `${leader.id} does not respond: orders may wait`;
@@ -79,7 +79,7 @@ export function leaseTerm({ isLeaseInForce, epoch }: CacheView): string {
     : 'This cache holds no lease from the catalog, so it may have missed an invalidation.';
 }
 
-const servingWords: Readonly<Record<Serving, string>> = {
+const servingLabels: Readonly<Record<Serving, string>> = {
   hit: 'A request would be a hit.',
   'negative-hit': 'A request would get a cached “not found” response.',
   'stale-hit': 'A request would be a hit, and the toy would be reloaded.',
@@ -89,7 +89,7 @@ const servingWords: Readonly<Record<Serving, string>> = {
 };
 
 export function servingLine({ wouldServe, because }: ExplanationView): string {
-  return `${servingWords[wouldServe]} ${because}`;
+  return `${servingLabels[wouldServe]} ${because}`;
 }
 
 /** Formats an elapsed time in the largest suitable unit. */

@@ -4,9 +4,9 @@ import { describeMessage } from './describe-message.js';
 
 const entriesMax = 12;
 /** The maximum number of recorded messages. A busy replica sends hundreds per second, so the oldest are dropped. */
-const notesMax = 600;
+const messagesMax = 600;
 /** Recording stops when no client has requested messages for this long. */
-const attentionMs = 5_000;
+const recordingTimeoutMs = 5_000;
 
 /**
  * Records the tail of this replica's log. While a client is polling, it also records the Raft messages that the replica
@@ -14,7 +14,7 @@ const attentionMs = 5_000;
  */
 export class MessageTracer {
   private entries: MessageTrace['entries'] = [];
-  private notes: TracedMessage[] = [];
+  private messages: TracedMessage[] = [];
   private commitIndex = 0;
   private attentiveUntilMs = 0;
 
@@ -26,7 +26,7 @@ export class MessageTracer {
 
   notice(event: ServiceEvent): void {
     if (event.kind === 'stored') this.keep(event);
-    else if (event.kind !== 'started') this.note(event);
+    else if (event.kind !== 'started') this.record(event);
   }
 
   /** @param sinceMs undefined if the caller wants only the log entries and no messages */
@@ -34,8 +34,8 @@ export class MessageTracer {
     const nowMs = this.now();
     const { replica, entries, commitIndex } = this;
     if (sinceMs === undefined) return { replica, nowMs, entries, commitIndex, notes: [] };
-    this.attentiveUntilMs = nowMs + attentionMs;
-    return { replica, nowMs, entries, commitIndex, notes: this.notes.filter(({ atMs }) => atMs > sinceMs) };
+    this.attentiveUntilMs = nowMs + recordingTimeoutMs;
+    return { replica, nowMs, entries, commitIndex, notes: this.messages.filter(({ atMs }) => atMs > sinceMs) };
   }
 
   private keep({ entries, truncateFrom }: Extract<ServiceEvent, { kind: 'stored' }>): void {
@@ -48,14 +48,14 @@ export class MessageTracer {
     this.entries = [...before, ...latest].slice(-entriesMax);
   }
 
-  private note({ kind, from, to, message }: Extract<ServiceEvent, { kind: 'sent' | 'received' }>): void {
+  private record({ kind, from, to, message }: Extract<ServiceEvent, { kind: 'sent' | 'received' }>): void {
     if ('commitIndex' in message) this.commitIndex = Math.max(this.commitIndex, message.commitIndex);
     const atMs = this.now();
     if (atMs > this.attentiveUntilMs) {
-      if (this.notes.length > 0) this.notes = [];
+      if (this.messages.length > 0) this.messages = [];
       return;
     }
-    this.notes.push({
+    this.messages.push({
       from,
       to,
       isSent: kind === 'sent',
@@ -65,6 +65,6 @@ export class MessageTracer {
     });
     // Old records are dropped in batches, because shifting the array for each message would cost more than recording
     // it.
-    if (this.notes.length > 2 * notesMax) this.notes = this.notes.slice(-notesMax);
+    if (this.messages.length > 2 * messagesMax) this.messages = this.messages.slice(-messagesMax);
   }
 }

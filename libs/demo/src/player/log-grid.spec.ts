@@ -3,13 +3,13 @@ import type { Happening } from '@toystore/contracts/recording';
 import { cellOf, latestIndexes } from './log-grid.js';
 import { RunState } from './run-state.js';
 
-function after(...happenings: Happening[]): RunState {
+function after(...events: Happening[]): RunState {
   const state = new RunState([
     { name: 'a', kind: 'replica' },
     { name: 'b', kind: 'replica' },
     { name: 'catalog', kind: 'catalog' },
   ]);
-  for (const happening of happenings) state.apply({ atMs: 0, ...happening });
+  for (const event of events) state.apply({ atMs: 0, ...event });
   return state;
 }
 const leads = (node: string, term: number): Happening => ({ kind: 'role', node, role: 'leader', term });

@@ -1,5 +1,5 @@
 import { byId, part } from '../picture/page-elements.js';
-import { askLab, askServer } from './lesson-source.js';
+import { fetchFromLab, fetchFromServer } from './lesson-source.js';
 import { Player } from './player.js';
 import { offerFiles, playServed } from './recording-page.js';
 import { RulesPage } from './rules-page.js';
@@ -9,7 +9,7 @@ const isAlone = document.body.dataset['served'] === 'alone';
 const player = new Player();
 
 part(document, `nav [href="${page}"]`).setAttribute('aria-current', 'page');
-if (page === 'rules') await new RulesPage(player, isAlone ? askServer : askLab).start();
+if (page === 'rules') await new RulesPage(player, isAlone ? fetchFromServer : fetchFromLab).start();
 else {
   byId('recording').hidden = false;
   offerFiles(player);

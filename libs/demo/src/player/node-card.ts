@@ -5,13 +5,13 @@ import type { NodeState } from './run-state.js';
 
 const entriesShownMax = 6;
 const valuesShownMax = 3;
-const valueWords = { cache: 'caches ', stock: 'stock of ', order: '' } as const;
+const valueLabels = { cache: 'caches ', stock: 'stock of ', order: '' } as const;
 
 /** Fills a member's card with the node's state in a recording. */
 export function showNode(card: HTMLElement, { name, kind }: RecordedNode, state: NodeState): void {
   const { process, role, term, vote, entries, commitIndex, cutFrom } = state;
   card.dataset['member'] = name;
-  card.dataset['standing'] = standingOf(state);
+  card.dataset['standing'] = statusOf(state);
   showText(part(card, '.member-name'), name);
   showText(part(card, '.badge'), process === 'running' ? (role ?? 'runs') : process);
   showTexts(part(card, '.member-facts'), [
@@ -30,7 +30,7 @@ export function showNode(card: HTMLElement, { name, kind }: RecordedNode, state:
   ]);
 }
 
-function standingOf({ process, role }: NodeState): string {
+function statusOf({ process, role }: NodeState): string {
   if (process !== 'running') return 'dead';
   if (role === 'leader') return 'leads';
   return /candidate/i.test(role ?? '') ? 'campaigns' : 'follows';
@@ -38,7 +38,7 @@ function standingOf({ process, role }: NodeState): string {
 
 function valueFacts({ values }: NodeState): readonly string[] {
   return (['stock', 'cache', 'order'] as const).flatMap((topic) => [
-    ...[...values[topic]].slice(-valuesShownMax).map(([key, value]) => `${valueWords[topic]}${key}: ${value}`),
+    ...[...values[topic]].slice(-valuesShownMax).map(([key, value]) => `${valueLabels[topic]}${key}: ${value}`),
     ...(values[topic].size > valuesShownMax ? [`and ${values[topic].size - valuesShownMax} more`] : []),
   ]);
 }

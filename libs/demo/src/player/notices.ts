@@ -1,9 +1,9 @@
 import { byId, element } from '../picture/page-elements.js';
 
 /** Shows a progress or error notice. An empty list clears it. */
-export function tell(tone: 'plain' | 'warn' | 'bad', sentences: readonly string[]): void {
+export function showNotice(tone: 'plain' | 'warn' | 'bad', messages: readonly string[]): void {
   byId('notices').dataset['tone'] = tone;
-  byId('notices').replaceChildren(...sentences.map((sentence) => element('p', '', sentence)));
+  byId('notices').replaceChildren(...messages.map((message) => element('p', '', message)));
 }
 
 export const serverGone =

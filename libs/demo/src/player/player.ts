@@ -1,7 +1,7 @@
 import { byId, element, showText } from '../picture/page-elements.js';
 import { type Run, RunView } from './run-view.js';
 import { showSteps } from './step-list.js';
-import { differs, isHeartbeat, isLandmark, isMove, type Step, stepsOf, timeWords, wordsOf } from './timeline.js';
+import { differs, isHeartbeat, isLandmark, isMove, type Step, stepsOf, formatTime, wordsOf } from './timeline.js';
 
 const movesListedMax = 30;
 
@@ -111,10 +111,10 @@ export class Player {
     this.pause();
     this.show(at);
     // This text is for screen readers. It is not announced during playback, because they could not keep up.
-    const words = this.steps[this.at]?.events.flatMap((event, side) =>
+    const descriptions = this.steps[this.at]?.events.flatMap((event, side) =>
       event ? [`${this.runs[side]?.heading}: ${wordsOf(event)}`] : [],
     );
-    showText(byId('spoken'), words?.join('. ') ?? '');
+    showText(byId('spoken'), descriptions?.join('. ') ?? '');
   }
 
   /** Starts playback, which pauses automatically at a violated guarantee. */
@@ -134,7 +134,7 @@ export class Player {
   private show(wanted: number): void {
     const at = Math.max(0, Math.min(wanted, this.lastAt));
     this.at = at;
-    const position = `Step ${at} of ${this.lastAt} · ${timeWords(this.steps[at]?.atMs ?? 0)}`;
+    const position = `Step ${at} of ${this.lastAt} · ${formatTime(this.steps[at]?.atMs ?? 0)}`;
     this.slider.value = String(at);
     this.slider.setAttribute('aria-valuetext', position);
     showText(byId('position-text'), position);

@@ -1,6 +1,6 @@
 import { byId, showText } from '../picture/page-elements.js';
 import { readRecording, recordingLimits } from '../recording/index.js';
-import { serverGone, tell } from './notices.js';
+import { serverGone, showNotice } from './notices.js';
 import type { Player } from './player.js';
 
 /** A character takes at most three bytes, so the reader still sees that a longer file is too long. */
@@ -16,7 +16,7 @@ export function offerFiles(player: Player): void {
       .then(
         (text) => play(player, { name: file.name, text }),
         (error: unknown) =>
-          tell('bad', [`${file.name} cannot be read. Choose a file that --record wrote.`, String(error)]),
+          showNotice('bad', [`${file.name} cannot be read. Choose a file that --record wrote.`, String(error)]),
       );
   };
   byId('open').addEventListener('click', () => input.click());
@@ -34,9 +34,9 @@ export function offerFiles(player: Player): void {
 
 /** Plays the recording that the server was started with, if any. */
 export async function playServed(player: Player): Promise<void> {
-  const answer = await fetch('recorded', { cache: 'no-store' }).catch(() => undefined);
-  if (answer === undefined) tell('bad', [serverGone]);
-  else if (answer.status === 200) play(player, { name: 'The recording', text: await answer.text() });
+  const response = await fetch('recorded', { cache: 'no-store' }).catch(() => undefined);
+  if (response === undefined) showNotice('bad', [serverGone]);
+  else if (response.status === 200) play(player, { name: 'The recording', text: await response.text() });
 }
 
 function play(player: Player, { name, text }: { readonly name: string; readonly text: string }): void {
@@ -47,10 +47,10 @@ function play(player: Player, { name, text }: { readonly name: string; readonly 
   byId('how').hidden = recording !== undefined;
   if (recording === undefined) {
     player.close();
-    tell('bad', [`${name} cannot be played.`, ...problems]);
+    showNotice('bad', [`${name} cannot be played.`, ...problems]);
     return;
   }
-  tell('warn', problems.length === 0 ? [] : [`${name} has problems. The usable part is played.`, ...problems]);
+  showNotice('warn', problems.length === 0 ? [] : [`${name} has problems. The usable part is played.`, ...problems]);
   player.open([{ heading: recording.world === 'live' ? 'A live run' : 'A simulated run', recording }]);
   byId('recording-title').focus();
 }

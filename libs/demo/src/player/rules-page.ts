@@ -1,9 +1,9 @@
 import type { Lesson, Rule } from '@toystore/contracts/recording';
-import type { LessonsAnswer } from '../control/lessons-answer.js';
+import type { LessonsResponse } from '../control/lessons-answer.js';
 import { byId, element, showText } from '../picture/page-elements.js';
 import { readRecording } from '../recording/index.js';
 import type { LessonSource } from './lesson-source.js';
-import { tell } from './notices.js';
+import { showNotice } from './notices.js';
 import type { Player } from './player.js';
 
 const pollMs = 200;
@@ -22,10 +22,10 @@ export class RulesPage {
 
   async start(): Promise<void> {
     byId('rules').hidden = false;
-    tell('plain', ['Reading the rules…']);
-    const answer = await this.ask(undefined);
-    if (answer?.kind !== 'rules') return;
-    this.rules = answer.rules;
+    showNotice('plain', ['Reading the rules…']);
+    const response = await this.poll(undefined);
+    if (response?.kind !== 'rules') return;
+    this.rules = response.rules;
     listRules(this.rules);
     addEventListener('hashchange', () => void this.followAddress());
     await this.followAddress();
@@ -42,14 +42,14 @@ export class RulesPage {
     showText(byId('found'), '');
     document.title = `${rule?.sentence ?? 'Rules'} · Toy Store lab`;
     if (rule === undefined) {
-      tell('warn', name === null ? [] : [`There is no rule “${name}” here. Choose one of these.`]);
+      showNotice('warn', name === null ? [] : [`There is no rule “${name}” here. Choose one of these.`]);
       if (before && name === null) byId('subjects').querySelectorAll('a')[this.rules.indexOf(before)]?.focus();
       return;
     }
     this.introduce(rule);
-    tell('plain', ['Searching for the shortest schedule that breaks without this rule…']);
-    const answer = await this.ask(rule.name);
-    if (answer?.kind === 'lesson') this.play(answer.lesson);
+    showNotice('plain', ['Searching for the shortest schedule that breaks without this rule…']);
+    const response = await this.poll(rule.name);
+    if (response?.kind === 'lesson') this.play(response.lesson);
   }
 
   private introduce(rule: Rule): void {
@@ -74,7 +74,7 @@ export class RulesPage {
       { heading: 'Without the rule', ...readRecording(withoutRule) },
       { heading: 'With the rule', ...readRecording(withRule) },
     ];
-    tell(
+    showNotice(
       'warn',
       read.flatMap(({ heading, problems }) => problems.map((problem) => `${heading}: ${problem}`)),
     );
@@ -82,12 +82,12 @@ export class RulesPage {
   }
 
   /** Polls until the search has finished. Resolves to undefined if the user has navigated elsewhere. */
-  private async ask(name: string | undefined): Promise<LessonsAnswer | undefined> {
+  private async poll(name: string | undefined): Promise<LessonsResponse | undefined> {
     for (const { visit } = this; visit === this.visit; await new Promise((resolve) => setTimeout(resolve, pollMs))) {
-      const answer = await this.source(name);
-      if (answer.kind === 'searching' || visit !== this.visit) continue;
-      if (answer.kind === 'failed') tell('bad', [answer.why]);
-      return answer;
+      const response = await this.source(name);
+      if (response.kind === 'searching' || visit !== this.visit) continue;
+      if (response.kind === 'failed') showNotice('bad', [response.why]);
+      return response;
     }
     return undefined;
   }

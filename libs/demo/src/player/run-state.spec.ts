@@ -2,9 +2,9 @@ import { describe, expect, it } from '@jest/globals';
 import type { Happening } from '@toystore/contracts/recording';
 import { RunState } from './run-state.js';
 
-function after(...happenings: Happening[]): RunState {
+function after(...events: Happening[]): RunState {
   const state = new RunState();
-  for (const happening of happenings) state.apply({ atMs: 0, ...happening });
+  for (const event of events) state.apply({ atMs: 0, ...event });
   return state;
 }
 const node = 'a';

@@ -9,7 +9,7 @@ import { showNode } from './node-card.js';
 import { RunChart } from './run-chart.js';
 import { RunState } from './run-state.js';
 import { SequenceChart } from './sequence-chart.js';
-import { type PlayedEvent, type Step, timeWords, wordsOf } from './timeline.js';
+import { type PlayedEvent, type Step, formatTime, wordsOf } from './timeline.js';
 
 export interface Run {
   readonly heading: string;
@@ -63,7 +63,7 @@ export class RunView {
     const outcome = part(this.element, '.outcome');
     outcome.dataset['broken'] = String(broken !== undefined);
     const ending = events.find((event) => event.kind === 'end')?.text ?? 'How the run ended is not known.';
-    showText(outcome, broken ? `Broken at ${timeWords(broken.atMs)}: ${broken.promise}` : ending);
+    showText(outcome, broken ? `Broken at ${formatTime(broken.atMs)}: ${broken.promise}` : ending);
   }
 
   show(at: number): void {
@@ -85,10 +85,10 @@ export class RunView {
 
     // A finished run keeps showing its violation or its last event.
     const last = past.at(-1);
-    const told = last?.kind === 'end' ? (past.find(({ kind }) => kind === 'broken') ?? last) : event;
+    const shownEvent = last?.kind === 'end' ? (past.find(({ kind }) => kind === 'broken') ?? last) : event;
     const now = part(this.element, '.now');
-    now.dataset['kind'] = told?.kind ?? 'none';
-    showText(now, told ? wordsOf(told) : at === 0 ? 'Nothing has happened yet.' : 'Nothing at this step.');
+    now.dataset['kind'] = shownEvent?.kind ?? 'none';
+    showText(now, shownEvent ? wordsOf(shownEvent) : at === 0 ? 'Nothing has happened yet.' : 'Nothing at this step.');
   }
 
   /** Highlights the facts on each card that differ from the same node's card in the other run. */
@@ -96,10 +96,10 @@ export class RunView {
     const factsOf = (card: HTMLElement | undefined): readonly Element[] => [
       ...(card?.querySelectorAll('.badge, .facts span') ?? []),
     ];
-    const twins = new Map([...other.cards].map(([{ name }, card]) => [name, card]));
+    const otherCards = new Map([...other.cards].map(([{ name }, card]) => [name, card]));
     for (const [{ name }, card] of this.cards) {
-      const said = factsOf(twins.get(name)).map(({ textContent }) => textContent);
-      for (const fact of factsOf(card)) fact.classList.toggle('differs', !said.includes(fact.textContent));
+      const otherFacts = factsOf(otherCards.get(name)).map(({ textContent }) => textContent);
+      for (const fact of factsOf(card)) fact.classList.toggle('differs', !otherFacts.includes(fact.textContent));
     }
   }
 }

@@ -1,5 +1,5 @@
 import { element } from '../picture/page-elements.js';
-import { differs, isLandmark, type Step, timeWords, wordsOf } from './timeline.js';
+import { differs, isLandmark, type Step, formatTime, wordsOf } from './timeline.js';
 
 /** The number of steps listed before and after the current one. */
 const reach = 60;
@@ -13,7 +13,7 @@ export function showSteps(list: HTMLElement, steps: readonly Step[], at: number)
       cell.dataset['kind'] = event?.kind ?? 'none';
       return cell;
     });
-    const row = element('li', isLandmark(step) ? 'landmark' : '', element('time', '', timeWords(step.atMs)), ...cells);
+    const row = element('li', isLandmark(step) ? 'landmark' : '', element('time', '', formatTime(step.atMs)), ...cells);
     row.dataset['step'] = String(first + offset);
     return row;
   });

@@ -18,7 +18,7 @@ export interface Step {
 /** A message counts as delayed if it takes `times` the median delay, and at least `msMin`. */
 const late = { times: 8, msMin: 10 };
 /** How many events ahead the other run is searched for a matching event. */
-const twinDistanceMax = 20;
+const matchDistanceMax = 20;
 
 /** The steps of one run, or of two on one clock. Step 0 is before the first event. */
 export function stepsOf(
@@ -58,7 +58,7 @@ function withArrivals(events: readonly RecordedEvent[], lateMs: number): readonl
 function paired(left: readonly PlayedEvent[], right: readonly PlayedEvent[]): readonly Step[] {
   const steps: Step[] = [];
   const comesLater = (event: PlayedEvent, run: readonly PlayedEvent[], offset: number): boolean =>
-    run.slice(offset, offset + twinDistanceMax).some((other) => isSame(event, other));
+    run.slice(offset, offset + matchDistanceMax).some((other) => isSame(event, other));
   for (let inLeft = 0, inRight = 0; inLeft < left.length || inRight < right.length;) {
     const atMs = Math.min(left[inLeft]?.atMs ?? Infinity, right[inRight]?.atMs ?? Infinity);
     let [one, other] = [left[inLeft], right[inRight]].map((event) => (event?.atMs === atMs ? event : undefined));
@@ -102,11 +102,11 @@ export function isLandmark({ events }: Step): boolean {
 export function wordsOf(event: PlayedEvent): string {
   if (event.kind !== 'arrival') return describeEvent(event);
   const { from, to, text, atMs } = event.message;
-  return `${to} receives a delayed message that ${from} sent ${timeWords(event.atMs - atMs)} ago: ${text}`;
+  return `${to} receives a delayed message that ${from} sent ${formatTime(event.atMs - atMs)} ago: ${text}`;
 }
 
 const milliseconds = new Intl.NumberFormat('en', { maximumFractionDigits: 1 });
 
-export function timeWords(ms: number): string {
+export function formatTime(ms: number): string {
   return `${milliseconds.format(ms)} ms`;
 }

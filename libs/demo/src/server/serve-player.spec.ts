@@ -17,13 +17,13 @@ describe('the standalone player', () => {
     ['player/..%2f..%2fpackage.json', 'localhost', 404],
     ['recorded', 'another.invalid', 403],
   ])('responds to %s for the host name %s with status %d', async (path, host, status) => {
-    const answered = new Promise((resolve, reject) => {
-      get(new URL(path, player.url), { headers: { host } }, (answer) => resolve(answer.resume().statusCode)).on(
+    const responded = new Promise((resolve, reject) => {
+      get(new URL(path, player.url), { headers: { host } }, (response) => resolve(response.resume().statusCode)).on(
         'error',
         reject,
       );
     });
 
-    expect(await answered).toBe(status);
+    expect(await responded).toBe(status);
   });
 });

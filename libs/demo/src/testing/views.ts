@@ -20,7 +20,7 @@ export function member(over: Partial<MemberView> = {}): MemberView {
 }
 
 /** The view of a member that does not respond. */
-export function mute(id: string, answer: 'gone' | 'silent'): MemberView {
+export function unresponsive(id: string, answer: 'gone' | 'silent'): MemberView {
   const nothing = { role: null, term: null, leader: null, lastLogIndex: null, commitIndex: null, appliedIndex: null };
   return member({ id, answer, ...nothing });
 }

@@ -4,19 +4,19 @@ import { LabError, StoreClient, type TourResult, UndiciTransport } from '@toysto
 import type { TouredStore } from './toured-store.js';
 
 /** The time limit of a wait. It only detects a broken store, so it allows for a slow machine. */
-export const patienceMs = 60_000;
+export const waitLimitMs = 60_000;
 const pollMs = 50;
 /** The number of orders to wait for first, so that the leader fails under load. */
 const ordersBefore = 40;
 const soldOutAdvice = 'If the toys are sold out and restocking is off, restart the store with restocking on';
 
-function canCutLeaderOff({ hasFaults, isOnServer }: TouredStore): boolean {
+function canPartitionLeader({ hasFaults, isOnServer }: TouredStore): boolean {
   return hasFaults && !isOnServer;
 }
 
-/** Why {@link silenceLeader} cannot work on this store, or undefined if it can. */
-export function whyLeaderCannotBeSilenced(store: TouredStore): string | undefined {
-  if (canCutLeaderOff(store) || store.canPause) return undefined;
+/** Why {@link isolateLeader} cannot work on this store, or undefined if it can. */
+export function whyLeaderCannotBeIsolated(store: TouredStore): string | undefined {
+  if (canPartitionLeader(store) || store.canPause) return undefined;
   const advice = store.isOnServer ? '' : ' Start the store with --faults to partition the leader instead.';
   return `Windows cannot pause a process.${advice}`;
 }
@@ -25,8 +25,8 @@ export function whyLeaderCannotBeSilenced(store: TouredStore): string | undefine
  * Partitions the leader, or pauses it if the store has no fault injection. The other replicas cannot tell the
  * difference.
  */
-export async function silenceLeader(store: TouredStore): Promise<string> {
-  if (canCutLeaderOff(store))
+export async function isolateLeader(store: TouredStore): Promise<string> {
+  if (canPartitionLeader(store))
     return `${(await store.cut('leader', 'replicas')).cut[0]?.a ?? 'The leader'} was partitioned`;
   const { name } = await store.pause('leader');
   return store.isOnServer
@@ -43,7 +43,7 @@ export async function letShoppersIn({ traffic }: TouredStore): Promise<void> {
 }
 
 /** Waits until orders are acknowledged again, and reports the length of the outage. */
-export async function missed({ traffic }: TouredStore, what: string): Promise<TourResult> {
+export async function measureOutage({ traffic }: TouredStore, what: string): Promise<TourResult> {
   const latest = () => traffic.view().marks.findLast(({ silentMs }) => silentMs !== null);
   await until(`orders are acknowledged again. ${soldOutAdvice}`, () => Promise.resolve(latest()?.isSilent === false));
   const seconds = ((latest()?.silentMs ?? 0) / 1_000).toFixed(2);
@@ -79,19 +79,19 @@ export async function toyOf(store: TouredStore): Promise<string> {
 
 /** Resolves to the number of the order. If shoppers have just bought the last one, it waits for a restock. */
 export async function buyToy(store: TouredStore, name: string): Promise<number> {
-  for (const deadline = performance.now() + patienceMs; ; await sleep(pollMs)) {
+  for (const deadline = performance.now() + waitLimitMs; ; await sleep(pollMs)) {
     const order = { name, quantity: 1, key: randomUUID(), deadlineMs: 30_000 };
-    const answer = await withShop(store, (shop) => shop.placeOrder(order));
-    if (answer.kind === 'placed') return answer.orderNumber;
-    if (answer.kind !== 'insufficient_stock' || performance.now() > deadline)
-      throw new LabError('no-answer', `The order was not placed: ${answer.detail}`, { definite: false });
+    const response = await withShop(store, (shop) => shop.placeOrder(order));
+    if (response.kind === 'placed') return response.orderNumber;
+    if (response.kind !== 'insufficient_stock' || performance.now() > deadline)
+      throw new LabError('no-answer', `The order was not placed: ${response.detail}`, { definite: false });
   }
 }
 
 /** Reads the toy's stock as a shopper would. The next read may then be a cache hit. */
-export async function lookAtToy(store: TouredStore, name: string): Promise<number> {
-  const answer = await withShop(store, (shop) => shop.product(name, { deadlineMs: 5_000 }));
-  return answer.kind === 'product' ? answer.product.quantity : 0;
+export async function readStock(store: TouredStore, name: string): Promise<number> {
+  const response = await withShop(store, (shop) => shop.product(name, { deadlineMs: 5_000 }));
+  return response.kind === 'product' ? response.product.quantity : 0;
 }
 
 /** Returns how the first frontend would serve a request for the toy, such as `hit`. */
@@ -100,20 +100,20 @@ export async function servingOf(store: TouredStore, name: string): Promise<strin
   return frontend?.kind === 'explained' ? frontend.wouldServe : 'nothing';
 }
 
-async function withShop<T>({ url }: TouredStore, ask: (shop: StoreClient) => Promise<T>): Promise<T> {
+async function withShop<T>({ url }: TouredStore, request: (shop: StoreClient) => Promise<T>): Promise<T> {
   const transport = new UndiciTransport({ baseUrl: url, receiver: 'store', connections: 1 });
   try {
-    return await ask(new StoreClient(transport, { sessionId: 'lab-tour' }));
+    return await request(new StoreClient(transport, { sessionId: 'lab-tour' }));
   } finally {
     await transport.close();
   }
 }
 
 export async function until(what: string, isSo: () => Promise<boolean>): Promise<void> {
-  const deadline = performance.now() + patienceMs;
+  const deadline = performance.now() + waitLimitMs;
   while (!(await isSo())) {
     if (performance.now() > deadline)
-      throw new LabError('not-ready', `Timed out after ${patienceMs / 1_000} s while waiting until ${what}.`, {
+      throw new LabError('not-ready', `Timed out after ${waitLimitMs / 1_000} s while waiting until ${what}.`, {
         definite: false,
       });
     await sleep(pollMs);

@@ -3,15 +3,15 @@ import type { TouredStore } from './toured-store.js';
 import {
   buyToy,
   letShoppersIn,
-  lookAtToy,
-  missed,
-  patienceMs,
+  readStock,
+  measureOutage,
+  waitLimitMs,
   servingOf,
-  silenceLeader,
+  isolateLeader,
   toyOf,
   until,
   untilAllHaveCaughtUp,
-  whyLeaderCannotBeSilenced,
+  whyLeaderCannotBeIsolated,
 } from './tour-actions.js';
 
 export interface Step extends TourStep {
@@ -54,7 +54,7 @@ const tourSteps: readonly Step[] = [
     run: async (store) => {
       await letShoppersIn(store);
       const { name } = await store.kill('leader');
-      return missed(store, `${name} was killed`);
+      return measureOutage(store, `${name} was killed`);
     },
   },
   {
@@ -67,7 +67,7 @@ const tourSteps: readonly Step[] = [
     },
     run: async (store) => {
       await store.mend();
-      await store.waitUntilReady({ limitMs: patienceMs });
+      await store.waitUntilReady({ limitMs: waitLimitMs });
       const entries = await untilAllHaveCaughtUp(store);
       return { ok: true, found: `Every replica is running and has applied all ${entries} entries.` };
     },
@@ -83,10 +83,10 @@ const tourSteps: readonly Step[] = [
       why: 'The log server accepts entries from one leader at a time. When the old leader resumes, its next entry is rejected and it becomes a follower.',
     },
     run: async (store) => {
-      const obstacle = whyLeaderCannotBeSilenced(store);
-      if (obstacle !== undefined) return { ok: true, found: `This step was skipped. ${obstacle}` };
+      const blocker = whyLeaderCannotBeIsolated(store);
+      if (blocker !== undefined) return { ok: true, found: `This step was skipped. ${blocker}` };
       await letShoppersIn(store);
-      const result = await missed(store, await silenceLeader(store));
+      const result = await measureOutage(store, await isolateLeader(store));
       await store.mend();
       return result;
     },
@@ -98,11 +98,11 @@ const tourSteps: readonly Step[] = [
     why: 'The catalog invalidates the toy in every cache before the sale is acknowledged, so no shopper sees stale stock.',
     run: async (store) => {
       await store.traffic.stop();
-      await store.waitUntilReady({ limitMs: patienceMs });
+      await store.waitUntilReady({ limitMs: waitLimitMs });
       const toy = await toyOf(store);
       await until(
         `${toy} is in stock and in the cache`,
-        async () => (await lookAtToy(store, toy)) > 0 && (await servingOf(store, toy)) === 'hit',
+        async () => (await readStock(store, toy)) > 0 && (await servingOf(store, toy)) === 'hit',
       );
       const number = await buyToy(store, toy);
       const then = await servingOf(store, toy);
@@ -120,8 +120,8 @@ const tourSteps: readonly Step[] = [
     run: async (store) => {
       const { check } = await store.traffic.stop();
       await store.mend();
-      await store.waitUntilReady({ limitMs: patienceMs });
-      const report = await store.verify({ restWaitMs: patienceMs });
+      await store.waitUntilReady({ limitMs: waitLimitMs });
+      const report = await store.verify({ restWaitMs: waitLimitMs });
       const problems = [
         ...report.violations.map(({ detail }) => detail),
         ...(check?.ok === false ? check.remarks : []),

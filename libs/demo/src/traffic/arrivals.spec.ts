@@ -1,11 +1,11 @@
 import { describe, expect, it } from '@jest/globals';
 import { arrivedAfter, isOrder, parseTrafficWish } from './arrivals.js';
 
-const wish = { perSecond: 40, orderShare: 0.25, seconds: 10 };
+const settings = { perSecond: 40, orderShare: 0.25, seconds: 10 };
 
 describe('the requests of simulated shoppers', () => {
   it('arrive at a constant rate until the duration has elapsed', () => {
-    expect([0, 24, 25, 1_000, 60_000].map((ms) => arrivedAfter(ms, wish))).toEqual([0, 0, 1, 40, 400]);
+    expect([0, 24, 25, 1_000, 60_000].map((ms) => arrivedAfter(ms, settings))).toEqual([0, 0, 1, 40, 400]);
   });
 
   it.each([
@@ -13,13 +13,13 @@ describe('the requests of simulated shoppers', () => {
     [0.25, 10],
     [1, 40],
   ])('contain the fraction %d of orders', (orderShare, count) => {
-    const orders = Array.from({ length: 40 }, (_, request) => isOrder(request, { ...wish, orderShare }));
+    const orders = Array.from({ length: 40 }, (_, request) => isOrder(request, { ...settings, orderShare }));
 
     expect(orders.filter(Boolean)).toHaveLength(count);
   });
 
   it('are rejected if their settings exceed the limits, with every problem listed', () => {
-    expect(parseTrafficWish(wish)).toEqual(wish);
+    expect(parseTrafficWish(settings)).toEqual(settings);
     expect(() => parseTrafficWish({ perSecond: 201, orderShare: '1', seconds: 10 })).toThrow(
       "The shoppers were not started: 'perSecond' must be a number from 1 to 200; 'orderShare' must be a number from 0 to 1.",
     );

@@ -14,7 +14,7 @@ export interface LabAction {
   readonly doneMs: number;
 }
 
-interface NotedAction extends LabAction {
+interface RecordedAction extends LabAction {
   silentMs: number;
   isSilent: boolean;
 }
@@ -33,7 +33,7 @@ export class ShoppingRecord {
   private readonly ticks: Tick[] = [];
   /** Orders of the last second, for the percentiles. */
   private readonly recent: { readonly atMs: number; readonly tookMs: number }[] = [];
-  private readonly actions: NotedAction[] = [];
+  private readonly actions: RecordedAction[] = [];
   private tick: Tick = emptyTick();
   private tickEndMs: number;
   private lastOrderAtMs: number | undefined;
@@ -96,7 +96,7 @@ export class ShoppingRecord {
     const atMs = this.endedAtMs ?? nowMs;
     this.closeTicks(atMs);
     const { ticks, orders, reads, unplaced } = this;
-    const openSilenceMs = this.lastOrderAtMs === undefined ? 0 : atMs - this.lastOrderAtMs;
+    const openOutageMs = this.lastOrderAtMs === undefined ? 0 : atMs - this.lastOrderAtMs;
     return {
       tickMs,
       orders: ticks.map((tick) => tick.orders),
@@ -110,20 +110,20 @@ export class ShoppingRecord {
         unplaced,
         // The time after the traffic has ended does not count as an outage.
         longestSilenceMs: Math.round(
-          this.endedAtMs === undefined ? Math.max(this.longestSilenceMs, openSilenceMs) : this.longestSilenceMs,
+          this.endedAtMs === undefined ? Math.max(this.longestSilenceMs, openOutageMs) : this.longestSilenceMs,
         ),
       },
     };
   }
 
-  private markOf({ kind, text, fromMs, silentMs, isSilent }: NotedAction, atMs: number): TrafficMark {
-    const isFelt = harmful.has(kind) && this.lastOrderAtMs !== undefined;
+  private markOf({ kind, text, fromMs, silentMs, isSilent }: RecordedAction, atMs: number): TrafficMark {
+    const mayCauseOutage = harmful.has(kind) && this.lastOrderAtMs !== undefined;
     const untilNowMs = isSilent ? atMs - Math.max(fromMs, this.lastOrderAtMs ?? fromMs) : 0;
     return {
       kind,
       text,
       agoMs: Math.round(atMs - fromMs),
-      silentMs: isFelt ? Math.round(Math.max(silentMs, untilNowMs)) : null,
+      silentMs: mayCauseOutage ? Math.round(Math.max(silentMs, untilNowMs)) : null,
       isSilent,
     };
   }
@@ -135,9 +135,9 @@ export class ShoppingRecord {
     while (nowMs >= this.tickEndMs) {
       while (this.recent[0] !== undefined && this.recent[0].atMs < this.tickEndMs - latencyWindowMs)
         this.recent.shift();
-      const tookMs = this.recent.map((order) => order.tookMs).sort((left, right) => left - right);
-      this.tick.p50Ms = quantile(tookMs, 0.5);
-      this.tick.p99Ms = quantile(tookMs, 0.99);
+      const latenciesMs = this.recent.map((order) => order.tookMs).sort((left, right) => left - right);
+      this.tick.p50Ms = quantile(latenciesMs, 0.5);
+      this.tick.p99Ms = quantile(latenciesMs, 0.99);
       this.ticks.push(this.tick);
       if (this.ticks.length > ticksMax) this.ticks.shift();
       this.tick = emptyTick();

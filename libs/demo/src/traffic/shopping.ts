@@ -28,7 +28,7 @@ const retryDelayMs = 25;
 const callDeadlineMs = 12_000;
 const soldOutMs = 2_000;
 /** The outcomes after which an order is retried with the same key. All others are final. */
-const worthAnotherTry: ReadonlySet<string> = new Set(['outcome_unknown', 'no_leader', 'unavailable', 'overloaded']);
+const retryableOutcomes: ReadonlySet<string> = new Set(['outcome_unknown', 'no_leader', 'unavailable', 'overloaded']);
 
 /**
  * Simulated shoppers that send requests at a constant rate, regardless of the store's latency. An order without a final
@@ -91,11 +91,11 @@ export class Shopping {
   private async shop(): Promise<void> {
     let arrived = 0;
     while (this.isOpen) {
-      if (this.toys.length === 0) this.toys = await this.askForToys();
+      if (this.toys.length === 0) this.toys = await this.fetchToys();
       const due = arrivedAfter(performance.now() - this.startedAtMs, this.wish);
       for (; arrived < due; arrived += 1) {
         if (this.inFlight.size >= inFlightMax || this.toys.length === 0) continue;
-        const visit = isOrder(arrived, this.wish) ? this.order() : this.look();
+        const visit = isOrder(arrived, this.wish) ? this.order() : this.queryProduct();
         this.inFlight.add(visit);
         void visit.finally(() => this.inFlight.delete(visit));
       }
@@ -106,48 +106,48 @@ export class Shopping {
     await Promise.all(this.transports.map((transport) => transport.close()));
   }
 
-  private async askForToys(): Promise<readonly string[]> {
-    const answer = await this.next().products({ deadlineMs: 2_000 }).catch(ignoreFailure);
-    return answer?.kind === 'products' ? answer.products.map(({ name }) => name) : [];
+  private async fetchToys(): Promise<readonly string[]> {
+    const response = await this.next().products({ deadlineMs: 2_000 }).catch(ignoreFailure);
+    return response?.kind === 'products' ? response.products.map(({ name }) => name) : [];
   }
 
-  private async look(): Promise<void> {
-    const answer = await this.next()
+  private async queryProduct(): Promise<void> {
+    const response = await this.next()
       .product(this.anyToy(), { deadlineMs: callDeadlineMs, signal: this.giveUp.signal })
       .catch(ignoreFailure);
-    if (answer?.kind === 'product') this.record.queried(performance.now());
+    if (response?.kind === 'product') this.record.queried(performance.now());
   }
 
   private async order(): Promise<void> {
     const sentAtMs = performance.now();
-    let wanted: OrderRequest = { name: this.anyToy(), quantity: 1, key: randomUUID() };
+    let request: OrderRequest = { name: this.anyToy(), quantity: 1, key: randomUUID() };
     while (!this.giveUp.signal.aborted && performance.now() - sentAtMs < callDeadlineMs) {
-      const answer = await this.ask(wanted);
-      if (answer?.kind === 'placed') {
-        this.acknowledged.push({ ...wanted, number: answer.orderNumber, source: shoppersName });
+      const response = await this.placeOrder(request);
+      if (response?.kind === 'placed') {
+        this.acknowledged.push({ ...request, number: response.orderNumber, source: shoppersName });
         this.record.acknowledged({ sentAtMs, atMs: performance.now() });
         return;
       }
-      if (answer?.kind === 'insufficient_stock') {
+      if (response?.kind === 'insufficient_stock') {
         // This outcome is final, so the shopper tries another toy as a new order.
-        this.soldOutAtMs.set(wanted.name, performance.now());
+        this.soldOutAtMs.set(request.name, performance.now());
         if (this.toys.length === 0) return;
-        wanted = { name: this.anyToy(), quantity: 1, key: randomUUID() };
-      } else if (answer?.kind === 'unknown_product') {
+        request = { name: this.anyToy(), quantity: 1, key: randomUUID() };
+      } else if (response?.kind === 'unknown_product') {
         // The toy was removed from the catalog, which is not a failure of the store.
-        this.toys = this.toys.filter((name) => name !== wanted.name);
+        this.toys = this.toys.filter((name) => name !== request.name);
         if (this.toys.length === 0) return;
-        wanted = { name: this.anyToy(), quantity: 1, key: randomUUID() };
-      } else if (answer !== undefined && !worthAnotherTry.has(answer.kind)) break;
+        request = { name: this.anyToy(), quantity: 1, key: randomUUID() };
+      } else if (response !== undefined && !retryableOutcomes.has(response.kind)) break;
       await sleep(retryDelayMs);
     }
     this.record.notPlaced();
   }
 
-  private ask(wanted: OrderRequest): Promise<OrderOutcome | undefined> {
+  private placeOrder(request: OrderRequest): Promise<OrderOutcome | undefined> {
     const options = { deadlineMs: callDeadlineMs, signal: this.giveUp.signal };
     return this.next()
-      .placeOrder({ ...wanted, ...options })
+      .placeOrder({ ...request, ...options })
       .catch(ignoreFailure);
   }
 

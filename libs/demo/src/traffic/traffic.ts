@@ -27,12 +27,12 @@ export class Traffic {
   constructor(private readonly ports: TrafficPorts) {}
 
   /** Starts the shoppers, which stop after the requested duration. Throws if shoppers are already running. */
-  start(wish: TrafficWish): void {
+  start(settings: TrafficWish): void {
     if (this.isBusy)
       throw new LabError('already-running', 'Shoppers are already running. Stop them first. Nothing was changed.');
     this.isBusy = true;
     this.check = null;
-    this.shopping = new Shopping(this.ports.urls, wish);
+    this.shopping = new Shopping(this.ports.urls, settings);
     this.ended = this.accompany(this.shopping);
   }
 
@@ -62,9 +62,9 @@ export class Traffic {
   }
 
   /** Performs an action on the store, and marks it in the record of the running shoppers. */
-  async noted<T>(kind: TrafficMark['kind'], carryOut: () => T | Promise<T>, text: (result: T) => string): Promise<T> {
+  async noted<T>(kind: TrafficMark['kind'], action: () => T | Promise<T>, text: (result: T) => string): Promise<T> {
     const fromMs = performance.now();
-    const result = await carryOut();
+    const result = await action();
     this.shopping?.record.note({ kind, text: text(result), fromMs, doneMs: performance.now() });
     return result;
   }

@@ -45,7 +45,7 @@ export function lineChart({ title, note, xLabel, xTicks, unit, yMax, lines }: Li
     .defined(([, value]) => typeof value === 'number')
     .x(([at]) => x(at))
     .y(([, value]) => y(Number(value)));
-  const drawn = lines.map(
+  const rendered = lines.map(
     ({ name, tone, points }) =>
       markup`<path class="${tone}" d="${path(points) ?? ''}"/>${points.map(([at, value]) =>
         typeof value !== 'number'
@@ -64,7 +64,7 @@ ${y
   )}
 ${xTicks.map((tick) => markup`<text x="${round(x(tick))}" y="${size.height - 22}" text-anchor="middle">${tick}</text>`)}
 <text x="${(size.left + size.width - size.right) / 2}" y="${size.height - 4}" text-anchor="middle">${xLabel}</text>
-${drawn}
+${rendered}
 ${namesBeside(lines, y).map(({ name, tone, at }) => markup`<text class="${tone}" x="${size.width - size.right + 2}" y="${round(at)}">${name}</text>`)}
 </svg>${omissions(lines)}</figure>
 `;

@@ -53,11 +53,11 @@ const secondsPerTickMin = 70;
  */
 export function timeline(shown: Timeline): Markup {
   return markup`<figure><figcaption>${shown.title}${shown.note === undefined ? undefined : markup`<small>${shown.note}</small>`}</figcaption>
-${widths.map((frame) => draw(shown, frame))}</figure>
+${widths.map((frame) => render(shown, frame))}</figure>
 `;
 }
 
-function draw(
+function render(
   { title, seconds, rows, marks = [], parts = [] }: Timeline,
   { className, width, left, nameLengthMax }: (typeof widths)[number],
 ): Markup {
@@ -67,7 +67,7 @@ function draw(
     .range([left, width - right]);
   const head = (parts.length > 0 ? 16 : 0) + (marks.length > 0 ? 16 : 0);
   let top = head;
-  const drawn = rows.map((row) => {
+  const rendered = rows.map((row) => {
     const at = top + labelHeight;
     const height = row.kind === 'bars' ? barsHeight : row.lanes.length * laneHeight;
     top = at + height;
@@ -86,7 +86,7 @@ ${marks
     ({ at, label }) =>
       markup`<line class="mark" x1="${round(x(at))}" x2="${round(x(at))}" y1="${markTop + 4}" y2="${top}"/><text class="mark" x="${round(x(at))}" y="${markTop}" text-anchor="middle">${label}</text>`,
   )}
-${drawn}
+${rendered}
 ${x.ticks((width - left) / secondsPerTickMin).map((tick) => markup`<text x="${round(x(tick))}" y="${top + 18}" text-anchor="middle">${tick} s</text>`)}
 </svg>
 `;

@@ -16,7 +16,7 @@ export function verdict({ runs, interrupted, visitsPlanned, requirements = [] }:
   const unknown = total(({ orders }) => orders.unknown ?? 0);
   const failed = requirements.filter(({ status }) => status === 'failed').length;
   const notChecked = requirements.filter(({ status }) => status === 'not-checked').length;
-  const troubles = [
+  const problems = [
     ...(failed > 0 ? [`${failed} of ${requirements.length} requirements FAILED`] : []),
     ...(unresolved > 0 ? [`${unresolved} ${unresolved === 1 ? 'order has' : 'orders have'} no outcome yet`] : []),
     ...(wrongAnswers > 0 ? [`${wrongAnswers} ${wrongAnswers === 1 ? 'response was' : 'responses were'} invalid`] : []),
@@ -27,7 +27,7 @@ export function verdict({ runs, interrupted, visitsPlanned, requirements = [] }:
   return [
     ...(interrupted ? [`Interrupted after ${total(({ queries }) => queries)} of ${visitsPlanned} visits.`] : []),
     placed === 0 ? whyNone(total) : howTheyMatch(placed, total),
-    ...(troubles.length > 0 ? [`But ${troubles.join(', and ')}.`] : []),
+    ...(problems.length > 0 ? [`But ${problems.join(', and ')}.`] : []),
     ...(unknown > 0 ? [`The outcome of ${unknown} ${unknown === 1 ? 'order' : 'orders'} is unknown.`] : []),
     ...(notChecked > 0 ? [`${notChecked} of ${requirements.length} requirements could not be checked.`] : []),
   ].join(' ');

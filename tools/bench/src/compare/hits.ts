@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { interleavedRounds, type Schedule } from '../interleaved-rounds.js';
 import { lightGetLoad } from '../light-get-load.js';
-import { startServer, type Yardstick } from '../server-process.js';
+import { startServer, type ServerProcess } from '../server-process.js';
 import type { Pair } from './checkout.js';
 import { budgets, type Compared, type Comparison } from './comparison.js';
 
@@ -63,12 +63,12 @@ async function measureNewProcesses(
   }
 }
 
-async function warmUp({ url, pid }: Yardstick): Promise<void> {
+async function warmUp({ url, pid }: ServerProcess): Promise<void> {
   for (let count = 0; count < warmUpHits;)
     count += (await lightGetLoad({ url: `${url}/toys/tux`, pid, seconds: 0.25, ...load })).responses;
 }
 
-async function cpuMicrosPerHit({ url, pid }: Yardstick, seconds: number): Promise<number> {
+async function cpuMicrosPerHit({ url, pid }: ServerProcess, seconds: number): Promise<number> {
   const round = await lightGetLoad({ url: `${url}/toys/tux`, pid, seconds, ...load });
   if (round.hits < round.responses)
     throw new Error(`Only ${round.hits} of ${round.responses} responses were hits, so the round is not valid.`);

@@ -5,7 +5,7 @@ import { cpuMicrosOf } from '../cpu-time.js';
 import { sum } from '../figures.js';
 import { orderServiceNames } from '../order-service-names.js';
 import type { OrderService } from '../order-services.js';
-import { startYardstick, type Yardstick } from '../server-process.js';
+import { startBenchServer, type ServerProcess } from '../server-process.js';
 
 /**
  * Starts the floor: five bare Node.js processes that exchange the same eight messages per order as the store and make
@@ -14,12 +14,12 @@ import { startYardstick, type Yardstick } from '../server-process.js';
  */
 export async function floorService(): Promise<OrderService & { readonly logDir: string }> {
   const logDir = await mkdtemp(join(tmpdir(), 'toystore-floor-'));
-  const started: Yardstick[] = [];
-  const start = async (role: string, env: Record<string, string> = {}): Promise<Yardstick> => {
+  const started: ServerProcess[] = [];
+  const start = async (role: string, env: Record<string, string> = {}): Promise<ServerProcess> => {
     const logFile = join(logDir, `${role}-${started.length}.log`);
-    const yardstick = await startYardstick(`floor/${role}.js`, { ...env, LOG_FILE: logFile });
-    started.push(yardstick);
-    return yardstick;
+    const server = await startBenchServer(`floor/${role}.js`, { ...env, LOG_FILE: logFile });
+    started.push(server);
+    return server;
   };
   const catalog = await start('catalog');
   const followers = [await start('follower'), await start('follower')];
@@ -39,7 +39,7 @@ export async function floorService(): Promise<OrderService & { readonly logDir: 
       catalog: cpuMicrosOf(catalog.pid),
     }),
     async stop() {
-      await Promise.all(started.map((yardstick) => yardstick.stop()));
+      await Promise.all(started.map((server) => server.stop()));
       await rm(logDir, { recursive: true });
     },
   };

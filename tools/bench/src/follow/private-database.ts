@@ -1,6 +1,6 @@
 import { startPostgres } from '@quorumkit/leader/internal/testing';
 import pg from 'pg';
-import { startYardstick, type Yardstick } from '../server-process.js';
+import { startBenchServer, type ServerProcess } from '../server-process.js';
 
 /** A PostgreSQL server for one measurement, with the clients and applications that use it. */
 export class PrivateDatabase {
@@ -28,8 +28,8 @@ export class PrivateDatabase {
   }
 
   /** @param script the name of a built file in this folder */
-  async startApplication(script: string, env: Record<string, string> = {}): Promise<Yardstick> {
-    const application = await startYardstick(`follow/${script}`, { ...env, DATABASE_URL: this.url });
+  async startApplication(script: string, env: Record<string, string> = {}): Promise<ServerProcess> {
+    const application = await startBenchServer(`follow/${script}`, { ...env, DATABASE_URL: this.url });
     this.cleanUps.push(application.stop);
     return application;
   }

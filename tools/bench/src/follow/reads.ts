@@ -4,7 +4,7 @@ import { interleavedRounds } from '../interleaved-rounds.js';
 import { type GetRound, lightGetLoad } from '../light-get-load.js';
 import type { Measurement } from '../measurement.js';
 import { type RedisServer, startRedis } from '../redis-server.js';
-import type { Yardstick } from '../server-process.js';
+import type { ServerProcess } from '../server-process.js';
 import { articlesSql, newestArticleId } from './articles.js';
 import { machineConditions, withoutPostgres } from './conditions.js';
 import { PrivateDatabase } from './private-database.js';
@@ -23,7 +23,7 @@ const warmUpSecondsMin = { hits: 0, queries: 8 };
 
 interface Route {
   readonly name: RouteName;
-  readonly server: Yardstick;
+  readonly server: ServerProcess;
   readonly path: string;
   readonly serves: 'hits' | 'queries';
   readonly beforeRequest?: () => Promise<unknown>;
@@ -79,7 +79,7 @@ async function measure(database: PrivateDatabase, setup: Setup): Promise<Measure
 
 async function startRoutes(database: PrivateDatabase, { platform, typeormFolder, redis }: Setup): Promise<Route[]> {
   const shared = { PLATFORM: platform, TYPEORM_FOLDER: typeormFolder, API_KEY: headers['x-api-key'] };
-  const start = (env: Record<string, string>): Promise<Yardstick> =>
+  const start = (env: Record<string, string>): Promise<ServerProcess> =>
     database.startApplication('article-server.js', { ...shared, ...env });
   const [plain, following, hitting, floor, stock] = await Promise.all([
     start({ CACHE: 'none' }),

@@ -6,9 +6,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { findFreeBasePort, portBlock } from '@toystore/lab';
-import type { Call, MemberAnswers, MemberMessage, MemberSetup } from './job-protocol.js';
+import type { Call, MemberRequests, MemberMessage, MemberSetup } from './job-protocol.js';
 
-const patienceMs = 120_000;
+const waitLimitMs = 120_000;
 
 /** A child process that runs `job-member.ts`. It accepts one request at a time. */
 export class JobMember {
@@ -42,9 +42,9 @@ export class JobMember {
     await this.result();
   }
 
-  request<N extends keyof MemberAnswers>(name: N, argument = 0): Promise<Awaited<ReturnType<MemberAnswers[N]>>> {
+  request<N extends keyof MemberRequests>(name: N, argument = 0): Promise<Awaited<ReturnType<MemberRequests[N]>>> {
     this.child?.send([name, argument]);
-    return this.result() as Promise<Awaited<ReturnType<MemberAnswers[N]>>>;
+    return this.result() as Promise<Awaited<ReturnType<MemberRequests[N]>>>;
   }
 
   get pid(): number | undefined {
@@ -107,10 +107,10 @@ export class JobGroup {
   }
 }
 
-export async function until<T>(what: string, look: () => Promise<T | undefined> | T | undefined): Promise<T> {
-  for (const deadline = performance.now() + patienceMs; performance.now() < deadline; await sleep(10)) {
-    const found = await look();
+export async function until<T>(what: string, probe: () => Promise<T | undefined> | T | undefined): Promise<T> {
+  for (const deadline = performance.now() + waitLimitMs; performance.now() < deadline; await sleep(10)) {
+    const found = await probe();
     if (found !== undefined) return found;
   }
-  throw new Error(`Waited ${patienceMs} ms for ${what}.`);
+  throw new Error(`Waited ${waitLimitMs} ms for ${what}.`);
 }

@@ -43,15 +43,15 @@ async function killLeaders(group: JobGroup, kills: number): Promise<Findings> {
     await leader.kill();
     findings.lateMs.push((await runFrom(nextDueAt)).at - nextDueAt);
     await leader.start();
-    note(findings, await leader.request('history'));
+    recordHistory(findings, await leader.request('history'));
   }
   const { dueAt: end } = await runFrom(Date.now());
-  for (const member of group.members) note(findings, await member.request('history'));
+  for (const member of group.members) recordHistory(findings, await member.request('history'));
   check(findings, group.calls, end);
   return findings;
 }
 
-function note({ rows, faults }: Findings, history: readonly JobRow[]): void {
+function recordHistory({ rows, faults }: Findings, history: readonly JobRow[]): void {
   const seen = new Set<number>();
   for (const row of history.filter(({ outcome }) => outcome !== 'running' && outcome !== 'waiting'))
     for (let due = row.dueAt.getTime(); due <= (row.lastDueAt ?? row.dueAt).getTime(); due += secondMs) {

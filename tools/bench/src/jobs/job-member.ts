@@ -18,12 +18,12 @@ import {
   sharedSecret,
 } from '@quorumkit/leader';
 import { SystemClock } from '@quorumkit/leader/internal';
-import type { MemberAnswers, MemberMessage, MemberSetup, Question } from './job-protocol.js';
+import type { MemberRequests, MemberMessage, MemberSetup, Question } from './job-protocol.js';
 import { Digests, HeavyJobs, logCallsTo } from './job-workloads.js';
 
 const setup = JSON.parse(process.argv[2] ?? '') as MemberSetup;
 const { nodeId, members, dataDir, server, jobCount, workload, leaseMs, callLog } = setup;
-const tell = (message: MemberMessage): unknown => process.send?.(message);
+const notifyParent = (message: MemberMessage): unknown => process.send?.(message);
 process.on('disconnect', () => process.exit());
 
 class ShiftedClock extends SystemClock {
@@ -37,7 +37,7 @@ class ShiftedClock extends SystemClock {
 class EverySecond {
   @LeaderCron('* * * * * *', { name: 'job-0', retries: 1, retryDelayMs: 0, historyMax: 1000 })
   async run(_fence: unknown, _signal: unknown, { dueAt, attempt }: JobRun): Promise<void> {
-    tell({ call: { dueAt: dueAt.getTime(), attempt, at: Date.now() } });
+    notifyParent({ call: { dueAt: dueAt.getTime(), attempt, at: Date.now() } });
     await sleep(100);
   }
 }
@@ -128,7 +128,7 @@ function addSchedules(prefix: string, count: number, cronOf: (offset: number) =>
   });
 }
 
-const answers: MemberAnswers = {
+const handlers: MemberRequests = {
   status() {
     const { serving = false, term } = group.election.state();
     return { serving, term, isReady: group.obstacle() === undefined };
@@ -150,7 +150,7 @@ const answers: MemberAnswers = {
   mutateMs: () => timed(() => app.get(CoherentCache).mutate('toys/tux', () => undefined)),
   setClock: (aheadMs) => void (clock.aheadMs = aheadMs),
   async settle() {
-    const serves = (): boolean => answers.status().serving;
+    const serves = (): boolean => handlers.status().serving;
     await group.jobs.flush();
     while (serves() && group.jobs.list().some(({ current }) => current !== null)) await sleep(5);
     if (!serves()) return undefined;
@@ -166,6 +166,6 @@ const answers: MemberAnswers = {
 };
 
 process.on('message', ([name, argument]: Question) => {
-  void Promise.resolve(answers[name](argument)).then((result) => tell({ result }));
+  void Promise.resolve(handlers[name](argument)).then((result) => notifyParent({ result }));
 });
-tell({ result: 'started' });
+notifyParent({ result: 'started' });

@@ -30,7 +30,7 @@ export interface CallEvent extends Call {
 }
 
 /** The requests that a member handles. */
-export interface MemberAnswers {
+export interface MemberRequests {
   status(): { readonly serving: boolean; readonly isReady: boolean; readonly term: number };
   history(): Promise<readonly JobRow[]>;
   /** The rows of every job and schedule. */
@@ -53,5 +53,5 @@ export interface MemberAnswers {
   weigh(): { readonly heapBytes: number; readonly snapshotBytes: number; readonly snapshotMs: number };
 }
 
-export type Question = readonly [name: keyof MemberAnswers, argument: number];
+export type Question = readonly [name: keyof MemberRequests, argument: number];
 export type MemberMessage = { readonly call: Call } | { readonly result: unknown };

@@ -11,7 +11,7 @@ export function logCallsTo(file: string | undefined): void {
 }
 
 /** Writes synchronously, so that the line survives a kill. */
-function note(job: string, { dueAt, attempt }: JobRun, event: CallEvent['event']): void {
+function logCall(job: string, { dueAt, attempt }: JobRun, event: CallEvent['event']): void {
   const line: CallEvent = { job, dueAt: dueAt.getTime(), attempt, event, pid: process.pid, at: Date.now() };
   if (callLog !== undefined) appendFileSync(callLog, `${JSON.stringify(line)}\n`);
 }
@@ -22,24 +22,24 @@ export class Digests {
   @LeaderJob('digest', options)
   async send(_fence: Fence, _signal: AbortSignal, run: JobRun<{ userId: number }>): Promise<void> {
     this.runs++;
-    note(run.id, run, 'start');
+    logCall(run.id, run, 'start');
     await sleep(10);
-    note(run.id, run, 'end');
+    logCall(run.id, run, 'end');
   }
 }
 
 export class HeavyJobs {
   @LeaderCron('*/15 * * * * *', { name: 'long', ...options, graceMs: 20_000 })
   async long(_fence: Fence, signal: AbortSignal, run: JobRun): Promise<void> {
-    note('long', run, 'start');
+    logCall('long', run, 'start');
     await sleep(10_000, undefined, { signal });
-    note('long', run, 'end');
+    logCall('long', run, 'end');
   }
 
   @LeaderCron('*/20 * * * * *', { name: 'blocking', ...options })
   block(_fence: Fence, _signal: AbortSignal, run: JobRun): void {
-    note('blocking', run, 'start');
+    logCall('blocking', run, 'start');
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1500);
-    note('blocking', run, 'end');
+    logCall('blocking', run, 'end');
   }
 }

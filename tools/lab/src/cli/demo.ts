@@ -25,7 +25,7 @@ export async function demo({ log }: { readonly log: (line: string) => void }): P
   stopOnHangUp(interrupts, () => store, log);
   const { signal } = interrupts;
   const interrupted = once(signal, 'abort').then(() => false);
-  let isKept = false;
+  let hasPassed = false;
   try {
     log('Starting a store …');
     const onStarting = (starting: LocalStore): void => {
@@ -33,29 +33,29 @@ export async function demo({ log }: { readonly log: (line: string) => void }): P
       if (signal.aborted) void starting.stop();
     };
     const started = await startStore({ dataDir, faults: true, env: { RESTOCK: 'on' }, onStarting });
-    isKept = await Promise.race([isTourKept(started, { log, signal }), interrupted]);
+    hasPassed = await Promise.race([runTour(started, { log, signal }), interrupted]);
   } catch (error) {
     if (!signal.aborted) throw error;
   } finally {
     await store?.stop();
   }
-  if (!isKept && !signal.aborted) {
+  if (!hasPassed && !signal.aborted) {
     log(`\nA guarantee was violated. The logs and data of the processes are in ${dataDir}.`);
     return 1;
   }
-  if (isKept) log('\nEvery guarantee held.');
+  if (hasPassed) log('\nEvery guarantee held.');
   await rm(dataDir, { recursive: true, force: true });
   return interrupts.exitCode ?? 0;
 }
 
 /** Runs the steps of the tour until one fails. Returns whether all of them succeeded. */
-async function isTourKept(
+async function runTour(
   store: LocalStore,
   { log, signal }: { readonly log: (line: string) => void; readonly signal: AbortSignal },
 ): Promise<boolean> {
   for (const page of store.pageUrls) log(`Watch it: ${page}`);
-  for (const [offset, { title, look, why, run }] of tourOf(store).entries()) {
-    log(`\n${offset + 1}. ${title}\n   ${look}`);
+  for (const [offset, { title, look: hint, why, run }] of tourOf(store).entries()) {
+    log(`\n${offset + 1}. ${title}\n   ${hint}`);
     const { ok, found } = await run(store).catch((error: unknown) => ({ ok: false, found: messageOf(error) }));
     // The result of a step is meaningless if the store was being stopped, so it is not reported.
     if (signal.aborted) return false;

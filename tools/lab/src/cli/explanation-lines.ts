@@ -16,8 +16,8 @@ function explanationLine(explanation: FrontendExplanation): string {
       const held =
         version === null ? 'not cached' : `version ${version}${ageMs === null ? '' : `, ${seconds(ageMs)} old`}`;
       const lease = leaseRemainingMs > 0 ? `lease for another ${seconds(leaseRemainingMs)}` : 'no lease';
-      const answer = `${name}: ${wouldServe}, ${held}, ${lease}.\n  ${because}`;
-      return [answer, ...pastRequests.map(pastLine)].join('\n');
+      const summary = `${name}: ${wouldServe}, ${held}, ${lease}.\n  ${because}`;
+      return [summary, ...pastRequests.map(pastLine)].join('\n');
     }
   }
 }

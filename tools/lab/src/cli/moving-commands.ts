@@ -3,7 +3,7 @@ import type { LabCommand } from '../control/lab-command.js';
 import { shellWord } from '../hints/shell-word.js';
 import type { ExportReport } from '../moving/export-store.js';
 import { defaultDataDir } from '../store/defaults.js';
-import { hasPassword, shownEngine } from '../store/redact-engine.js';
+import { hasPassword, redactEngine } from '../store/redact-engine.js';
 import { typedPath } from './typed-path.js';
 
 interface MovingOptions {
@@ -41,7 +41,7 @@ export interface MovingPorts {
   readonly command: (parent: Command, nameAndArguments: string, description: string) => Command;
   readonly send: (options: MovingOptions, command: LabCommand) => Promise<unknown>;
   readonly importStore: ImportStore;
-  readonly print: <T>(options: MovingOptions, answer: T, text: (answer: T) => string) => void;
+  readonly print: <T>(options: MovingOptions, result: T, text: (result: T) => string) => void;
   readonly wholeNumber: (text: string) => number;
 }
 
@@ -103,6 +103,6 @@ function reissueWarning(orders: number): string {
 }
 
 function engineHint(engine: string): string {
-  const flag = ` --engine ${shellWord(shownEngine(engine))}`;
+  const flag = ` --engine ${shellWord(redactEngine(engine))}`;
   return hasPassword(engine) ? `${flag}, with its password in ENGINE_PASSWORD or ENGINE_PASSWORD_FILE` : flag;
 }

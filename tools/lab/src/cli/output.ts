@@ -8,8 +8,8 @@ export interface Output {
   readonly stderr: (text: string) => void;
 }
 
-export function printAnswer(output: Output, answer: unknown, text: () => string): void {
-  output.stdout(output.json ? JSON.stringify(answer) : text());
+export function printResult(output: Output, result: unknown, text: () => string): void {
+  output.stdout(output.json ? JSON.stringify(result) : text());
 }
 
 /**

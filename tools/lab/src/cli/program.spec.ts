@@ -9,7 +9,7 @@ import { unobserved } from '../observation/status-report.js';
 import { labProgram } from './program.js';
 
 /** Runs one command line against a fake lab that responds to every command with the same value. */
-async function run(args: readonly string[], answer: unknown = {}, demoCode = 0) {
+async function run(args: readonly string[], result: unknown = {}, demoCode = 0) {
   const sent: { dataDir: string; command: LabCommand }[] = [];
   const out: string[] = [];
   const started: unknown[] = [];
@@ -17,16 +17,16 @@ async function run(args: readonly string[], answer: unknown = {}, demoCode = 0) 
   const program = labProgram({
     send: (dataDir, command) => {
       sent.push({ dataDir, command });
-      return Promise.resolve(answer);
+      return Promise.resolve(result);
     },
     sendToMembers: (dataDir, command) => {
       sent.push({ dataDir, command });
-      return Promise.resolve(answer);
+      return Promise.resolve(result);
     },
     up: (options) => Promise.resolve(void started.push(options)),
     importStore: (options) => {
       started.push(options);
-      return Promise.resolve({ dataDir: options.dataDir, orders: 3, products: 10, ...(answer as object) });
+      return Promise.resolve({ dataDir: options.dataDir, orders: 3, products: 10, ...(result as object) });
     },
     demo: () => Promise.resolve(demoCode),
     stdout: (text) => out.push(text),
@@ -296,11 +296,11 @@ describe('lab command line', () => {
     const unchecked = [{ name: 'order-1', state: 'dead' }];
     const violations = [{ invariant: 'all-checked', subject: 'order-1', detail: 'It is dead.' }];
 
-    const refused = await run(['verify'], { ...report, ok: false, unchecked, violations });
+    const failed = await run(['verify'], { ...report, ok: false, unchecked, violations });
     const accepted = await run(['verify', '--allow-unchecked'], { ...report, unchecked });
 
-    expect(refused.exitCode).toBe(1);
-    expect(refused.out.join()).toMatch(
+    expect(failed.exitCode).toBe(1);
+    expect(failed.out.join()).toMatch(
       /on what was checked.*\nNot checked: order-1 \(dead\)\. That counts as a failure/,
     );
     expect(accepted.sent[0]?.command).toMatchObject({ allowUnchecked: true });

@@ -13,12 +13,12 @@ import type { MendReport } from '../store/local-store.js';
 import type { NamedProcess } from '../supervision/supervisor.js';
 import { parseOrderRecords } from '../verification/acknowledged-orders.js';
 import type { VerifyReport } from '../verification/verify-report.js';
-import { restWaitMsDefault } from '../verification/verify-store.js';
+import { idleWaitMsDefault } from '../verification/verify-store.js';
 import { asTypedHere, programName } from '../installation/store-commands.js';
 import { defaultDataDir, defaultPort } from '../store/defaults.js';
 import { commandsForStore, type StoreLocation } from '../hints/commands-for-store.js';
 import { faultLines } from './fault-lines.js';
-import { printAnswer } from './output.js';
+import { printResult } from './output.js';
 import { cutLines, statusTable, verifyTables } from './tables.js';
 import { explanationLines } from './explanation-lines.js';
 import { addMovingCommands, type ImportStore } from './moving-commands.js';
@@ -153,76 +153,90 @@ export function labProgram(ports: ProgramPorts): Command {
       if (exitCode !== 0) ports.exitCode(exitCode);
     });
 
-  const print = <T>(options: ClientOptions, answer: T, text: (answer: T) => string): void =>
-    printAnswer({ json: options.json === true, stdout: ports.stdout, stderr: ports.stderr }, answer, () =>
-      commandsForStore(text(answer), options),
+  const print = <T>(options: ClientOptions, result: T, text: (result: T) => string): void =>
+    printResult({ json: options.json === true, stdout: ports.stdout, stderr: ports.stderr }, result, () =>
+      commandsForStore(text(result), options),
     );
   const send = ({ env, dataDir }: ClientOptions, command: LabCommand): Promise<unknown> =>
     env === undefined ? ports.send(dataDir, command) : ports.sendToMembers(typedPath(env), command);
-  const ask = async <T>(options: ClientOptions, command: LabCommand, text: (answer: T) => string): Promise<void> =>
-    print(options, (await send(options, command)) as T, text);
-  const askingIn = (parent: Command, nameAndArguments: string, description: string): Command =>
+  const sendAndPrint = async <T>(
+    options: ClientOptions,
+    command: LabCommand,
+    text: (result: T) => string,
+  ): Promise<void> => print(options, (await send(options, command)) as T, text);
+  const clientCommandIn = (parent: Command, nameAndArguments: string, description: string): Command =>
     parent
       .command(nameAndArguments)
       .description(description)
       .option('--data-dir <dir>', 'the data folder of the running store', typedPath, defaultDataDir)
       .option('--env <file>', 'the environment file of a store that the lab did not start')
       .option('--json', 'print one JSON document on stdout');
-  const asking = (nameAndArguments: string, description: string): Command =>
-    askingIn(program, nameAndArguments, description);
+  const clientCommand = (nameAndArguments: string, description: string): Command =>
+    clientCommandIn(program, nameAndArguments, description);
 
-  asking('status', 'show the state of each process').action(async (options: ClientOptions) => {
+  clientCommand('status', 'show the state of each process').action(async (options: ClientOptions) => {
     const report = (await send(options, { kind: 'status' })) as StatusReport;
     print(options, report, statusTable);
     if (report.services.some(({ rejection }) => rejection !== undefined)) ports.exitCode(1);
   });
-  asking(
+  clientCommand(
     'explain <product>',
     'explain for each frontend why a request for a product would hit or miss its cache',
   ).action((product: string, options: ClientOptions) =>
-    ask<ExplainReport>(options, { kind: 'explain', product }, explanationLines),
+    sendAndPrint<ExplainReport>(options, { kind: 'explain', product }, explanationLines),
   );
-  asking('kill <name>', "kill a process by name, or 'leader' or 'catalog-leader'; it stays down until you start it")
+  clientCommand(
+    'kill <name>',
+    "kill a process by name, or 'leader' or 'catalog-leader'; it stays down until you start it",
+  )
     .option('--signal <signal>', 'the signal to send', 'KILL')
     .action((name: string, options: ClientOptions & { signal: string }) => {
       const signal = parseSignal(options.signal);
-      return ask<NamedProcess>(
+      return sendAndPrint<NamedProcess>(
         options,
         { kind: 'kill', name, signal },
         ({ name, pid }) => `${name} (pid ${pid}) was sent ${signal}. To start it again: npm run lab -- start ${name}`,
       );
     });
-  asking('start [name]', 'start a dead process, or all dead processes if no name is given').action(
+  clientCommand('start [name]', 'start a dead process, or all dead processes if no name is given').action(
     (name: string | undefined, options: ClientOptions) =>
       name === undefined
-        ? ask<{ started: readonly NamedProcess[] }>(options, { kind: 'start' }, ({ started }) => startedLines(started))
-        : ask<NamedProcess>(options, { kind: 'start', name }, (started) => startedLines([started])),
+        ? sendAndPrint<{ started: readonly NamedProcess[] }>(options, { kind: 'start' }, ({ started }) =>
+            startedLines(started),
+          )
+        : sendAndPrint<NamedProcess>(options, { kind: 'start', name }, (started) => startedLines([started])),
   );
-  asking('pause <name>', "pause a process by name, or 'leader' or 'catalog-leader' (SIGSTOP; not on Windows)").action(
-    (name: string, options: ClientOptions) =>
-      ask<NamedProcess>(
-        options,
-        { kind: 'pause', name },
-        ({ name, pid }) => `${name} (pid ${pid}) is paused. To resume it: npm run lab -- resume ${name}`,
-      ),
+  clientCommand(
+    'pause <name>',
+    "pause a process by name, or 'leader' or 'catalog-leader' (SIGSTOP; not on Windows)",
+  ).action((name: string, options: ClientOptions) =>
+    sendAndPrint<NamedProcess>(
+      options,
+      { kind: 'pause', name },
+      ({ name, pid }) => `${name} (pid ${pid}) is paused. To resume it: npm run lab -- resume ${name}`,
+    ),
   );
-  asking('resume <name>', 'resume a paused process').action((name: string, options: ClientOptions) =>
-    ask<NamedProcess>(options, { kind: 'resume', name }, ({ name, pid }) => `${name} (pid ${pid}) was resumed.`),
+  clientCommand('resume <name>', 'resume a paused process').action((name: string, options: ClientOptions) =>
+    sendAndPrint<NamedProcess>(
+      options,
+      { kind: 'resume', name },
+      ({ name, pid }) => `${name} (pid ${pid}) was resumed.`,
+    ),
   );
-  asking(
+  clientCommand(
     'cut <a> <b>',
     "partition the network between two processes; <a> may be 'leader', and <b> may be 'replicas' for all other order replicas; needs a store started with --faults",
   )
     .option('--one-way', 'drop only the traffic from <a> to <b>, both requests and responses')
     .option('--refuse', 'reset and refuse connections instead of letting them hang')
     .action((a: string, b: string, options: ClientOptions & { oneWay?: boolean; refuse?: boolean }) =>
-      ask<CutReport>(
+      sendAndPrint<CutReport>(
         options,
         { kind: 'cut', a, b, oneWay: options.oneWay === true, refuse: options.refuse === true },
         cutLines,
       ),
     );
-  asking(
+  clientCommand(
     'fault <name> [kind]',
     "inject a fault into an order replica, 'leader' or a catalog; needs a store started with --faults",
   )
@@ -233,27 +247,27 @@ export function labProgram(ports: ProgramPorts): Command {
     .option('--bytes <n>', 'for disk-full: how many more bytes can be written (default 0)', wholeNumber)
     .action((name: string, kind: string | undefined, options: ClientOptions & FaultSettings) => {
       const { at, hit, ms, bytes } = options;
-      return ask<FaultedProcess>(
+      return sendAndPrint<FaultedProcess>(
         options,
         { kind: 'fault', name, order: { kind: kind ?? 'show', at, hit, ms, bytes } },
         faultLines,
       );
     });
-  addToysCommand(program, { command: askingIn, send, print });
-  asking('mend', 'start all dead processes, resume all paused processes and heal all partitions').action(
+  addToysCommand(program, { command: clientCommandIn, send, print });
+  clientCommand('mend', 'start all dead processes, resume all paused processes and heal all partitions').action(
     (options: ClientOptions) =>
-      ask<MendReport>(options, { kind: 'mend' }, ({ resumed, started }) =>
+      sendAndPrint<MendReport>(options, { kind: 'mend' }, ({ resumed, started }) =>
         [...resumed.map(({ name }) => `${name} was resumed.`), startedLines(started)].join('\n'),
       ),
   );
-  addMovingCommands(program, { command: askingIn, send, importStore: ports.importStore, print, wholeNumber });
-  asking('heal [a] [b]', 'heal the partition between two processes, or all partitions if none is named').action(
+  addMovingCommands(program, { command: clientCommandIn, send, importStore: ports.importStore, print, wholeNumber });
+  clientCommand('heal [a] [b]', 'heal the partition between two processes, or all partitions if none is named').action(
     (a: string | undefined, b: string | undefined, options: ClientOptions) =>
-      ask<CutReport>(options, { kind: 'heal', ...pairOf(a, b) }, cutLines),
+      sendAndPrint<CutReport>(options, { kind: 'heal', ...pairOf(a, b) }, cutLines),
   );
-  asking('verify', 'wait until the store is idle and check every invariant; exit code 1 if one is violated')
+  clientCommand('verify', 'wait until the store is idle and check every invariant; exit code 1 if one is violated')
     .option('--orders <files...>', "clients' order files: every acknowledged order must exist")
-    .option('--wait <ms>', 'how long to wait for the store to become idle', wholeNumber, restWaitMsDefault)
+    .option('--wait <ms>', 'how long to wait for the store to become idle', wholeNumber, idleWaitMsDefault)
     .option('--allow-unchecked', 'do not fail because of replicas that are dead or paused')
     .action(async (options: ClientOptions & VerifySettings) => {
       const acknowledged = (options.orders ?? []).flatMap((file) =>
@@ -269,8 +283,8 @@ export function labProgram(ports: ProgramPorts): Command {
       print(options, report, verifyTables);
       if (!report.ok) ports.exitCode(1);
     });
-  asking('down', 'stop the store, as Ctrl-C in its terminal does').action((options: ClientOptions) =>
-    ask<{ pid: number }>(options, { kind: 'down' }, () => 'The store has stopped.'),
+  clientCommand('down', 'stop the store, as Ctrl-C in its terminal does').action((options: ClientOptions) =>
+    sendAndPrint<{ pid: number }>(options, { kind: 'down' }, () => 'The store has stopped.'),
   );
   return program;
 }

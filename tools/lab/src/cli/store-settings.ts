@@ -30,9 +30,9 @@ export const pathVariables: readonly string[] = [
  * @throws LabError that lists all variables that the user has set although the lab assigns them per process
  */
 export function storeSettings(env: NodeJS.ProcessEnv, pathOf: (path: string) => string): Record<string, string> {
-  const refused = Object.entries(decidedByTheLab).filter(([variable]) => env[variable]);
-  if (refused.length > 0) {
-    const reasons = refused.map(([variable, reason]) => `  ${variable}=${env[variable]}: ${reason}.`);
+  const conflicts = Object.entries(decidedByTheLab).filter(([variable]) => env[variable]);
+  if (conflicts.length > 0) {
+    const reasons = conflicts.map(([variable, reason]) => `  ${variable}=${env[variable]}: ${reason}.`);
     throw new LabError(
       'invalid-command',
       ['npm start cannot use these settings; nothing was started. Unset them:', ...reasons].join('\n'),

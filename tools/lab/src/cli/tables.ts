@@ -14,15 +14,15 @@ const cell = (value: string | number | null): string => (value === null ? '–' 
 const short = (hash: string | null): string => (hash === null ? '–' : hash.slice(0, hashDigitsShown));
 
 function table(head: readonly string[], rows: readonly (readonly string[])[], numbersFrom: number): string {
-  const drawn = new Table({
+  const rendered = new Table({
     head: [...head],
     style: { head: [], border: [] },
     // Omits the lines between rows.
     chars: { mid: '', 'left-mid': '', 'mid-mid': '', 'right-mid': '' },
     colAligns: head.map((_, column) => (column < numbersFrom ? 'left' : 'right')),
   });
-  drawn.push(...rows.map((row) => [...row]));
-  return drawn.toString();
+  rendered.push(...rows.map((row) => [...row]));
+  return rendered.toString();
 }
 
 export function statusTable(report: StatusReport): string {
@@ -41,7 +41,7 @@ export function statusTable(report: StatusReport): string {
     short(service.hash),
     service.url,
   ]);
-  const drawn = table(
+  const rendered = table(
     ['name', 'state', 'role', 'pid', 'term', 'log', 'commit', 'applied', 'behind', 'orders', 'hash', 'url'],
     rows,
     3,
@@ -56,7 +56,7 @@ export function statusTable(report: StatusReport): string {
     ...obstacleLines(services),
     ...(cut.length === 0 ? [] : [cutLines({ cut })]),
   ];
-  return [drawn, ...notes].join('\n');
+  return [rendered, ...notes].join('\n');
 }
 
 /**

@@ -17,7 +17,7 @@ async function run(line: string, response: object = removed, sent: LabCommand[] 
       if (response instanceof Error) throw response;
       return response;
     },
-    print: (_, answer, text) => (output = text(answer)),
+    print: (_, result, text) => (output = text(result)),
   });
   await toys.parseAsync(line.split(' '), { from: 'user' });
   return output;

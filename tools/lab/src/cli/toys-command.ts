@@ -22,7 +22,7 @@ export interface ToysPorts {
   /** Adds a command with the common options. */
   readonly command: (parent: Command, nameAndArguments: string, description: string) => Command;
   readonly send: (options: ToysOptions, command: LabCommand) => Promise<unknown>;
-  readonly print: <T>(options: ToysOptions, answer: T, text: (answer: T) => string) => void;
+  readonly print: <T>(options: ToysOptions, result: T, text: (result: T) => string) => void;
 }
 
 /** Adds `lab toys import FILE` and `lab toys export FILE`. */

@@ -7,7 +7,12 @@ describe('typedIn', () => {
   it.each([
     ['the working directory without npm', {}, '/home/me', '/home/me'],
     ['the folder where npm was called in an npm script', underNpm, '/store', '/home/me/lists'],
-    ['the working directory of a program that an npm script started in another folder', underNpm, '/store/apps/store-e2e', undefined],
+    [
+      'the working directory of a program that an npm script started in another folder',
+      underNpm,
+      '/store/apps/store-e2e',
+      undefined,
+    ],
   ])('returns %s', (_, env, workingDirectory, folder) => {
     expect(typedIn(env, workingDirectory)).toBe(folder ?? workingDirectory);
   });

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { Interrupts } from '@toystore/contracts';
-import { serverTrouble } from '../store/log-server.js';
+import { serverProblem } from '../store/log-server.js';
 import { startStore } from '../store/start-store.js';
 import type { LocalStore } from '../store/local-store.js';
 import { howItEnded } from '../supervision/supervisor.js';
@@ -10,7 +10,7 @@ import { commandsForStore } from '../hints/commands-for-store.js';
 import { shellWord } from '../hints/shell-word.js';
 import { shopSettings } from './shop-settings.js';
 import { storeSettings } from './store-settings.js';
-import { hasPassword, shownEngine } from '../store/redact-engine.js';
+import { hasPassword, redactEngine } from '../store/redact-engine.js';
 import { engineEnvironment } from '../store/store-name.js';
 import { LabError } from '../lab-error.js';
 import { watchFirstImport } from '../toys/first-import.js';
@@ -49,7 +49,7 @@ export async function up(options: UpOptions & { log: (line: string) => void }): 
     );
   if (options.engine !== undefined && options.engine !== process.env['ENGINE'] && hasPassword(options.engine))
     log(
-      `The password in --engine is visible to every user of this machine in the process list. Put it into a file instead, set ENGINE_PASSWORD_FILE to the path of that file, and run: npm start -- --engine ${shellWord(shownEngine(options.engine))}`,
+      `The password in --engine is visible to every user of this machine in the process list. Put it into a file instead, set ENGINE_PASSWORD_FILE to the path of that file, and run: npm start -- --engine ${shellWord(redactEngine(options.engine))}`,
     );
   const firstImport = watchFirstImport(dataDir);
   let starting: LocalStore | undefined;
@@ -85,9 +85,9 @@ export async function up(options: UpOptions & { log: (line: string) => void }): 
         log(
           `Starting ${several(store, 'catalog')}, three order replicas and ${several(store, 'frontend')} in ${dataDir} …`,
         );
-        void serverTrouble({ ...env, ...engineEnvironment({ ...process.env, ...env }, dataDir) }).then((trouble) => {
-          if (trouble !== undefined)
-            log(`The store will open when its log server is available. Current problem: ${trouble}`);
+        void serverProblem({ ...env, ...engineEnvironment({ ...process.env, ...env }, dataDir) }).then((problem) => {
+          if (problem !== undefined)
+            log(`The store will open when its log server is available. Current problem: ${problem}`);
         });
         if (interrupts.signal.aborted) void store.stop();
       },

@@ -7,7 +7,7 @@ import { processStart } from '../supervision/process-start.js';
 import type { LabCommand } from './lab-command.js';
 import { isCopied, readLabFile, type LabFile } from './lab-file.js';
 
-const answerMarginMs = 60_000;
+const responseMarginMs = 60_000;
 const aliveLimitMs = 5_000;
 /** The time limit for a stop. It is long because each kind of process gets its own grace period, in sequence. */
 const stopLimitMs = 60_000;
@@ -19,10 +19,10 @@ const stopPollMs = 50;
  */
 export async function sendCommand(dataDir: string, command: LabCommand): Promise<unknown> {
   const lab = readLabFile(dataDir);
-  const answer = await sendTo(lab, dataDir, command);
+  const response = await sendTo(lab, dataDir, command);
   const stops = command.kind === 'down' || (command.kind === 'export' && command.down);
   if (lab !== undefined && stops) await untilStopped(lab, dataDir);
-  return answer;
+  return response;
 }
 
 /** Waits until the store has stopped. The lab removes `lab.json` when all processes have exited. */
@@ -51,7 +51,7 @@ async function sendTo(lab: LabFile | undefined, dataDir: string, command: LabCom
       `No store is running on ${dataDir}: it is a copy of the folder of the store at ${lab.storeUrl}, which was not affected. To start the copy: npm start -- --data-dir ${shellWord(dataDir)}`,
     );
   try {
-    return await post(lab, command, answerMarginMs + (command.kind === 'verify' ? command.restWaitMs : 0));
+    return await post(lab, command, responseMarginMs + (command.kind === 'verify' ? command.restWaitMs : 0));
   } catch (error) {
     if (error instanceof LabError) throw error;
     throw new LabError(
@@ -87,15 +87,15 @@ async function post(lab: LabFile, command: LabCommand, limitMs: number): Promise
     bodyTimeout: limitMs,
     reset: true,
   });
-  const answer = (await body.json()) as { error?: { code: LabErrorCode; message: string } };
-  if (statusCode === 200) return answer;
+  const response = (await body.json()) as { error?: { code: LabErrorCode; message: string } };
+  if (statusCode === 200) return response;
   // Another program may have reused the port of a lab that has exited.
-  if (statusCode === 401 || answer.error === undefined)
+  if (statusCode === 401 || response.error === undefined)
     throw new LabError(
       'no-store',
       `Another program responds at ${lab.controlUrl}; the lab (pid ${lab.pid}) is no longer running.`,
     );
-  throw new LabError(answer.error.code, answer.error.message, { definite: false });
+  throw new LabError(response.error.code, response.error.message, { definite: false });
 }
 
 function isConnectionRefused(error: unknown): boolean {

@@ -25,9 +25,9 @@ export class ControlServer {
   constructor(handler: CommandHandler, { pageOrigins = [] }: { readonly pageOrigins?: readonly string[] } = {}) {
     this.pageOrigins = new Set(pageOrigins);
     this.server = createServer((request, response) => {
-      const answered = Promise.all([this.answer(request, response, handler), closeOf(response)]);
-      this.inProgress.add(answered);
-      void answered.finally(() => this.inProgress.delete(answered));
+      const responded = Promise.all([this.respond(request, response, handler), closeOf(response)]);
+      this.inProgress.add(responded);
+      void responded.finally(() => this.inProgress.delete(responded));
     });
   }
 
@@ -47,7 +47,7 @@ export class ControlServer {
     await closed;
   }
 
-  private async answer(request: IncomingMessage, response: ServerResponse, handler: CommandHandler): Promise<void> {
+  private async respond(request: IncomingMessage, response: ServerResponse, handler: CommandHandler): Promise<void> {
     const { origin } = request.headers;
     const isPage = origin !== undefined && this.pageOrigins.has(origin);
     const reply = (status: number, body: unknown): void => {
@@ -72,8 +72,8 @@ export class ControlServer {
 
   private knowsToken(request: IncomingMessage): boolean {
     const given = Buffer.from(request.headers.authorization ?? '');
-    const wanted = Buffer.from(`Bearer ${this.token}`);
-    return given.length === wanted.length && timingSafeEqual(given, wanted);
+    const expected = Buffer.from(`Bearer ${this.token}`);
+    return given.length === expected.length && timingSafeEqual(given, expected);
   }
 }
 

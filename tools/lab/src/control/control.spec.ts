@@ -39,7 +39,7 @@ async function runLab(handler: CommandHandler, pageOrigins: readonly string[] = 
   return file;
 }
 
-const answerStatus: CommandHandler = () => Promise.resolve({ leader: null, services: [] });
+const respondWithStatus: CommandHandler = () => Promise.resolve({ leader: null, services: [] });
 const goneLab: LabFile = {
   pid: 1,
   controlUrl: 'http://127.0.0.1:1',
@@ -52,9 +52,9 @@ describe('control endpoint', () => {
   it('delivers a command to the lab and returns its response', async () => {
     await runLab((command) => Promise.resolve({ got: command }));
 
-    const answer = await sendCommand(dataDir, { kind: 'kill', name: 'order-1', signal: 'SIGTERM' });
+    const response = await sendCommand(dataDir, { kind: 'kill', name: 'order-1', signal: 'SIGTERM' });
 
-    expect(answer).toEqual({ got: { kind: 'kill', name: 'order-1', signal: 'SIGTERM' } });
+    expect(response).toEqual({ got: { kind: 'kill', name: 'order-1', signal: 'SIGTERM' } });
   });
 
   it('rethrows an error of the lab unchanged', async () => {
@@ -70,44 +70,44 @@ describe('control endpoint', () => {
     const calls: unknown[] = [];
     const { controlUrl } = await runLab((command) => Promise.resolve(calls.push(command)));
 
-    const answers = await Promise.all(
+    const responses = await Promise.all(
       ['', 'Bearer wrong'].map((authorization) =>
         fetch(`${controlUrl}/commands`, { method: 'POST', headers: { authorization }, body: '{"kind":"down"}' }),
       ),
     );
 
-    expect(answers.map(({ status }) => status)).toEqual([401, 401]);
-    expect(answers[0]?.headers.get('www-authenticate')).toBe('Bearer realm="lab"');
+    expect(responses.map(({ status }) => status)).toEqual([401, 401]);
+    expect(responses[0]?.headers.get('www-authenticate')).toBe('Bearer realm="lab"');
     expect(calls).toEqual([]);
   });
 
   it('closes without waiting for a connection that never sent a request', async () => {
-    const { controlUrl } = await runLab(answerStatus);
-    const silent = connect(Number(new URL(controlUrl).port), '127.0.0.1');
-    await once(silent, 'connect');
+    const { controlUrl } = await runLab(respondWithStatus);
+    const idle = connect(Number(new URL(controlUrl).port), '127.0.0.1');
+    await once(idle, 'connect');
     // The response on this later connection proves that the idle one has been accepted.
     await sendCommand(dataDir, { kind: 'status' });
 
     await open.splice(0)[0]?.close();
 
-    silent.destroy();
+    idle.destroy();
   });
 
   it('completes the commands in progress before it closes', async () => {
-    let finish: (answer: unknown) => void = () => undefined;
+    let finish: (response: unknown) => void = () => undefined;
     let begin: () => void = () => undefined;
-    const begun = new Promise<void>((resolve) => (begin = resolve));
+    const started = new Promise<void>((resolve) => (begin = resolve));
     await runLab(() => {
       begin();
       return new Promise((resolve) => (finish = resolve));
     });
-    const answer = sendCommand(dataDir, { kind: 'status' });
-    await begun;
+    const response = sendCommand(dataDir, { kind: 'status' });
+    await started;
 
     const closed = open.splice(0)[0]?.close();
     finish({ leader: 'order-2' });
 
-    expect(await answer).toEqual({ leader: 'order-2' });
+    expect(await response).toEqual({ leader: 'order-2' });
     await closed;
   });
 
@@ -115,17 +115,17 @@ describe('control endpoint', () => {
     const origin = 'http://127.0.0.1:8080';
     const { controlUrl, token } = await runLab((command) => Promise.resolve({ got: command }), [origin]);
 
-    const asked = await fetch(`${controlUrl}/commands`, { method: 'OPTIONS', headers: { origin } });
-    const answer = await fetch(`${controlUrl}/commands`, {
+    const preflight = await fetch(`${controlUrl}/commands`, { method: 'OPTIONS', headers: { origin } });
+    const response = await fetch(`${controlUrl}/commands`, {
       method: 'POST',
       headers: { origin, authorization: `Bearer ${token}` },
       body: '{"kind":"pause","name":"order-1"}',
     });
 
-    expect(asked.status).toBe(204);
-    for (const { headers } of [asked, answer]) expect(headers.get('access-control-allow-origin')).toBe(origin);
-    expect(asked.headers.get('access-control-allow-headers')).toContain('authorization');
-    expect(await answer.json()).toEqual({ got: { kind: 'pause', name: 'order-1' } });
+    expect(preflight.status).toBe(204);
+    for (const { headers } of [preflight, response]) expect(headers.get('access-control-allow-origin')).toBe(origin);
+    expect(preflight.headers.get('access-control-allow-headers')).toContain('authorization');
+    expect(await response.json()).toEqual({ got: { kind: 'pause', name: 'order-1' } });
   });
 
   it('rejects commands from other origins, even with the token', async () => {
@@ -137,41 +137,41 @@ describe('control endpoint', () => {
 
     for (const origin of ['http://127.0.0.1:8081', 'http://127.0.0.1:8080.evil.example', 'null'])
       for (const method of ['OPTIONS', 'POST']) {
-        const answer = await fetch(`${controlUrl}/commands`, {
+        const response = await fetch(`${controlUrl}/commands`, {
           method,
           headers: { origin, authorization: `Bearer ${token}` },
           ...(method === 'POST' && { body: '{"kind":"down"}' }),
         });
-        expect(answer.status).toBe(403);
-        expect(answer.headers.get('access-control-allow-origin')).toBeNull();
+        expect(response.status).toBe(403);
+        expect(response.headers.get('access-control-allow-origin')).toBeNull();
       }
     expect(calls).toEqual([]);
   });
 
   it("requires the token from the store's own pages too", async () => {
-    const { controlUrl } = await runLab(answerStatus, ['http://127.0.0.1:8080']);
+    const { controlUrl } = await runLab(respondWithStatus, ['http://127.0.0.1:8080']);
 
-    const answer = await fetch(`${controlUrl}/commands`, {
+    const response = await fetch(`${controlUrl}/commands`, {
       method: 'POST',
       headers: { origin: 'http://127.0.0.1:8080' },
       body: '{"kind":"down"}',
     });
 
-    expect(answer.status).toBe(401);
+    expect(response.status).toBe(401);
   });
 
   it.each(['no json', '[]', '{"kind":"explode"}', '{"kind":"kill","name":"","signal":"KILL"}'])(
     'rejects the body %s',
     async (body) => {
-      const { controlUrl, token } = await runLab(answerStatus);
+      const { controlUrl, token } = await runLab(respondWithStatus);
 
-      const answer = await fetch(`${controlUrl}/commands`, {
+      const response = await fetch(`${controlUrl}/commands`, {
         method: 'POST',
         headers: { authorization: `Bearer ${token}` },
         body,
       });
 
-      expect(answer.status).toBe(409);
+      expect(response.status).toBe(409);
     },
   );
 
@@ -194,7 +194,7 @@ describe('control endpoint', () => {
 
 describe('isLabAlive', () => {
   it('is true for a lab that responds', async () => {
-    expect(await isLabAlive(await runLab(answerStatus))).toBe(true);
+    expect(await isLabAlive(await runLab(respondWithStatus))).toBe(true);
   });
 
   it('is true for a lab that responds with an error', async () => {
@@ -202,7 +202,7 @@ describe('isLabAlive', () => {
   });
 
   it('is false when another process has reused the pid, even if the port responds', async () => {
-    const lab = await runLab(answerStatus);
+    const lab = await runLab(respondWithStatus);
 
     expect(await isLabAlive({ ...lab, processStart: processStart(process.pid) })).toBe(true);
     expect(await isLabAlive({ ...lab, processStart: 'another start' })).toBe(false);
@@ -213,7 +213,7 @@ describe('isLabAlive', () => {
   });
 
   it('is false when another lab has reused the port', async () => {
-    const other = await runLab(answerStatus);
+    const other = await runLab(respondWithStatus);
 
     expect(await isLabAlive({ ...other, token: 'of the lab before' })).toBe(false);
   });
@@ -228,7 +228,7 @@ describe('lab file', () => {
   });
 
   it('is ignored in a copy of the data folder, even if the copy has replaced the original', async () => {
-    const lab = await runLab(answerStatus);
+    const lab = await runLab(respondWithStatus);
     discardLabFile(dataDir, lab);
     claimLabFile(dataDir, { ...lab, folder: folderIdentity(dataDir) });
     const original = `${dataDir}-moved`;

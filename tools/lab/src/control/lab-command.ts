@@ -60,11 +60,11 @@ export type LabCommand =
   | { readonly kind: 'export'; readonly file: string; readonly down: boolean }
   | { readonly kind: 'down' };
 
-const restWaitMsMax = 600_000;
+const idleWaitMsMax = 600_000;
 
 /** Validates a received command. Throws a `LabError` that describes what is wrong with it. */
 export function parseLabCommand(value: unknown): LabCommand {
-  if (typeof value !== 'object' || value === null) throw refusal('A command must be a JSON object.');
+  if (typeof value !== 'object' || value === null) throw invalidCommand('A command must be a JSON object.');
   const fields = value as Readonly<Record<string, unknown>>;
   switch (fields['kind']) {
     case 'status':
@@ -134,23 +134,24 @@ export function parseLabCommand(value: unknown): LabCommand {
         ...(fields['allowUnchecked'] === true && { allowUnchecked: true }),
       };
     default:
-      throw refusal(`Unknown command '${String(fields['kind'])}'.`);
+      throw invalidCommand(`Unknown command '${String(fields['kind'])}'.`);
   }
 }
 
-function refusal(message: string): LabError {
+function invalidCommand(message: string): LabError {
   return new LabError('invalid-command', message);
 }
 
 function text(fields: Readonly<Record<string, unknown>>, name: string): string {
   const value = fields[name];
-  if (typeof value !== 'string' || value === '') throw refusal(`The command's '${name}' must be a non-empty string.`);
+  if (typeof value !== 'string' || value === '')
+    throw invalidCommand(`The command's '${name}' must be a non-empty string.`);
   return value;
 }
 
 function flag(fields: Readonly<Record<string, unknown>>, name: string): boolean {
   const value = fields[name];
-  if (typeof value !== 'boolean') throw refusal(`The command's '${name}' must be true or false.`);
+  if (typeof value !== 'boolean') throw invalidCommand(`The command's '${name}' must be true or false.`);
   return value;
 }
 
@@ -162,18 +163,18 @@ function correction(value: unknown): ToyCorrection {
   const parsed = parseDto(ToyCorrection, value);
   if (parsed.ok) return parsed.value;
   const problems = parsed.problems.map(({ pointer, detail }) => `${pointer} ${detail}`.trim());
-  throw refusal(`The command's 'correction' is not valid: ${problems.join('; ')}.`);
+  throw invalidCommand(`The command's 'correction' is not valid: ${problems.join('; ')}.`);
 }
 
 function restWaitMs(value: unknown): number {
-  if (Number.isInteger(value) && (value as number) >= 0 && (value as number) <= restWaitMsMax) return value as number;
-  throw refusal(
-    `The time to wait for the store to become idle must be a whole number of milliseconds up to ${restWaitMsMax}.`,
+  if (Number.isInteger(value) && (value as number) >= 0 && (value as number) <= idleWaitMsMax) return value as number;
+  throw invalidCommand(
+    `The time to wait for the store to become idle must be a whole number of milliseconds up to ${idleWaitMsMax}.`,
   );
 }
 
 function acknowledgedOrders(value: unknown): readonly AcknowledgedOrder[] {
-  if (!Array.isArray(value)) throw refusal("The command's 'acknowledged' must be a list.");
+  if (!Array.isArray(value)) throw invalidCommand("The command's 'acknowledged' must be a list.");
   return value.map((entry: unknown) => {
     const { number, name, quantity, note, cost, key, source } = (entry ?? {}) as Readonly<Record<string, unknown>>;
     const known =
@@ -181,7 +182,7 @@ function acknowledgedOrders(value: unknown): readonly AcknowledgedOrder[] {
       typeof name === 'string' &&
       typeof quantity === 'number' &&
       typeof source === 'string';
-    if (!known) throw refusal('An acknowledged order needs number, name, quantity and source.');
+    if (!known) throw invalidCommand('An acknowledged order needs number, name, quantity and source.');
     return {
       number,
       name,

@@ -42,7 +42,7 @@ export async function retryOnCatalog<Method extends keyof CatalogClient, Result>
   for (;;) {
     const outcome: Attempt<Result> = await findCatalog().then(
       ({ catalog }) =>
-        send(catalog, { remainingMs: Math.ceil(totalMs - elapsedMs()), mayBeApplied }).catch(notAnswered),
+        send(catalog, { remainingMs: Math.ceil(totalMs - elapsedMs()), mayBeApplied }).catch(failedAttempt),
       notFound,
     );
     if (outcome.kind === 'done') return outcome.result;
@@ -69,7 +69,7 @@ function notFound(cause: unknown): Attempt<never> {
   return { kind: 'rejected', error: new LabError(code, messageOf(cause), { cause }) };
 }
 
-function notAnswered(cause: unknown): Attempt<never> {
+function failedAttempt(cause: unknown): Attempt<never> {
   // A catalog responds with 421 also if it loses its leadership while it writes.
   if (cause instanceof UnexpectedAnswerError && cause.status === 421)
     return { kind: 'failed', why: 'the catalog is no longer the leader', definite: false };

@@ -4,9 +4,9 @@ import { MemoryTransport, type PeerAnswer } from '@toystore/contracts/testing';
 import { labProgram } from '../cli/program.js';
 import { ServicePeers } from '../observation/service-peers.js';
 import type { ProcessState } from '../supervision/process-state.js';
-import type { ServiceStanding } from '../supervision/supervisor.js';
+import type { SupervisedService } from '../supervision/supervisor.js';
 import { storeTopology } from '../topology/store-topology.js';
-import { parseFaultWish, wishFault, type FaultWish } from './process-faults.js';
+import { parseFaultCommand, sendFaultCommand, type FaultCommand } from './process-faults.js';
 
 const report = {
   armed: [],
@@ -19,20 +19,20 @@ const report = {
 };
 const specs = storeTopology({ basePort: 8080, dataDir: '/tmp', repoRoot: '/tmp' });
 
-async function wish(
-  wanted: FaultWish,
+async function inject(
+  faultRequest: FaultCommand,
   {
     name = 'order-2',
     state = 'running',
-    answer = { kind: 'answer', status: 200, json: report },
+    answer: response = { kind: 'answer', status: 200, json: report },
   }: { name?: string; state?: ProcessState; answer?: PeerAnswer } = {},
 ) {
   const spec = specs.find((each) => each.name === name);
   if (spec === undefined) throw new TypeError(name);
-  const transport = new MemoryTransport(() => answer, name);
-  const supervised: ServiceStanding = { name, pid: 4711, state, spec };
-  const asked = wishFault(supervised, new ServicePeers(specs, () => transport).peer(name), wanted);
-  const settled = await asked.catch((error: unknown) => error);
+  const transport = new MemoryTransport(() => response, name);
+  const supervised: SupervisedService = { name, pid: 4711, state, spec };
+  const pending = sendFaultCommand(supervised, new ServicePeers(specs, () => transport).peer(name), faultRequest);
+  const settled = await pending.catch((error: unknown) => error);
   return {
     settled,
     calls: transport.calls.map(({ method, path, body }) => `${method} ${path} ${body.toString()}`.trim()),
@@ -40,18 +40,18 @@ async function wish(
 }
 
 describe('a fault injection request', () => {
-  it.each<[FaultWish, string]>([
+  it.each<[FaultCommand, string]>([
     [{ kind: 'show' }, 'GET /faults'],
     [{ kind: 'clear' }, 'DELETE /faults'],
     [{ kind: 'kill', at: 'before-reply', hit: 2 }, 'POST /faults {"kind":"kill","at":"before-reply","hit":2}'],
-  ])('%j is forwarded to the process, whose report is returned with its name', async (wanted, call) => {
-    const { settled, calls } = await wish(wanted);
+  ])('%j is forwarded to the process, whose report is returned with its name', async (faultRequest, call) => {
+    const { settled, calls } = await inject(faultRequest);
 
     expect(calls).toEqual([call]);
     expect(settled).toEqual({ name: 'order-2', pid: 4711, faults: report });
   });
 
-  it.each<[string, Parameters<typeof wish>[1], string, RegExp]>([
+  it.each<[string, Parameters<typeof inject>[1], string, RegExp]>([
     ['a frontend', { name: 'frontend' }, 'invalid-command', /frontend stores no data/],
     ['a dead process', { state: 'dead' }, 'already-dead', /lab -- start order-2/],
     ['a paused process', { state: 'paused' }, 'already-paused', /lab -- resume order-2/],
@@ -76,19 +76,19 @@ describe('a fault injection request', () => {
     ],
     ['a process that does not respond', { answer: { kind: 'stay_silent' } }, 'no-answer', /order-2 did not respond/],
   ])('is rejected by the lab for %s', async (_whom, how, code, message) => {
-    const { settled } = await wish({ kind: 'sync-error' }, how);
+    const { settled } = await inject({ kind: 'sync-error' }, how);
 
     expect(settled).toMatchObject({ name: 'LabError', code, message: expect.stringMatching(message) });
   });
 });
 
-describe('parseFaultWish', () => {
-  it.each<[Record<string, unknown>, FaultWish]>([
+describe('parseFaultCommand', () => {
+  it.each<[Record<string, unknown>, FaultCommand]>([
     [{ kind: 'show' }, { kind: 'show' }],
     [{ kind: 'kill', at: 'after-reply' }, { kind: 'kill', at: 'after-reply', hit: 1 } satisfies Fault],
     [{ kind: 'disk-full', bytes: 10 }, { kind: 'disk-full', bytes: 10 } satisfies Fault],
-  ])('parses %j', (order, wanted) => {
-    expect(parseFaultWish(order)).toEqual(wanted);
+  ])('parses %j', (order, faultRequest) => {
+    expect(parseFaultCommand(order)).toEqual(faultRequest);
   });
 
   it.each<[Record<string, unknown>, RegExp]>([
@@ -97,7 +97,7 @@ describe('parseFaultWish', () => {
     [{ kind: 'kill', at: 'before-dinner' }, /at must be one of/],
     [{ kind: 'block', ms: 0 }, /ms must be/],
   ])('rejects %j with a reason', (order, why) => {
-    expect(() => parseFaultWish(order)).toThrow(
+    expect(() => parseFaultCommand(order)).toThrow(
       expect.objectContaining({ code: 'invalid-command', message: expect.stringMatching(why) }),
     );
   });

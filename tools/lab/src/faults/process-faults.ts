@@ -9,7 +9,7 @@ import {
 } from '@toystore/contracts';
 import { LabError, messageOf } from '../lab-error.js';
 import type { ServicePeer } from '../observation/service-peers.js';
-import type { ServiceStanding } from '../supervision/supervisor.js';
+import type { SupervisedService } from '../supervision/supervisor.js';
 
 /** A process with the faults that are armed in it. */
 export interface FaultedProcess {
@@ -19,35 +19,37 @@ export interface FaultedProcess {
 }
 
 /** A request of the `fault` command: arm a fault, or show or clear the armed ones. */
-export type FaultWish = Fault | { readonly kind: 'show' } | { readonly kind: 'clear' };
+export type FaultCommand = Fault | { readonly kind: 'show' } | { readonly kind: 'clear' };
 
 /** The deadline is generous, because a fault that is already armed may slow the process down. */
 const deadlineMs = 5_000;
 
 /** Validates a received fault request. Throws a `LabError` that describes what is wrong with it. */
-export function parseFaultWish(order: Readonly<Record<string, unknown>>): FaultWish {
+export function parseFaultCommand(order: Readonly<Record<string, unknown>>): FaultCommand {
   if (order['kind'] === 'show' || order['kind'] === 'clear') return { kind: order['kind'] };
   const parsed = parseDto(FaultRequest, order);
   if (!parsed.ok)
-    throw refusal(parsed.problems.map(({ pointer, detail }) => `${pointer.slice(1)} ${detail}`).join('; '));
+    throw invalidFault(parsed.problems.map(({ pointer, detail }) => `${pointer.slice(1)} ${detail}`).join('; '));
   const fault = parseFault(parsed.value);
-  if (fault.kind === 'refused') throw refusal(fault.why);
+  if (fault.kind === 'refused') throw invalidFault(fault.why);
   return fault;
 }
 
 /** Sends a fault request to a process that was started with fault injection. */
-export async function wishFault(
-  supervised: ServiceStanding,
+export async function sendFaultCommand(
+  supervised: SupervisedService,
   peer: ServicePeer,
-  wish: FaultWish,
+  request: FaultCommand,
 ): Promise<FaultedProcess> {
   const { name, pid, state, spec } = supervised;
   if (spec.kind === 'frontend')
-    throw refusal(`${name} stores no data and does not support fault injection; name an order replica or the catalog`);
+    throw invalidFault(
+      `${name} stores no data and does not support fault injection; name an order replica or the catalog`,
+    );
   if (state === 'dead') throw new LabError('already-dead', `${name} is dead. Start it: npm run lab -- start ${name}`);
   if (state === 'paused')
     throw new LabError('already-paused', `${name} is paused (pid ${pid}). Resume it: npm run lab -- resume ${name}`);
-  const result = await ask(new FaultClient(peer.transport, spec.nodeId), wish).catch((cause: unknown) => {
+  const result = await send(new FaultClient(peer.transport, spec.nodeId), request).catch((cause: unknown) => {
     throw new LabError(
       'no-answer',
       `${name} did not respond: ${messageOf(cause)}. To see which faults are armed: npm run lab -- fault ${name} show`,
@@ -58,7 +60,7 @@ export async function wishFault(
     case 'report':
       return { name, pid, faults: result.report };
     case 'refused':
-      throw refusal(result.detail);
+      throw invalidFault(result.detail);
     case 'not_injectable':
       throw new LabError(
         'not-available',
@@ -67,17 +69,17 @@ export async function wishFault(
   }
 }
 
-function ask(client: FaultClient, wish: FaultWish): Promise<FaultResult> {
-  switch (wish.kind) {
+function send(client: FaultClient, request: FaultCommand): Promise<FaultResult> {
+  switch (request.kind) {
     case 'show':
       return client.report({ deadlineMs });
     case 'clear':
       return client.clear({ deadlineMs });
     default:
-      return client.arm(wish, { deadlineMs });
+      return client.arm(request, { deadlineMs });
   }
 }
 
-function refusal(why: string): LabError {
+function invalidFault(why: string): LabError {
   return new LabError('invalid-command', `Nothing was armed: ${why.replace(/\.$/, '')}.`);
 }

@@ -53,7 +53,7 @@ const isolating: Breakage = {
   order: { kind: 'cut', a: 'leader', b: 'replicas', oneWay: false, refuse: false },
 };
 
-const dyingInSilence: Breakage = {
+const killBeforeResponse: Breakage = {
   key: 'a',
   title: 'Kill it before it answers',
   what: 'The leader places the next order and dies before it responds. The shopper retries and gets the same order number.',
@@ -61,7 +61,7 @@ const dyingInSilence: Breakage = {
   order: { kind: 'fault', name: 'leader', order: { kind: 'kill', at: 'before-reply' } },
 };
 
-const mending: Breakage = {
+const repair: Breakage = {
   key: 'm',
   title: 'Repair everything',
   what: 'Starts dead processes, resumes paused ones and heals partitions. Replicas that fell behind catch up.',
@@ -73,7 +73,7 @@ const mending: Breakage = {
  * Lists the faults that the lab page can inject into this store, and the repair action, each with its keyboard
  * shortcut.
  */
-export function breakagesOf({
+export function faultShortcuts({
   dataDir,
   hasFaults,
   isOnServer,
@@ -86,8 +86,8 @@ export function breakagesOf({
     hasStandByCatalogs ? killingLeadingCatalog : killingCatalog,
     killingFrontend,
     ...(hasFaults && !isOnServer ? [isolating] : []),
-    ...(hasFaults ? [dyingInSilence] : []),
-    mending,
+    ...(hasFaults ? [killBeforeResponse] : []),
+    repair,
   ];
   return all.map((breakage) => ({ ...breakage, command: commandsForStore(breakage.command, { dataDir }) }));
 }

@@ -9,7 +9,11 @@ describe('installedIn', () => {
   it.each([
     ['a checkout', '/home/me/toystore/tools/lab/dist/main.js', undefined],
     ['an application', '/home/me/shop/node_modules/toystore/dist/tools/lab/dist/main.js', '/home/me/shop'],
-    ['a pnpm installation', '/shop/node_modules/.pnpm/toystore@1/node_modules/toystore/dist/tools/lab/dist/main.js', '/shop'],
+    [
+      'a pnpm installation',
+      '/shop/node_modules/.pnpm/toystore@1/node_modules/toystore/dist/tools/lab/dist/main.js',
+      '/shop',
+    ],
   ])('recognizes %s', (_, file, folder) => {
     expect(installedIn(file)).toBe(folder);
   });

@@ -50,12 +50,12 @@ interface NewStore {
  * Writes the initial state of every process of a new store. If that fails, everything that it created in the folder is
  * removed.
  */
-export async function foundStore(file: StoreFile, store: NewStore): Promise<void> {
+export async function bootstrapStore(file: StoreFile, store: NewStore): Promise<void> {
   const { dataDir, specs } = store;
   const mark = join(dataDir, markName);
   writeFileSync(mark, 'This is not a whole store yet.\n');
   try {
-    await foundGroups(file, store);
+    await bootstrapGroups(file, store);
   } catch (cause) {
     for (const made of [...specs.map((spec) => spec.dataDir), join(dataDir, 'store-name'), mark])
       rmSync(made, { recursive: true, force: true });
@@ -63,7 +63,7 @@ export async function foundStore(file: StoreFile, store: NewStore): Promise<void
   }
 }
 
-async function foundGroups({ states }: StoreFile, { specs, env }: NewStore): Promise<void> {
+async function bootstrapGroups({ states }: StoreFile, { specs, env }: NewStore): Promise<void> {
   // Imported lazily, because no other command needs it.
   const { foundGroup } = await import('@quorumkit/leader');
   const engine = await logServer(env);
@@ -84,14 +84,14 @@ async function foundGroups({ states }: StoreFile, { specs, env }: NewStore): Pro
 /** Completes the import by removing the marker file. Throws if the started store does not match the export file. */
 export function finishImport(
   dataDir: string,
-  wanted: StoreFigures,
+  expected: StoreFigures,
   { ok, orders, replicas, violations }: VerifyReport,
 ): void {
-  const others = replicas.filter(({ hash }) => hash !== wanted.hash);
-  if (!ok || others.length > 0 || orders !== wanted.orders)
+  const others = replicas.filter(({ hash }) => hash !== expected.hash);
+  if (!ok || others.length > 0 || orders !== expected.orders)
     throw new LabError(
       'data-folder',
-      `The store in ${dataDir} has ${orders} ${orders === 1 ? 'order' : 'orders'}, and the file has ${wanted.orders}; ${
+      `The store in ${dataDir} has ${orders} ${orders === 1 ? 'order' : 'orders'}, and the file has ${expected.orders}; ${
         violations[0]?.detail ?? 'their contents differ.'
       } The imported store cannot be used. Remove the folder and import again.`,
     );

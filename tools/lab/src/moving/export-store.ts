@@ -1,9 +1,9 @@
 import { catalogRoutes, type OrderAudit, orderRoutes, type CatalogAudit } from '@toystore/contracts';
-import { asFileRefusal } from '../file-error.js';
+import { asFileError } from '../file-error.js';
 import { LabError, messageOf } from '../lab-error.js';
 import type { ServicePeer } from '../observation/service-peers.js';
 import { salesViolations } from '../verification/orders-are-sales.js';
-import { judgeProduct, stockViolations } from '../verification/stock-conservation.js';
+import { checkProduct, stockViolations } from '../verification/stock-conservation.js';
 import { type MovedGroup, readStoreFile, type StoreFileHead, writeStoreFile } from './store-file.js';
 
 /** The leaders of both groups, from which the complete state of a running store is read. */
@@ -25,7 +25,7 @@ const deadlineMs = 600_000;
 const holdDeadlineMs = 10_000;
 
 /** A consistent snapshot of the store's complete state. */
-interface Holdings {
+interface StoreState {
   readonly orders: OrderAudit;
   readonly catalog: CatalogAudit;
   readonly states: Readonly<Record<MovedGroup, Uint8Array>>;
@@ -37,13 +37,13 @@ interface Holdings {
  * back afterwards.
  */
 export async function exportStore(store: ExportedStore, file: string): Promise<ExportReport> {
-  const { orders, catalog, states } = await holdingsOf(store);
+  const { orders, catalog, states } = await readStoreState(store);
   const [broken] = [
-    ...stockViolations(catalog.products.map(judgeProduct)),
+    ...stockViolations(catalog.products.map(checkProduct)),
     ...salesViolations(catalog, { audit: orders, orders: orders.soldByProduct }),
   ];
   if (broken !== undefined)
-    throw refusal(`${broken.subject}: ${broken.detail} To list all violations: npm run lab -- verify.`);
+    throw exportError(`${broken.subject}: ${broken.detail} To list all violations: npm run lab -- verify.`);
   const head: StoreFileHead = {
     format: 'toystore-export',
     version: 1,
@@ -56,47 +56,47 @@ export async function exportStore(store: ExportedStore, file: string): Promise<E
     await writeStoreFile(file, head, Object.entries(states) as [MovedGroup, Uint8Array][]);
     await readStoreFile(file);
   } catch (error) {
-    throw error instanceof LabError ? error : refusal(`${messageOf(asFileRefusal(error))}.`, error);
+    throw error instanceof LabError ? error : exportError(`${messageOf(asFileError(error))}.`, error);
   }
   return { file, orders: orders.orders, products: catalog.products.filter(({ removed }) => !removed).length };
 }
 
-async function holdingsOf({ orders, catalog }: ExportedStore): Promise<Holdings> {
+async function readStoreState({ orders, catalog }: ExportedStore): Promise<StoreState> {
   const hold = (method: 'POST' | 'DELETE'): Promise<Uint8Array> =>
-    ask(orders, { method, path: orderRoutes.hold, deadlineMs: holdDeadlineMs });
+    request(orders, { method, path: orderRoutes.hold, deadlineMs: holdDeadlineMs });
   const state = (peer: ServicePeer, path: string): Promise<Uint8Array> =>
-    ask(peer, { method: 'GET', path, deadlineMs });
+    request(peer, { method: 'GET', path, deadlineMs });
   await hold('POST');
-  let holdings: Holdings;
+  let storeState: StoreState;
   try {
     const [orderAudit, catalogAudit] = await Promise.all([
       orders.orders.audit({ deadlineMs }),
       catalog.catalog.audit({ deadlineMs }),
     ]);
-    if (orderAudit.kind !== 'audit') throw refusal(orderAudit.detail);
-    if (catalogAudit.kind !== 'audit') throw refusal(catalogAudit.detail);
+    if (orderAudit.kind !== 'audit') throw exportError(orderAudit.detail);
+    if (catalogAudit.kind !== 'audit') throw exportError(catalogAudit.detail);
     const states = {
       orders: await state(orders, orderRoutes.auditState),
       catalog: await state(catalog, catalogRoutes.auditState),
     };
-    holdings = { orders: orderAudit.audit, catalog: catalogAudit.audit, states };
+    storeState = { orders: orderAudit.audit, catalog: catalogAudit.audit, states };
   } catch (error) {
     await hold('DELETE').catch(() => undefined);
     throw error;
   }
   await hold('DELETE');
-  return holdings;
+  return storeState;
 }
 
-async function ask(
+async function request(
   { internal, spec }: ServicePeer,
   call: { readonly method: 'GET' | 'POST' | 'DELETE'; readonly path: string; readonly deadlineMs: number },
 ): Promise<Uint8Array> {
   const { status, body } = await internal.request(call);
   if (status < 300) return body;
-  throw refusal(`${spec.name} responded with ${status}: ${body.toString('utf8', 0, 500)}`);
+  throw exportError(`${spec.name} responded with ${status}: ${body.toString('utf8', 0, 500)}`);
 }
 
-function refusal(why: string, cause?: unknown): LabError {
+function exportError(why: string, cause?: unknown): LabError {
   return new LabError('not-exported', `The store was not exported, and no file was written: ${why}`, { cause });
 }

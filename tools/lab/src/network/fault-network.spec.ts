@@ -64,10 +64,10 @@ describe('FaultNetwork', () => {
       { code: 'not-cut', exitCode: 1 },
     ],
     ['healing an unknown process', () => network.heal({ a: 'leader', b: 'order-3' }), { code: 'unknown-name' }],
-  ])('rejects %s', async (_, command, refusal) => {
+  ])('rejects %s', async (_, command, error) => {
     await cut('order-1', 'order-2');
 
-    await expect(command()).rejects.toMatchObject(refusal);
+    await expect(command()).rejects.toMatchObject(error);
 
     expect(network.cuts).toHaveLength(1);
   });

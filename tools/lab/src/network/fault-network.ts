@@ -3,10 +3,10 @@ import type { StoreLink } from '../topology/store-links.js';
 import {
   addCut,
   cutsOf,
-  fateOf,
+  conditionOf,
   isCut,
   removeCuts,
-  wholeNetwork,
+  healthyNetwork,
   type Cut,
   type LinkTable,
   type ProcessPair,
@@ -27,7 +27,7 @@ export class FaultNetwork {
   private readonly proxies: readonly LinkProxy[];
   private readonly targets: ReadonlyMap<number, TargetPort>;
   private readonly names: readonly string[];
-  private table: LinkTable = wholeNetwork;
+  private table: LinkTable = healthyNetwork;
 
   /** `onTrouble` is called when a link cannot reopen its port. */
   constructor(
@@ -79,7 +79,7 @@ export class FaultNetwork {
 
   private async adopt(table: LinkTable): Promise<CutReport> {
     this.table = table;
-    await Promise.all(this.proxies.map((proxy) => proxy.apply(fateOf(table, proxy.link))));
+    await Promise.all(this.proxies.map((proxy) => proxy.apply(conditionOf(table, proxy.link))));
     return { cut: cutsOf(table) };
   }
 

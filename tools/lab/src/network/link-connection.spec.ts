@@ -2,11 +2,11 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { earlyBytesMax, LinkConnection } from './link-connection.js';
-import type { LinkFate } from './link-table.js';
+import type { LinkCondition } from './link-table.js';
 
 const host = '127.0.0.1';
-const whole: LinkFate = { refused: false, forwardHeld: false, backHeld: false };
-const cut: LinkFate = { refused: false, forwardHeld: true, backHeld: true };
+const healthy: LinkCondition = { refused: false, forwardHeld: false, backHeld: false };
+const partitioned: LinkCondition = { refused: false, forwardHeld: true, backHeld: true };
 /** The size of one socket read, which is the most by which a byte limit can be exceeded. */
 const readBytesMax = 64 * 1024;
 const flood = Buffer.alloc(32 * 1024 * 1024, 'x');
@@ -35,14 +35,14 @@ afterEach(async () => {
 });
 
 async function openThrough(
-  fate: LinkFate,
+  condition: LinkCondition,
   dial = (): Socket => connect({ port: portOf(target), host, allowHalfOpen: true }),
-): Promise<{ sender: Socket; opener: Socket; connection: LinkConnection }> {
+): Promise<{ sender: Socket; client: Socket; connection: LinkConnection }> {
   const sender = connect({ port: portOf(lab), host });
   sender.on('error', () => undefined);
-  const [opener] = (await once(lab, 'connection')) as [Socket];
-  sockets.push(sender, opener);
-  return { sender, opener, connection: new LinkConnection(opener, { fate, dial, onClosed: () => undefined }) };
+  const [client] = (await once(lab, 'connection')) as [Socket];
+  sockets.push(sender, client);
+  return { sender, client, connection: new LinkConnection(client, { condition, dial, onClosed: () => undefined }) };
 }
 
 async function until(condition: () => boolean): Promise<void> {
@@ -56,30 +56,30 @@ async function turns(): Promise<void> {
 
 describe('a connection during a partition', () => {
   it('buffers a bounded number of bytes before it is established, and delivers all data after healing', async () => {
-    const { sender, opener, connection } = await openThrough(cut);
+    const { sender, client, connection } = await openThrough(partitioned);
 
     sender.write(flood);
-    await until(() => opener.bytesRead >= earlyBytesMax);
+    await until(() => client.bytesRead >= earlyBytesMax);
     await turns();
-    expect(opener.bytesRead).toBeLessThanOrEqual(earlyBytesMax + 2 * readBytesMax);
+    expect(client.bytesRead).toBeLessThanOrEqual(earlyBytesMax + 2 * readBytesMax);
 
-    connection.apply(whole);
+    connection.apply(healthy);
     await until(() => received === flood.length);
   });
 
   it('buffers a bounded number of bytes if it was already open, and delivers all data after healing', async () => {
-    const { sender, opener, connection } = await openThrough(whole);
+    const { sender, client, connection } = await openThrough(healthy);
     sender.write('first');
     await until(() => received === 5);
 
-    connection.apply(cut);
+    connection.apply(partitioned);
     sender.write(flood);
-    await until(() => opener.bytesRead >= opener.readableHighWaterMark);
+    await until(() => client.bytesRead >= client.readableHighWaterMark);
     await turns();
-    expect(opener.bytesRead).toBeLessThanOrEqual(opener.readableHighWaterMark + 2 * readBytesMax);
+    expect(client.bytesRead).toBeLessThanOrEqual(client.readableHighWaterMark + 2 * readBytesMax);
     expect(received).toBe(5);
 
-    connection.apply(whole);
+    connection.apply(healthy);
     await until(() => received === 5 + flood.length);
   });
 });
@@ -88,11 +88,11 @@ describe('a connection that is reset', () => {
   it('aborts a connection attempt that would never complete', async () => {
     const attempt = connect({ host: 'nowhere.invalid', port: 1, lookup: () => undefined });
     sockets.push(attempt);
-    const { opener, connection } = await openThrough(whole, () => attempt);
+    const { client, connection } = await openThrough(healthy, () => attempt);
     expect(attempt.connecting).toBe(true);
 
     connection.reset();
 
-    expect([opener.destroyed, attempt.destroyed]).toEqual([true, true]);
+    expect([client.destroyed, attempt.destroyed]).toEqual([true, true]);
   });
 });

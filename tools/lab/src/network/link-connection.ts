@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import type { LinkFate } from './link-table.js';
+import type { LinkCondition } from './link-table.js';
 
 /**
  * How much the lab buffers from a client whose connection attempt is held back. Beyond that, TCP backpressure blocks
@@ -67,7 +67,7 @@ class Flow {
 export class LinkConnection {
   private readonly dial: () => Socket;
   private readonly onClosed: () => void;
-  private fate: LinkFate;
+  private condition: LinkCondition;
   private early: Buffer[] = [];
   private earlyBytes = 0;
   private target: Socket | undefined;
@@ -76,27 +76,27 @@ export class LinkConnection {
   private hungUp = false;
 
   constructor(
-    private readonly opener: Socket,
-    options: { fate: LinkFate; dial: () => Socket; onClosed: () => void },
+    private readonly client: Socket,
+    options: { condition: LinkCondition; dial: () => Socket; onClosed: () => void },
   ) {
     this.dial = options.dial;
     this.onClosed = options.onClosed;
-    this.fate = options.fate;
-    opener.once('close', () => this.noteClosed());
-    if (this.fate.forwardHeld) this.wait();
+    this.condition = options.condition;
+    client.once('close', () => this.markClosed());
+    if (this.condition.forwardHeld) this.wait();
     else this.open();
   }
 
-  apply(fate: LinkFate): void {
-    this.fate = fate;
-    if (fate.refused) this.reset();
+  apply(condition: LinkCondition): void {
+    this.condition = condition;
+    if (condition.refused) this.reset();
     else if (this.target !== undefined) this.holdOrRelease();
-    else if (!fate.forwardHeld && !this.opener.destroyed) this.open();
+    else if (!condition.forwardHeld && !this.client.destroyed) this.open();
   }
 
   /** Resets both ends of the connection. A connection to the target that is not established yet is aborted. */
   reset(): void {
-    this.opener.resetAndDestroy();
+    this.client.resetAndDestroy();
     // Node.js would delay the reset until the socket has connected, which may never happen.
     if (this.target?.connecting === true) this.target.destroy();
     else this.target?.resetAndDestroy();
@@ -107,27 +107,27 @@ export class LinkConnection {
    * target.
    */
   private wait(): void {
-    this.opener.on('data', this.keepEarly).on('end', this.giveUp).on('error', this.giveUp);
+    this.client.on('data', this.keepEarly).on('end', this.giveUp).on('error', this.giveUp);
   }
 
-  private readonly giveUp = (): void => void this.opener.destroy();
+  private readonly giveUp = (): void => void this.client.destroy();
 
   private readonly keepEarly = (bytes: Buffer): void => {
     this.early.push(bytes);
     this.earlyBytes += bytes.length;
-    if (this.earlyBytes >= earlyBytesMax) this.opener.pause();
+    if (this.earlyBytes >= earlyBytesMax) this.client.pause();
   };
 
   private open(): void {
-    this.opener.off('data', this.keepEarly).off('end', this.giveUp).off('error', this.giveUp);
+    this.client.off('data', this.keepEarly).off('end', this.giveUp).off('error', this.giveUp);
     const target = this.dial();
     this.target = target;
-    target.once('close', () => this.noteClosed());
+    target.once('close', () => this.markClosed());
     for (const bytes of this.early) target.write(bytes);
     this.early = [];
-    this.forward = new Flow(this.opener, target);
-    this.back = new Flow(target, this.opener);
-    this.opener.once('end', () => {
+    this.forward = new Flow(this.client, target);
+    this.back = new Flow(target, this.client);
+    this.client.once('end', () => {
       this.hungUp = true;
       this.holdOrRelease();
     });
@@ -135,20 +135,20 @@ export class LinkConnection {
   }
 
   private holdOrRelease(): void {
-    if (this.fate.forwardHeld) this.forward?.hold();
+    if (this.condition.forwardHeld) this.forward?.hold();
     else this.forward?.release();
-    if (this.fate.backHeld) {
+    if (this.condition.backHeld) {
       this.back?.hold();
       // The store's clients never half-close, so one that has hung up expects no response. Keeping its connection would
       // leak one with every retry.
       if (this.hungUp) {
         this.back?.discard();
-        this.opener.destroy();
+        this.client.destroy();
       }
     } else this.back?.release();
   }
 
-  private noteClosed(): void {
-    if (this.opener.destroyed && this.target?.destroyed !== false) this.onClosed();
+  private markClosed(): void {
+    if (this.client.destroyed && this.target?.destroyed !== false) this.onClosed();
   }
 }

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { freePort } from '@quorumkit/leader/testing';
 import { isPortFree } from '../topology/free-ports.js';
-import type { LinkFate } from './link-table.js';
+import type { LinkCondition } from './link-table.js';
 import { LinkProxy } from './link-proxy.js';
 import { TargetPort } from './target-port.js';
 
@@ -11,10 +11,10 @@ import { TargetPort } from './target-port.js';
 jest.setTimeout(60_000);
 
 const host = '127.0.0.1';
-const whole: LinkFate = { refused: false, forwardHeld: false, backHeld: false };
-const cutBoth: LinkFate = { ...whole, forwardHeld: true, backHeld: true };
+const healthy: LinkCondition = { refused: false, forwardHeld: false, backHeld: false };
+const partitioned: LinkCondition = { ...healthy, forwardHeld: true, backHeld: true };
 
-let answering: Server;
+let echoServer: Server;
 let atTarget: Socket[];
 let target: TargetPort;
 let proxy: LinkProxy;
@@ -30,12 +30,12 @@ async function until(what: string, condition: () => boolean | Promise<boolean>):
 
 /** Starts an echo server on the given port, or on a free one. */
 async function listen(port?: number): Promise<number> {
-  answering = createServer({ allowHalfOpen: false }, (socket) => {
+  echoServer = createServer({ allowHalfOpen: false }, (socket) => {
     atTarget.push(socket);
     socket.on('error', () => undefined).on('data', (bytes) => void socket.write(`<${bytes.toString()}>`));
   });
-  await once(answering.listen({ port: port ?? (await freePort()), host }), 'listening');
-  return (answering.address() as AddressInfo).port;
+  await once(echoServer.listen({ port: port ?? (await freePort()), host }), 'listening');
+  return (echoServer.address() as AddressInfo).port;
 }
 
 /** Opens a client connection to the proxy, and records everything that it receives. */
@@ -70,9 +70,9 @@ async function roundTrip(text = 'x'): Promise<Awaited<ReturnType<typeof call>>> 
 async function loopsPass(): Promise<void> {
   for (let turn = 0; turn < 5; turn += 1) {
     const socket = connect({ port: target.port, host });
-    const answered = once(socket, 'data');
+    const echoed = once(socket, 'data');
     socket.write('!');
-    await answered;
+    await echoed;
     socket.destroy();
     await once(socket, 'close');
   }
@@ -103,7 +103,7 @@ afterEach(async () => {
   target.close();
   await proxy.close();
   for (const socket of [...opened.splice(0), ...atTarget]) socket.destroy();
-  await new Promise((resolve) => answering.close(resolve));
+  await new Promise((resolve) => echoServer.close(resolve));
 });
 
 describe('a healthy link', () => {
@@ -132,9 +132,9 @@ describe('a healthy link', () => {
   });
 
   it('refuses connections while the target is down, and accepts them when it is back', async () => {
-    const { port } = answering.address() as AddressInfo;
+    const { port } = echoServer.address() as AddressInfo;
     await new Promise((resolve) => {
-      answering.close(resolve);
+      echoServer.close(resolve);
       for (const socket of atTarget) socket.destroy();
     });
 
@@ -152,37 +152,37 @@ describe('a partitioned link', () => {
     const caller = await roundTrip('before');
     const served = atTarget.at(-1);
 
-    await proxy.apply(cutBoth);
+    await proxy.apply(partitioned);
     caller.socket.write('after');
     served?.write('unasked');
     await loopsPass();
     expect([caller.got(), served?.bytesRead]).toEqual(['<before>', 'before'.length]);
 
-    await proxy.apply(whole);
+    await proxy.apply(healthy);
     await until('everything has arrived', () => caller.got() === '<before>unasked<after>');
   });
 
   it('accepts a new connection and never responds, even when the target is down', async () => {
     await new Promise((resolve) => {
-      answering.close(resolve);
+      echoServer.close(resolve);
       for (const socket of atTarget) socket.destroy();
     });
     await until('callers are refused', refused);
 
-    await proxy.apply(cutBoth);
+    await proxy.apply(partitioned);
     const caller = await call();
     caller.socket.write('anyone?');
 
     await until('the lab holds it', () => proxy.connectionCount === 1);
     expect([caller.failed(), caller.ended(), caller.got()]).toEqual([undefined, false, '']);
 
-    await proxy.apply(whole);
+    await proxy.apply(healthy);
     await until('the caller learns that nobody is there', () => caller.failed() === 'ECONNRESET');
     await until('callers are refused again', refused);
   });
 
   it('completes a connection attempt after healing, unless the client has given up', async () => {
-    await proxy.apply(cutBoth);
+    await proxy.apply(partitioned);
     const [patient, impatient] = [await call(), await call()];
     patient.socket.write('patient');
     impatient.socket.write('impatient');
@@ -190,7 +190,7 @@ describe('a partitioned link', () => {
     await until('the lab has forgotten the one that hung up', () => proxy.connectionCount === 1);
     const connectionsBefore = atTarget.length;
 
-    await proxy.apply(whole);
+    await proxy.apply(healthy);
 
     await until('the patient one is answered', () => patient.got() === '<patient>');
     expect(atTarget.length - connectionsBefore).toBe(1);
@@ -200,7 +200,7 @@ describe('a partitioned link', () => {
     const [ending, resetting] = [await roundTrip('ending'), await roundTrip('resetting')];
     const [endingServed, resettingServed] = atTarget.slice(-2);
 
-    await proxy.apply(cutBoth);
+    await proxy.apply(partitioned);
     endingServed?.end();
     resettingServed?.resetAndDestroy();
     await until(
@@ -215,7 +215,7 @@ describe('a partitioned link', () => {
       undefined,
     ]);
 
-    await proxy.apply(whole);
+    await proxy.apply(healthy);
     await until('the callers learn of it', () => ending.ended() && resetting.failed() === 'ECONNRESET');
   });
 });
@@ -225,7 +225,7 @@ describe('a link with a one-way partition', () => {
     const caller = await roundTrip('before');
     const served = atTarget.at(-1);
 
-    await proxy.apply({ ...whole, forwardHeld: true });
+    await proxy.apply({ ...healthy, forwardHeld: true });
     caller.socket.write('lost');
     served?.write('news');
 
@@ -236,7 +236,7 @@ describe('a link with a one-way partition', () => {
 
   it('delivers a request but not its response, also on a new connection', async () => {
     const before = await roundTrip('before');
-    await proxy.apply({ ...whole, backHeld: true });
+    await proxy.apply({ ...healthy, backHeld: true });
     const later = await call();
     const readBefore = receivedAtTarget();
 
@@ -246,12 +246,12 @@ describe('a link with a one-way partition', () => {
     await until('both requests arrive', () => receivedAtTarget() - readBefore === 6);
     await loopsPass();
     expect([before.got(), later.got()]).toEqual(['<before>', '']);
-    await proxy.apply(whole);
+    await proxy.apply(healthy);
     await until('both answers arrive', () => before.got() === '<before><one>' && later.got() === '<two>');
   });
 
   it('releases the connection of a client that hangs up before the response', async () => {
-    await proxy.apply({ ...whole, backHeld: true });
+    await proxy.apply({ ...healthy, backHeld: true });
     const caller = await call();
     caller.socket.write('hello');
     await until('the request arrives', () => atTarget.at(-1)?.bytesRead === 5);
@@ -267,20 +267,20 @@ describe('a link that refuses connections', () => {
     const caller = await roundTrip();
     const [served] = atTarget.slice(-1);
 
-    await proxy.apply({ ...whole, refused: true });
+    await proxy.apply({ ...healthy, refused: true });
 
     await until('both ends are reset', () => caller.failed() === 'ECONNRESET' && served?.destroyed === true);
     expect(await refused()).toBe(true);
-    await proxy.apply(whole);
+    await proxy.apply(healthy);
     expect((await roundTrip('again')).got()).toBe('<again>');
   });
 
   it('resets the connections that a partition was holding back', async () => {
-    await proxy.apply(cutBoth);
+    await proxy.apply(partitioned);
     const caller = await call();
     await until('the lab holds it', () => proxy.connectionCount === 1);
 
-    await proxy.apply({ ...whole, refused: true });
+    await proxy.apply({ ...healthy, refused: true });
 
     await until('it is reset', () => caller.failed() === 'ECONNRESET');
   });
@@ -290,17 +290,17 @@ describe('a link whose port is in use', () => {
   it('reports the conflict, and listens once the port is free', async () => {
     const occupant = createServer();
     await once(occupant.listen({ port: 0, host }), 'listening');
-    const troubles: string[] = [];
+    const problems: string[] = [];
     const second = new LinkProxy(
       { from: 'a', to: 'b', port: (occupant.address() as AddressInfo).port, targetPort: target.port },
-      { target, onError: (message) => troubles.push(message) },
+      { target, onError: (message) => problems.push(message) },
     );
 
-    await second.apply(whole);
-    expect(troubles).toEqual([expect.stringMatching(/where a reaches b, cannot be opened \(.*EADDRINUSE/)]);
+    await second.apply(healthy);
+    expect(problems).toEqual([expect.stringMatching(/where a reaches b, cannot be opened \(.*EADDRINUSE/)]);
 
     await new Promise((resolve) => occupant.close(resolve));
-    await second.apply(whole);
+    await second.apply(healthy);
     expect(await isPortFree(second.link.port)).toBe(false);
     await second.close();
     expect(await isPortFree(second.link.port)).toBe(true);

@@ -3,7 +3,7 @@ import { connect, createServer, type Server, type Socket } from 'node:net';
 import { messageOf } from '../lab-error.js';
 import type { StoreLink } from '../topology/store-links.js';
 import { LinkConnection } from './link-connection.js';
-import type { LinkFate } from './link-table.js';
+import type { LinkCondition } from './link-table.js';
 import type { TargetPort } from './target-port.js';
 
 const host = '127.0.0.1';
@@ -20,7 +20,7 @@ export class LinkProxy {
   private readonly target: TargetPort;
   private readonly onError: (message: string) => void;
   private readonly connections = new Set<LinkConnection>();
-  private fate: LinkFate = { refused: false, forwardHeld: false, backHeld: false };
+  private condition: LinkCondition = { refused: false, forwardHeld: false, backHeld: false };
   private server: Server | undefined;
   private retry: NodeJS.Timeout | undefined;
   private closed = false;
@@ -40,9 +40,9 @@ export class LinkProxy {
   }
 
   /** Resolves when the fault is in effect for all current and future connections. */
-  async apply(fate: LinkFate): Promise<void> {
-    this.fate = fate;
-    for (const connection of [...this.connections]) connection.apply(fate);
+  async apply(condition: LinkCondition): Promise<void> {
+    this.condition = condition;
+    for (const connection of [...this.connections]) connection.apply(condition);
     await this.openOrShut();
   }
 
@@ -58,7 +58,7 @@ export class LinkProxy {
    * the caller must not even learn that it is dead.
    */
   private get accepts(): boolean {
-    const { refused, forwardHeld, backHeld } = this.fate;
+    const { refused, forwardHeld, backHeld } = this.condition;
     return !this.closed && !refused && (this.target.listens || forwardHeld || backHeld);
   }
 
@@ -74,7 +74,7 @@ export class LinkProxy {
   }
 
   private async listen(): Promise<void> {
-    const server = createServer({ allowHalfOpen: true, noDelay: true }, (opener) => this.accept(opener));
+    const server = createServer({ allowHalfOpen: true, noDelay: true }, (client) => this.accept(client));
     server.maxConnections = connectionsMax;
     try {
       await once(server.listen({ port: this.link.port, host, exclusive: true }), 'listening');
@@ -88,13 +88,13 @@ export class LinkProxy {
     }
   }
 
-  private accept(opener: Socket): void {
-    if (this.closed || this.fate.refused) {
-      opener.resetAndDestroy();
+  private accept(client: Socket): void {
+    if (this.closed || this.condition.refused) {
+      client.resetAndDestroy();
       return;
     }
-    const connection: LinkConnection = new LinkConnection(opener, {
-      fate: this.fate,
+    const connection: LinkConnection = new LinkConnection(client, {
+      condition: this.condition,
       dial: () => this.dial(),
       onClosed: () => void this.connections.delete(connection),
     });

@@ -1,43 +1,52 @@
 import { describe, expect, it } from '@jest/globals';
-import { addCut, cutsOf, fateOf, isCut, removeCuts, wholeNetwork, type Cut, type LinkFate } from './link-table.js';
+import {
+  addCut,
+  cutsOf,
+  conditionOf,
+  isCut,
+  removeCuts,
+  healthyNetwork,
+  type Cut,
+  type LinkCondition,
+} from './link-table.js';
 
-const whole: LinkFate = { refused: false, forwardHeld: false, backHeld: false };
+const healthy: LinkCondition = { refused: false, forwardHeld: false, backHeld: false };
 const cut = (a: string, b: string, how: Partial<Cut> = {}): Cut => ({ a, b, oneWay: false, refuse: false, ...how });
-const tableOf = (...cuts: readonly Cut[]) => cuts.reduce(addCut, wholeNetwork);
+const tableOf = (...cuts: readonly Cut[]) => cuts.reduce(addCut, healthyNetwork);
 
-describe('fateOf', () => {
-  it.each<[string, Cut, LinkFate, LinkFate]>([
+describe('conditionOf', () => {
+  it.each<[string, Cut, LinkCondition, LinkCondition]>([
     [
       'a partition holds back both directions of every connection',
       cut('a', 'b'),
-      { ...whole, forwardHeld: true, backHeld: true },
-      { ...whole, forwardHeld: true, backHeld: true },
+      { ...healthy, forwardHeld: true, backHeld: true },
+      { ...healthy, forwardHeld: true, backHeld: true },
     ],
     [
       "a one-way partition holds back a's requests, and a's responses to b",
       cut('a', 'b', { oneWay: true }),
-      { ...whole, forwardHeld: true },
-      { ...whole, backHeld: true },
+      { ...healthy, forwardHeld: true },
+      { ...healthy, backHeld: true },
     ],
     [
       'a refusing partition refuses the connections of both processes',
       cut('a', 'b', { refuse: true }),
-      { ...whole, refused: true },
-      { ...whole, refused: true },
+      { ...healthy, refused: true },
+      { ...healthy, refused: true },
     ],
     [
       'a one-way refusing partition does not affect the connections that b opens',
       cut('a', 'b', { refuse: true, oneWay: true }),
-      { ...whole, refused: true },
-      whole,
+      { ...healthy, refused: true },
+      healthy,
     ],
   ])('%s', (_, fault, fromA, fromB) => {
     const table = tableOf(fault);
 
-    expect(fateOf(table, { from: 'a', to: 'b' })).toEqual(fromA);
-    expect(fateOf(table, { from: 'b', to: 'a' })).toEqual(fromB);
-    expect(fateOf(table, { from: 'a', to: 'c' })).toEqual(whole);
-    expect(fateOf(table, { from: 'c', to: 'b' })).toEqual(whole);
+    expect(conditionOf(table, { from: 'a', to: 'b' })).toEqual(fromA);
+    expect(conditionOf(table, { from: 'b', to: 'a' })).toEqual(fromB);
+    expect(conditionOf(table, { from: 'a', to: 'c' })).toEqual(healthy);
+    expect(conditionOf(table, { from: 'c', to: 'b' })).toEqual(healthy);
   });
 });
 
@@ -67,7 +76,7 @@ describe('addCut', () => {
   it('preserves the fault of the opposite direction', () => {
     const table = tableOf(cut('a', 'b'), cut('a', 'b', { oneWay: true }));
 
-    expect(fateOf(table, { from: 'a', to: 'b' })).toEqual({ ...whole, forwardHeld: true, backHeld: true });
+    expect(conditionOf(table, { from: 'a', to: 'b' })).toEqual({ ...healthy, forwardHeld: true, backHeld: true });
   });
 });
 

@@ -23,10 +23,10 @@ interface FaultyDirection {
 /** The directions that have a fault. All other directions work normally. */
 export type LinkTable = readonly FaultyDirection[];
 
-export const wholeNetwork: LinkTable = [];
+export const healthyNetwork: LinkTable = [];
 
 /** What happens to the connections that `from` opens to `to`. */
-export interface LinkFate {
+export interface LinkCondition {
   /** New connections are refused, and open ones are reset. */
   readonly refused: boolean;
   /** Bytes from the connecting process, including its connection attempts, are held back. */
@@ -50,7 +50,7 @@ export function addCut(table: LinkTable, { a, b, oneWay, refuse }: Cut): LinkTab
 
 /** Removes the faults in both directions between the pair, or all faults if no pair is given. */
 export function removeCuts(table: LinkTable, pair?: ProcessPair): LinkTable {
-  return pair === undefined ? wholeNetwork : table.filter((direction) => !isBetween(direction, pair));
+  return pair === undefined ? healthyNetwork : table.filter((direction) => !isBetween(direction, pair));
 }
 
 export function isCut(table: LinkTable, pair: ProcessPair): boolean {
@@ -62,7 +62,7 @@ export function isCut(table: LinkTable, pair: ProcessPair): boolean {
  * connection: a one-way cut from A to B holds both A's requests and A's responses to B. A refusal only affects the
  * connections that `from` opens.
  */
-export function fateOf(table: LinkTable, link: { readonly from: string; readonly to: string }): LinkFate {
+export function conditionOf(table: LinkTable, link: { readonly from: string; readonly to: string }): LinkCondition {
   const forward = table.find((direction) => isSame(direction, link))?.fault;
   const back = table.find((direction) => isSame(direction, { from: link.to, to: link.from }))?.fault;
   return { refused: forward === 'refuse', forwardHeld: forward === 'hold', backHeld: back === 'hold' };

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { CatalogClient, OrderClient } from '@toystore/contracts';
 import { MemoryTransport, type MemoryPeer } from '@toystore/contracts/testing';
 import type { ProcessState } from '../supervision/process-state.js';
-import type { ServiceStanding } from '../supervision/supervisor.js';
+import type { SupervisedService } from '../supervision/supervisor.js';
 import { storeTopology } from '../topology/store-topology.js';
 import { cacheWaitsOf } from './cache-waits.js';
 
@@ -16,21 +16,21 @@ const metrics = [
   'cache_publisher_ack_wait_running_seconds_total 2.5',
 ];
 
-function catalog(state: ProcessState, answer: MemoryPeer) {
+function catalog(state: ProcessState, response: MemoryPeer) {
   const spec = storeTopology({ basePort: 8080, dataDir: '/d', repoRoot: '/r' })[0];
-  const transport = new MemoryTransport(answer, 'catalog');
+  const transport = new MemoryTransport(response, 'catalog');
   const clients = { orders: new OrderClient(transport), catalog: new CatalogClient(transport) };
   const peer = { spec, transport, internal: transport, ...clients } as Parameters<typeof cacheWaitsOf>[1];
-  return [{ name: 'catalog', pid: state === 'dead' ? null : 4711, state, spec } as ServiceStanding, peer] as const;
+  return [{ name: 'catalog', pid: state === 'dead' ? null : 4711, state, spec } as SupervisedService, peer] as const;
 }
 
-const answering =
+const responding =
   (lines: readonly string[]): MemoryPeer =>
   () => ({ kind: 'answer', status: 200, body: Buffer.from(lines.join('\n')) });
 
 describe('cacheWaitsOf', () => {
   it('reads how long sales waited from the metrics of the catalog', async () => {
-    expect(await cacheWaitsOf(...catalog('running', answering(metrics)))).toEqual({
+    expect(await cacheWaitsOf(...catalog('running', responding(metrics)))).toEqual({
       pid: 4711,
       waits: 12,
       longestMs: 5_125,
@@ -40,16 +40,16 @@ describe('cacheWaitsOf', () => {
   });
 
   it.each<[string, ProcessState, MemoryPeer]>([
-    ['is dead', 'dead', answering(metrics)],
-    ['is paused', 'paused', answering(metrics)],
+    ['is dead', 'dead', responding(metrics)],
+    ['is paused', 'paused', responding(metrics)],
     ['does not respond', 'running', () => ({ kind: 'stay_silent' })],
     ['responds with 503', 'running', () => ({ kind: 'answer', status: 503, json: {} })],
-  ])('returns undefined for a catalog that %s', async (_, state, answer) => {
-    expect(await cacheWaitsOf(...catalog(state, answer))).toBeUndefined();
+  ])('returns undefined for a catalog that %s', async (_, state, response) => {
+    expect(await cacheWaitsOf(...catalog(state, response))).toBeUndefined();
   });
 
   it('rejects if the catalog has no wait metrics, instead of reporting zero waits', async () => {
-    const without = catalog('running', answering(metrics.slice(0, -1)));
+    const without = catalog('running', responding(metrics.slice(0, -1)));
 
     await expect(cacheWaitsOf(...without)).rejects.toThrow(
       'no numeric value for cache_publisher_ack_wait_running_seconds_total',

@@ -1,5 +1,5 @@
 import { publicRoutes } from '@toystore/contracts';
-import type { ServiceStanding } from '../supervision/supervisor.js';
+import type { SupervisedService } from '../supervision/supervisor.js';
 import type { ServicePeer } from './service-peers.js';
 
 /** How long sales and restockings have waited for caches since the catalog's process started, by its own clock. */
@@ -33,18 +33,18 @@ const series = {
  * in time, and rejects if the metrics are missing.
  */
 export async function cacheWaitsOf(
-  { pid, state }: ServiceStanding,
+  { pid, state }: SupervisedService,
   { transport }: ServicePeer,
 ): Promise<CacheWaits | undefined> {
   if (state !== 'running' || pid === null) return undefined;
-  const answer = await transport
+  const response = await transport
     .request({ method: 'GET', path: publicRoutes.metrics, deadlineMs })
     .catch((error: unknown) => {
       if (error instanceof Error) return undefined;
       throw error;
     });
-  if (answer?.status !== 200) return undefined;
-  const text = answer.body.toString('utf8');
+  if (response?.status !== 200) return undefined;
+  const text = response.body.toString('utf8');
   return {
     pid,
     waits: valueOf(text, series.waits),

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { CatalogClient, OrderClient } from '@toystore/contracts';
 import { MemoryTransport, type MemoryPeer } from '@toystore/contracts/testing';
 import type { ProcessState } from '../supervision/process-state.js';
-import type { ServiceStanding } from '../supervision/supervisor.js';
+import type { SupervisedService } from '../supervision/supervisor.js';
 import { storeTopology } from '../topology/store-topology.js';
 import { explainAt, requireProductName } from './explain-product.js';
 import type { ServicePeer } from './service-peers.js';
@@ -10,12 +10,12 @@ import type { ServicePeer } from './service-peers.js';
 const spec = storeTopology({ basePort: 8080, frontends: 2, dataDir: '/d', repoRoot: '/r' }).at(-1);
 if (spec === undefined) throw new Error('The topology is empty.');
 
-function frontend(state: ProcessState, answer: MemoryPeer): { supervised: ServiceStanding; peer: ServicePeer } {
+function frontend(state: ProcessState, response: MemoryPeer): { supervised: SupervisedService; peer: ServicePeer } {
   if (spec === undefined) throw new Error('The topology is empty.');
-  const internal = new MemoryTransport(answer, spec.name);
+  const internal = new MemoryTransport(response, spec.name);
   const transport = new MemoryTransport(() => ({ kind: 'stay_silent' }), 'the public port');
   const peer = { spec, transport, internal, orders: new OrderClient(transport), catalog: new CatalogClient(transport) };
-  return { supervised: { name: spec.name, pid: 1, state, spec } as ServiceStanding, peer };
+  return { supervised: { name: spec.name, pid: 1, state, spec } as SupervisedService, peer };
 }
 
 const held = {
@@ -72,8 +72,8 @@ describe('explainAt', () => {
     ['is paused', 'paused', () => ({ kind: 'answer', status: 200, json: held }), /it is paused/],
     ['does not respond', 'running', () => ({ kind: 'stay_silent' }), /./],
     ['refuses', 'running', () => ({ kind: 'answer', status: 401, json: {} }), /responded with 401/],
-  ])('gives the reason why there is no explanation from a frontend that %s', async (_, state, answer, why) => {
-    const { supervised, peer } = frontend(state, answer);
+  ])('gives the reason why there is no explanation from a frontend that %s', async (_, state, response, why) => {
+    const { supervised, peer } = frontend(state, response);
 
     expect(await explainAt(supervised, peer, 'tux')).toMatchObject({ kind: 'silent', why: expect.stringMatching(why) });
   });

@@ -1,6 +1,6 @@
 import { parseProductName } from '@toystore/contracts';
 import { LabError, messageOf } from '../lab-error.js';
-import type { ServiceStanding } from '../supervision/supervisor.js';
+import type { SupervisedService } from '../supervision/supervisor.js';
 import type { ServicePeer } from './service-peers.js';
 
 /** A group of past requests for the product at one frontend that had the same outcome for the same reason. */
@@ -50,7 +50,7 @@ export function requireProductName(text: string): string {
 
 /** Queries one frontend. The query has no side effects, not even on the LRU order. Never rejects. */
 export async function explainAt(
-  { name, state }: ServiceStanding,
+  { name, state }: SupervisedService,
   { internal }: ServicePeer,
   product: string,
 ): Promise<FrontendExplanation> {
@@ -69,23 +69,23 @@ export async function explainAt(
   }
 }
 
-function readExplanation(said: Readonly<Record<string, unknown>>) {
-  const version = said['version'] as { readonly epoch: number; readonly sequence: number } | undefined;
+function readExplanation(fields: Readonly<Record<string, unknown>>) {
+  const version = fields['version'] as { readonly epoch: number; readonly sequence: number } | undefined;
   return {
-    wouldServe: String(said['wouldServe']),
+    wouldServe: String(fields['wouldServe']),
     version: version === undefined ? null : `${version.epoch}.${version.sequence}`,
-    ageMs: typeof said['ageMs'] === 'number' ? Math.round(said['ageMs']) : null,
-    leaseRemainingMs: Math.round(Number(said['leaseRemainingMs'] ?? 0)),
-    because: String(said['because']),
-    pastRequests: Array.isArray(said['pastRequests']) ? said['pastRequests'].map(readPastRequests) : [],
+    ageMs: typeof fields['ageMs'] === 'number' ? Math.round(fields['ageMs']) : null,
+    leaseRemainingMs: Math.round(Number(fields['leaseRemainingMs'] ?? 0)),
+    because: String(fields['because']),
+    pastRequests: Array.isArray(fields['pastRequests']) ? fields['pastRequests'].map(readPastRequests) : [],
   };
 }
 
-function readPastRequests(said: Readonly<Record<string, unknown>>): PastRequests {
+function readPastRequests(fields: Readonly<Record<string, unknown>>): PastRequests {
   return {
-    outcome: String(said['outcome']),
-    because: String(said['because']),
-    count: Number(said['count']),
-    lastAgoMs: Math.round(Number(said['lastAgoMs'])),
+    outcome: String(fields['outcome']),
+    because: String(fields['because']),
+    count: Number(fields['count']),
+    lastAgoMs: Math.round(Number(fields['lastAgoMs'])),
   };
 }

@@ -9,7 +9,7 @@ export async function fetchMessageTraces(
   sinceMs: number | undefined,
 ): Promise<readonly MessageTrace[]> {
   const path = sinceMs === undefined ? messageTracePath : `${messageTracePath}?since=${sinceMs}`;
-  const answers = await Promise.all(
+  const responses = await Promise.all(
     replicas.map(async ({ transport }) => {
       try {
         const { status, body } = await transport.request({ method: 'GET', path, deadlineMs });
@@ -21,5 +21,5 @@ export async function fetchMessageTraces(
       }
     }),
   );
-  return answers.flat();
+  return responses.flat();
 }

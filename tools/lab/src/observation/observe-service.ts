@@ -52,10 +52,13 @@ export async function probeReadiness({ transport }: ServicePeer): Promise<Readin
 }
 
 async function observeReplica(peer: ServicePeer): Promise<Observation> {
-  const asked = leaderStatus(peer).catch((): Partial<Observation> => ({}));
-  const [answer, status] = await Promise.all([peer.orders.audit({ deadlineMs }).catch(() => undefined), asked]);
-  if (answer?.kind !== 'audit') return { ...unobserved, ...status };
-  const { role, term, lastLogIndex, commitIndex, appliedIndex, orders, hash } = answer.audit;
+  const pendingStatus = leaderStatus(peer).catch((): Partial<Observation> => ({}));
+  const [response, status] = await Promise.all([
+    peer.orders.audit({ deadlineMs }).catch(() => undefined),
+    pendingStatus,
+  ]);
+  if (response?.kind !== 'audit') return { ...unobserved, ...status };
+  const { role, term, lastLogIndex, commitIndex, appliedIndex, orders, hash } = response.audit;
   const { obstacle = null, logVersion = null } = status;
   return { role, term, lastLogIndex, commitIndex, appliedIndex, orders, hash, logVersion, obstacle };
 }
@@ -77,9 +80,9 @@ export async function leaderStatus(
   const { status, headers, body } = await transport.request({ method: 'GET', path: '/leader/status', ...options });
   if (status === 401) return { rejection: rejectionOf(String(headers['www-authenticate'])) };
   if (status !== 200) return {};
-  const said = JSON.parse(body.toString('utf8')) as Record<string, unknown>;
-  const number = (name: string): number | null => (typeof said[name] === 'number' ? said[name] : null);
-  const text = (name: string): string | null => (typeof said[name] === 'string' ? said[name] : null);
+  const fields = JSON.parse(body.toString('utf8')) as Record<string, unknown>;
+  const number = (name: string): number | null => (typeof fields[name] === 'number' ? fields[name] : null);
+  const text = (name: string): string | null => (typeof fields[name] === 'string' ? fields[name] : null);
   return {
     role: text('role'),
     term: number('term'),
@@ -88,7 +91,7 @@ export async function leaderStatus(
     appliedIndex: number('appliedIndex'),
     hash: text('digest'),
     logVersion: number('commandsNeeded'),
-    obstacle: (said['obstacle'] as { readonly why: string } | null | undefined)?.why ?? null,
+    obstacle: (fields['obstacle'] as { readonly why: string } | null | undefined)?.why ?? null,
   };
 }
 

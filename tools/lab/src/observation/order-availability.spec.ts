@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { withRefusal } from './order-availability.js';
+import { withOrderAvailability } from './order-availability.js';
 import type { ServicePeer } from './service-peers.js';
 import { reportStatus, unobserved, type StatusReport } from './status-report.js';
 
@@ -22,8 +22,8 @@ function store(roles: { order: readonly Role[]; catalog: readonly Role[] }): Sta
 }
 
 /** Returns a peer lookup in which every process gives this response. */
-function saying(status: number, answer: unknown): (name: string) => ServicePeer {
-  const request = async () => ({ status, headers: {}, body: Buffer.from(JSON.stringify(answer)) });
+function respondingWith(status: number, response: unknown): (name: string) => ServicePeer {
+  const request = async () => ({ status, headers: {}, body: Buffer.from(JSON.stringify(response)) });
   return (name) => ({ spec: { name }, transport: { request } }) as unknown as ServicePeer;
 }
 
@@ -53,15 +53,15 @@ describe('the reason why orders are rejected', () => {
       'order-1 leads the order replicas but cannot reach the catalog (the catalog did not answer within 1000 ms)',
     ],
   ])('is reported when %s', async (_, roles, why) => {
-    const { ordersRefused } = await withRefusal(store(roles), saying(200, unfit));
+    const { ordersRefused } = await withOrderAvailability(store(roles), respondingWith(200, unfit));
 
     expect(ordersRefused).toBe(why);
   });
 
   it('is unknown when the unreachable replicas may have a leader', async () => {
-    const report = await withRefusal(
+    const report = await withOrderAvailability(
       store({ ...healthy, order: ['follower', 'silent', 'silent'] }),
-      saying(200, unfit),
+      respondingWith(200, unfit),
     );
 
     expect(report).not.toHaveProperty('ordersRefused');
@@ -69,9 +69,9 @@ describe('the reason why orders are rejected', () => {
   });
 
   it.each([
-    ['a leader that reaches the catalog', saying(200, { fit: true, why: null })],
-    ['a leader whose release cannot report it', saying(404, {})],
+    ['a leader that reaches the catalog', respondingWith(200, { fit: true, why: null })],
+    ['a leader whose release cannot report it', respondingWith(404, {})],
   ])('is not reported for %s', async (_, peer) => {
-    expect(await withRefusal(store(healthy), peer)).not.toHaveProperty('ordersRefused');
+    expect(await withOrderAvailability(store(healthy), peer)).not.toHaveProperty('ordersRefused');
   });
 });

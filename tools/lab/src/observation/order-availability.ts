@@ -12,13 +12,16 @@ type Finding = Pick<StatusReport, 'ordersRefused' | 'ordersUnknown'>;
  * Adds why no order can be placed, or why that cannot be determined. An order needs a leading order replica that reaches a
  * leading catalog. A process that the lab cannot query may be that leader, so it is no evidence of an outage. Never rejects.
  */
-export async function withRefusal(report: StatusReport, peer: (name: string) => ServicePeer): Promise<StatusReport> {
+export async function withOrderAvailability(
+  report: StatusReport,
+  peer: (name: string) => ServicePeer,
+): Promise<StatusReport> {
   const { leader, catalogLeader } = report;
   const ofOrders = leader === null ? withoutLeader('order', report) : {};
   const ofCatalogs = catalogLeader === null ? withoutLeader('catalog', report) : {};
-  const refusal = [ofOrders, ofCatalogs].find(({ ordersRefused }) => ordersRefused !== undefined);
+  const outage = [ofOrders, ofCatalogs].find(({ ordersRefused }) => ordersRefused !== undefined);
   // The order leader knows whether it reaches a catalog, even one that the lab does not reach.
-  const finding = refusal ?? (leader === null ? ofOrders : ((await fitnessOf(peer(leader))) ?? ofCatalogs));
+  const finding = outage ?? (leader === null ? ofOrders : ((await fitnessOf(peer(leader))) ?? ofCatalogs));
   return { ...report, ...finding };
 }
 
@@ -30,9 +33,9 @@ function withoutLeader(kind: ServiceKind, { services }: StatusReport): Finding {
     return {
       ordersUnknown: `no leader was found, but ${unknown} of ${members.length} ${name}${members.length === 1 ? '' : 's'} could not be queried`,
     };
-  const answering = members.filter(({ term }) => term !== null).length;
+  const respondingCount = members.filter(({ term }) => term !== null).length;
   return {
-    ordersRefused: `no ${name} is the leader, and ${answering} of ${members.length} ${answering === 1 ? 'responds' : 'respond'}`,
+    ordersRefused: `no ${name} is the leader, and ${respondingCount} of ${members.length} ${respondingCount === 1 ? 'responds' : 'respond'}`,
   };
 }
 

@@ -7,7 +7,7 @@ export type Listener = 'public' | 'internal';
 export type TransportFactory = (spec: ServiceSpec, listener: Listener) => HttpTransport;
 
 /** A group's exported state arrives in one response, so the limit is the maximum size of a Buffer in Node.js 20. */
-const answerBytesMax = 4 * 1024 ** 3;
+const responseBytesMax = 4 * 1024 ** 3;
 
 /**
  * Creates transports with keep-alive connections. Calls to internal listeners are signed, and calls to a frontend's
@@ -18,7 +18,7 @@ export function signedTransports(sign: CallSigner): TransportFactory {
     new UndiciTransport({
       baseUrl: listener === 'public' ? spec.url : spec.internalUrl,
       connections: 2,
-      answerBytesMax,
+      answerBytesMax: responseBytesMax,
       receiver: spec.nodeId,
       ...(listener === 'internal' && { sign }),
     });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import type { ProcessState } from '../supervision/process-state.js';
-import type { ServiceStanding } from '../supervision/supervisor.js';
+import type { SupervisedService } from '../supervision/supervisor.js';
 import { storeTopology } from '../topology/store-topology.js';
 import { entriesBehind, reportStatus, unobserved, type Observation } from './status-report.js';
 
@@ -9,7 +9,7 @@ const topology = storeTopology({ basePort: 8080, dataDir: '/d', repoRoot: '/r' }
 function service(
   name: string,
   over: { state?: ProcessState; role?: string; term?: number } = {},
-): { supervised: ServiceStanding; observation: Observation } {
+): { supervised: SupervisedService; observation: Observation } {
   const spec = topology.find((candidate) => candidate.name === name);
   if (spec === undefined) throw new Error(`no ${name} in the topology`);
   const { state = 'running', role = null, term = null } = over;

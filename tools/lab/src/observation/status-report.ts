@@ -59,10 +59,10 @@ export const unobserved: Observation = {
   obstacle: null,
 };
 
-type Standing = Pick<ServiceStatus, 'name' | 'pid' | 'state'> & { readonly spec: Pick<ServiceSpec, 'kind' | 'url'> };
+type ProcessRow = Pick<ServiceStatus, 'name' | 'pid' | 'state'> & { readonly spec: Pick<ServiceSpec, 'kind' | 'url'> };
 
 export function reportStatus(
-  services: readonly { readonly supervised: Standing; readonly observation: Observation }[],
+  services: readonly { readonly supervised: ProcessRow; readonly observation: Observation }[],
   cut: readonly Cut[] = [],
 ): StatusReport {
   const rows = services.map(({ supervised: { name, pid, state, spec }, observation }): ServiceStatus => ({

@@ -1,5 +1,5 @@
 import { StoreClient } from '@toystore/contracts';
-import type { ServiceStanding } from '../supervision/supervisor.js';
+import type { SupervisedService } from '../supervision/supervisor.js';
 import type { ServicePeers } from './service-peers.js';
 
 const deadlineMs = 2_000;
@@ -9,7 +9,7 @@ const deadlineMs = 2_000;
  * Resolves to undefined if no frontend responds.
  */
 export async function currencyOf(
-  services: readonly ServiceStanding[],
+  services: readonly SupervisedService[],
   peers: ServicePeers,
 ): Promise<string | undefined> {
   for (const { name, spec, state } of services) {

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { Interrupts } from '@toystore/contracts';
 import { endProcess } from '../cli/end-process.js';
 import { printFailure } from '../cli/output.js';
-import { asFileRefusal } from '../file-error.js';
+import { asFileError } from '../file-error.js';
 import { LabError } from '../lab-error.js';
 
 const checkout = fileURLToPath(new URL('../../../../', import.meta.url));
@@ -26,6 +26,6 @@ try {
   if (target === 'watch') await (await import('./watch-sources.js')).watchSources(context);
   else await (await import('./serve.js')).serve(target, context);
 } catch (error) {
-  process.exitCode = printFailure({ json: false, stdout: log, stderr: log }, asFileRefusal(error));
+  process.exitCode = printFailure({ json: false, stdout: log, stderr: log }, asFileError(error));
 }
 endProcess();

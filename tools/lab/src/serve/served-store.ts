@@ -6,7 +6,7 @@ import { LabError } from '../lab-error.js';
 import { requireNoHalfImport } from '../moving/bootstrap-store.js';
 import { catalogsIn } from '../store/catalog-count.js';
 import { defaultPort } from '../store/defaults.js';
-import { requireKeptEngine } from '../store/unchanged-engine.js';
+import { requireUnchangedEngine } from '../store/unchanged-engine.js';
 import { engineEnvironment } from '../store/store-name.js';
 import { type ServiceSpec, storeTopology } from '../topology/store-topology.js';
 
@@ -18,7 +18,7 @@ export function servedStore(checkout: string, env: NodeJS.ProcessEnv): readonly 
     const settings = storeSettings(env, typedPath);
     mkdirSync(dataDir, { recursive: true });
     requireNoHalfImport(dataDir);
-    requireKeptEngine(dataDir, env);
+    requireUnchangedEngine(dataDir, env);
     return storeTopology({
       basePort,
       catalogs: catalogsIn(dataDir) ?? 1,

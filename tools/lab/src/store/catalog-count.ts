@@ -28,10 +28,10 @@ export function requireCatalogs(
       `--catalogs ${catalogs} survives no more failures than ${catalogs - 1}: a majority of ${catalogs} is ${majority}. Nothing was started. Start ${catalogs - 1} or ${catalogs + 1}, or store the log on a server with --engine.`,
     );
   }
-  const begun = catalogsIn(dataDir);
-  if (begun === undefined || begun === catalogs) return;
+  const existing = catalogsIn(dataDir);
+  if (existing === undefined || existing === catalogs) return;
   throw new LabError(
     'invalid-command',
-    `The store in ${dataDir} was created with ${begun === 1 ? 'one catalog' : `${begun} catalogs`}, not ${catalogs}. Nothing was started. Start it with --catalogs ${begun}, or move its data to a store with ${catalogs} in a new folder DIR: npm run lab -- export FILE --down, then npm run lab -- import FILE --data-dir DIR --catalogs ${catalogs}, then npm start -- --data-dir DIR.`,
+    `The store in ${dataDir} was created with ${existing === 1 ? 'one catalog' : `${existing} catalogs`}, not ${catalogs}. Nothing was started. Start it with --catalogs ${existing}, or move its data to a store with ${catalogs} in a new folder DIR: npm run lab -- export FILE --down, then npm run lab -- import FILE --data-dir DIR --catalogs ${catalogs}, then npm start -- --data-dir DIR.`,
   );
 }

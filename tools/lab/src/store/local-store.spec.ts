@@ -38,7 +38,7 @@ function auditOf(replica: string, role: string): OrderAudit {
   };
 }
 
-function answerAs(name: string, path: string): PeerAnswer {
+function respondAs(name: string, path: string): PeerAnswer {
   const role = roles[name];
   if (path === '/leader/status' && name === 'catalog')
     return {
@@ -61,7 +61,7 @@ beforeEach(() => {
     ...spec,
     entry: script,
   }));
-  const peers = new ServicePeers(specs, ({ name }) => new MemoryTransport(({ path }) => answerAs(name, path), name));
+  const peers = new ServicePeers(specs, ({ name }) => new MemoryTransport(({ path }) => respondAs(name, path), name));
   const supervisor = new Supervisor({
     specs,
     probe: ({ name }) =>

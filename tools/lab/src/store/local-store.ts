@@ -1,7 +1,7 @@
 import type { MessageTrace, ToyCorrection, ToyCorrectionReport, ToyImportReport } from '@toystore/contracts';
 import { Traffic } from '@toystore/demo/traffic';
 import { correctToy } from '../corrections/correct-toy.js';
-import { wishFault, type FaultedProcess, type FaultWish } from '../faults/process-faults.js';
+import { sendFaultCommand, type FaultedProcess, type FaultCommand } from '../faults/process-faults.js';
 import { LabError } from '../lab-error.js';
 import { type ExportReport, exportStore } from '../moving/export-store.js';
 import type { CutReport, FaultNetwork } from '../network/fault-network.js';
@@ -15,7 +15,7 @@ import { withFindings } from '../observation/status-findings.js';
 import { reportStatus, unobserved, type StatusReport } from '../observation/status-report.js';
 import { currencyOf } from '../observation/store-currency.js';
 import { canPause } from '../supervision/send-signal.js';
-import type { NamedProcess, ServiceStanding, Supervisor } from '../supervision/supervisor.js';
+import type { NamedProcess, SupervisedService, Supervisor } from '../supervision/supervisor.js';
 import { replicaPorts } from './store-traffic.js';
 import { exportToys, importToys, type ToyExport, type ToyImport } from '../toys/toy-list-transfer.js';
 import type { StoreMembers } from '../verification/take-snapshot.js';
@@ -56,7 +56,7 @@ export class LocalStore {
   private readonly release: () => Promise<void>;
   /** Resolves when the store has been stopped, from here or elsewhere. */
   readonly stopped: Promise<void>;
-  private noteStopped: () => void = () => undefined;
+  private resolveStopped: () => void = () => undefined;
   private stopping: Promise<void> | undefined;
 
   constructor(options: {
@@ -82,7 +82,7 @@ export class LocalStore {
       ),
     });
     this.stopped = new Promise((resolve) => {
-      this.noteStopped = resolve;
+      this.resolveStopped = resolve;
     });
   }
 
@@ -110,7 +110,7 @@ export class LocalStore {
   }
 
   /** Every process with its pid and state, according to the supervisor. No process is queried. */
-  get services(): readonly ServiceStanding[] {
+  get services(): readonly SupervisedService[] {
     return this.supervisor.services();
   }
 
@@ -210,7 +210,7 @@ export class LocalStore {
    * Arms a fault in an order replica (which may be `leader`) or a catalog, or shows or clears the armed faults. The
    * store must have been started with `faults`. Resolves to the faults that are then armed, and their effects so far.
    */
-  async fault(name: string, wish: FaultWish): Promise<FaultedProcess> {
+  async fault(name: string, request: FaultCommand): Promise<FaultedProcess> {
     this.faulty();
     const resolved = await this.resolve(name);
     const supervised = this.supervisor.services().find((service) => service.name === resolved);
@@ -218,7 +218,7 @@ export class LocalStore {
       const names = this.supervisor.services().map((service) => service.name);
       throw new LabError('unknown-name', `There is no process named '${resolved}'. Names: ${names.join(', ')}`);
     }
-    return wishFault(supervised, this.peers.peer(resolved), wish);
+    return sendFaultCommand(supervised, this.peers.peer(resolved), request);
   }
 
   waitUntilReady(options: { limitMs: number; names?: readonly string[] }): Promise<void> {
@@ -227,13 +227,14 @@ export class LocalStore {
 
   /** Queries the state of every process. This takes up to two seconds if one does not respond. */
   async status(): Promise<StatusReport> {
-    const standings = this.supervisor.services();
+    const processes = this.supervisor.services();
     return reportStatus(
       await Promise.all(
-        standings.map(async (supervised) => ({
+        processes.map(async (supervised) => ({
           supervised,
           // A dead or paused process cannot respond, so a query would only wait for its deadline.
-          observation: supervised.state === 'running' ? await observeService(this.peers.peer(supervised.name)) : unobserved,
+          observation:
+            supervised.state === 'running' ? await observeService(this.peers.peer(supervised.name)) : unobserved,
         })),
       ),
       this.network?.cuts,
@@ -292,8 +293,8 @@ export class LocalStore {
     await Promise.all(frontends.map((name) => this.kill(name, 'SIGTERM')));
     try {
       const [orders, catalog] = [await this.resolve('leader'), await this.leadingCatalog()];
-      const asked = { orders: this.peers.peer(orders), catalog: this.peers.peer(catalog), currency };
-      return await exportStore(asked, file);
+      const leaders = { orders: this.peers.peer(orders), catalog: this.peers.peer(catalog), currency };
+      return await exportStore(leaders, file);
     } catch (error) {
       for (const name of frontends) this.start(name);
       throw error;
@@ -366,7 +367,7 @@ export class LocalStore {
       await this.peers.close();
       await this.release();
     } finally {
-      this.noteStopped();
+      this.resolveStopped();
     }
   }
 
@@ -422,6 +423,6 @@ export class LocalStore {
   }
 }
 
-function isRunningFrontend({ spec, state }: ServiceStanding): boolean {
+function isRunningFrontend({ spec, state }: SupervisedService): boolean {
   return spec.kind === 'frontend' && state === 'running';
 }

@@ -1,9 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
-import { serverTrouble } from './log-server.js';
+import { serverProblem } from './log-server.js';
 
 describe('the check of the log server', () => {
   it('reports no problem if no server is configured', async () => {
-    expect(await serverTrouble({ ENGINE: '' })).toBeUndefined();
+    expect(await serverProblem({ ENGINE: '' })).toBeUndefined();
   });
 
   it.each([
@@ -13,7 +13,7 @@ describe('the check of the log server', () => {
       { ENGINE: 'postgres://127.0.0.1:1/shop', ENGINE_KEY_FILE: '/nowhere/key' },
       /ENGINE_KEY_FILE.*[\\/]nowhere[\\/]key/,
     ],
-  ])('names the server and the problem: %j', async (env, trouble) => {
-    expect(await serverTrouble(env)).toMatch(trouble);
+  ])('names the server and the problem: %j', async (env, problem) => {
+    expect(await serverProblem(env)).toMatch(problem);
   });
 });

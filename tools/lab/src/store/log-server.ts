@@ -16,7 +16,7 @@ export async function logServer(env: Readonly<Record<string, string>>): Promise<
  * Returns the reason why the log server cannot be used yet, or undefined if it can. The processes wait for the server,
  * and report the reason only in their log files.
  */
-export async function serverTrouble(env: Readonly<Record<string, string>>): Promise<string | undefined> {
+export async function serverProblem(env: Readonly<Record<string, string>>): Promise<string | undefined> {
   try {
     const log = (await logServer(env))?.open('catalog');
     await log?.open().finally(() => log.close());

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { hasPassword, shownEngine } from './redact-engine.js';
+import { hasPassword, redactEngine } from './redact-engine.js';
 
 describe('the address of a server in a message', () => {
   it.each([
@@ -8,14 +8,14 @@ describe('the address of a server in a message', () => {
     ['postgres://db/shop?user=ada&password=secret&sslmode=require', 'postgres://db/shop?user=ada&sslmode=require'],
   ])('has its password removed: %s', (engine, shown) => {
     expect(hasPassword(engine)).toBe(true);
-    expect(shownEngine(engine)).toBe(shown);
+    expect(redactEngine(engine)).toBe(shown);
   });
 
   it.each(['postgres://ada@db:5432/shop', 'etcd://db1:2379,db2:2379', 'etcds://[::1]:2379'])(
     'is unchanged if it has no password: %s',
     (engine) => {
       expect(hasPassword(engine)).toBe(false);
-      expect(shownEngine(engine)).toBe(engine);
+      expect(redactEngine(engine)).toBe(engine);
     },
   );
 });

@@ -1,8 +1,8 @@
 import { Lessons, simulatorRules } from '@toystore/demo/lessons';
 import { tourOf, tourStep } from '@toystore/demo/tour';
 import type { LabCommand } from '../control/lab-command.js';
-import { parseFaultWish } from '../faults/process-faults.js';
-import { breakagesOf } from '../hints/fault-shortcuts.js';
+import { parseFaultCommand } from '../faults/process-faults.js';
+import { faultShortcuts } from '../hints/fault-shortcuts.js';
 import { suggestionsFor } from '../hints/suggestions.js';
 import { labViewOf } from './lab-view.js';
 import type { LocalStore } from './local-store.js';
@@ -21,7 +21,7 @@ export async function runCommand(store: LocalStore, command: LabCommand): Promis
         ? { started: await store.startAndWait() }
         : (await store.startAndWait([command.name]))[0];
     case 'suggestions':
-      return { suggestions: suggestionsFor(store), breakages: breakagesOf(store) };
+      return { suggestions: suggestionsFor(store), breakages: faultShortcuts(store) };
     case 'pause':
       return store.pause(command.name);
     case 'resume':
@@ -33,7 +33,7 @@ export async function runCommand(store: LocalStore, command: LabCommand): Promis
     case 'watch':
       return labViewOf(store);
     case 'fault':
-      return store.fault(command.name, parseFaultWish(command.order));
+      return store.fault(command.name, parseFaultCommand(command.order));
     case 'correct-toy':
       return store.correctToy(command.correction);
     case 'explain':

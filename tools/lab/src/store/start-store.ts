@@ -9,9 +9,9 @@ import { commandsForStore } from '../hints/commands-for-store.js';
 import { shellWord } from '../hints/shell-word.js';
 import { folderIdentity } from '../control/folder-identity.js';
 import { claimLabFile, discardLabFile, isCopied, readLabFile, type LabFile } from '../control/lab-file.js';
-import { asFileRefusal } from '../file-error.js';
+import { asFileError } from '../file-error.js';
 import { LabError } from '../lab-error.js';
-import { finishImport, foundStore, requireNewStore, requireNoHalfImport } from '../moving/bootstrap-store.js';
+import { finishImport, bootstrapStore, requireNewStore, requireNoHalfImport } from '../moving/bootstrap-store.js';
 import { readStoreFile } from '../moving/store-file.js';
 import { FaultNetwork } from '../network/fault-network.js';
 import { probeReadiness } from '../observation/observe-service.js';
@@ -30,7 +30,7 @@ import {
 } from '../topology/store-topology.js';
 import { storeLinks } from '../topology/store-links.js';
 import { catalogsIn, requireCatalogs } from './catalog-count.js';
-import { requireKeptEngine } from './unchanged-engine.js';
+import { requireUnchangedEngine } from './unchanged-engine.js';
 import { LocalStore } from './local-store.js';
 import { runCommand } from './run-command.js';
 import { engineEnvironment } from './store-name.js';
@@ -92,7 +92,7 @@ const readyLimitMsDefault = 120_000;
  * How long to wait for the processes of a killed lab. They exit and release their ports and folders within a few
  * seconds.
  */
-const leftoverPatienceMs = 15_000;
+const leftoverWaitMs = 15_000;
 
 /**
  * Starts the catalogs, three order replicas and the frontends as child processes, and resolves when all are ready. They
@@ -106,7 +106,7 @@ export async function startStore(options: StartStoreOptions): Promise<LocalStore
   try {
     return await start(options);
   } catch (error) {
-    throw asFileRefusal(error);
+    throw asFileError(error);
   }
 }
 
@@ -120,7 +120,7 @@ async function start(options: StartStoreOptions): Promise<LocalStore> {
   if (imported === undefined) requireNoHalfImport(dataDir);
   else requireNewStore(dataDir, { ...process.env, ...options.env }['STORE_NAME']);
   const catalogs = options.catalogs ?? catalogsIn(dataDir) ?? 1;
-  requireKeptEngine(dataDir, { ...process.env, ...options.env });
+  requireUnchangedEngine(dataDir, { ...process.env, ...options.env });
   requireCatalogs(catalogs, { dataDir, engine: { ...process.env, ...options.env }['ENGINE'] });
   const extent = { frontends, catalogs, faults, hosts };
   const leftover = await requireNoOtherLab(dataDir, options.onNotice);
@@ -136,7 +136,7 @@ async function start(options: StartStoreOptions): Promise<LocalStore> {
   if (leftover)
     await leftoversEnded(
       specs.map((spec) => spec.dataDir),
-      leftoverPatienceMs,
+      leftoverWaitMs,
     );
   await requireFreePorts(basePort, extent);
   requireBuilt(specs);
@@ -197,7 +197,7 @@ async function start(options: StartStoreOptions): Promise<LocalStore> {
     : undefined;
   const store = new LocalStore({ dataDir, urls, pageUrls, supervisor, peers, release, ...(network && { network }) });
   try {
-    if (imported !== undefined) await foundStore(imported, { dataDir, specs, env });
+    if (imported !== undefined) await bootstrapStore(imported, { dataDir, specs, env });
     supervisor.startAll();
     options.onStarting?.(store);
     const limit = { limitMs: options.readyLimitMs ?? readyLimitMsDefault };

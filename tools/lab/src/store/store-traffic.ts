@@ -5,7 +5,7 @@ import type { ServicePeer, ServicePeers } from '../observation/service-peers.js'
 import type { Supervisor } from '../supervision/supervisor.js';
 import { listOrders } from '../verification/take-snapshot.js';
 import type { AcknowledgedOrder } from '../verification/acknowledged-orders.js';
-import { type ListedOrders, RunningCheck, wholeCheck } from '../verification/check-orders.js';
+import { type ListedOrders, RunningCheck, finalCheck } from '../verification/check-orders.js';
 import type { VerifyReport } from '../verification/verify-report.js';
 
 /** A replica that does not report its role within this time is omitted from that poll. */
@@ -22,35 +22,35 @@ export function replicaPorts(
       .services()
       .filter(({ spec, state }) => spec.kind === 'order' && state === 'running')
       .map(({ name }) => peers.peer(name));
-  const whoLeads: TrafficPorts['whoLeads'] = async () => {
-    const said = await Promise.all(
+  const findLeader: TrafficPorts['whoLeads'] = async () => {
+    const reports = await Promise.all(
       running().map(async (peer) => ({
         name: peer.spec.name,
-        status: await leaderStatus(peer, { deadlineMs: leaderDeadlineMs }).catch(ignoreSilence),
+        status: await leaderStatus(peer, { deadlineMs: leaderDeadlineMs }).catch(ignoreFailure),
       })),
     );
     // A deposed leader claims leadership until it learns of its successor, so the highest term wins.
-    return said
+    return reports
       .filter(({ status }) => status?.role === 'leader')
       .map(({ name, status }) => ({ name, term: status?.term ?? 0 }))
       .sort((one, other) => other.term - one.term)[0];
   };
   const ordersFrom = async (from: number): Promise<ListedOrders | undefined> => {
     // The leader is queried first, because a partitioned replica lacks the newest orders.
-    const leader = (await whoLeads())?.name;
+    const leader = (await findLeader())?.name;
     const isLeader = ({ spec }: ServicePeer): boolean => spec.name === leader;
     for (const peer of running().sort((one, other) => Number(isLeader(other)) - Number(isLeader(one)))) {
-      const orders = await listOrders(peer, from - 1).catch(ignoreSilence);
+      const orders = await listOrders(peer, from - 1).catch(ignoreFailure);
       if (orders !== undefined) return { replica: peer.spec.name, orders };
     }
     return undefined;
   };
   return {
-    whoLeads,
+    whoLeads: findLeader,
     runningCheck: () => new RunningCheck(ordersFrom),
     async checkAll(acknowledged) {
       try {
-        return wholeCheck(await verify(acknowledged), acknowledged.length);
+        return finalCheck(await verify(acknowledged), acknowledged.length);
       } catch (error) {
         const why = `The orders could not be checked: ${messageOf(error)}`;
         return { kind: 'whole', checked: 0, lost: 0, doubled: 0, remarks: [why], ok: false };
@@ -60,7 +60,7 @@ export function replicaPorts(
 }
 
 /** Ignores the error of a dead or hanging replica, because another replica or the next poll provides the result. */
-function ignoreSilence(error: unknown): undefined {
+function ignoreFailure(error: unknown): undefined {
   if (error instanceof Error) return undefined;
   throw error;
 }

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { requireKeptEngine } from './unchanged-engine.js';
+import { requireUnchangedEngine } from './unchanged-engine.js';
 
 const server = 'etcd://127.0.0.1:2379';
 let folder: string;
@@ -19,22 +19,24 @@ function storeWith({ log, name }: { log: boolean; name: boolean }): void {
 
 describe('the engine of a store', () => {
   it('can be chosen freely for a new store', () => {
-    expect(() => requireKeptEngine(folder, {})).not.toThrow();
-    expect(() => requireKeptEngine(folder, { ENGINE: server })).not.toThrow();
+    expect(() => requireUnchangedEngine(folder, {})).not.toThrow();
+    expect(() => requireUnchangedEngine(folder, { ENGINE: server })).not.toThrow();
   });
 
   it('must stay a server if the store was created on one', () => {
     storeWith({ log: false, name: true });
 
-    expect(() => requireKeptEngine(folder, { ENGINE: server })).not.toThrow();
-    expect(() => requireKeptEngine(folder, { ENGINE: '' })).toThrow(/on a server.*Nothing was started.*--engine URL/);
+    expect(() => requireUnchangedEngine(folder, { ENGINE: server })).not.toThrow();
+    expect(() => requireUnchangedEngine(folder, { ENGINE: '' })).toThrow(
+      /on a server.*Nothing was started.*--engine URL/,
+    );
   });
 
   it('must stay the local disk, unless a different store on the server is named', () => {
     storeWith({ log: true, name: false });
 
-    expect(() => requireKeptEngine(folder, {})).not.toThrow();
-    expect(() => requireKeptEngine(folder, { ENGINE: server })).toThrow(/Nothing was started.*export FILE/);
-    expect(() => requireKeptEngine(folder, { ENGINE: server, STORE_NAME: 'shop' })).not.toThrow();
+    expect(() => requireUnchangedEngine(folder, {})).not.toThrow();
+    expect(() => requireUnchangedEngine(folder, { ENGINE: server })).toThrow(/Nothing was started.*export FILE/);
+    expect(() => requireUnchangedEngine(folder, { ENGINE: server, STORE_NAME: 'shop' })).not.toThrow();
   });
 });

@@ -6,7 +6,7 @@ import { LabError } from '../lab-error.js';
  * Throws if the `ENGINE` setting would start an empty store instead of the existing one. That happens if the store is
  * on a server and no engine is given, or if it is on local disk and an engine is given.
  */
-export function requireKeptEngine(
+export function requireUnchangedEngine(
   dataDir: string,
   { ENGINE: engine, STORE_NAME: name }: Readonly<Record<string, string | undefined>>,
 ): void {

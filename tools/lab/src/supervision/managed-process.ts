@@ -4,8 +4,8 @@ import { fileURLToPath } from 'node:url';
 import { LabError } from '../lab-error.js';
 import type { ServiceSpec } from '../topology/store-topology.js';
 import { PauseWatch } from './pause-watch.js';
-import { forgetPid, notePid } from './pid-file.js';
-import { decideAction, type ProcessStanding, type ProcessState } from './process-state.js';
+import { forgetPid, writePidFile } from './pid-file.js';
+import { decideAction, type ProcessStatus, type ProcessState } from './process-state.js';
 import { requirePausing, sendSignal } from './send-signal.js';
 import { lastLogLines, openServiceLog, rotateServiceLog, serviceLogPath } from './service-log.js';
 
@@ -52,7 +52,7 @@ export class ManagedProcess {
     this.onExit = options.onExit;
   }
 
-  status(): ProcessStanding {
+  status(): ProcessStatus {
     return { name: this.spec.name, state: this.state, pid: this.run?.pid ?? null };
   }
 
@@ -98,7 +98,7 @@ export class ManagedProcess {
     });
     const logWatch = setInterval(() => rotateServiceLog(this.spec.dataDir), logWatchMs).unref();
     const run: Run = { child, pid, logOffset: log.offset, logWatch, exited, asked: false, watch: undefined };
-    notePid(this.spec.dataDir, pid);
+    writePidFile(this.spec.dataDir, pid);
     this.run = run;
     this.lastLogOffset = log.offset;
     this.state = next;

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { closeSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { forgetPid, leftoversEnded, notePid } from './pid-file.js';
+import { forgetPid, leftoversEnded, writePidFile } from './pid-file.js';
 import { serviceLogPath } from './service-log.js';
 
 jest.setTimeout(120_000);
@@ -23,7 +23,7 @@ describe('leftoversEnded', () => {
   it('waits until the process in the pid file has exited', async () => {
     const leftover = spawn(process.execPath, ['-e', 'setInterval(() => {}, 1000)'], { stdio: 'ignore' });
     const exited = once(leftover, 'exit').then(() => 'exited');
-    notePid(folder, leftover.pid ?? 0);
+    writePidFile(folder, leftover.pid ?? 0);
 
     const waiting = leftoversEnded([folder], 60_000).then(() => 'waited');
     leftover.kill('SIGKILL');
@@ -44,13 +44,13 @@ describe('leftoversEnded', () => {
   });
 
   it('gives up after its time limit', async () => {
-    notePid(folder, process.pid);
+    writePidFile(folder, process.pid);
 
     await expect(leftoversEnded([folder], 0)).resolves.toBeUndefined();
   });
 
   it('does not wait for another program that has reused the pid', async () => {
-    notePid(folder, process.pid);
+    writePidFile(folder, process.pid);
     const file = join(folder, 'service.pid');
     writeFileSync(file, readFileSync(file, 'utf8').replace(/ .*/, ' another-start'));
 
@@ -58,7 +58,7 @@ describe('leftoversEnded', () => {
   });
 
   it('does not wait if there is no pid file', async () => {
-    notePid(folder, process.pid);
+    writePidFile(folder, process.pid);
     forgetPid(folder);
 
     await expect(leftoversEnded([folder, join(folder, 'never-used')], 60_000)).resolves.toBeUndefined();

@@ -12,7 +12,7 @@ function pidFile(dataDir: string): string {
 }
 
 /** Records which process uses the folder, so that the next lab can wait for it if this lab is killed. */
-export function notePid(dataDir: string, pid: number): void {
+export function writePidFile(dataDir: string, pid: number): void {
   writeFileSync(pidFile(dataDir), `${pid} ${processStart(pid) ?? ''}\n`);
 }
 
@@ -36,15 +36,15 @@ export async function leftoversEnded(
 }
 
 function hasLeftover(dataDir: string, startOf: typeof processStart): boolean {
-  let noted: string;
+  let recorded: string;
   try {
-    noted = readFileSync(pidFile(dataDir), 'utf8');
+    recorded = readFileSync(pidFile(dataDir), 'utf8');
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return false;
     throw error;
   }
   // On macOS, the start time is a date that contains blanks.
-  const [, pid, start] = /^([1-9]\d*)(?: (.+))?$/.exec(noted.trim()) ?? [];
+  const [, pid, start] = /^([1-9]\d*)(?: (.+))?$/.exec(recorded.trim()) ?? [];
   const running = pid === undefined ? undefined : startOf(Number(pid));
   // Labs of earlier releases recorded only the pid.
   if (running === undefined || (start !== undefined && start !== running)) return false;

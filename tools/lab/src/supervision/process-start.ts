@@ -44,8 +44,8 @@ function readIfThere(file: string): string | undefined {
 
 function startByPs(pid: number): string | undefined {
   try {
-    const said = execFileSync('ps', ['-o', 'lstart=', '-p', String(pid)], { encoding: 'utf8', env: { LC_ALL: 'C' } });
-    return said.trim() || undefined;
+    const output = execFileSync('ps', ['-o', 'lstart=', '-p', String(pid)], { encoding: 'utf8', env: { LC_ALL: 'C' } });
+    return output.trim() || undefined;
   } catch (error) {
     // Exit status 1 means that there is no such process.
     if ((error as { status?: number }).status === 1) return undefined;

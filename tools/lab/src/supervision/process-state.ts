@@ -3,7 +3,7 @@ import { LabError } from '../lab-error.js';
 export type ProcessState = 'running' | 'paused' | 'dead';
 export type ProcessAction = 'start' | 'kill' | 'pause' | 'resume';
 
-export interface ProcessStanding {
+export interface ProcessStatus {
   readonly name: string;
   readonly state: ProcessState;
   readonly pid: number | null;
@@ -13,7 +13,7 @@ export interface ProcessStanding {
  * Returns the state after an action, or throws a `LabError` that suggests what to do instead. After `kill`, the state
  * becomes `dead` only once the process has exited.
  */
-export function decideAction(action: ProcessAction, supervised: ProcessStanding): ProcessState {
+export function decideAction(action: ProcessAction, supervised: ProcessStatus): ProcessState {
   const { name, state, pid } = supervised;
   switch (action) {
     case 'start':

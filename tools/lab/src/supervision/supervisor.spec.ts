@@ -156,12 +156,12 @@ describe('Supervisor', () => {
 
   it('stops the frontend before the replicas and the catalog last', async () => {
     const ended = join(folder, 'ended');
-    const notesItsEnd = (name: string): string =>
+    const logsItsExit = (name: string): string =>
       `import { appendFileSync } from 'node:fs'; process.on('SIGTERM', () => { appendFileSync(${JSON.stringify(ended)}, '${name} '); process.exit(0); }); ${staysUp}`;
     const supervisor = supervise([
-      fakeService('catalog', notesItsEnd('catalog'), 'catalog'),
-      fakeService('order-1', notesItsEnd('order-1'), 'order'),
-      fakeService('frontend', notesItsEnd('frontend'), 'frontend'),
+      fakeService('catalog', logsItsExit('catalog'), 'catalog'),
+      fakeService('order-1', logsItsExit('order-1'), 'order'),
+      fakeService('frontend', logsItsExit('frontend'), 'frontend'),
     ]);
     supervisor.startAll();
     await supervisor.waitUntilReady({ limitMs: 60_000 });
@@ -206,18 +206,18 @@ describe('Supervisor', () => {
   });
 
   it('reports an unexpected exit, but not a requested kill', async () => {
-    const told: string[] = [];
+    const reported: string[] = [];
     const supervisor = supervise([fakeService('order-1', staysUp), fakeService('order-2', staysUp)], (name) =>
-      told.push(name),
+      reported.push(name),
     );
     supervisor.startAll();
     await supervisor.waitUntilReady({ limitMs: 60_000 });
 
     await supervisor.kill('order-1');
     process.kill(supervisor.services()[1]?.pid ?? 0, 'SIGKILL');
-    await eventually(() => told.length > 0);
+    await eventually(() => reported.length > 0);
 
-    expect(told).toEqual(['order-2']);
+    expect(reported).toEqual(['order-2']);
   });
 
   it('lists the known processes when a name is unknown', async () => {
@@ -321,8 +321,8 @@ describe('orphan guard', () => {
     );
     const parent = spawn(process.execPath, [lab], { stdio: ['ignore', 'pipe', 'inherit'] });
     try {
-      const [said] = (await once(parent.stdout, 'data')) as [Buffer];
-      const pid = Number(said.toString());
+      const [output] = (await once(parent.stdout, 'data')) as [Buffer];
+      const pid = Number(output.toString());
       expect(exists(pid)).toBe(true);
 
       parent.kill('SIGKILL');
@@ -338,17 +338,17 @@ describe('a store whose order leader started before the catalog', () => {
   it.each(['waitUntilReady', 'waitUntilOpen'] as const)(
     'is not open until the leader has reached the catalog: %s',
     async (wait) => {
-      let looks = 0;
+      let polls = 0;
       const supervisor = new Supervisor({
         specs: (['catalog', 'order', 'frontend'] as const).map((kind) => fakeService(kind, staysUp, kind)),
-        probe: async ({ kind }) => ({ ready: true, awaitsCatalog: kind === 'order' && ++looks < 3 }),
+        probe: async ({ kind }) => ({ ready: true, awaitsCatalog: kind === 'order' && ++polls < 3 }),
       });
       started.push(supervisor);
       supervisor.startAll();
 
       await supervisor[wait]({ limitMs: 60_000 });
 
-      expect(looks).toBe(3);
+      expect(polls).toBe(3);
     },
   );
 });

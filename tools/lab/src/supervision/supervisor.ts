@@ -1,10 +1,10 @@
 import { LabError, messageOf } from '../lab-error.js';
 import type { ServiceKind, ServiceSpec } from '../topology/store-topology.js';
 import { ManagedProcess, settledWithin, type ProcessExit } from './managed-process.js';
-import type { ProcessStanding } from './process-state.js';
+import type { ProcessStatus } from './process-state.js';
 import type { Readiness, ReadinessProbe } from './readiness.js';
 
-export interface ServiceStanding extends ProcessStanding {
+export interface SupervisedService extends ProcessStatus {
   readonly spec: ServiceSpec;
 }
 
@@ -63,7 +63,7 @@ export class Supervisor {
     );
   }
 
-  services(): readonly ServiceStanding[] {
+  services(): readonly SupervisedService[] {
     return [...this.processes.values()].map((managed) => ({ ...managed.status(), spec: managed.spec }));
   }
 
@@ -189,8 +189,8 @@ export class Supervisor {
   private async waitForSales(): Promise<void> {
     const replicas = this.services().filter(({ spec, state }) => spec.kind === 'order' && state === 'running');
     for (const deadline = performance.now() + laterReadyMs; performance.now() < deadline;) {
-      const answers = await Promise.all(replicas.map(({ spec }) => this.probe(spec)));
-      if (!answers.some((answer) => answer.ready && answer.awaitsCatalog === true)) return;
+      const responses = await Promise.all(replicas.map(({ spec }) => this.probe(spec)));
+      if (!responses.some((response) => response.ready && response.awaitsCatalog === true)) return;
       await new Promise((resolve) => setTimeout(resolve, readyPollMs));
     }
   }
@@ -221,10 +221,10 @@ export class Supervisor {
     let reason = 'it has not responded yet';
     while (performance.now() < limit.deadline) {
       if (managed.status().state === 'dead') throw endedWhileStarting(managed);
-      const answer = await this.probe(managed.spec);
-      if (answer.ready) return;
-      reason = answer.reason;
-      if (answer.isDenied === true) {
+      const response = await this.probe(managed.spec);
+      if (response.ready) return;
+      reason = response.reason;
+      if (response.isDenied === true) {
         const advice = 'A global guard must allow requests to HealthController.';
         throw new LabError('not-ready', `${name} cannot report its readiness: ${reason}. ${advice}`, {
           definite: false,

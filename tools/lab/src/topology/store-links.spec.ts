@@ -76,9 +76,9 @@ describe('storeTopology with links', () => {
       repoRoot: '/r',
       links: wide,
     }).filter(({ kind }) => kind === 'frontend');
-    const told = frontends.flatMap(({ env }) => [env['CATALOG_URL'], env['CALLBACK_URL'], env['MEMBERS']]);
+    const configured = frontends.flatMap(({ env }) => [env['CATALOG_URL'], env['CALLBACK_URL'], env['MEMBERS']]);
 
-    expect(new Set(told).size).toBe(told.length);
+    expect(new Set(configured).size).toBe(configured.length);
   });
 
   it("does not route the lab's own calls through links", () => {

@@ -10,7 +10,7 @@ type Find = Parameters<typeof importToys>[0] & Parameters<typeof exportToys>[0];
 const unchanged: ToyImportReport = { applied: true, added: [], repriced: [], unchanged: 1, unlisted: 0 };
 const changed: ToyImportReport = { ...unchanged, added: [{ name: 'tux', quantity: 1, priceCents: 1 }] };
 const unavailable: Reply = { kind: 'unavailable', detail: 'starting', retryAfterMs: undefined };
-const refused: Reply = { kind: 'refused', detail: 'The list is invalid.' };
+const rejected: Reply = { kind: 'refused', detail: 'The list is invalid.' };
 const lost = new Error('socket closed');
 const deposed = new UnexpectedAnswerError(
   { receiver: 'catalog', method: 'POST', path: '/toys' },
@@ -52,12 +52,12 @@ describe('the transfer of a toy list', () => {
 
   it.each<[string, typeof applying, Reply[], boolean]>([
     ['no catalog leads', applying, ['no_leader'], true],
-    ['the list is invalid', applying, ['no_leader', refused, lost], true],
+    ['the list is invalid', applying, ['no_leader', rejected, lost], true],
     ['a dry run gets no response', previewing, [lost], true],
     ['an export gets no response', exportToys, [lost], true],
     ['a response is lost before an outage', applying, [lost, 'no_leader'], false],
     ['the catalog is deposed before an outage', applying, [deposed, 'no_leader'], false],
-    ['a response is lost and the next catalog rejects the list', applying, [lost, refused], false],
+    ['a response is lost and the next catalog rejects the list', applying, [lost, rejected], false],
   ])('reports whether anything was changed when %s', async (_, command, replies, definite) => {
     const message = expect.stringMatching(definite ? /Nothing was changed\.$/ : /^It is not known/);
 

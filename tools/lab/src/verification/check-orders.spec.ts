@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { shoppersName } from '@toystore/demo/traffic';
 import type { AcknowledgedOrder } from './acknowledged-orders.js';
-import { RunningCheck, wholeCheck } from './check-orders.js';
+import { RunningCheck, finalCheck } from './check-orders.js';
 
 const acknowledged = (number: number, key = `key-${number}`): AcknowledgedOrder => ({
   number,
@@ -14,11 +14,11 @@ const held = (...numbers: number[]) => numbers.map((number) => ({ number, name: 
 
 describe('the order check during simulated traffic', () => {
   it('fetches only new orders, and defers those that the replica may not have applied yet', async () => {
-    const asked: number[] = [];
-    const answers = [held(3, 4), held(5, 6)];
+    const requested: number[] = [];
+    const responses = [held(3, 4), held(5, 6)];
     const check = new RunningCheck((from) => {
-      asked.push(from);
-      return Promise.resolve({ replica: 'order-1', orders: answers.shift() ?? [] });
+      requested.push(from);
+      return Promise.resolve({ replica: 'order-1', orders: responses.shift() ?? [] });
     });
 
     const first = await check.look([acknowledged(3), acknowledged(5)]);
@@ -26,7 +26,7 @@ describe('the order check during simulated traffic', () => {
 
     expect(first).toMatchObject({ checked: 1, lost: 0, ok: true });
     expect(second).toMatchObject({ checked: 3, lost: 0, ok: true });
-    expect(asked).toEqual([3, 5]);
+    expect(requested).toEqual([3, 5]);
   });
 
   it('detects a lost order and a duplicated order', async () => {
@@ -50,7 +50,7 @@ describe('the order check after simulated traffic', () => {
     const lacks = (subject: string) => ({ invariant: 'acknowledged-orders' as const, subject, detail: `${subject}!` });
 
     expect(
-      wholeCheck(
+      finalCheck(
         {
           ok: false,
           orders: 9,

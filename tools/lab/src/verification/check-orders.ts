@@ -52,7 +52,7 @@ export class RunningCheck {
 }
 
 /** Summarizes what `verify` found about the simulated shoppers' orders. */
-export function wholeCheck({ violations, unchecked = [], ok }: VerifyReport, checked: number): TrafficCheck {
+export function finalCheck({ violations, unchecked = [], ok }: VerifyReport, checked: number): TrafficCheck {
   const broken = violations.filter(({ invariant }) => invariant === 'acknowledged-orders');
   const doubled = broken.filter(({ subject }) => subject === shoppersName).length;
   // Every replica that lacks an order reports its own violation, so they are counted per replica.

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import type { OrderAudit } from '@toystore/contracts';
-import { isUnchanged, whyNotAtRest, whyUnrecorded } from './idle-check.js';
+import { isUnchanged, whyNotIdle, whyUnrecorded } from './idle-check.js';
 
 function audit(replica: string, over: Partial<OrderAudit> = {}): OrderAudit {
   return {
@@ -21,9 +21,9 @@ function audit(replica: string, over: Partial<OrderAudit> = {}): OrderAudit {
   };
 }
 
-describe('whyNotAtRest', () => {
+describe('whyNotIdle', () => {
   it('reports no reason when the replicas have applied the same entries and nothing is pending', () => {
-    expect(whyNotAtRest([audit('order-1'), audit('order-2'), audit('order-3', { role: 'leader' })])).toEqual([]);
+    expect(whyNotIdle([audit('order-1'), audit('order-2'), audit('order-3', { role: 'leader' })])).toEqual([]);
   });
 
   it.each<[string, Partial<OrderAudit>, RegExp]>([
@@ -36,15 +36,15 @@ describe('whyNotAtRest', () => {
     ],
     ['a replica behind the others', { appliedIndex: 4, commitIndex: 4 }, /order-1 5, order-2 4/],
   ])('reports %s', (_, over, reason) => {
-    expect(whyNotAtRest([audit('order-1'), audit('order-2', over)])).toEqual([expect.stringMatching(reason)]);
+    expect(whyNotIdle([audit('order-1'), audit('order-2', over)])).toEqual([expect.stringMatching(reason)]);
   });
 
   it('does not wait for the uncommitted tail of a follower', () => {
-    expect(whyNotAtRest([audit('order-1', { lastLogIndex: 9 })])).toEqual([]);
+    expect(whyNotIdle([audit('order-1', { lastLogIndex: 9 })])).toEqual([]);
   });
 
   it('reports a reason when no replica responds', () => {
-    expect(whyNotAtRest([])).toEqual(['no order replica responds']);
+    expect(whyNotIdle([])).toEqual(['no order replica responds']);
   });
 });
 

@@ -1,7 +1,7 @@
 import type { OrderAudit } from '@toystore/contracts';
 
 /** Returns the reasons why the replicas are not idle, or an empty list if they are. */
-export function whyNotAtRest(audits: readonly OrderAudit[]): readonly string[] {
+export function whyNotIdle(audits: readonly OrderAudit[]): readonly string[] {
   if (audits.length === 0) return ['no order replica responds'];
   const reasons = audits.flatMap((audit) => {
     const { replica, openIntents, appliedIndex, commitIndex, lastLogIndex } = audit;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import type { ProductAudit } from '@toystore/contracts';
-import { judgeProduct, stockViolations } from './stock-conservation.js';
+import { checkProduct, stockViolations } from './stock-conservation.js';
 
 describe('the stock accounts of a corrected toy', () => {
   it.each<[Partial<ProductAudit>, string[]]>([
@@ -9,7 +9,7 @@ describe('the stock accounts of a corrected toy', () => {
     [{ adjusted: -2, current: 7 }, ['10 initial + 0 restocked − 2 adjusted − 3 sold = 5, but the stock is 7.']],
     [{ current: 7, removed: true }, ['It was removed, but the stock is 7.']],
   ])('with %j have the violations %j', (figures, details) => {
-    const verdict = judgeProduct({ name: 'tux', initial: 10, restocked: 0, sold: 3, current: 7, ...figures });
+    const verdict = checkProduct({ name: 'tux', initial: 10, restocked: 0, sold: 3, current: 7, ...figures });
 
     expect(stockViolations([verdict]).map(({ detail }) => detail)).toEqual(details);
   });

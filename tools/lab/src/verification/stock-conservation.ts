@@ -15,7 +15,7 @@ export interface ProductVerdict {
 }
 
 /** Checks that initial + restocked + adjusted − sold = current ≥ 0, and that a removed product has no stock. */
-export function judgeProduct(product: ProductAudit): ProductVerdict {
+export function checkProduct(product: ProductAudit): ProductVerdict {
   const { name, initial, restocked, sold, current, adjusted, removed } = product;
   return {
     name,

@@ -9,10 +9,10 @@ import { verifyStore } from './verify-store.js';
 const topology = storeTopology({ basePort: 8080, dataDir: '/d', repoRoot: '/r' });
 const noDigest = '0000000000000000';
 
-function peerOf(name: string, answer: MemoryPeer): ServicePeer {
+function peerOf(name: string, response: MemoryPeer): ServicePeer {
   const spec = topology.find((candidate) => candidate.name === name);
   if (spec === undefined) throw new Error(`no ${name} in the topology`);
-  const transport = new MemoryTransport(answer, name);
+  const transport = new MemoryTransport(response, name);
   return {
     spec,
     transport,
@@ -95,11 +95,11 @@ describe('takeSnapshot', () => {
   });
 
   it('reports a store as busy if it changes while it is read', async () => {
-    let looks = 0;
+    let polls = 0;
     const busy = peerOf('order-1', ({ path }) =>
       path === '/audit'
-        ? json(auditOf('order-1', placed.slice(0, (looks += 1))))
-        : json({ orders: placed.slice(0, looks), commitIndex: 9, appliedIndex: 9, more: false }),
+        ? json(auditOf('order-1', placed.slice(0, (polls += 1))))
+        : json({ orders: placed.slice(0, polls), commitIndex: 9, appliedIndex: 9, more: false }),
     );
 
     const snapshot = await takeSnapshot({ catalog: catalog(3), replicas: [busy] });
@@ -110,8 +110,8 @@ describe('takeSnapshot', () => {
 
 describe('verifyStore', () => {
   it('waits until the store is idle', async () => {
-    let looks = 0;
-    const settling = (): ServicePeer => replica('order-1', placed, { openIntents: (looks += 1) > 1 ? 0 : 1 });
+    let polls = 0;
+    const settling = (): ServicePeer => replica('order-1', placed, { openIntents: (polls += 1) > 1 ? 0 : 1 });
 
     const report = await verifyStore(() => takeSnapshot({ catalog: catalog(3), replicas: [settling()] }));
 

@@ -1,7 +1,7 @@
 import type { CatalogAudit, OrderAudit, OrderView } from '@toystore/contracts';
 import { messageOf } from '../lab-error.js';
 import type { ServicePeer } from '../observation/service-peers.js';
-import { isUnchanged, whyNotAtRest, whyUnrecorded } from './idle-check.js';
+import { isUnchanged, whyNotIdle, whyUnrecorded } from './idle-check.js';
 import { type CatalogCopy, leadingCopy, whyCopiesDiffer } from './catalog-copies.js';
 import type { StoreSnapshot, UncheckedReplica } from './store-snapshot.js';
 
@@ -23,41 +23,43 @@ export interface StoreMembers {
  */
 export async function takeSnapshot(members: StoreMembers): Promise<StoreSnapshot> {
   const reasons: string[] = [];
-  const ask = async <T>(name: string, question: () => Promise<T>): Promise<readonly T[]> => {
+  const query = async <T>(name: string, request: () => Promise<T>): Promise<readonly T[]> => {
     try {
-      return [await question()];
+      return [await request()];
     } catch (error) {
       reasons.push(`${name} does not respond: ${messageOf(error)}`);
       return [];
     }
   };
-  const askReplicas = async <T>(question: (peer: ServicePeer) => Promise<T>): Promise<readonly T[]> =>
-    (await Promise.all(members.replicas.map((peer) => ask(peer.spec.name, () => question(peer))))).flat();
+  const queryReplicas = async <T>(request: (peer: ServicePeer) => Promise<T>): Promise<readonly T[]> =>
+    (await Promise.all(members.replicas.map((peer) => query(peer.spec.name, () => request(peer))))).flat();
 
-  const audits = await askReplicas(auditReplica);
+  const audits = await queryReplicas(auditReplica);
   const { catalog: catalogPeer, catalogs, unchecked = [] } = members;
-  reasons.push(...whyNotAtRest(audits), ...whyUnrecorded(audits, { notRunning: unchecked.length }));
-  const askCopies = async (peers: readonly ServicePeer[]): Promise<readonly CatalogCopy[]> =>
+  reasons.push(...whyNotIdle(audits), ...whyUnrecorded(audits, { notRunning: unchecked.length }));
+  const queryCopies = async (peers: readonly ServicePeer[]): Promise<readonly CatalogCopy[]> =>
     (
       await Promise.all(
-        peers.map((peer) => ask(peer.spec.name, async () => ({ name: peer.spec.name, audit: await auditCopy(peer) }))),
+        peers.map((peer) =>
+          query(peer.spec.name, async () => ({ name: peer.spec.name, audit: await auditCopy(peer) })),
+        ),
       )
     ).flat();
-  const askSole = async (): Promise<CatalogAudit | undefined> => {
-    if (catalogPeer !== undefined) return (await ask('the catalog', () => auditCatalog(catalogPeer)))[0];
+  const querySoleCatalog = async (): Promise<CatalogAudit | undefined> => {
+    if (catalogPeer !== undefined) return (await query('the catalog', () => auditCatalog(catalogPeer)))[0];
     reasons.push('the catalog is not running');
     return undefined;
   };
-  const copies = catalogs && (await askCopies(catalogs));
+  const copies = catalogs && (await queryCopies(catalogs));
   if (copies !== undefined) reasons.push(...whyCopiesDiffer(copies));
-  const catalog = copies === undefined ? await askSole() : leadingCopy(copies)?.audit;
+  const catalog = copies === undefined ? await querySoleCatalog() : leadingCopy(copies)?.audit;
   if (reasons.length > 0 || catalog === undefined) return { kind: 'at-work', reasons, catalog, audits, unchecked };
 
-  const replicas = await askReplicas(async (peer) => ({
+  const replicas = await queryReplicas(async (peer) => ({
     audit: await auditReplica(peer),
     orders: await listOrders(peer),
   }));
-  const after = await askReplicas(auditReplica);
+  const after = await queryReplicas(auditReplica);
   if (reasons.length === 0 && !isUnchanged(audits, after))
     reasons.push('orders were placed while they were being read');
   return reasons.length === 0
@@ -66,31 +68,33 @@ export async function takeSnapshot(members: StoreMembers): Promise<StoreSnapshot
 }
 
 async function auditReplica({ orders }: ServicePeer): Promise<OrderAudit> {
-  const answer = await orders.audit({ deadlineMs });
-  if (answer.kind === 'audit') return answer.audit;
-  throw new Error(answer.detail);
+  const response = await orders.audit({ deadlineMs });
+  if (response.kind === 'audit') return response.audit;
+  throw new Error(response.detail);
 }
 
 async function auditCatalog({ catalog }: ServicePeer): Promise<CatalogAudit> {
-  const answer = await catalog.audit({ deadlineMs });
-  if (answer.kind === 'audit') return answer.audit;
-  throw new Error(answer.detail);
+  const response = await catalog.audit({ deadlineMs });
+  if (response.kind === 'audit') return response.audit;
+  throw new Error(response.detail);
 }
 
 async function auditCopy({ catalog }: ServicePeer): Promise<CatalogAudit> {
-  const answer = await catalog.auditCopy({ deadlineMs });
-  if (answer.kind === 'audit') return answer.audit;
-  throw new Error(answer.detail);
+  const response = await catalog.auditCopy({ deadlineMs });
+  if (response.kind === 'audit') return response.audit;
+  throw new Error(response.detail);
 }
 
 /** The orders of one replica, page by page: all, or those with a number greater than `after`. */
 export async function listOrders({ orders }: ServicePeer, after = -1): Promise<readonly OrderView[]> {
   const all: OrderView[] = [];
   for (;;) {
-    const answer = await orders.ordersAfter(all.at(-1)?.number ?? after, { deadlineMs });
-    if (answer.kind !== 'page')
-      throw new Error(answer.kind === 'unavailable' ? answer.detail : 'it lists orders only while it is the leader');
-    for (const order of answer.page.orders) all.push(order);
-    if (!answer.page.more || answer.page.orders.length === 0) return all;
+    const response = await orders.ordersAfter(all.at(-1)?.number ?? after, { deadlineMs });
+    if (response.kind !== 'page')
+      throw new Error(
+        response.kind === 'unavailable' ? response.detail : 'it lists orders only while it is the leader',
+      );
+    for (const order of response.page.orders) all.push(order);
+    if (!response.page.more || response.page.orders.length === 0) return all;
   }
 }

@@ -4,7 +4,7 @@ import { copyViolations } from './catalog-copies.js';
 import { numberViolations } from './dense-numbers.js';
 import { salesViolations } from './orders-are-sales.js';
 import { agreementViolations } from './replicas-agree.js';
-import { judgeProduct, stockViolations, type ProductVerdict } from './stock-conservation.js';
+import { checkProduct, stockViolations, type ProductVerdict } from './stock-conservation.js';
 import type { StoreSnapshot, UncheckedReplica } from './store-snapshot.js';
 import type { Violation } from './violation.js';
 
@@ -38,7 +38,7 @@ export function judgeStore(
   switch (snapshot.kind) {
     case 'at-rest': {
       const { catalog, copies = [], replicas } = snapshot;
-      const products = catalog.products.map(judgeProduct);
+      const products = catalog.products.map(checkProduct);
       return report(
         products,
         replicas.map(({ audit }) => audit),
@@ -58,11 +58,15 @@ export function judgeStore(
       );
     }
     case 'at-work': {
-      const products = snapshot.catalog?.products.map(judgeProduct) ?? [];
-      const unrest = snapshot.reasons.map((detail): Violation => ({ invariant: 'at-rest', subject: 'store', detail }));
+      const products = snapshot.catalog?.products.map(checkProduct) ?? [];
+      const busyViolations = snapshot.reasons.map((detail): Violation => ({
+        invariant: 'at-rest',
+        subject: 'store',
+        detail,
+      }));
       return report(products, snapshot.audits, unchecked, [
         ...missing,
-        ...unrest,
+        ...busyViolations,
         ...stockViolations(products),
         ...duplicateViolations(acknowledged),
       ]);

@@ -11,7 +11,7 @@ export interface VerifyOptions {
   readonly allowUnchecked?: boolean;
 }
 
-export const restWaitMsDefault = 30_000;
+export const idleWaitMsDefault = 30_000;
 const pollMs = 100;
 
 /**
@@ -19,14 +19,14 @@ const pollMs = 100;
  * reported as a violation.
  */
 export async function verifyStore(
-  look: () => Promise<StoreSnapshot>,
+  readSnapshot: () => Promise<StoreSnapshot>,
   options: VerifyOptions = {},
 ): Promise<VerifyReport> {
-  const deadline = performance.now() + (options.restWaitMs ?? restWaitMsDefault);
-  let snapshot = await look();
+  const deadline = performance.now() + (options.restWaitMs ?? idleWaitMsDefault);
+  let snapshot = await readSnapshot();
   while (snapshot.kind === 'at-work' && performance.now() < deadline) {
     await new Promise((resolve) => setTimeout(resolve, pollMs));
-    snapshot = await look();
+    snapshot = await readSnapshot();
   }
   return judgeStore(snapshot, options.acknowledged, options);
 }

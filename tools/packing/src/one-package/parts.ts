@@ -1,7 +1,7 @@
 import type { WorkspacePackage } from '../workspace-package.js';
 
 /** The programs behind the commands `toystore` and `toystore-client`, and the published libraries. */
-const wanted = [
+const rootPackages = [
   ...['@toystore/lab', '@toystore/catalog', '@toystore/order', '@toystore/frontend', '@toystore/client'],
   ...['@quorumkit/leader', '@quorumkit/cache', '@quorumkit/raft'],
 ];
@@ -15,7 +15,7 @@ export function partsOf(packages: ReadonlyMap<string, WorkspacePackage>): readon
     found.add(part);
     Object.keys(part.manifest.dependencies ?? {}).forEach(visit);
   };
-  wanted.forEach(visit);
+  rootPackages.forEach(visit);
   return [...found];
 }
 

@@ -14,7 +14,7 @@ describe('the root package, as installed from git', () => {
   it('declares every dependency of its parts, with a range that satisfies all of them', () => {
     const toWrite = needed.flatMap(([name, ranges]) => {
       const range = manifest.dependencies?.[name];
-      const isTaken = range !== undefined && [...ranges].every((asked) => subset(range, asked));
+      const isTaken = range !== undefined && [...ranges].every((declared) => subset(range, declared));
       return isTaken ? [] : [`"${name}": "${[...ranges].join(' and ')}" into the dependencies of /package.json`];
     });
 

@@ -4,20 +4,20 @@ import { readManifest } from '../workspace-package.js';
 import { withRegistryLinks } from './registry-links.js';
 
 /** The original README is saved in the only folder of `dist` that is not packed. */
-const keptAs = 'dist/spec/README.md';
+const backupPath = 'dist/spec/README.md';
 
 /** Replaces a project's README with the version for the registry, until {@link restoreReadme} is called. */
-export function dressReadme(root: string, folder: string): void {
+export function writeRegistryReadme(root: string, folder: string): void {
   restoreReadme(root, folder); // An earlier packing may have been interrupted.
   const readme = join(root, folder, 'README.md');
   const text = readFileSync(readme, 'utf8');
   const repository = readManifest(root).repository?.url.replace(/^git\+|\.git$/g, '');
-  mkdirSync(dirname(join(root, folder, keptAs)), { recursive: true });
-  copyFileSync(readme, join(root, folder, keptAs));
+  mkdirSync(dirname(join(root, folder, backupPath)), { recursive: true });
+  copyFileSync(readme, join(root, folder, backupPath));
   writeFileSync(readme, withRegistryLinks(text, { repository, folder }));
 }
 
 export function restoreReadme(root: string, folder: string): void {
-  const kept = join(root, folder, keptAs);
-  if (existsSync(kept)) renameSync(kept, join(root, folder, 'README.md'));
+  const backup = join(root, folder, backupPath);
+  if (existsSync(backup)) renameSync(backup, join(root, folder, 'README.md'));
 }
