@@ -1,3 +1,4 @@
+import { randomInt } from 'node:crypto';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -16,6 +17,9 @@ export const benchProducts = [
   'bicycle',
 ];
 
+/** Shoppers pick at random, because in lockstep they would all contend for the same database row. */
+export const randomProduct = (): string => benchProducts[randomInt(benchProducts.length)] as string;
+
 interface BenchStoreOptions {
   readonly env?: Record<string, string>;
   readonly products?: readonly string[];
@@ -23,7 +27,10 @@ interface BenchStoreOptions {
   readonly start?: typeof startStore;
 }
 
-/** A real store on free ports with more stock than a measurement can sell; gone afterwards, unless that fails. */
+/**
+ * Runs `measure` with a real store on free ports, with more stock than a measurement can sell. The store is stopped
+ * afterwards, and its folder is removed unless the measurement fails.
+ */
 export async function withStore<T>(
   measure: (store: LocalStore) => Promise<T>,
   { env = {}, products = benchProducts, start = startStore }: BenchStoreOptions = {},
@@ -44,7 +51,7 @@ export async function withStore<T>(
   }
 }
 
-/** Several of them at once, which know nothing of each other. */
+/** Like {@link withStore}, with several independent stores running concurrently. */
 export function withStores<T>(
   count: number,
   measure: (stores: readonly LocalStore[]) => Promise<T>,

@@ -7,7 +7,7 @@ import { startNginxCache } from './cache-nginx.js';
 import { type CacheGeneration, reportCache, titles } from './cache-report.js';
 import { loadGet, type LoadFigures } from './http-load.js';
 import type { Measurement } from './measurement.js';
-import { startYardstick, type Yardstick } from './yardstick.js';
+import { startBenchServer, type ServerProcess } from './server-process.js';
 
 const path = '/products/tux';
 const connections = 16;
@@ -29,9 +29,12 @@ interface Extent {
 }
 
 /**
- * A cached product from a bare Fastify route, our three ways, a Nest handler without a cache, Nest's own interceptor and, where
- * one is installed, nginx: the same bytes, interleaved rounds, each server a process of its own. Then what a DELETE takes.
- * All of it with several generations of processes, because what a process has been compiled to is partly luck, and stays.
+ * Measures serving one cached product with a bare Fastify route, the cache's three serving modes, an uncached Nest
+ * handler, Nest's own interceptor and, if it is installed, nginx. Each server is a separate process and sends the same
+ * bytes, in interleaved rounds. The latency of a DELETE is measured afterwards.
+ *
+ * Everything is repeated with several generations of processes, because the result of JIT compilation varies between
+ * processes and then persists.
  */
 export async function benchCache({
   generations = 3,
@@ -44,7 +47,7 @@ export async function benchCache({
   for (let number = 0; number < generations; number += 1) {
     measured.push(
       await withStore((store) => measureGeneration(store, { secret, rounds, seconds, deletes }), {
-        // A log line for each request is not what is compared.
+        // Request logging is not part of the comparison.
         env: { CLUSTER_SECRET: secret, LOG_LEVEL: 'warn' },
       }),
     );
@@ -57,18 +60,18 @@ async function measureGeneration(
   { secret, rounds, seconds, deletes }: Extent,
 ): Promise<CacheGeneration> {
   const body = await (await fetch(`${store.url}${path}`)).text();
-  const started: Yardstick[] = [];
+  const started: ServerProcess[] = [];
   const contestants: Contestant[] = [];
   const enter = (name: string, { url, pid }: { readonly url: string; readonly pid: number }): void => {
     contestants.push({ name, url: `${url}${path}`, pid, rounds: [] });
   };
   try {
-    const bare = await startYardstick('bare-fastify.js', { BODY: body });
+    const bare = await startBenchServer('bare-fastify.js', { BODY: body });
     started.push(bare);
     enter(titles.bare, bare);
     enter(titles.store, { url: store.url, pid: await pidOf(store, 'frontend') });
     for (const contestant of cacheContestants) {
-      const server = await startYardstick('cache-server.js', { BODY: body, CONTESTANT: contestant });
+      const server = await startBenchServer('cache-server.js', { BODY: body, CONTESTANT: contestant });
       started.push(server);
       enter(contestantTitles[contestant], server);
     }
@@ -80,11 +83,11 @@ async function measureGeneration(
     for (const { name, url } of contestants) await requireSameBody(name, url, body);
     await runRounds(contestants, { rounds, seconds });
     const receiver = 'cache';
-    const cacheAlone = async (way: 'framework' | 'raw'): Promise<string> => {
-      const server = await startYardstick('invalidation-server.js', {
+    const cacheAlone = async (mode: 'framework' | 'raw'): Promise<string> => {
+      const server = await startBenchServer('invalidation-server.js', {
         CLUSTER_SECRET: secret,
         RECEIVER: receiver,
-        WAY: way,
+        WAY: mode,
         ENTRIES: String(warmUpCount + deleteRounds * deletes),
       });
       started.push(server);
@@ -106,7 +109,10 @@ async function measureGeneration(
   }
 }
 
-/** Its products stay where they are: this one does not exist. The frontend does the same work for it but for the entry. */
+/**
+ * Returns the store's frontend as a DELETE target. The deleted product does not exist, so no entry is evicted, but the
+ * rest of the work is the same.
+ */
 function frontendOf(store: LocalStore): DeleteTarget {
   const frontend = store.services.find(({ name }) => name === 'frontend')?.spec;
   if (frontend === undefined) throw new Error('The store has no frontend.');
@@ -125,7 +131,10 @@ async function requireSameBody(name: string, url: string, body: string): Promise
   }
 }
 
-/** Every contestant once a round, each round beginning with another one, so that a slower minute of the machine hits all. */
+/**
+ * Measures every contestant once per round. The first contestant rotates, so that a slow period of the machine affects
+ * all of them.
+ */
 async function runRounds(
   contestants: readonly Contestant[],
   { rounds, seconds }: { rounds: number; seconds: number },

@@ -5,19 +5,22 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { freePort } from '@quorumkit/leader/testing';
-import type { Yardstick } from './yardstick.js';
+import type { ServerProcess } from './server-process.js';
 
 const startAttempts = 50;
 const startPollMs = 100;
 
-/** An nginx `proxy_cache` before `upstream` that holds the answer to `path`; undefined when no nginx is installed. */
-export async function startNginxCache(upstream: string, path: string): Promise<Yardstick | undefined> {
+/**
+ * Starts an nginx `proxy_cache` in front of `upstream`, with the response for `path` cached. Resolves to undefined if
+ * nginx is not installed.
+ */
+export async function startNginxCache(upstream: string, path: string): Promise<ServerProcess | undefined> {
   if (spawnSync('nginx', ['-v']).error !== undefined) return undefined;
   const folder = await mkdtemp(join(tmpdir(), 'toystore-nginx-'));
   const port = await freePort();
   const configuration = join(folder, 'nginx.conf');
   await writeFile(configuration, nginxConfiguration({ folder, port, upstream }));
-  // One process, as the other contestants are; `-e` keeps it from the system's log folder.
+  // nginx runs as one process, like the other contestants. `-e` keeps it from writing to the system's log folder.
   const child: ChildProcess = spawn('nginx', ['-c', configuration, '-e', join(folder, 'error.log')], {
     stdio: ['ignore', 'ignore', 'inherit'],
   });
@@ -69,12 +72,12 @@ function nginxConfiguration({ folder, port, upstream }: { folder: string; port: 
 async function untilHit(url: string): Promise<void> {
   let last = 'nothing';
   for (let attempt = 0; attempt < startAttempts; attempt += 1) {
-    const answer = await fetch(url).catch((error: Error) => error);
-    if (answer instanceof Response) {
-      await answer.arrayBuffer();
-      last = `${answer.status}, X-Cache: ${answer.headers.get('x-cache')}`;
-      if (answer.headers.get('x-cache') === 'HIT') return;
-    } else last = answer.message;
+    const response = await fetch(url).catch((error: Error) => error);
+    if (response instanceof Response) {
+      await response.arrayBuffer();
+      last = `${response.status}, X-Cache: ${response.headers.get('x-cache')}`;
+      if (response.headers.get('x-cache') === 'HIT') return;
+    } else last = response.message;
     await sleep(startPollMs);
   }
   throw new Error(`nginx did not serve ${url} from its cache; its last response was ${last}.`);

@@ -4,7 +4,7 @@ import { median, quantile, round } from './figures.js';
 import type { LoadFigures } from './http-load.js';
 import type { Measurement } from './measurement.js';
 
-/** What those who are no way of the cache are called. */
+/** The display names of the baseline contestants. */
 export const titles = {
   bare: 'bare Fastify, body only',
   store: "the store's frontend, all headers",
@@ -20,18 +20,18 @@ export interface ContestantRounds {
   readonly rounds: readonly LoadFigures[];
 }
 
-/** What was measured with one start of every process. */
+/** The results of one set of server processes. */
 export interface CacheGeneration {
-  /** Every contestant with as many rounds. */
+  /** All contestants have the same number of rounds. */
   readonly contestants: readonly ContestantRounds[];
   readonly deletes: readonly DeleteSamples[];
 }
 
-/** How many requests one contestant answers with the CPU time that another needs for one. */
+/** How many requests one contestant serves in the CPU time that another needs for one. */
 interface Ratio {
   /** The median over all rounds. */
   readonly value: number;
-  /** A median with the least and the greatest one of a generation. */
+  /** The median, with the lowest and the highest median of a generation. */
   readonly text: string;
 }
 
@@ -66,11 +66,11 @@ export function reportCache(
         round(median(roundsOf(name).map(({ p99Ms }) => p99Ms)), 2),
         ratio(name, titles.bare).value,
       ]),
-      ...deletes.map(({ name, tookMs }) => [
-        `DELETE (${tookMs.length} sequential, after warm-up), ${name}`,
-        Math.round(1000 / quantile(tookMs, 0.5)),
+      ...deletes.map(({ name, latenciesMs }) => [
+        `DELETE (${latenciesMs.length} sequential, after warm-up), ${name}`,
+        Math.round(1000 / quantile(latenciesMs, 0.5)),
         '',
-        round(quantile(tookMs, 0.99), 3),
+        round(quantile(latenciesMs, 0.99), 3),
         '',
       ]),
     ],
@@ -96,8 +96,8 @@ export function reportCache(
       },
       {
         goal: 'a signed DELETE acknowledged within 1 ms at p99, in front of the framework and in the store',
-        measured: deletes.map(deleteWords).join('; '),
-        met: ownDeletes.length === 2 && ownDeletes.every(({ tookMs }) => quantile(tookMs, 0.99) < 1),
+        measured: deletes.map(describeDeletes).join('; '),
+        met: ownDeletes.length === 2 && ownDeletes.every(({ latenciesMs }) => quantile(latenciesMs, 0.99) < 1),
       },
     ],
   };
@@ -107,7 +107,7 @@ function roundsIn({ contestants }: CacheGeneration, name: string): readonly Load
   return contestants.find((contestant) => contestant.name === name)?.rounds ?? [];
 }
 
-/** Round by round, so that a slower second of the machine is in both. */
+/** Computes the ratios round by round, so that a slow period of the machine affects both terms. */
 function ratiosIn(generation: CacheGeneration, name: string, other: string): readonly number[] {
   const others = roundsIn(generation, other);
   return roundsIn(generation, name).map(
@@ -116,17 +116,17 @@ function ratiosIn(generation: CacheGeneration, name: string, other: string): rea
 }
 
 function poolDeletes(generations: readonly CacheGeneration[]): readonly DeleteSamples[] {
-  const pooled = new Map<string, { name: string; coldMs: number[]; tookMs: number[] }>();
-  for (const { name, coldMs, tookMs } of generations.flatMap(({ deletes }) => deletes)) {
-    const pool = pooled.get(name) ?? { name, coldMs: [], tookMs: [] };
+  const pooled = new Map<string, { name: string; coldMs: number[]; latenciesMs: number[] }>();
+  for (const { name, coldMs, latenciesMs } of generations.flatMap(({ deletes }) => deletes)) {
+    const pool = pooled.get(name) ?? { name, coldMs: [], latenciesMs: [] };
     pooled.set(name, pool);
     pool.coldMs.push(...coldMs);
-    pool.tookMs.push(...tookMs);
+    pool.latenciesMs.push(...latenciesMs);
   }
   return [...pooled.values()];
 }
 
-function deleteWords({ name, coldMs, tookMs }: DeleteSamples): string {
+function describeDeletes({ name, coldMs, latenciesMs }: DeleteSamples): string {
   const figure = (samples: readonly number[], q: number): string => `${round(quantile(samples, q), 3)} ms`;
-  return `${name}: p50 ${figure(tookMs, 0.5)}, p99 ${figure(tookMs, 0.99)}, of the first ${coldCount} calls ${figure(coldMs, 0.99)}`;
+  return `${name}: p50 ${figure(latenciesMs, 0.5)}, p99 ${figure(latenciesMs, 0.99)}, of the first ${coldCount} calls ${figure(coldMs, 0.99)}`;
 }

@@ -5,19 +5,18 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type LocalStore, startStore } from '@toystore/lab';
 import { pidOf } from './bench-store.js';
+import { lagMax } from './failover.js';
 import { quantile, round } from './figures.js';
 import { writeGrownStore } from './grown-store.js';
 import type { Measurement } from './measurement.js';
-import { orderUntil, type OrderSample } from './order-load.js';
+import { type OrderSample, whileOrdering } from './order-load.js';
 
 const days = 10;
 const shoppers = 64;
 const processMbMax = 300;
-/** Without it Node.js collects garbage when the machine runs short, and how much a process needs does not show. */
+/** Without a heap limit, Node.js collects garbage late, which hides how much memory a process needs. */
 const memoryCap = '--max-old-space-size=128 --max-semi-space-size=8';
 const replicas = ['order-1', 'order-2', 'order-3'];
-/** Entries that may still be on their way to a replica that counts as caught up. */
-const lagMax = 64;
 
 interface Figures {
   readonly ordersPerSecond: number;
@@ -29,7 +28,10 @@ interface Figures {
   readonly catchUpMs: number;
 }
 
-/** The same load on a store without orders and on one with ten million, which is restarted and loses a replica for a while. */
+/**
+ * Runs the same load on an empty store and on one with ten million orders. It also measures a restart and a replica's
+ * catch-up.
+ */
 export async function benchGrowth({ orders = 10_000_000, seconds = 60 } = {}): Promise<Measurement> {
   const folder = await mkdtemp(join(tmpdir(), 'toystore-growth-'));
   try {
@@ -84,7 +86,7 @@ export async function benchGrowth({ orders = 10_000_000, seconds = 60 } = {}): P
 
 async function measure(dataDir: string, importFrom: string, seconds: number): Promise<Figures> {
   const imported = await startStore({ port: 'free', dataDir, importFrom, readyLimitMs: 600_000 });
-  // An import is written whole. The load takes the replicas to their next snapshot, which is in parts.
+  // An import writes one monolithic snapshot. The load makes the replicas take their next snapshot, which is in parts.
   await load(imported, seconds);
   await imported.stop();
 
@@ -94,7 +96,7 @@ async function measure(dataDir: string, importFrom: string, seconds: number): Pr
   try {
     const samples = await load(store, seconds);
     const took = samples.map(({ startedAtMs, acknowledgedAtMs }) => acknowledgedAtMs - startedAtMs);
-    const catchUpMs = await missSome(store);
+    const catchUpMs = await measureCatchUp(store);
     const memory = await Promise.all(
       [...replicas, 'catalog'].map(async (name) => residentMb(await pidOf(store, name))),
     );
@@ -112,18 +114,12 @@ async function measure(dataDir: string, importFrom: string, seconds: number): Pr
   }
 }
 
-async function load(store: LocalStore, seconds: number): Promise<readonly OrderSample[]> {
-  const stop = new AbortController();
-  const samples: OrderSample[] = [];
-  const all = Array.from({ length: shoppers }, () => orderUntil(store.url, stop.signal, samples));
-  await sleep(seconds * 1000);
-  stop.abort();
-  await Promise.all(all);
-  return samples;
+function load(store: LocalStore, seconds: number): Promise<readonly OrderSample[]> {
+  return whileOrdering(store.url, shoppers, (samples) => sleep(seconds * 1000, samples));
 }
 
-/** A follower is dead for some seconds of orders; how long it takes to have them all. */
-async function missSome(store: LocalStore): Promise<number> {
+/** Kills a follower for a few seconds of load, and measures how long it takes to catch up. */
+async function measureCatchUp(store: LocalStore): Promise<number> {
   const { leader } = await store.status();
   const follower = replicas.find((name) => name !== leader) as string;
   await store.kill(follower, 'SIGKILL');

@@ -16,7 +16,7 @@ export interface LoadFigures {
   readonly p99Ms: number;
 }
 
-/** GETs one URL for a while over kept-alive connections. Throws when a single answer is not a success. */
+/** Sends GET requests to one URL over keep-alive connections. Throws if any response is not a success. */
 export async function loadGet({ url, pid, seconds, connections, headers }: LoadOptions): Promise<LoadFigures> {
   const cpuBefore = cpuMicrosOf(pid);
   const result = await autocannon({
@@ -26,15 +26,15 @@ export async function loadGet({ url, pid, seconds, connections, headers }: LoadO
     ...(headers === undefined ? {} : { headers }),
   });
   const cpuAfter = cpuMicrosOf(pid);
-  const answered = result['2xx'];
-  if (result.errors + result.non2xx > 0 || answered === 0) {
+  const successCount = result['2xx'];
+  if (result.errors + result.non2xx > 0 || successCount === 0) {
     throw new Error(
-      `${url}: ${result.errors} errors and ${result.non2xx} responses other than 2xx among ${answered}; the figures would not be valid.`,
+      `${url}: ${result.errors} errors and ${result.non2xx} responses other than 2xx among ${successCount}; the figures would not be valid.`,
     );
   }
   return {
-    requestsPerSecond: answered / result.duration,
-    cpuMicrosPerRequest: (cpuAfter - cpuBefore) / answered,
+    requestsPerSecond: successCount / result.duration,
+    cpuMicrosPerRequest: (cpuAfter - cpuBefore) / successCount,
     p99Ms: result.latency.p99,
   };
 }

@@ -8,9 +8,9 @@ import { createTestingCache } from '@quorumkit/cache/testing';
 import { HmacAuthenticator } from '@toystore/service';
 
 /**
- * A cache alone in a process, with the routes of its owner, who signs calls with `CLUSTER_SECRET` and names it `RECEIVER`.
- * `WAY=raw` answers DELETEs in front of the framework, anything else behind it. The cache holds `products/p1` and on, as
- * many as `ENTRIES` says: each of them is there to be dropped once. Prints its port and runs until stopped.
+ * A process with one cache and the routes that its owner calls. The owner signs calls with `CLUSTER_SECRET` for the id
+ * `RECEIVER`. With `WAY=raw`, DELETEs bypass Nest's pipeline. The cache starts with `ENTRIES` entries from
+ * `products/p1` on, so that each DELETE evicts one. Prints its port and runs until stopped.
  */
 const entries = Number(process.env['ENTRIES'] ?? 1);
 const authenticator = new HmacAuthenticator({
@@ -25,13 +25,13 @@ const cache = createTestingCache({ name: 'frontend', auth, capacity: entries });
 for (let number = 1; number <= entries; number += 1)
   await cache.fetch(`products/p${number}`, async () => ({ value: { name: 'tux' }, epoch: 1, sequence: 0 }));
 const isRaw = process.env['WAY'] === 'raw';
-const answerDelete = createRawInvalidation(cache, { verify: auth.verify });
+const serveDelete = createRawInvalidation(cache, { verify: auth.verify });
 const app = await NestFactory.create<NestFastifyApplication>(
   CacheInvalidationModule.forRoot({ cache, auth }),
   new FastifyAdapter({
     serverFactory: (handler: RequestListener) =>
       createServer((request, response) => {
-        if (!isRaw || !answerDelete(request, response)) handler(request, response);
+        if (!isRaw || !serveDelete(request, response)) handler(request, response);
       }),
   }),
   { rawBody: true, logger: ['error', 'warn'] },

@@ -1,7 +1,7 @@
-import { randomInt, randomUUID } from 'node:crypto';
+import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
-import { benchProducts } from './bench-store.js';
+import { randomProduct } from './bench-store.js';
 
 export interface LightLoadOptions {
   readonly url: string;
@@ -10,9 +10,9 @@ export interface LightLoadOptions {
 }
 
 /**
- * Orders one toy after the other over each connection, whichever, each with its own key. A client as applications use one
- * takes nearly three times the CPU time, which the service beside it on the same cores would lack. Resolves to how long each
- * order took that was acknowledged in time, ms. Throws when a single one was not placed.
+ * Places orders sequentially on each connection, each for a random toy and with its own key. It uses raw sockets,
+ * because a normal HTTP client needs nearly three times the CPU time, which it would take from the service. Resolves to
+ * the latencies of the orders acknowledged in time, in ms. Throws if any order is not placed.
  */
 export async function lightOrderLoad({ url, connections, seconds }: LightLoadOptions): Promise<readonly number[]> {
   const { hostname, port } = new URL(url);
@@ -23,38 +23,38 @@ export async function lightOrderLoad({ url, connections, seconds }: LightLoadOpt
       return socket;
     }),
   );
-  const tookMs: number[] = [];
+  const latenciesMs: number[] = [];
   const endsAt = performance.now() + seconds * 1000;
   try {
-    await Promise.all(sockets.map((socket) => orderOver(endsAt, socket, tookMs)));
+    await Promise.all(sockets.map((socket) => orderOver(endsAt, socket, latenciesMs)));
   } finally {
     for (const socket of sockets) socket.destroy();
   }
-  return tookMs;
+  return latenciesMs;
 }
 
-function orderOver(endsAt: number, socket: Socket, tookMs: number[]): Promise<void> {
+function orderOver(endsAt: number, socket: Socket, latenciesMs: number[]): Promise<void> {
   return new Promise((resolve, reject) => {
     let received = '';
     let sentAt = 0;
     let placedBefore = 0;
     const send = (): void => {
       sentAt = performance.now();
-      placedBefore = tookMs.length;
+      placedBefore = latenciesMs.length;
       socket.write(orderRequest(), 'latin1');
     };
     socket.setEncoding('latin1');
     socket.on('data', (text: string) => {
       received += text;
-      if (!isWhole(received)) return;
+      if (!isComplete(received)) return;
       if (!received.startsWith('HTTP/1.1 200 ')) {
-        const others = `${tookMs.length - placedBefore} others were placed in the ${Math.round(performance.now() - sentAt)} ms meanwhile`;
+        const others = `${latenciesMs.length - placedBefore} others were placed in the ${Math.round(performance.now() - sentAt)} ms meanwhile`;
         return reject(new Error(`An order was not placed; ${others}:\n${received}`));
       }
       received = '';
       const now = performance.now();
       if (now > endsAt) return resolve();
-      tookMs.push(now - sentAt);
+      latenciesMs.push(now - sentAt);
       send();
     });
     socket.on('error', reject);
@@ -64,14 +64,13 @@ function orderOver(endsAt: number, socket: Socket, tookMs: number[]): Promise<vo
 }
 
 function orderRequest(): string {
-  // At random: shoppers who go through the list in step would all wait for the same row of a database.
-  const body = `{"name":"${benchProducts[randomInt(benchProducts.length)]}","quantity":1}`;
+  const body = `{"name":"${randomProduct()}","quantity":1}`;
   return `POST /orders HTTP/1.1\r\nhost: shop\r\ncontent-type: application/json\r\nidempotency-key: ${randomUUID()}\r\ncontent-length: ${body.length}\r\n\r\n${body}`;
 }
 
-function isWhole(answer: string): boolean {
-  const headEnd = answer.indexOf('\r\n\r\n');
+function isComplete(response: string): boolean {
+  const headEnd = response.indexOf('\r\n\r\n');
   if (headEnd === -1) return false;
-  const [, length] = /\r\ncontent-length: (\d+)/i.exec(answer) ?? [];
-  return answer.length >= headEnd + 4 + Number(length);
+  const [, length] = /\r\ncontent-length: (\d+)/i.exec(response) ?? [];
+  return response.length >= headEnd + 4 + Number(length);
 }

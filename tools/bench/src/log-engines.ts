@@ -7,24 +7,24 @@ import {
   type TestServer,
 } from '@quorumkit/leader/internal/testing';
 
-/** What keeps the log of a group: its members themselves, or servers that were started for the measurement. */
+/** The storage of a group's log: embedded Raft, or a server that was started for the measurement. */
 export interface LogEngine {
   readonly name: string;
-  /** Address for the members; undefined when they keep the log themselves. */
+  /** The server's URL, or undefined for embedded Raft. */
   readonly server: string | undefined;
   dispose(): Promise<void>;
 }
 
-/** Every engine that can run on this machine; what is not installed is left out. */
+/** Starts every engine that is installed on this machine. */
 export async function startLogEngines(): Promise<readonly LogEngine[]> {
   const engines: LogEngine[] = [{ name: 'Raft, three members', server: undefined, dispose: () => Promise.resolve() }];
   try {
     if (hasPostgres) {
-      engines.push(keptBy('PostgreSQL, alone', [await startPostgres()]));
+      engines.push(serverEngine('PostgreSQL, alone', [await startPostgres()]));
       const { primary, standby } = await startPostgresPair();
-      engines.push(keptBy('PostgreSQL, synchronous standby', [primary, standby], primary.url));
+      engines.push(serverEngine('PostgreSQL, synchronous standby', [primary, standby], primary.url));
     }
-    if (hasEtcd) engines.push(keptBy('etcd, three members', await startEtcdCluster(3)));
+    if (hasEtcd) engines.push(serverEngine('etcd, three members', await startEtcdCluster(3)));
     return engines;
   } catch (error) {
     await Promise.all(engines.map((engine) => engine.dispose()));
@@ -32,7 +32,7 @@ export async function startLogEngines(): Promise<readonly LogEngine[]> {
   }
 }
 
-function keptBy(
+function serverEngine(
   name: string,
   servers: readonly TestServer[],
   address = servers.map(({ url }) => url).join(),

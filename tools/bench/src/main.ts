@@ -23,7 +23,7 @@ import { benchOverload } from './overload.js';
 import { benchProductLists } from './product-lists.js';
 import { benchReplicatedLog } from './replicated-log-bench.js';
 import { benchRestart } from './restart.js';
-import { leaveNothingBehind } from './scratch-folder.js';
+import { useScratchFolder } from './scratch-folder.js';
 import { benchSplit } from './split-stores.js';
 
 function positiveCount(text: string): string {
@@ -66,7 +66,7 @@ interface Flags {
 
 const given = (): Flags => program.opts();
 
-/** For those that say so in their help; undefined: as many as each of them takes by itself. */
+/** Returns the `--rounds` option. If it is omitted, each benchmark uses its own default. */
 const rounds = (): { rounds?: number } => {
   const { rounds: count } = given();
   return count === undefined ? {} : { rounds: Number(count) };
@@ -139,25 +139,25 @@ const program = new Command('bench')
   .option('--only <list>', `what compare measures, any of: ${measureNames.join(',')}`, measureList)
   .option('--markdown', 'print Markdown tables')
   .option('--json', 'print one line of JSON for each measurement')
-  // 1 means that a goal was missed; a wrong command line ends with 2.
+  // Exit code 1 means that a goal was missed, so an invalid command line exits with 2.
   .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : 2))
   .parse();
 
 const hasBaseline = given().baseline !== undefined;
 const all = Object.keys(measurements).filter((name) => name !== 'compare' || hasBaseline);
-const asked = program.args.length > 0 ? program.args : all;
-const unknown = asked.filter((name) => !Object.hasOwn(measurements, name));
+const requested = program.args.length > 0 ? program.args : all;
+const unknown = requested.filter((name) => !Object.hasOwn(measurements, name));
 if (unknown.length > 0)
   program.error(`There is no measurement '${unknown.join(', ')}'. There are: ${Object.keys(measurements).join(', ')}.`);
-if (asked.includes('compare') && !hasBaseline)
+if (requested.includes('compare') && !hasBaseline)
   program.error('compare needs another built checkout: npm run bench -- compare --baseline <dir>');
-if (!asked.includes('compare') && (hasBaseline || given().only !== undefined))
+if (!requested.includes('compare') && (hasBaseline || given().only !== undefined))
   program.error('--baseline and --only apply only to compare.');
 
-leaveNothingBehind();
+useScratchFolder();
 const print = given().json ? JSON.stringify : given().markdown ? measurementAsMarkdown : printMeasurement;
 let missed = 0;
-for (const measure of asked.flatMap((name) => measurements[name] ?? [])) {
+for (const measure of requested.flatMap((name) => measurements[name] ?? [])) {
   for (const measurement of [await measure()].flat()) {
     missed += measurement.goals.filter((goal) => !goal.met).length;
     console.log(print(measurement));

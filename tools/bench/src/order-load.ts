@@ -1,7 +1,7 @@
-import { randomInt, randomUUID } from 'node:crypto';
+import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type OrderRequest, StoreClient, UndiciTransport } from '@toystore/contracts';
-import { benchProducts } from './bench-store.js';
+import { randomProduct } from './bench-store.js';
 
 export interface OrderSample {
   readonly startedAtMs: number;
@@ -26,15 +26,16 @@ export async function whileOrdering<T>(
   }
 }
 
-/** Orders one toy after the other, whichever, over one kept-alive connection, each with its own key, until told to stop. */
-export async function orderUntil(url: string, stop: AbortSignal, samples: OrderSample[]): Promise<void> {
+/**
+ * Places orders sequentially over one keep-alive connection, each for a random toy and with its own key, until `stop`
+ * is aborted.
+ */
+async function orderUntil(url: string, stop: AbortSignal, samples: OrderSample[]): Promise<void> {
   const transport = new UndiciTransport({ baseUrl: url, receiver: 'store', connections: 1 });
   const store = new StoreClient(transport);
   try {
     while (!stop.aborted) {
-      // At random: shoppers who go through the list in step would all wait for the same row of a database.
-      const name = benchProducts[randomInt(benchProducts.length)] as string;
-      const order = { name, quantity: 1, key: randomUUID() };
+      const order = { name: randomProduct(), quantity: 1, key: randomUUID() };
       const startedAtMs = performance.now();
       for (let tries = 1; !stop.aborted; tries++) {
         if (await placed(store, order)) {
@@ -53,7 +54,7 @@ async function placed(store: StoreClient, order: OrderRequest): Promise<boolean>
   try {
     return (await store.placeOrder({ ...order, deadlineMs: 10_000 })).kind === 'placed';
   } catch {
-    // Counted as a further try of the same order: while processes are being killed, that is what is measured.
+    // The caller retries the same order, because failures are expected while processes are being killed.
     return false;
   }
 }

@@ -8,21 +8,21 @@ import { quantile, round } from './figures.js';
 import type { Measurement } from './measurement.js';
 import { storeService } from './order-services.js';
 
-/** Shoppers that the store serves at one time: `ORDERS_MAX` of a frontend. */
-const servedAtOnce = 160;
+/** The number of orders that a frontend handles concurrently (`ORDERS_MAX`). */
+const concurrentOrdersMax = 160;
 
 interface Tally {
   readonly placedMs: number[];
-  readonly refusedMs: number[];
-  /** Answers that an overloaded store must not give, by kind. */
+  readonly rejectedMs: number[];
+  /** Counts the responses that an overloaded store must not send, by kind. */
   readonly other: Map<string, number>;
-  /** Of one core: the frontend, the rest of the store, the load itself. */
+  /** The CPU use of the frontend, the rest of the store and the load generator, in percent of one core. */
   cpuPercent: readonly number[];
 }
 
 /**
- * Orders of as many shoppers as the store serves at one time, then of two and five times as many, and of few again. Who is
- * refused waits as `Retry-After` says.
+ * Measures orders with as many shoppers as the store handles concurrently, then with two and five times as many, and
+ * finally with a normal load again. A rejected shopper waits for `Retry-After`.
  */
 export async function benchOverload({ seconds = 6, warmUpSeconds = 8 } = {}): Promise<Measurement> {
   return withStore(async (store) => {
@@ -32,7 +32,7 @@ export async function benchOverload({ seconds = 6, warmUpSeconds = 8 } = {}): Pr
     const measure = async (title: string, shoppers: number, forSeconds = seconds) => {
       const tally = await shop(store.url, shoppers, forSeconds, cpuMicros);
       const rate = tally.placedMs.length / forSeconds;
-      const refusedP99 = tally.refusedMs.length === 0 ? 0 : quantile(tally.refusedMs, 0.99);
+      const rejectedP99 = tally.rejectedMs.length === 0 ? 0 : quantile(tally.rejectedMs, 0.99);
       const others = [...tally.other].map(([kind, count]) => `${count} ${kind}`).join(', ');
       const placed = [round(quantile(tally.placedMs, 0.5)), round(quantile(tally.placedMs, 0.99))];
       rows.push([
@@ -40,22 +40,22 @@ export async function benchOverload({ seconds = 6, warmUpSeconds = 8 } = {}): Pr
         shoppers,
         Math.round(rate),
         ...placed,
-        tally.refusedMs.length,
-        round(refusedP99),
+        tally.rejectedMs.length,
+        round(rejectedP99),
         others || '–',
         ...tally.cpuPercent,
       ]);
-      return { rate, refusedP99, p50: quantile(tally.placedMs, 0.5) };
+      return { rate, rejectedP99, p50: quantile(tally.placedMs, 0.5) };
     };
     const term = await termOf(store);
     const calm = await measure('few', 16);
-    const best = await measure('as many as are served concurrently', servedAtOnce);
-    const double = await measure('twice as many', 2 * servedAtOnce);
-    const five = await measure('five times as many', 5 * servedAtOnce);
+    const best = await measure('as many as are served concurrently', concurrentOrdersMax);
+    const double = await measure('twice as many', 2 * concurrentOrdersMax);
+    const five = await measure('five times as many', 5 * concurrentOrdersMax);
     const after = await measure('low load again, immediately afterwards', 16, 5);
     const terms = (await termOf(store)) - term;
     const least = Math.min(double.rate, five.rate) / Math.max(best.rate, calm.rate);
-    const slowest = Math.max(double.refusedP99, five.refusedP99);
+    const slowest = Math.max(double.rejectedP99, five.rejectedP99);
     return {
       title: 'More shoppers than the store can serve',
       conditions: `${seconds} s each, load on the same cores; rejected shoppers wait for the time in Retry-After`,
@@ -67,7 +67,7 @@ export async function benchOverload({ seconds = 6, warmUpSeconds = 8 } = {}): Pr
         'p99 ms',
         'refused',
         'rejection p99 ms',
-        'other answers',
+        'other responses',
         'CPU %: frontend',
         'rest of the store',
         'shoppers',
@@ -93,7 +93,7 @@ async function shop(
   seconds: number,
   cpuMicros = (): Readonly<Record<string, number>> => ({}),
 ): Promise<Tally> {
-  const tally: Tally = { placedMs: [], refusedMs: [], other: new Map(), cpuPercent: [] };
+  const tally: Tally = { placedMs: [], rejectedMs: [], other: new Map(), cpuPercent: [] };
   const used = (): readonly number[] => {
     const { frontend = 0, ...rest } = cpuMicros();
     const { user, system } = process.cpuUsage();
@@ -104,7 +104,7 @@ async function shop(
   const stop = new AbortController();
   setMaxListeners(0, stop.signal);
   const load = Array.from({ length: shoppers }, async (_, shopper) => {
-    // Nobody comes in step with all others.
+    // The starts are staggered, so that the shoppers do not run in lockstep.
     await sleep((1000 * shopper) / shoppers);
     for (let count = shopper; !stop.signal.aborted; count++) {
       const waitMs = await orderOnce(store, count, tally, stop.signal);
@@ -112,7 +112,7 @@ async function shop(
     }
   });
   await sleep(1000);
-  for (const times of [tally.placedMs, tally.refusedMs]) times.length = 0;
+  for (const times of [tally.placedMs, tally.rejectedMs]) times.length = 0;
   const before = used();
   await sleep(seconds * 1000);
   tally.cpuPercent = used().map((micros, part) => Math.round((micros - (before[part] as number)) / seconds / 10_000));
@@ -122,7 +122,7 @@ async function shop(
   return tally;
 }
 
-/** Resolves with how long the shopper is to wait, ms. */
+/** Places one order, and resolves to the time that the shopper must then wait, in ms. */
 async function orderOnce(store: StoreClient, count: number, tally: Tally, stop: AbortSignal): Promise<number> {
   const name = benchProducts[count % benchProducts.length] as string;
   const startedAt = performance.now();
@@ -130,13 +130,13 @@ async function orderOnce(store: StoreClient, count: number, tally: Tally, stop: 
     .placeOrder({ name, quantity: 1, key: randomUUID(), deadlineMs: 15_000 })
     .catch((error: Error) => ({ kind: error.name }));
   if (stop.aborted) return 0;
-  const tookMs = performance.now() - startedAt;
+  const latencyMs = performance.now() - startedAt;
   if (outcome.kind === 'placed') {
-    tally.placedMs.push(tookMs);
+    tally.placedMs.push(latencyMs);
     return 0;
   }
   if (outcome.kind === 'overloaded' || outcome.kind === 'no_leader' || outcome.kind === 'unavailable')
-    tally.refusedMs.push(tookMs);
+    tally.rejectedMs.push(latencyMs);
   else tally.other.set(outcome.kind, (tally.other.get(outcome.kind) ?? 0) + 1);
   return 'retryAfterMs' in outcome ? (outcome.retryAfterMs ?? 1000) : 1000;
 }

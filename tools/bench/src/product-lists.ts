@@ -11,14 +11,17 @@ interface List {
   readonly path: string;
   readonly toys: number;
   readonly encoding: string;
-  /** Of each round: CPU of frontend and catalog, µs a toy. */
+  /** For each round, the CPU time of the frontend and the catalog per toy, in µs. */
   readonly micros: number[];
   readonly perSecond: number[];
 }
 
 const largest = Array.from({ length: 10_000 }, (_, number) => `toy number ${number}`);
 
-/** `GET /products` of a shop with ten toys and of one with ten thousand, in turns: a toy must not cost more in the large one. */
+/**
+ * Measures `GET /products` alternately with ten toys and with ten thousand. The cost per toy must not be higher in the
+ * large store.
+ */
 export async function benchProductLists({ rounds = 5, seconds = 2 } = {}): Promise<Measurement> {
   return withStore((small) =>
     withStore(
@@ -64,7 +67,7 @@ function toMeasurement(
   const [small, ...others] = lists as [List, ...List[]];
   const ratios = ({ micros }: List): readonly number[] =>
     micros.map((each, number) => each / (small.micros[number] as number));
-  const dearest = round(Math.max(...others.map((list) => median(ratios(list)))), 2);
+  const highestRatio = round(Math.max(...others.map((list) => median(ratios(list)))), 2);
   return {
     title: 'The list of toys',
     conditions: `GET /products over 4 connections; medians of ${rounds} interleaved rounds of ${seconds} s; CPU of frontend and catalog`,
@@ -79,8 +82,8 @@ function toMeasurement(
     goals: [
       {
         goal: 'the CPU time per toy is no higher in a large catalog',
-        measured: `at most ${dearest} times as much`,
-        met: dearest <= 1,
+        measured: `at most ${highestRatio} times as much`,
+        met: highestRatio <= 1,
       },
     ],
   };

@@ -49,7 +49,7 @@ const lost = {
 };
 
 describe('LatencyRecorder', () => {
-  it('gives percentiles in milliseconds within three digits', () => {
+  it('returns percentiles in milliseconds with three significant digits', () => {
     const recorder = new LatencyRecorder();
     for (let ms = 1; ms <= 100; ms += 1) recorder.record(ms);
 
@@ -70,7 +70,7 @@ describe('LatencyRecorder', () => {
     expect(new LatencyRecorder().summary()).toEqual({ count: 0, p50Ms: null, p95Ms: null, p99Ms: null, maxMs: null });
   });
 
-  it('takes over what another recorder has seen', () => {
+  it('merges the samples of another recorder', () => {
     const [one, other] = [new LatencyRecorder(), new LatencyRecorder()];
     one.record(1);
     other.record(9);
@@ -83,7 +83,7 @@ describe('LatencyRecorder', () => {
 });
 
 describe('summarizeRun', () => {
-  it('adds the sessions up', () => {
+  it('sums the results of all sessions', () => {
     expect(run(session(), session({ placed: 5, retries: 0 }))).toMatchObject({
       queries: 40,
       orders: { placed: 9, refused: 2 },
@@ -95,16 +95,16 @@ describe('summarizeRun', () => {
 describe('isRunOk', () => {
   it.each<[string, Partial<SessionReport>, boolean]>([
     ['every order matches', {}, true],
-    ['orders were refused for want of stock', { refused: 9 }, true],
-    ['orders failed for want of a leader', { failed: 9 }, true],
+    ['orders were rejected for lack of stock', { refused: 9 }, true],
+    ['orders failed because there was no leader', { failed: 9 }, true],
     ['an order was lost', { mismatches: [lost] }, false],
     ['an order has no outcome', { unresolved: 1 }, false],
-    ['an answer was wrong', { wrongAnswers: ['status 418'] }, false],
+    ['a response was invalid', { wrongAnswers: ['status 418'] }, false],
     ['every toy was sold out', { placed: 0, refused: 0, soldOut: 5 }, true],
-    ['nobody wanted to order', { placed: 0, refused: 0, wanted: 0 }, true],
-    ['the store took not one order', { placed: 0, refused: 0, failed: 5 }, false],
-    ['no visit got an answer', { placed: 0, refused: 0, unseen: 5, failedQueries: 20 }, false],
-    ['an order was not checked any more', { unverified: 1 }, false],
+    ['no order was planned', { placed: 0, refused: 0, wanted: 0 }, true],
+    ['every order failed', { placed: 0, refused: 0, failed: 5 }, false],
+    ['every product query failed', { placed: 0, refused: 0, unseen: 5, failedQueries: 20 }, false],
+    ['an order was left unverified', { unverified: 1 }, false],
   ])('when %s: %#', (_, over, ok) => {
     expect(isRunOk(run(session(over)))).toBe(ok);
   });
@@ -122,11 +122,11 @@ const report = (run: RunReport, over: Partial<FleetReport> = {}): FleetReport =>
 });
 
 describe('reportText', () => {
-  it('says that all orders match, with the seed that repeats the run', () => {
+  it('reports that all orders match, with the seed that repeats the run', () => {
     expect(reportText(report(run(session())))).toMatch(/All 4 orders match their records\. Seed 42\./);
   });
 
-  it('shows no percentile of a few requests', () => {
+  it('omits percentiles when there are too few requests', () => {
     const queried = run(session());
     const query = { ...queried.latency.query, count: 5, p50Ms: 1, p95Ms: 2, p99Ms: 2, maxMs: 2 };
 
@@ -148,18 +148,18 @@ describe('reportText', () => {
       { ...none, soldOut: 4, refused: 1 },
       /No order was placed, so there was none to verify: 5 wanted to order, 4 found the toy sold out, 1 had the order rejected\./,
     ],
-    ['that nobody wanted to order', { ...none, wanted: 0 }, /No shopper tried to order/],
-    ['what is wrong besides', { unresolved: 1 }, /All 4 orders match their records\. But 1 order has no outcome yet\./],
+    ['that no order was planned', { ...none, wanted: 0 }, /No shopper tried to order/],
+    ['further problems', { unresolved: 1 }, /All 4 orders match their records\. But 1 order has no outcome yet\./],
     [
-      'that the store served nobody',
+      'that the store served no request',
       { ...none, unseen: 5, failedQueries: 20 },
       /5 could not read the toy\. But the store served no client\./,
     ],
-  ])('says %s', (_, over, text) => {
+  ])('reports %s', (_, over, text) => {
     expect(reportText(report(run(session(over))))).toMatch(text);
   });
 
-  it('says how far an interrupted run came, and what was not verified', () => {
+  it('reports the progress of an interrupted run and its unverified orders', () => {
     const text = reportText(report(run(session({ queries: 9, unverified: 1 })), { interrupted: true }));
 
     expect(text).toMatch(

@@ -6,7 +6,7 @@ import { MemoryOrderRecords } from '../records/order-records.js';
 import { FakeStore, problem } from '../testing/fake-store.js';
 import { type Interruption, runSession, type SessionClock } from './run-session.js';
 
-/** Time that only sleeping moves. */
+/** A clock that advances only when the session sleeps. */
 class FakeClock implements SessionClock {
   readonly sleeps: number[] = [];
   private nowMs = 0;
@@ -48,9 +48,9 @@ async function shop(
   return { report, clock, latencies, records };
 }
 
-const look = (product: string): Visit => ({ product, order: undefined });
+const queryOnly = (product: string): Visit => ({ product, order: undefined });
 const buy = (product: string, quantity = 1): Visit => ({ product, order: { quantity } });
-/** Somebody interrupts the session while this visit goes on. */
+/** Returns a visit that interrupts the session as soon as it starts. */
 const stopsAt = (stop: AbortController, product: string): Visit => ({
   get product() {
     stop.abort();
@@ -60,10 +60,10 @@ const stopsAt = (stop: AbortController, product: string): Visit => ({
 });
 
 describe('runSession', () => {
-  it('looks at each product, orders where the plan says so and finds its orders again', async () => {
+  it('queries each product, places the planned orders and reads them back', async () => {
     const store = new FakeStore();
 
-    const { report, latencies, records } = await shop(store, [look('tux'), buy('lego', 3), buy('tux', 2)]);
+    const { report, latencies, records } = await shop(store, [queryOnly('tux'), buy('lego', 3), buy('tux', 2)]);
 
     expect(report).toMatchObject({ queries: 3, placed: 2, refused: 0, retries: 0, mismatches: [], wrongAnswers: [] });
     expect(store.orders).toEqual([
@@ -84,13 +84,13 @@ describe('runSession', () => {
   ])('records the acknowledged cost and checks it against a stored cost of %s', async (stored, details) => {
     const store = new FakeStore();
     store.priceCents = 2_599;
-    const answer: FakeStore['answer'] = (call) => {
+    const respond: FakeStore['answer'] = (call) => {
       if (stored === undefined) store.costs.delete(0);
       else store.costs.set(0, stored);
       return store.answer(call);
     };
 
-    const { report, records } = await shop({ answer }, [buy('tux', 3)]);
+    const { report, records } = await shop({ answer: respond }, [buy('tux', 3)]);
 
     expect(records.acknowledged()).toMatchObject([{ number: 0, cost: 77.97 }]);
     expect(report.mismatches.map(({ detail }) => detail)).toEqual(details);
@@ -105,17 +105,17 @@ describe('runSession', () => {
     expect(store.keysSeen).toEqual([]);
   });
 
-  it('orders nothing of a product that is out of stock', async () => {
+  it('does not order a product that is out of stock', async () => {
     const store = new FakeStore();
     store.stock = 0;
 
-    const { report } = await shop(store, [buy('tux'), look('tux')]);
+    const { report } = await shop(store, [buy('tux'), queryOnly('tux')]);
 
     expect(store.keysSeen).toEqual([]);
     expect(report).toMatchObject({ wanted: 1, soldOut: 1, placed: 0 });
   });
 
-  it('counts an order for more than there is as refused', async () => {
+  it('counts an order that exceeds the stock as rejected', async () => {
     const store = new FakeStore();
     store.stock = 2;
 
@@ -132,7 +132,7 @@ describe('runSession', () => {
     ['503', problem(503, 'no-leader')],
     ['504', problem(504, 'outcome-unknown')],
     ['502', { kind: 'answer', status: 502 }],
-  ])('tries again with the same key two seconds after %s, and orders once', async (_, fault) => {
+  ])('retries with the same key two seconds after %s, and places the order once', async (_, fault) => {
     const store = new FakeStore();
     store.faults.push(fault, fault);
 
@@ -145,7 +145,7 @@ describe('runSession', () => {
     expect(latencies.order).toEqual([4000]);
   });
 
-  it('counts an order as failed when four tries certainly placed nothing', async () => {
+  it('counts an order as failed when four attempts certainly placed nothing', async () => {
     const store = new FakeStore();
     store.faults.push(...Array.from({ length: 4 }, () => problem(503, 'no-leader')));
 
@@ -202,7 +202,7 @@ describe('runSession', () => {
     ]);
   });
 
-  it('reports an acknowledged order that has become another', async () => {
+  it('reports an acknowledged order that is read back with different content', async () => {
     const store = new FakeStore();
 
     const { report } = await shop(store, [
@@ -221,7 +221,7 @@ describe('runSession', () => {
     );
   });
 
-  it('reports an answer that a correct store would not give', async () => {
+  it('reports a response that a correct store would not send', async () => {
     const store = new FakeStore();
     store.faults.push(problem(422, 'key-reused'));
 
@@ -230,7 +230,7 @@ describe('runSession', () => {
     expect(report).toMatchObject({ placed: 0, wrongAnswers: [expect.stringContaining('key-reused')] });
   });
 
-  it('makes no further visit when it is to stop, and checks what it has ordered', async () => {
+  it('starts no further visit after the stop signal, and still verifies its orders', async () => {
     const stop = new AbortController();
     const store = new FakeStore();
 
@@ -243,10 +243,10 @@ describe('runSession', () => {
     expect(store.orders).toHaveLength(1);
   });
 
-  it('keeps the order in flight pending, and says what it did not check, when there is no time left', async () => {
+  it('keeps the order in flight pending and reports unverified orders when it has to give up', async () => {
     const [stop, giveUp] = [new AbortController(), new AbortController()];
     const store = new FakeStore();
-    const answer: FakeStore['answer'] = (call) => {
+    const respond: FakeStore['answer'] = (call) => {
       if (store.orders.length === 1 && call.method === 'POST') {
         stop.abort();
         giveUp.abort();
@@ -255,7 +255,7 @@ describe('runSession', () => {
     };
 
     const { report, records, clock } = await shop(
-      { answer },
+      { answer: respond },
       [buy('tux'), buy('lego'), buy('barbie')],
       new MemoryOrderRecords(),
       { stop: stop.signal, giveUp: giveUp.signal },
@@ -273,13 +273,13 @@ describe('runSession', () => {
 
     await runSession(
       { store, records: new MemoryOrderRecords(), clock, observer, newKey: () => 'key' },
-      { client: 'client-1', visits: [look('tux'), buy('tux')], pauseMs: 50 },
+      { client: 'client-1', visits: [queryOnly('tux'), buy('tux')], pauseMs: 50 },
     );
 
     expect(clock.sleeps).toEqual([50, 50]);
   });
 
-  it('writes an attempt down before it sends it', async () => {
+  it('records an order before it sends it', async () => {
     const store = new FakeStore();
     const records = new MemoryOrderRecords();
     const intend = records.intend.bind(records);

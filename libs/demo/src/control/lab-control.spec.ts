@@ -3,13 +3,13 @@ import type { AddressInfo } from 'node:net';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { labCommandsPath, labPagePath } from '@toystore/contracts';
 import {
-  ask,
+  sendCommand,
   command,
-  commandWords,
+  describeCommandResult,
   fetchBreakages,
   fetchLabView,
   isLab,
-  orderWords,
+  describeActionResult,
   parseLabAccess,
 } from './lab-control.js';
 
@@ -24,22 +24,22 @@ async function lab(
   status: number,
   answer: string,
 ): Promise<{ url: string; heard: { token: unknown; body: string }[] }> {
-  const heard: { token: unknown; body: string }[] = [];
+  const received: { token: unknown; body: string }[] = [];
   const server = createServer((request, response) => {
     let body = '';
     request.on('data', (chunk: Buffer) => (body += chunk.toString()));
     request.on('end', () => {
-      heard.push({ token: request.headers.authorization, body });
+      received.push({ token: request.headers.authorization, body });
       response.writeHead(status).end(answer);
     });
   });
   servers.push(server);
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  return { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/commands`, heard };
+  return { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/commands`, heard: received };
 }
 
-describe('the way from the page to the lab', () => {
-  it('is read from the fragment that the lab puts into the address of the page', () => {
+describe("the lab page's access to the lab", () => {
+  it('is parsed from the URL fragment that the lab generates', () => {
     const { hash } = new URL(labPagePath({ controlPort: 40123, token }), 'http://127.0.0.1:8080');
 
     expect(parseLabAccess(hash)).toEqual({ url: `http://127.0.0.1:40123${labCommandsPath}`, token });
@@ -52,7 +52,7 @@ describe('the way from the page to the lab', () => {
     },
   );
 
-  it('asks the lab for what its store can suffer, and offers nothing of a lab that has nothing', async () => {
+  it('fetches the faults that the store supports, and offers none if the lab does not know the command', async () => {
     const breakages = [{ key: 'l', title: 'Kill the leader', what: '…', command: '…', order: { kind: 'kill' } }];
     const { url } = await lab(200, JSON.stringify({ breakages }));
     const earlier = await lab(409, '{"error":{"code":"invalid-command","message":"Unknown command"}}');
@@ -61,36 +61,38 @@ describe('the way from the page to the lab', () => {
     expect(await fetchBreakages({ url: earlier.url, token })).toEqual([]);
   });
 
-  it('lets shoppers in with the same question that tells how things are', async () => {
-    const { url, heard } = await lab(200, '{"hasFaults":false}');
+  it("starts the shoppers and fetches the lab's view in one request", async () => {
+    const { url, heard: received } = await lab(200, '{"hasFaults":false}');
 
-    const answers = [await fetchLabView({ url, token }), await fetchLabView({ url, token }, 'stop')];
+    const responses = [await fetchLabView({ url, token }), await fetchLabView({ url, token }, 'stop')];
 
-    expect(answers).toEqual([
-      { kind: 'done', said: { hasFaults: false } },
-      { kind: 'done', said: { hasFaults: false } },
+    expect(responses).toEqual([
+      { kind: 'done', body: { hasFaults: false } },
+      { kind: 'done', body: { hasFaults: false } },
     ]);
-    expect(heard.map(({ body }) => body)).toEqual(['{"kind":"watch"}', '{"kind":"traffic","wish":"stop"}']);
+    expect(received.map(({ body }) => body)).toEqual(['{"kind":"watch"}', '{"kind":"traffic","wish":"stop"}']);
   });
 
-  it('tells what was done by its title, and why it was not', async () => {
+  it('reports an action by its title, with the reason if it failed', async () => {
     const { url } = await lab(200, '{"name":"order-2","pid":4711}');
-    const refusing = await lab(409, '{"error":{"code":"no-leader","message":"No order replica leads."}}');
+    const rejecting = await lab(409, '{"error":{"code":"no-leader","message":"No order replica leads."}}');
     const order = { kind: 'pause', name: 'leader' };
 
-    expect(orderWords('Pause the leader', await ask({ url, token }, order))).toBe('You: Pause the leader: order-2.');
-    expect(orderWords('Pause the leader', await ask({ url: refusing.url, token }, order))).toBe(
+    expect(describeActionResult('Pause the leader', await sendCommand({ url, token }, order))).toBe(
+      'You: Pause the leader: order-2.',
+    );
+    expect(describeActionResult('Pause the leader', await sendCommand({ url: rejecting.url, token }, order))).toBe(
       '“Pause the leader” failed: No order replica leads.',
     );
   });
 
-  it('carries a command there and says what came of it', async () => {
-    const { url, heard } = await lab(200, '{"name":"order-1","pid":4711}');
+  it('sends a command and describes its result', async () => {
+    const { url, heard: received } = await lab(200, '{"name":"order-1","pid":4711}');
 
-    const answer = await command({ url, token }, 'kill', 'order-1');
+    const response = await command({ url, token }, 'kill', 'order-1');
 
-    expect(heard).toEqual([{ token: `Bearer ${token}`, body: '{"kind":"kill","name":"order-1","signal":"KILL"}' }]);
-    expect(commandWords('kill', 'order-1', answer)).toBe('You: order-1 (pid 4711) was killed (SIGKILL).');
+    expect(received).toEqual([{ token: `Bearer ${token}`, body: '{"kind":"kill","name":"order-1","signal":"KILL"}' }]);
+    expect(describeCommandResult('kill', 'order-1', response)).toBe('You: order-1 (pid 4711) was killed (SIGKILL).');
   });
 
   it.each([
@@ -101,13 +103,15 @@ describe('the way from the page to the lab', () => {
       '{"error":{"code":"invalid-command","message":"wrong token"}}',
       /the lab is unreachable or has not authorized this page/,
     ],
-  ])('says why nothing came of it: %d %s', async (status, body, words) => {
+  ])('explains why a command failed: %d %s', async (status, body, message) => {
     const { url } = await lab(status, body);
 
-    expect(commandWords('start', 'order-1', await command({ url, token }, 'start', 'order-1'))).toMatch(words);
+    expect(describeCommandResult('start', 'order-1', await command({ url, token }, 'start', 'order-1'))).toMatch(
+      message,
+    );
   });
 
-  it('knows a lab by its knowing the token', async () => {
+  it('recognizes a lab by whether it accepts the token', async () => {
     const known = await lab(200, '{}');
     const other = await lab(401, '{}');
 
@@ -115,7 +119,7 @@ describe('the way from the page to the lab', () => {
     expect(known.heard).toEqual([{ token: `Bearer ${token}`, body: '{"kind":"status"}' }]);
   });
 
-  it('says that nobody is there', async () => {
+  it('reports that the lab does not respond', async () => {
     const { url } = await lab(200, '{}');
     await new Promise((resolve) => servers.splice(0)[0]?.close(resolve));
 

@@ -1,7 +1,7 @@
 import type { Lesson, Rule } from '@toystore/contracts/recording';
 
-/** What the page of rules is told. A search may take longer than a request, so the page asks until it has ended. */
-export type LessonsAnswer =
+/** A response to the rules page. A search can outlast a request, so the page polls until it has finished. */
+export type LessonsResponse =
   | { readonly kind: 'rules'; readonly rules: readonly Rule[] }
   | { readonly kind: 'lesson'; readonly lesson: Lesson }
   | { readonly kind: 'searching' }

@@ -1,42 +1,42 @@
 import type { Lesson, Rule } from '@toystore/contracts/recording';
-import type { LessonsAnswer } from '../control/lessons-answer.js';
+import type { LessonsResponse } from '../control/lessons-answer.js';
 
-/** Whoever can take rules out. The message of a rejection is shown on the page. */
+/** Lists the safety rules and simulates a run with one disabled. The message of a rejection is shown on the page. */
 export interface RuleSource {
   list(): Promise<readonly Rule[]>;
   lesson(name: string): Promise<Lesson>;
 }
 
-const answersKeptMax = 32;
+const cachedResponsesMax = 32;
 
-/** Answers the page of rules at once. Runs one search at a time, and keeps what was found. */
+/** Responds to the rules page without waiting for a search. It runs one search at a time and caches the results. */
 export class Lessons {
-  private readonly answers = new Map<string | undefined, LessonsAnswer>();
+  private readonly responses = new Map<string | undefined, LessonsResponse>();
   private isSearching = false;
 
   constructor(private readonly source: RuleSource) {}
 
-  /** @param name undefined: the list of rules */
-  ask(name: string | undefined): LessonsAnswer {
-    const answer = this.answers.get(name);
-    // A failure is told once: asking again tries again.
-    if (answer?.kind === 'failed') this.answers.delete(name);
-    if (answer === undefined && !this.isSearching) void this.search(name);
-    return answer ?? { kind: 'searching' };
+  /** @param name the rule to disable, or undefined for the list of rules */
+  ask(name: string | undefined): LessonsResponse {
+    const response = this.responses.get(name);
+    // A failure is reported once, so that the next request retries the search.
+    if (response?.kind === 'failed') this.responses.delete(name);
+    if (response === undefined && !this.isSearching) void this.search(name);
+    return response ?? { kind: 'searching' };
   }
 
   private async search(name: string | undefined): Promise<void> {
     this.isSearching = true;
-    if (this.answers.size >= answersKeptMax) this.answers.clear();
+    if (this.responses.size >= cachedResponsesMax) this.responses.clear();
     try {
-      this.answers.set(
+      this.responses.set(
         name,
         name === undefined
           ? { kind: 'rules', rules: await this.source.list() }
           : { kind: 'lesson', lesson: await this.source.lesson(name) },
       );
     } catch (error) {
-      this.answers.set(name, { kind: 'failed', why: error instanceof Error ? error.message : String(error) });
+      this.responses.set(name, { kind: 'failed', why: error instanceof Error ? error.message : String(error) });
     } finally {
       this.isSearching = false;
     }

@@ -2,32 +2,32 @@ import type { CacheView, ClusterView, MemberView } from '@toystore/contracts';
 
 export type Tone = 'plain' | 'good' | 'warn' | 'bad';
 
-/** Something that has happened since the view before. */
-export interface Happening {
+/** An event that has occurred since the previous view. */
+export interface ClusterEvent {
   readonly tone: Tone;
   readonly text: string;
 }
 
-/** One late answer is no news. */
-const missedUntilTold = 2;
+/** A single late response is not worth reporting. */
+const missedViewsMin = 2;
 
 /**
- * Tells what happened from one view of the store to the next. What began and ended between two views is not seen; sales
- * and hits are not told, they are too many.
+ * Derives events from consecutive views of the store. It misses a change that is undone between two views. Sales and
+ * cache hits are too frequent to report.
  */
 export class ClusterStory {
   private before: ClusterView | undefined;
-  /** Members whose loss was told, by what was told of it. */
+  /** The members that were reported as lost, with the reported state. */
   private readonly lost = new Map<string, 'gone' | 'silent'>();
-  /** How many views in a row a member has been silent. */
+  /** The number of consecutive views in which each member has not responded. */
   private readonly missed = new Map<string, number>();
   /** Members that came back behind the others and have not caught up yet. */
   private readonly behind = new Set<string>();
-  /** The catalog's last known one: while there is no session there is none. */
+  /** The catalog's last known epoch. A view has no epoch while the frontend has no session. */
   private epoch: number | null = null;
 
-  /** What is news in this view, in the order in which it is best read. */
-  next(view: ClusterView): readonly Happening[] {
+  /** Returns the events since the previous view, in reading order. */
+  next(view: ClusterView): readonly ClusterEvent[] {
     const before = this.before;
     this.before = view;
     const epochBefore = this.epoch;
@@ -41,16 +41,16 @@ export class ClusterStory {
     ];
   }
 
-  private members(before: readonly MemberView[], now: readonly MemberView[]): Happening[] {
+  private members(before: readonly MemberView[], now: readonly MemberView[]): ClusterEvent[] {
     const left = before.filter(({ id }) => now.every((member) => member.id !== id));
     for (const { id } of left) this.forget(id);
     return [
-      ...left.map(({ id }): Happening => ({ tone: 'plain', text: `${id} is no longer a member.` })),
+      ...left.map(({ id }): ClusterEvent => ({ tone: 'plain', text: `${id} is no longer a member.` })),
       ...now.flatMap((member) => {
         const earlier = before.find(({ id }) => id === member.id);
         return earlier === undefined
           ? [{ tone: 'plain' as const, text: `${member.id} has joined as a ${member.kind}.` }]
-          : [...this.answers(member, now), ...states(earlier, member)];
+          : [...this.responsiveEvents(member, now), ...states(earlier, member)];
       }),
     ];
   }
@@ -61,15 +61,15 @@ export class ClusterStory {
     this.behind.delete(id);
   }
 
-  private answers(now: MemberView, group: readonly MemberView[]): Happening[] {
+  private responsiveEvents(now: MemberView, group: readonly MemberView[]): ClusterEvent[] {
     const { id, answer } = now;
     const missed = answer === 'silent' ? (this.missed.get(id) ?? 0) + 1 : 0;
     this.missed.set(id, missed);
     if (answer === 'status') return this.present(now, group);
     this.behind.delete(id);
-    const told = this.lost.get(id);
-    // Dead stays dead while its port, or what stands in for it, once does not answer in time.
-    if (told === 'gone' || told === answer || (answer === 'silent' && missed < missedUntilTold)) return [];
+    const reported = this.lost.get(id);
+    // A dead member stays dead, even if its port, or a proxy in front of it, times out once.
+    if (reported === 'gone' || reported === answer || (answer === 'silent' && missed < missedViewsMin)) return [];
     this.lost.set(id, answer);
     return [
       answer === 'gone'
@@ -78,20 +78,20 @@ export class ClusterStory {
     ];
   }
 
-  private present(now: MemberView, group: readonly MemberView[]): Happening[] {
+  private present(now: MemberView, group: readonly MemberView[]): ClusterEvent[] {
     const { id } = now;
     const behind = entriesBehind(now, group);
     if (this.lost.delete(id)) {
       if (behind > 0) this.behind.add(id);
       return [{ tone: 'good', text: `${id} is back${behind > 0 ? `, ${entries(behind)} behind` : ''}.` }];
     }
-    // While its log is not open yet nothing is known of how far that is.
+    // A member's progress is unknown until its log is open.
     if (behind > 0 || !isOpen(now) || !this.behind.delete(id)) return [];
     return [{ tone: 'good', text: `${id} has caught up to entry ${now.lastLogIndex}.` }];
   }
 }
 
-/** Whether a member that answers has its log open; before that its figures are no figures. */
+/** Whether a member responds and has opened its log. Until then, its log indexes are meaningless. */
 export function isOpen({ answer, role }: MemberView): boolean {
   return answer === 'status' && role !== 'stopped';
 }
@@ -106,15 +106,15 @@ export function entries(count: number): string {
   return count === 1 ? '1 entry' : `${count} entries`;
 }
 
-function first({ frontend, leader }: ClusterView): Happening {
+function first({ frontend, leader }: ClusterView): ClusterEvent {
   return leader === null
     ? { tone: 'warn', text: `Watching through ${frontend}, which knows no leader.` }
     : { tone: 'plain', text: `Watching through ${frontend}. ${leader.id} leads in term ${leader.term}.` };
 }
 
-function states(before: MemberView, now: MemberView): Happening[] {
+function states(before: MemberView, now: MemberView): ClusterEvent[] {
   if (now.answer !== 'status') return [];
-  const news: Happening[] = [];
+  const news: ClusterEvent[] = [];
   if (now.kind !== before.kind) news.push({ tone: 'plain', text: `${now.id} is a ${now.kind} now.` });
   if (now.isDiskFull && !before.isDiskFull) news.push({ tone: 'bad', text: `The disk of ${now.id} is full.` });
   if (!now.isDiskFull && before.isDiskFull) news.push({ tone: 'good', text: `The disk of ${now.id} has space again.` });
@@ -123,15 +123,15 @@ function states(before: MemberView, now: MemberView): Happening[] {
   return news;
 }
 
-function leaderNews({ leader: before }: ClusterView, { frontend, leader: now }: ClusterView): Happening[] {
+function leaderNews({ leader: before }: ClusterView, { frontend, leader: now }: ClusterView): ClusterEvent[] {
   if (now === null)
     return before === null ? [] : [{ tone: 'warn', text: `${frontend} knows no leader: its orders wait.` }];
   if (before !== null && before.id === now.id && before.term === now.term) return [];
   return [{ tone: 'good', text: `${now.id} leads in term ${now.term}.` }];
 }
 
-function cacheNews(before: CacheView, now: CacheView, epochBefore: number | null): Happening[] {
-  const news: Happening[] = [];
+function cacheNews(before: CacheView, now: CacheView, epochBefore: number | null): ClusterEvent[] {
+  const news: ClusterEvent[] = [];
   if (before.isLeaseInForce && !now.isLeaseInForce)
     news.push({ tone: 'warn', text: 'The cache has lost its lease: it serves nothing until the catalog renews it.' });
   if (now.epoch !== null && epochBefore !== null && now.epoch !== epochBefore)

@@ -4,13 +4,13 @@ import { arrange, part, showText, showTexts } from '../picture/page-elements.js'
 import { memberCard } from '../picture/member-card.js';
 import { offer, type OnCommand, processButtons } from './process-buttons.js';
 
-const standings: Readonly<Record<LabProcess['state'], { readonly badge: string; readonly tone: string }>> = {
+const badges: Readonly<Record<LabProcess['state'], { readonly badge: string; readonly tone: string }>> = {
   running: { badge: 'running', tone: 'follows' },
   paused: { badge: 'paused', tone: 'dead' },
   dead: { badge: 'down', tone: 'dead' },
 };
 
-/** One card a frontend, as the lab knows it. */
+/** Shows one card per frontend, with the process state that the lab reports. */
 export class FrontendCards {
   private readonly cards = new Map<string, HTMLElement>();
 
@@ -29,7 +29,7 @@ export class FrontendCards {
 
   private shown({ name, state, url }: LabProcess): HTMLElement {
     const card = this.cards.get(name) ?? this.newCard(name);
-    const { badge, tone } = standings[state];
+    const { badge, tone } = badges[state];
     card.dataset['standing'] = tone;
     showText(part(card, '.badge'), badge);
     showTexts(part(card, '.member-facts'), [url === location.origin ? 'Serves this page.' : url]);

@@ -3,10 +3,10 @@ import { fetchLabView, type LabAccess } from '../control/lab-control.js';
 
 const pollMs = { busy: 200, idle: 1_000 } as const;
 
-/** Asks the lab how things are, several times a second while there are shoppers, and not at all while nobody looks. */
+/** Polls the lab's view: several times a second while shoppers are running, and not at all while the page is hidden. */
 export class LabWatch {
   private timer: ReturnType<typeof setTimeout> | undefined;
-  private latestAsk = 0;
+  private latestRequest = 0;
   private latest: LabView | undefined;
   private onView: (view: LabView) => void = () => undefined;
 
@@ -14,23 +14,23 @@ export class LabWatch {
 
   start(onView: (view: LabView) => void): void {
     this.onView = onView;
-    document.addEventListener('visibilitychange', () => void this.look());
-    void this.look();
+    document.addEventListener('visibilitychange', () => void this.refresh());
+    void this.refresh();
   }
 
-  /** Also after something was changed, so that it is seen at once. */
-  async look(wish?: TrafficWish | 'stop'): Promise<void> {
+  /** Polls now. Call this after a change, so that the page shows it immediately. */
+  async refresh(settings?: TrafficWish | 'stop'): Promise<void> {
     clearTimeout(this.timer);
-    if (document.hidden && wish === undefined) return;
-    const ask = (this.latestAsk += 1);
-    const answer = await fetchLabView(this.access, wish);
-    // A slow answer must not put an older state on the page.
-    if (ask !== this.latestAsk) return;
-    if (answer.kind === 'done') {
-      this.latest = answer.said;
-      this.onView(answer.said);
+    if (document.hidden && settings === undefined) return;
+    const request = (this.latestRequest += 1);
+    const response = await fetchLabView(this.access, settings);
+    // A slow response must not overwrite a newer one.
+    if (request !== this.latestRequest) return;
+    if (response.kind === 'done') {
+      this.latest = response.body;
+      this.onView(response.body);
     }
     const isIdle = this.latest === undefined || this.latest.traffic.state === 'idle';
-    this.timer = setTimeout(() => void this.look(), isIdle ? pollMs.idle : pollMs.busy);
+    this.timer = setTimeout(() => void this.refresh(), isIdle ? pollMs.idle : pollMs.busy);
   }
 }

@@ -10,12 +10,12 @@ import { listenForKeys } from './keyboard.js';
 import { findLabAccess, watchForAnotherAccess } from '../control/lab-access.js';
 import { fetchCluster } from './lab-api.js';
 import {
-  ask,
+  sendCommand,
   command,
-  commandWords,
+  describeCommandResult,
   fetchBreakages,
   type LabAccess,
-  orderWords,
+  describeActionResult,
   type ProcessCommand,
 } from '../control/lab-control.js';
 import { LabWatch } from './lab-watch.js';
@@ -36,10 +36,10 @@ const lab = access && new LabWatch(access);
 const onCommand =
   access &&
   (async (kind: ProcessCommand, name: string): Promise<void> => {
-    const answer = await command(access, kind, name);
-    const tone = answer.kind === 'done' ? 'plain' : 'warn';
-    happenings.add([{ tone, text: commandWords(kind, name, answer) }], new Date());
-    await lab?.look();
+    const response = await command(access, kind, name);
+    const tone = response.kind === 'done' ? 'plain' : 'warn';
+    happenings.add([{ tone, text: describeCommandResult(kind, name, response) }], new Date());
+    await lab?.refresh();
   });
 document.body.dataset['commands'] = access ? 'here' : 'elsewhere';
 
@@ -85,7 +85,7 @@ function show(view: ClusterView): void {
   isReached = true;
 }
 
-/** What is on the page stays there, dimmed: it is how the store was. */
+/** Reports that the frontend is unreachable. The last known state stays on the page, dimmed. */
 function showLoss(): void {
   if (isReached) happenings.add([{ tone: 'bad', text: 'This frontend does not respond.' }], new Date());
   showFreshness('lost', 'This frontend does not respond; retrying');
@@ -98,7 +98,7 @@ function showFreshness(state: 'live' | 'lost', text: string): void {
   showText(byId('freshness-text'), text);
 }
 
-/** One question at a time, and none while nobody looks. */
+/** Polls the cluster with one request at a time, and pauses while the page is hidden. */
 async function watch(): Promise<void> {
   if (isWatching) return;
   isWatching = true;
@@ -123,7 +123,7 @@ document.addEventListener('visibilitychange', () => {
 void watch();
 if (access && lab && onCommand) await offerToBreak({ access, lab, onCommand });
 
-/** Everything that takes the lab: shoppers, frontends, and what can be broken. */
+/** Sets up the controls that need the lab: shoppers, frontend buttons and faults. */
 async function offerToBreak({
   access,
   lab,
@@ -133,21 +133,24 @@ async function offerToBreak({
   readonly lab: LabWatch;
   readonly onCommand: OnCommand;
 }): Promise<void> {
-  /** Has the lab carry out something, and tells what came of it. */
-  const carryOut = async (title: string, order: object): Promise<void> => {
-    const answer = await ask<{ readonly name?: string }>(access, order);
-    happenings.add([{ tone: answer.kind === 'done' ? 'plain' : 'warn', text: orderWords(title, answer) }], new Date());
-    await lab.look();
+  /** Sends a command to the lab and adds its result to the event list. */
+  const execute = async (title: string, order: object): Promise<void> => {
+    const response = await sendCommand<{ readonly name?: string }>(access, order);
+    happenings.add(
+      [{ tone: response.kind === 'done' ? 'plain' : 'warn', text: describeActionResult(title, response) }],
+      new Date(),
+    );
+    await lab.refresh();
   };
-  const traffic = new TrafficPanel((wish) => void lab.look(wish));
+  const traffic = new TrafficPanel((settings) => void lab.refresh(settings));
   const frontends = new FrontendCards(byId('frontends'), onCommand);
   const cuts = new CutPanel((order) =>
     order.kind === 'cut'
-      ? carryOut(`Partition ${order.a} from ${order.b}`, order)
-      : carryOut(`Reconnect ${order.pair.a} and ${order.pair.b}`, order),
+      ? execute(`Partition ${order.a} from ${order.b}`, order)
+      : execute(`Reconnect ${order.pair.a} and ${order.pair.b}`, order),
   );
   const breakages = new BreakageList(byId('breakages'), byId<HTMLTemplateElement>('breakage'), ({ title, order }) =>
-    carryOut(title, order),
+    execute(title, order),
   );
   const trace = new TracePanel(access, (logs) => replicas.showLogs(logs));
   lab.start((view) => {
@@ -163,7 +166,7 @@ async function offerToBreak({
   void tour.show();
   listenForKeys((key) => {
     if (key === 's') traffic.toggle();
-    else if (key === 't') tour.goOn();
+    else if (key === 't') tour.open();
     else return breakages.press(key);
     return true;
   });

@@ -1,14 +1,17 @@
 import type { TourResult, TourStep } from '@toystore/contracts';
-import { ask, type LabAccess } from '../control/lab-control.js';
+import { sendCommand, type LabAccess } from '../control/lab-control.js';
 import { byId, part, showText } from '../picture/page-elements.js';
 import { whenPressed } from './process-buttons.js';
 
-/** A step waits for elections and restarts. */
+/** The time limit of a step, which may have to wait for elections and restarts. */
 const stepLimitMs = 240_000;
 
 const closedKey = 'lab-tour-closed';
 
-/** The guided tour: one step after the other, each done by the lab, with what to look at and, once it held, why. */
+/**
+ * The guided tour. The lab runs each step, and the panel shows a hint before it and an explanation after it has
+ * succeeded.
+ */
 export class TourPanel {
   private readonly details = byId<HTMLDetailsElement>('tour');
   private readonly list = byId('tour-steps');
@@ -22,11 +25,11 @@ export class TourPanel {
   }
 
   async show(): Promise<void> {
-    const answer = await ask<{ readonly steps: readonly TourStep[] }>(this.access, { kind: 'tour' });
-    if (answer.kind !== 'done') return;
+    const response = await sendCommand<{ readonly steps: readonly TourStep[] }>(this.access, { kind: 'tour' });
+    if (response.kind !== 'done') return;
     const template = byId<HTMLTemplateElement>('tour-step');
     this.list.replaceChildren(
-      ...answer.said.steps.map(({ id, title, look, why }) => {
+      ...response.body.steps.map(({ id, title, look, why }) => {
         const row = part(template.content.cloneNode(true) as DocumentFragment, 'li');
         const button = part<HTMLButtonElement>(row, 'button');
         showText(button, title);
@@ -39,8 +42,8 @@ export class TourPanel {
     offerNext(this.list.firstElementChild);
   }
 
-  /** Opens the tour, with the keyboard on the step that is next. */
-  goOn(): void {
+  /** Opens the tour and focuses the next step. */
+  open(): void {
     this.details.open = true;
     const next = this.list.querySelector('[data-step="next"]') ?? this.list.firstElementChild;
     next?.querySelector('button')?.focus();
@@ -50,20 +53,24 @@ export class TourPanel {
     const found = part(row, '.tour-found');
     row.dataset['step'] = 'begun';
     showText(found, 'Running …');
-    const answer = await ask<TourResult>(this.access, { kind: 'tour', step }, stepLimitMs);
-    const isKept = answer.kind === 'done' && answer.said.ok;
-    row.dataset['step'] = isKept ? 'kept' : 'broken';
+    const response = await sendCommand<TourResult>(this.access, { kind: 'tour', step }, stepLimitMs);
+    const hasPassed = response.kind === 'done' && response.body.ok;
+    row.dataset['step'] = hasPassed ? 'kept' : 'broken';
     showText(
       found,
-      answer.kind === 'done' ? answer.said.found : answer.kind === 'refused' ? answer.why : 'The lab does not respond.',
+      response.kind === 'done'
+        ? response.body.found
+        : response.kind === 'refused'
+          ? response.why
+          : 'The lab does not respond.',
     );
-    if (!isKept) return;
+    if (!hasPassed) return;
     offerNext(row.nextElementSibling);
     row.nextElementSibling?.querySelector('button')?.focus();
   }
 }
 
-/** Says of a step that was not taken yet what to look at. */
+/** Marks a step that has not run yet as the next one, which reveals its hint. */
 function offerNext(row: Element | null): void {
   if (row instanceof HTMLElement && row.dataset['step'] === undefined) row.dataset['step'] = 'next';
 }

@@ -1,6 +1,6 @@
 import type { MessageTrace, TracedMessageKind, TracedMessage } from '@toystore/contracts';
 
-/** One message, put together from what both ends noticed. */
+/** One message, merged from the records of its sender and its receiver. */
 export interface Delivery {
   readonly from: string;
   readonly to: string;
@@ -11,36 +11,36 @@ export interface Delivery {
   heardMs: number | undefined;
 }
 
-const keptMs = 30_000;
-/** Votes with a longer pause between them are of two elections. */
+const retentionMs = 30_000;
+/** Votes that are further apart than this belong to different elections. */
 const electionPauseMs = 2_000;
 
-/** What replicas have said to each other in the last half minute. */
+/** Stores the messages that the replicas have exchanged in the last 30 seconds. */
 export class TraceMemory {
-  private readonly said = new Map<string, Delivery>();
-  /** The latest time that a replica has told of, by the machine's clock. */
+  private readonly deliveries = new Map<string, Delivery>();
+  /** The latest wall-clock time that any replica has reported. */
   nowMs = 0;
 
   add(replicas: readonly MessageTrace[]): void {
     for (const { nowMs, notes } of replicas) {
       this.nowMs = Math.max(this.nowMs, nowMs);
-      for (const note of notes) this.note(note);
+      for (const record of notes) this.record(record);
     }
-    for (const [key, said] of this.said) {
-      if (timeOf(said) > this.nowMs - keptMs) break;
-      this.said.delete(key);
+    for (const [key, delivery] of this.deliveries) {
+      if (timeOf(delivery) > this.nowMs - retentionMs) break;
+      this.deliveries.delete(key);
     }
   }
 
   between(fromMs: number, toMs: number): readonly Delivery[] {
-    return [...this.said.values()]
-      .filter((said) => timeOf(said) >= fromMs && timeOf(said) <= toMs)
+    return [...this.deliveries.values()]
+      .filter((delivery) => timeOf(delivery) >= fromMs && timeOf(delivery) <= toMs)
       .sort((one, other) => timeOf(one) - timeOf(other));
   }
 
-  /** From when to when votes were last asked for and given. */
+  /** Returns the time span of the vote requests and responses of the last election. */
   lastElection(): { readonly fromMs: number; readonly toMs: number } | undefined {
-    const votes = [...this.said.values()]
+    const votes = [...this.deliveries.values()]
       .filter(({ kind }) => kind === 'vote')
       .map(timeOf)
       .sort((one, other) => other - one);
@@ -49,12 +49,20 @@ export class TraceMemory {
     return toMs === undefined || fromMs === undefined ? undefined : { fromMs, toMs };
   }
 
-  private note({ from, to, kind, isAnswer, request, isSent, atMs, text }: TracedMessage): void {
+  private record({ from, to, kind, isAnswer, request, isSent, atMs, text }: TracedMessage): void {
     const key = `${from}>${to} ${request} ${isAnswer}`;
-    const said = this.said.get(key) ?? { from, to, kind, isAnswer, text, sentMs: undefined, heardMs: undefined };
-    if (isSent) said.sentMs = atMs;
-    else said.heardMs = atMs;
-    this.said.set(key, said);
+    const delivery = this.deliveries.get(key) ?? {
+      from,
+      to,
+      kind,
+      isAnswer,
+      text,
+      sentMs: undefined,
+      heardMs: undefined,
+    };
+    if (isSent) delivery.sentMs = atMs;
+    else delivery.heardMs = atMs;
+    this.deliveries.set(key, delivery);
   }
 }
 

@@ -3,19 +3,22 @@ import type { ServiceEvent } from '@toystore/domain/observer';
 import { describeMessage } from './describe-message.js';
 
 const entriesMax = 12;
-/** Of a busy replica the oldest notes are dropped: it says some hundred things a second. */
-const notesMax = 600;
-/** Nobody has asked for this long: nothing is noted any more. */
-const attentionMs = 5_000;
+/** The maximum number of recorded messages. A busy replica sends hundreds per second, so the oldest are dropped. */
+const messagesMax = 600;
+/** Recording stops when no client has requested messages for this long. */
+const recordingTimeoutMs = 5_000;
 
-/** Remembers the end of this replica's log, and, while somebody asks, what it says to the others and hears from them. */
+/**
+ * Records the tail of this replica's log. While a client is polling, it also records the Raft messages that the replica
+ * sends and receives.
+ */
 export class MessageTracer {
   private entries: MessageTrace['entries'] = [];
-  private notes: TracedMessage[] = [];
+  private messages: TracedMessage[] = [];
   private commitIndex = 0;
   private attentiveUntilMs = 0;
 
-  /** @param now the clock of the machine, ms, finer than whole ones */
+  /** @param now the wall clock in ms, with sub-millisecond resolution */
   constructor(
     private readonly replica: string,
     private readonly now: () => number = () => performance.timeOrigin + performance.now(),
@@ -23,16 +26,16 @@ export class MessageTracer {
 
   notice(event: ServiceEvent): void {
     if (event.kind === 'stored') this.keep(event);
-    else if (event.kind !== 'started') this.note(event);
+    else if (event.kind !== 'started') this.record(event);
   }
 
-  /** @param sinceMs undefined: nobody wants to know what is said */
+  /** @param sinceMs undefined if the caller wants only the log entries and no messages */
   trace(sinceMs: number | undefined): MessageTrace {
     const nowMs = this.now();
     const { replica, entries, commitIndex } = this;
     if (sinceMs === undefined) return { replica, nowMs, entries, commitIndex, notes: [] };
-    this.attentiveUntilMs = nowMs + attentionMs;
-    return { replica, nowMs, entries, commitIndex, notes: this.notes.filter(({ atMs }) => atMs > sinceMs) };
+    this.attentiveUntilMs = nowMs + recordingTimeoutMs;
+    return { replica, nowMs, entries, commitIndex, notes: this.messages.filter(({ atMs }) => atMs > sinceMs) };
   }
 
   private keep({ entries, truncateFrom }: Extract<ServiceEvent, { kind: 'stored' }>): void {
@@ -40,19 +43,19 @@ export class MessageTracer {
     const latest = entries.slice(-entriesMax).map(({ index, term }) => ({ index, term }));
     const [first] = latest;
     if (first === undefined) return;
-    // A snapshot may have taken the place of what was between.
+    // Earlier entries are kept only if the new ones follow them directly, because a snapshot may have left a gap.
     const before = this.entries.at(-1)?.index === first.index - 1 ? this.entries : [];
     this.entries = [...before, ...latest].slice(-entriesMax);
   }
 
-  private note({ kind, from, to, message }: Extract<ServiceEvent, { kind: 'sent' | 'received' }>): void {
+  private record({ kind, from, to, message }: Extract<ServiceEvent, { kind: 'sent' | 'received' }>): void {
     if ('commitIndex' in message) this.commitIndex = Math.max(this.commitIndex, message.commitIndex);
     const atMs = this.now();
     if (atMs > this.attentiveUntilMs) {
-      if (this.notes.length > 0) this.notes = [];
+      if (this.messages.length > 0) this.messages = [];
       return;
     }
-    this.notes.push({
+    this.messages.push({
       from,
       to,
       isSent: kind === 'sent',
@@ -60,7 +63,8 @@ export class MessageTracer {
       request: message.requestId,
       atMs,
     });
-    // Seldom, and many at once: shifting each time would cost more than the note.
-    if (this.notes.length > 2 * notesMax) this.notes = this.notes.slice(-notesMax);
+    // Old records are dropped in batches, because shifting the array for each message would cost more than recording
+    // it.
+    if (this.messages.length > 2 * messagesMax) this.messages = this.messages.slice(-messagesMax);
   }
 }

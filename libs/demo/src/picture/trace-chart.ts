@@ -6,8 +6,8 @@ export interface Arrow {
   readonly isAnswer: boolean;
   readonly text: string;
   readonly sentAt: number;
-  /** Undefined: never heard. */
-  readonly heardAt: number | undefined;
+  /** The time of receipt, or undefined if the message was never received. */
+  readonly receivedAt: number | undefined;
   readonly isCurrent?: boolean;
 }
 
@@ -18,7 +18,7 @@ export interface TraceWindow {
   readonly toAt: number;
 }
 
-/** Where things are on a chart, px. */
+/** Maps processes and times to chart positions, in pixels. */
 export interface Scales {
   readonly width: number;
   readonly height: number;
@@ -26,7 +26,10 @@ export interface Scales {
   readonly laneOf: (name: string) => number;
 }
 
-/** One line a process, time from left to right, and an arrow for each message: from when it was sent to when it was heard. */
+/**
+ * Draws one lane per process, with time from left to right, and an arrow for each message from its sending to its
+ * receipt.
+ */
 export function drawTrace(
   chart: SVGSVGElement,
   arrows: readonly Arrow[],
@@ -52,12 +55,12 @@ export function drawTrace(
 }
 
 function drawArrow(
-  { from, to, kind, isAnswer, text, sentAt, heardAt, isCurrent }: Arrow,
+  { from, to, kind, isAnswer, text, sentAt, receivedAt, isCurrent }: Arrow,
   { across, laneOf }: Scales,
 ): SVGElement {
-  const isLost = heardAt === undefined;
+  const isLost = receivedAt === undefined;
   const [x1, y1] = [across(sentAt), laneOf(from)];
-  const [x2, y2] = isLost ? [x1 + 6, y1 + (laneOf(to) - y1) * 0.42] : [across(heardAt), laneOf(to)];
+  const [x2, y2] = isLost ? [x1 + 6, y1 + (laneOf(to) - y1) * 0.42] : [across(receivedAt), laneOf(to)];
   const arrow = shape(
     'g',
     { 'data-said': isLost ? 'lost' : kind },

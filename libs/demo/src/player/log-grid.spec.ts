@@ -3,13 +3,13 @@ import type { Happening } from '@toystore/contracts/recording';
 import { cellOf, latestIndexes } from './log-grid.js';
 import { RunState } from './run-state.js';
 
-function after(...happenings: Happening[]): RunState {
+function after(...events: Happening[]): RunState {
   const state = new RunState([
     { name: 'a', kind: 'replica' },
     { name: 'b', kind: 'replica' },
     { name: 'catalog', kind: 'catalog' },
   ]);
-  for (const happening of happenings) state.apply({ atMs: 0, ...happening });
+  for (const event of events) state.apply({ atMs: 0, ...event });
   return state;
 }
 const leads = (node: string, term: number): Happening => ({ kind: 'role', node, role: 'leader', term });
@@ -41,7 +41,7 @@ describe('the table of logs', () => {
     expect(cellOf(after(...committedByA, has('b', 2), ...events), 'b', 1).lacks?.term).toBe(term);
   });
 
-  it('does not take the gap that a snapshot leaves for a missing entry', () => {
+  it('does not mistake the gap after a snapshot for a missing entry', () => {
     const state = after(...committedByA, leads('b', 4), { kind: 'entries', node: 'b', index: 5, terms: [3] }, broken);
 
     expect(cellOf(state, 'b', 1)).toMatchObject({ isCompacted: true, lacks: undefined });

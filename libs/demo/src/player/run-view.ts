@@ -9,14 +9,14 @@ import { showNode } from './node-card.js';
 import { RunChart } from './run-chart.js';
 import { RunState } from './run-state.js';
 import { SequenceChart } from './sequence-chart.js';
-import { type PlayedEvent, type Step, timeWords, wordsOf } from './timeline.js';
+import { type PlayedEvent, type Step, formatTime, wordsOf } from './timeline.js';
 
 export interface Run {
   readonly heading: string;
   readonly recording: Recording;
 }
 
-/** One run at one step: what happens, the messages, the logs, a card for each node. */
+/** Shows one run at one step: the current event, the messages, the logs and a card for each node. */
 export class RunView {
   readonly element = copyOf(byId<HTMLTemplateElement>('run'));
   private readonly events: readonly (PlayedEvent | undefined)[];
@@ -27,7 +27,7 @@ export class RunView {
   /** Every log index of every run. If they are few, the table shows them all from the first step on. */
   private readonly indexes: readonly number[];
 
-  /** @param side which of a step's events are this run's */
+  /** @param side the position of this run in each step's `events` */
   constructor({ heading, recording: { nodes, events } }: Run, steps: readonly Step[], side: number) {
     const lanes = nodes.map(({ name }) => name);
     this.events = steps.map((step) => step.events[side]);
@@ -63,7 +63,7 @@ export class RunView {
     const outcome = part(this.element, '.outcome');
     outcome.dataset['broken'] = String(broken !== undefined);
     const ending = events.find((event) => event.kind === 'end')?.text ?? 'How the run ended is not known.';
-    showText(outcome, broken ? `Broken at ${timeWords(broken.atMs)}: ${broken.promise}` : ending);
+    showText(outcome, broken ? `Broken at ${formatTime(broken.atMs)}: ${broken.promise}` : ending);
   }
 
   show(at: number): void {
@@ -83,23 +83,23 @@ export class RunView {
     if (this.chart instanceof SequenceChart) this.chart.draw(at);
     else this.chart.draw(part<SVGSVGElement>(this.element, 'svg'), at);
 
-    // A run that is over goes on showing how it ended.
+    // A finished run keeps showing its violation or its last event.
     const last = past.at(-1);
-    const told = last?.kind === 'end' ? (past.find(({ kind }) => kind === 'broken') ?? last) : event;
+    const shownEvent = last?.kind === 'end' ? (past.find(({ kind }) => kind === 'broken') ?? last) : event;
     const now = part(this.element, '.now');
-    now.dataset['kind'] = told?.kind ?? 'none';
-    showText(now, told ? wordsOf(told) : at === 0 ? 'Nothing has happened yet.' : 'Nothing at this step.');
+    now.dataset['kind'] = shownEvent?.kind ?? 'none';
+    showText(now, shownEvent ? wordsOf(shownEvent) : at === 0 ? 'Nothing has happened yet.' : 'Nothing at this step.');
   }
 
-  /** Marks what a card says that the same node's card in the other run does not. */
+  /** Highlights the facts on each card that differ from the same node's card in the other run. */
   markDifferences(other: RunView): void {
     const factsOf = (card: HTMLElement | undefined): readonly Element[] => [
       ...(card?.querySelectorAll('.badge, .facts span') ?? []),
     ];
-    const twins = new Map([...other.cards].map(([{ name }, card]) => [name, card]));
+    const otherCards = new Map([...other.cards].map(([{ name }, card]) => [name, card]));
     for (const [{ name }, card] of this.cards) {
-      const said = factsOf(twins.get(name)).map(({ textContent }) => textContent);
-      for (const fact of factsOf(card)) fact.classList.toggle('differs', !said.includes(fact.textContent));
+      const otherFacts = factsOf(otherCards.get(name)).map(({ textContent }) => textContent);
+      for (const fact of factsOf(card)) fact.classList.toggle('differs', !otherFacts.includes(fact.textContent));
     }
   }
 }

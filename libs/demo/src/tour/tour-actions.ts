@@ -3,27 +3,30 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { LabError, StoreClient, type TourResult, UndiciTransport } from '@toystore/contracts';
 import type { TouredStore } from './toured-store.js';
 
-/** For a broken store, not for a slow machine. */
-export const patienceMs = 60_000;
+/** The time limit of a wait. It only detects a broken store, so it allows for a slow machine. */
+export const waitLimitMs = 60_000;
 const pollMs = 50;
-/** So that a leader dies in the middle of orders. */
+/** The number of orders to wait for first, so that the leader fails under load. */
 const ordersBefore = 40;
 const soldOutAdvice = 'If the toys are sold out and restocking is off, restart the store with restocking on';
 
-function canCutLeaderOff({ hasFaults, isOnServer }: TouredStore): boolean {
+function canPartitionLeader({ hasFaults, isOnServer }: TouredStore): boolean {
   return hasFaults && !isOnServer;
 }
 
-/** Why {@link silenceLeader} cannot work on this store, or undefined if it can. */
-export function whyLeaderCannotBeSilenced(store: TouredStore): string | undefined {
-  if (canCutLeaderOff(store) || store.canPause) return undefined;
+/** Why {@link isolateLeader} cannot work on this store, or undefined if it can. */
+export function whyLeaderCannotBeIsolated(store: TouredStore): string | undefined {
+  if (canPartitionLeader(store) || store.canPause) return undefined;
   const advice = store.isOnServer ? '' : ' Start the store with --faults to partition the leader instead.';
   return `Windows cannot pause a process.${advice}`;
 }
 
-/** A store without faults has no network that can be cut: to the others a paused leader looks the same. */
-export async function silenceLeader(store: TouredStore): Promise<string> {
-  if (canCutLeaderOff(store))
+/**
+ * Partitions the leader, or pauses it if the store has no fault injection. The other replicas cannot tell the
+ * difference.
+ */
+export async function isolateLeader(store: TouredStore): Promise<string> {
+  if (canPartitionLeader(store))
     return `${(await store.cut('leader', 'replicas')).cut[0]?.a ?? 'The leader'} was partitioned`;
   const { name } = await store.pause('leader');
   return store.isOnServer
@@ -39,15 +42,15 @@ export async function letShoppersIn({ traffic }: TouredStore): Promise<void> {
   );
 }
 
-/** Waits until orders go through again, and says how long they did not. */
-export async function missed({ traffic }: TouredStore, what: string): Promise<TourResult> {
+/** Waits until orders are acknowledged again, and reports the length of the outage. */
+export async function measureOutage({ traffic }: TouredStore, what: string): Promise<TourResult> {
   const latest = () => traffic.view().marks.findLast(({ silentMs }) => silentMs !== null);
   await until(`orders are acknowledged again. ${soldOutAdvice}`, () => Promise.resolve(latest()?.isSilent === false));
   const seconds = ((latest()?.silentMs ?? 0) / 1_000).toFixed(2);
   return { ok: true, found: `${what}. No order was acknowledged for ${seconds} s.` };
 }
 
-/** Waits until every replica has applied what any of them has now; resolves to how many entries that are. */
+/** Waits until every replica has reached the currently highest applied index, and resolves to that index. */
 export async function untilAllHaveCaughtUp(store: TouredStore): Promise<number> {
   const applied = async (): Promise<readonly number[]> =>
     (await store.status()).services.flatMap(({ kind, appliedIndex }) => (kind === 'order' ? [appliedIndex ?? 0] : []));
@@ -56,7 +59,7 @@ export async function untilAllHaveCaughtUp(store: TouredStore): Promise<number> 
   return goal;
 }
 
-/** One that every store has that was not given a list of its own. */
+/** A toy of the default toy list. */
 const usualToy = 'tux';
 
 /** Picks a toy that is in stock. If all are sold out, it waits for a restock, which may be switched off. */
@@ -76,41 +79,41 @@ export async function toyOf(store: TouredStore): Promise<string> {
 
 /** Resolves to the number of the order. If shoppers have just bought the last one, it waits for a restock. */
 export async function buyToy(store: TouredStore, name: string): Promise<number> {
-  for (const deadline = performance.now() + patienceMs; ; await sleep(pollMs)) {
+  for (const deadline = performance.now() + waitLimitMs; ; await sleep(pollMs)) {
     const order = { name, quantity: 1, key: randomUUID(), deadlineMs: 30_000 };
-    const answer = await withShop(store, (shop) => shop.placeOrder(order));
-    if (answer.kind === 'placed') return answer.orderNumber;
-    if (answer.kind !== 'insufficient_stock' || performance.now() > deadline)
-      throw new LabError('no-answer', `The order was not placed: ${answer.detail}`, { definite: false });
+    const response = await withShop(store, (shop) => shop.placeOrder(order));
+    if (response.kind === 'placed') return response.orderNumber;
+    if (response.kind !== 'insufficient_stock' || performance.now() > deadline)
+      throw new LabError('no-answer', `The order was not placed: ${response.detail}`, { definite: false });
   }
 }
 
-/** How many a shopper is shown who looks now; the next one may be answered from the cache. */
-export async function lookAtToy(store: TouredStore, name: string): Promise<number> {
-  const answer = await withShop(store, (shop) => shop.product(name, { deadlineMs: 5_000 }));
-  return answer.kind === 'product' ? answer.product.quantity : 0;
+/** Reads the toy's stock as a shopper would. The next read may then be a cache hit. */
+export async function readStock(store: TouredStore, name: string): Promise<number> {
+  const response = await withShop(store, (shop) => shop.product(name, { deadlineMs: 5_000 }));
+  return response.kind === 'product' ? response.product.quantity : 0;
 }
 
-/** What a request for the toy would be at the first frontend. */
+/** Returns how the first frontend would serve a request for the toy, such as `hit`. */
 export async function servingOf(store: TouredStore, name: string): Promise<string> {
   const [frontend] = (await store.explain(name)).frontends;
   return frontend?.kind === 'explained' ? frontend.wouldServe : 'nothing';
 }
 
-async function withShop<T>({ url }: TouredStore, ask: (shop: StoreClient) => Promise<T>): Promise<T> {
+async function withShop<T>({ url }: TouredStore, request: (shop: StoreClient) => Promise<T>): Promise<T> {
   const transport = new UndiciTransport({ baseUrl: url, receiver: 'store', connections: 1 });
   try {
-    return await ask(new StoreClient(transport, { sessionId: 'lab-tour' }));
+    return await request(new StoreClient(transport, { sessionId: 'lab-tour' }));
   } finally {
     await transport.close();
   }
 }
 
 export async function until(what: string, isSo: () => Promise<boolean>): Promise<void> {
-  const deadline = performance.now() + patienceMs;
+  const deadline = performance.now() + waitLimitMs;
   while (!(await isSo())) {
     if (performance.now() > deadline)
-      throw new LabError('not-ready', `Timed out after ${patienceMs / 1_000} s while waiting until ${what}.`, {
+      throw new LabError('not-ready', `Timed out after ${waitLimitMs / 1_000} s while waiting until ${what}.`, {
         definite: false,
       });
     await sleep(pollMs);

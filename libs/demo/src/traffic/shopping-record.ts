@@ -3,10 +3,10 @@ import type { TrafficMark, TrafficView } from '@toystore/contracts';
 export const tickMs = 100;
 const ticksMax = 300;
 const marksMax = 40;
-/** Percentiles are of the orders in this time before the end of a tick. */
+/** A tick's percentiles cover the orders in this period before its end. */
 const latencyWindowMs = 1_000;
 
-/** When something was begun and when it was in effect, on the record's clock. */
+/** An action on the store, with the times at which it started and took effect, on the record's clock. */
 export interface LabAction {
   readonly kind: TrafficMark['kind'];
   readonly text: string;
@@ -14,7 +14,7 @@ export interface LabAction {
   readonly doneMs: number;
 }
 
-interface NotedAction extends LabAction {
+interface RecordedAction extends LabAction {
   silentMs: number;
   isSilent: boolean;
 }
@@ -28,12 +28,12 @@ interface Tick {
 
 const harmful: ReadonlySet<TrafficMark['kind']> = new Set(['kill', 'pause', 'cut', 'fault']);
 
-/** What shoppers saw, in ticks, and how long nobody got an order through after each thing that was done to the store. */
+/** Records the shoppers' results per tick, and how long no order was acknowledged after each action on the store. */
 export class ShoppingRecord {
   private readonly ticks: Tick[] = [];
   /** Orders of the last second, for the percentiles. */
   private readonly recent: { readonly atMs: number; readonly tookMs: number }[] = [];
-  private readonly actions: NotedAction[] = [];
+  private readonly actions: RecordedAction[] = [];
   private tick: Tick = emptyTick();
   private tickEndMs: number;
   private lastOrderAtMs: number | undefined;
@@ -43,9 +43,9 @@ export class ShoppingRecord {
   private unplaced = 0;
   private longestSilenceMs = 0;
 
-  /** @param begunAtMs on any clock that never goes back; all other times are on the same one */
-  constructor(begunAtMs: number) {
-    this.tickEndMs = begunAtMs + tickMs;
+  /** @param begunAtMs a time on a monotonic clock, which all other times must use too */
+  constructor(startedAtMs: number) {
+    this.tickEndMs = startedAtMs + tickMs;
   }
 
   acknowledged({ sentAtMs, atMs }: { readonly sentAtMs: number; readonly atMs: number }): void {
@@ -59,12 +59,12 @@ export class ShoppingRecord {
     for (const action of this.actions) {
       if (!action.isSilent || atMs < action.fromMs) continue;
       action.silentMs = Math.max(action.silentMs, atMs - Math.max(before, action.fromMs));
-      // Answers of a leader that has just died may still be on their way: they do not end the time without it.
+      // Only an order sent after the action ends the outage, because responses of a dead leader may still be in flight.
       if (sentAtMs >= action.doneMs) action.isSilent = false;
     }
   }
 
-  looked(atMs: number): void {
+  queried(atMs: number): void {
     this.closeTicks(atMs);
     this.tick.reads += 1;
     this.reads += 1;
@@ -84,7 +84,7 @@ export class ShoppingRecord {
     if (this.actions.length > marksMax) this.actions.shift();
   }
 
-  /** Nobody shops any more: the record stays as it is. */
+  /** Ends the record, which does not change afterwards. */
   end(atMs: number): void {
     this.closeTicks(atMs);
     this.endedAtMs = atMs;
@@ -96,7 +96,7 @@ export class ShoppingRecord {
     const atMs = this.endedAtMs ?? nowMs;
     this.closeTicks(atMs);
     const { ticks, orders, reads, unplaced } = this;
-    const openSilenceMs = this.lastOrderAtMs === undefined ? 0 : atMs - this.lastOrderAtMs;
+    const openOutageMs = this.lastOrderAtMs === undefined ? 0 : atMs - this.lastOrderAtMs;
     return {
       tickMs,
       orders: ticks.map((tick) => tick.orders),
@@ -108,36 +108,36 @@ export class ShoppingRecord {
         orders,
         reads,
         unplaced,
-        // What is open after the end is no silence of the store's.
+        // The time after the traffic has ended does not count as an outage.
         longestSilenceMs: Math.round(
-          this.endedAtMs === undefined ? Math.max(this.longestSilenceMs, openSilenceMs) : this.longestSilenceMs,
+          this.endedAtMs === undefined ? Math.max(this.longestSilenceMs, openOutageMs) : this.longestSilenceMs,
         ),
       },
     };
   }
 
-  private markOf({ kind, text, fromMs, silentMs, isSilent }: NotedAction, atMs: number): TrafficMark {
-    const isFelt = harmful.has(kind) && this.lastOrderAtMs !== undefined;
+  private markOf({ kind, text, fromMs, silentMs, isSilent }: RecordedAction, atMs: number): TrafficMark {
+    const mayCauseOutage = harmful.has(kind) && this.lastOrderAtMs !== undefined;
     const untilNowMs = isSilent ? atMs - Math.max(fromMs, this.lastOrderAtMs ?? fromMs) : 0;
     return {
       kind,
       text,
       agoMs: Math.round(atMs - fromMs),
-      silentMs: isFelt ? Math.round(Math.max(silentMs, untilNowMs)) : null,
+      silentMs: mayCauseOutage ? Math.round(Math.max(silentMs, untilNowMs)) : null,
       isSilent,
     };
   }
 
   private closeTicks(nowMs: number): void {
-    // After a standstill longer than the record only its end is of interest.
+    // After a stall that is longer than the record, skip the ticks that would be dropped anyway.
     const missed = Math.floor((nowMs - this.tickEndMs) / tickMs) - ticksMax;
     if (missed > 0) this.tickEndMs += missed * tickMs;
     while (nowMs >= this.tickEndMs) {
       while (this.recent[0] !== undefined && this.recent[0].atMs < this.tickEndMs - latencyWindowMs)
         this.recent.shift();
-      const tookMs = this.recent.map((order) => order.tookMs).sort((left, right) => left - right);
-      this.tick.p50Ms = quantile(tookMs, 0.5);
-      this.tick.p99Ms = quantile(tookMs, 0.99);
+      const latenciesMs = this.recent.map((order) => order.tookMs).sort((left, right) => left - right);
+      this.tick.p50Ms = quantile(latenciesMs, 0.5);
+      this.tick.p99Ms = quantile(latenciesMs, 0.99);
       this.ticks.push(this.tick);
       if (this.ticks.length > ticksMax) this.ticks.shift();
       this.tick = emptyTick();
@@ -150,7 +150,7 @@ function emptyTick(): Tick {
   return { orders: 0, reads: 0, p50Ms: null, p99Ms: null };
 }
 
-/** The nearest rank of sorted values. */
+/** Returns a quantile of sorted values by the nearest-rank method. */
 function quantile(sorted: readonly number[], share: number): number | null {
   const value = sorted[Math.max(0, Math.ceil(sorted.length * share) - 1)];
   return value === undefined ? null : Math.round(value * 10) / 10;

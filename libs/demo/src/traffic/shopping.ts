@@ -12,7 +12,7 @@ import {
 import { arrivedAfter, isOrder } from './arrivals.js';
 import { ShoppingRecord } from './shopping-record.js';
 
-/** Whose word it is that an order was acknowledged. */
+/** The `source` of the orders that were acknowledged to the simulated shoppers. */
 export const shoppersName = 'the shoppers';
 
 export interface AcknowledgedOrder extends OrderContent {
@@ -20,26 +20,26 @@ export interface AcknowledgedOrder extends OrderContent {
   readonly source: string;
 }
 
-/** Timers are rounded up: more often than the requests come, at any rate. */
+/** How often due requests are sent. Each poll sends all that are due, so late timers do not lower the rate. */
 const arrivalPollMs = 5;
-/** Most requests that wait for an answer at the same time; who would come then stays away. */
+/** The maximum number of requests in flight. Requests that are due beyond it are skipped. */
 const inFlightMax = 128;
 const retryDelayMs = 25;
 const callDeadlineMs = 12_000;
 const soldOutMs = 2_000;
-/** Answers after which the same key is sent again; any other is about the order itself. */
-const worthAnotherTry: ReadonlySet<string> = new Set(['outcome_unknown', 'no_leader', 'unavailable', 'overloaded']);
+/** The outcomes after which an order is retried with the same key. All others are final. */
+const retryableOutcomes: ReadonlySet<string> = new Set(['outcome_unknown', 'no_leader', 'unavailable', 'overloaded']);
 
 /**
- * Shoppers who come at an even rate, whatever the store does: who gets no answer waits, and asks again with the same key at
- * the next frontend. They go home by themselves.
+ * Simulated shoppers that send requests at a constant rate, regardless of the store's latency. An order without a final
+ * outcome is retried with the same key at the next frontend. The shoppers stop after the requested duration.
  */
 export class Shopping {
   readonly acknowledged: AcknowledgedOrder[] = [];
   readonly record: ShoppingRecord;
-  readonly begunAtMs = performance.now();
-  /** Resolves when everybody has left with an answer, or without one after the longest wait. Never rejects. */
-  readonly left: Promise<void>;
+  readonly startedAtMs = performance.now();
+  /** Resolves when the traffic has ended and every request has completed or timed out. Never rejects. */
+  readonly finished: Promise<void>;
   private readonly transports: readonly UndiciTransport[];
   private readonly stores: readonly StoreClient[];
   private readonly stop = new AbortController();
@@ -53,22 +53,22 @@ export class Shopping {
     urls: readonly string[],
     readonly wish: TrafficWish,
   ) {
-    // Everybody who waits for an answer listens.
+    // Every request in flight adds an abort listener.
     setMaxListeners(inFlightMax, this.giveUp.signal);
-    this.record = new ShoppingRecord(this.begunAtMs);
+    this.record = new ShoppingRecord(this.startedAtMs);
     this.transports = urls.map(
       (baseUrl) => new UndiciTransport({ baseUrl, receiver: 'store', connections: inFlightMax }),
     );
     this.stores = this.transports.map((transport) => new StoreClient(transport, { sessionId: 'lab-shoppers' }));
-    this.left = this.shop();
+    this.finished = this.shop();
   }
 
   get remainingMs(): number {
     if (this.stop.signal.aborted) return 0;
-    return Math.max(0, Math.round(this.begunAtMs + this.wish.seconds * 1_000 - performance.now()));
+    return Math.max(0, Math.round(this.startedAtMs + this.wish.seconds * 1_000 - performance.now()));
   }
 
-  /** Whether somebody may still come. */
+  /** Whether new requests are still being sent. */
   get isOpen(): boolean {
     return this.remainingMs > 0;
   }
@@ -77,12 +77,12 @@ export class Shopping {
     return this.giveUp.signal.aborted;
   }
 
-  /** Nobody comes any more; who is there waits for an answer. */
+  /** Stops sending new requests, and lets those in flight complete. */
   close(): void {
     this.stop.abort();
   }
 
-  /** Also who waits for an answer leaves. */
+  /** Stops sending new requests, and aborts those in flight. */
   abandon(): void {
     this.stop.abort();
     this.giveUp.abort();
@@ -91,11 +91,11 @@ export class Shopping {
   private async shop(): Promise<void> {
     let arrived = 0;
     while (this.isOpen) {
-      if (this.toys.length === 0) this.toys = await this.askForToys();
-      const due = arrivedAfter(performance.now() - this.begunAtMs, this.wish);
+      if (this.toys.length === 0) this.toys = await this.fetchToys();
+      const due = arrivedAfter(performance.now() - this.startedAtMs, this.wish);
       for (; arrived < due; arrived += 1) {
         if (this.inFlight.size >= inFlightMax || this.toys.length === 0) continue;
-        const visit = isOrder(arrived, this.wish) ? this.order() : this.look();
+        const visit = isOrder(arrived, this.wish) ? this.order() : this.queryProduct();
         this.inFlight.add(visit);
         void visit.finally(() => this.inFlight.delete(visit));
       }
@@ -106,58 +106,58 @@ export class Shopping {
     await Promise.all(this.transports.map((transport) => transport.close()));
   }
 
-  private async askForToys(): Promise<readonly string[]> {
-    const answer = await this.next().products({ deadlineMs: 2_000 }).catch(ignoreFailure);
-    return answer?.kind === 'products' ? answer.products.map(({ name }) => name) : [];
+  private async fetchToys(): Promise<readonly string[]> {
+    const response = await this.next().products({ deadlineMs: 2_000 }).catch(ignoreFailure);
+    return response?.kind === 'products' ? response.products.map(({ name }) => name) : [];
   }
 
-  private async look(): Promise<void> {
-    const answer = await this.next()
+  private async queryProduct(): Promise<void> {
+    const response = await this.next()
       .product(this.anyToy(), { deadlineMs: callDeadlineMs, signal: this.giveUp.signal })
       .catch(ignoreFailure);
-    if (answer?.kind === 'product') this.record.looked(performance.now());
+    if (response?.kind === 'product') this.record.queried(performance.now());
   }
 
   private async order(): Promise<void> {
     const sentAtMs = performance.now();
-    let wanted: OrderRequest = { name: this.anyToy(), quantity: 1, key: randomUUID() };
+    let request: OrderRequest = { name: this.anyToy(), quantity: 1, key: randomUUID() };
     while (!this.giveUp.signal.aborted && performance.now() - sentAtMs < callDeadlineMs) {
-      const answer = await this.ask(wanted);
-      if (answer?.kind === 'placed') {
-        this.acknowledged.push({ ...wanted, number: answer.orderNumber, source: shoppersName });
+      const response = await this.placeOrder(request);
+      if (response?.kind === 'placed') {
+        this.acknowledged.push({ ...request, number: response.orderNumber, source: shoppersName });
         this.record.acknowledged({ sentAtMs, atMs: performance.now() });
         return;
       }
-      if (answer?.kind === 'insufficient_stock') {
-        // The order is settled: the next toy is another order.
-        this.soldOutAtMs.set(wanted.name, performance.now());
+      if (response?.kind === 'insufficient_stock') {
+        // This outcome is final, so the shopper tries another toy as a new order.
+        this.soldOutAtMs.set(request.name, performance.now());
         if (this.toys.length === 0) return;
-        wanted = { name: this.anyToy(), quantity: 1, key: randomUUID() };
-      } else if (answer?.kind === 'unknown_product') {
+        request = { name: this.anyToy(), quantity: 1, key: randomUUID() };
+      } else if (response?.kind === 'unknown_product') {
         // The toy was removed from the catalog, which is not a failure of the store.
-        this.toys = this.toys.filter((name) => name !== wanted.name);
+        this.toys = this.toys.filter((name) => name !== request.name);
         if (this.toys.length === 0) return;
-        wanted = { name: this.anyToy(), quantity: 1, key: randomUUID() };
-      } else if (answer !== undefined && !worthAnotherTry.has(answer.kind)) break;
+        request = { name: this.anyToy(), quantity: 1, key: randomUUID() };
+      } else if (response !== undefined && !retryableOutcomes.has(response.kind)) break;
       await sleep(retryDelayMs);
     }
     this.record.notPlaced();
   }
 
-  private ask(wanted: OrderRequest): Promise<OrderOutcome | undefined> {
+  private placeOrder(request: OrderRequest): Promise<OrderOutcome | undefined> {
     const options = { deadlineMs: callDeadlineMs, signal: this.giveUp.signal };
     return this.next()
-      .placeOrder({ ...wanted, ...options })
+      .placeOrder({ ...request, ...options })
       .catch(ignoreFailure);
   }
 
-  /** Shoppers take turns at the frontends. */
+  /** Returns the client of the next frontend, round-robin. */
   private next(): StoreClient {
     this.turn += 1;
     return this.stores[this.turn % this.stores.length] as StoreClient;
   }
 
-  /** One that was not sold out just now, if there is any. */
+  /** Picks a random toy, preferring those that have not recently been sold out. */
   private anyToy(): string {
     const sinceMs = performance.now() - soldOutMs;
     const offered = this.toys.filter((name) => (this.soldOutAtMs.get(name) ?? -Infinity) < sinceMs);
@@ -166,7 +166,9 @@ export class Shopping {
   }
 }
 
-/** No answer is an answer to shoppers: while processes are being killed, that is what the record shows. */
+/**
+ * Ignores a failed request. Failures are expected while processes are killed, and the record shows them as an outage.
+ */
 function ignoreFailure(error: unknown): undefined {
   if (error instanceof Error) return undefined;
   throw error;

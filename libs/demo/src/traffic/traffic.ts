@@ -4,20 +4,20 @@ import { type AcknowledgedOrder, Shopping } from './shopping.js';
 import { ShoppingRecord } from './shopping-record.js';
 
 export interface TrafficPorts {
-  /** The frontends. */
+  /** The URLs of the frontends. */
   readonly urls: readonly string[];
-  /** Begins a check that looks at each order once, while more are placed. */
+  /** Creates a check that verifies each order once, while more are being placed. */
   readonly runningCheck: () => { look(acknowledged: readonly AcknowledgedOrder[]): Promise<TrafficCheck> };
-  /** Checks all orders and every invariant, on the store at rest. Never rejects. */
+  /** Checks all orders and every invariant once the store is idle. Never rejects. */
   readonly checkAll: (acknowledged: readonly AcknowledgedOrder[]) => Promise<TrafficCheck>;
-  /** Who leads the order replicas. */
+  /** Finds the leader of the order replicas. */
   readonly whoLeads: () => Promise<{ readonly name: string; readonly term: number } | undefined>;
 }
 
 const leaderPollMs = 100;
 const checkEveryMs = 1_500;
 
-/** The shoppers of a local store, what they see, and whether their orders are there. */
+/** Runs simulated shoppers against a local store, records their results and verifies their orders. */
 export class Traffic {
   private shopping: Shopping | undefined;
   private isBusy = false;
@@ -26,27 +26,27 @@ export class Traffic {
 
   constructor(private readonly ports: TrafficPorts) {}
 
-  /** Lets shoppers in; they leave after the time that is wished for. Refuses while others are there. */
-  start(wish: TrafficWish): void {
+  /** Starts the shoppers, which stop after the requested duration. Throws if shoppers are already running. */
+  start(settings: TrafficWish): void {
     if (this.isBusy)
       throw new LabError('already-running', 'Shoppers are already running. Stop them first. Nothing was changed.');
     this.isBusy = true;
     this.check = null;
-    this.shopping = new Shopping(this.ports.urls, wish);
+    this.shopping = new Shopping(this.ports.urls, settings);
     this.ended = this.accompany(this.shopping);
   }
 
-  /** Resolves when the shoppers have left and all their orders are checked. */
+  /** Stops the shoppers, and resolves when all their orders have been checked. */
   async stop(): Promise<TrafficView> {
     this.shopping?.close();
     await this.ended;
     return this.view();
   }
 
-  /** For a store that is being stopped: nobody waits for an answer, and nothing more is checked. */
+  /** Aborts the requests in flight and skips the remaining checks. Call this when the store is stopping. */
   async abandon(): Promise<void> {
     this.shopping?.abandon();
-    await this.shopping?.left;
+    await this.shopping?.finished;
   }
 
   view(): TrafficView {
@@ -61,22 +61,22 @@ export class Traffic {
     };
   }
 
-  /** Carries something out and marks it in the record of those who shop meanwhile. */
-  async noted<T>(kind: TrafficMark['kind'], carryOut: () => T | Promise<T>, text: (result: T) => string): Promise<T> {
+  /** Performs an action on the store, and marks it in the record of the running shoppers. */
+  async noted<T>(kind: TrafficMark['kind'], action: () => T | Promise<T>, text: (result: T) => string): Promise<T> {
     const fromMs = performance.now();
-    const result = await carryOut();
+    const result = await action();
     this.shopping?.record.note({ kind, text: text(result), fromMs, doneMs: performance.now() });
     return result;
   }
 
-  /** Marks what has just happened by itself. */
+  /** Marks an event that the lab did not cause, such as an election. */
   note(kind: TrafficMark['kind'], text: string): void {
     const nowMs = performance.now();
     this.shopping?.record.note({ kind, text, fromMs: nowMs, doneMs: nowMs });
   }
 
   private async accompany(shopping: Shopping): Promise<void> {
-    await Promise.all([shopping.left, this.watchLeader(shopping), this.checkMeanwhile(shopping)]);
+    await Promise.all([shopping.finished, this.watchLeader(shopping), this.checkMeanwhile(shopping)]);
     if (!shopping.isAbandoned) this.check = await this.ports.checkAll(shopping.acknowledged);
     this.isBusy = false;
   }

@@ -6,15 +6,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { findFreeBasePort, portBlock } from '@toystore/lab';
-import type { Call, MemberAnswers, MemberMessage, MemberSetup } from './job-protocol.js';
+import type { Call, MemberRequests, MemberMessage, MemberSetup } from './job-protocol.js';
 
-const patienceMs = 120_000;
+const waitLimitMs = 120_000;
 
-/** A process of `job-member.ts`. It is asked one thing at a time. */
+/** A child process that runs `job-member.ts`. It accepts one request at a time. */
 export class JobMember {
   private child: ChildProcess | undefined;
   private isFrozen = false;
-  private waiting: { resolve(answer: unknown): void; reject(error: Error): void } | undefined;
+  private waiting: { resolve(result: unknown): void; reject(error: Error): void } | undefined;
 
   constructor(
     private readonly setup: Omit<MemberSetup, 'clockAheadMs'>,
@@ -34,17 +34,17 @@ export class JobMember {
     this.child = child;
     this.isFrozen = false;
     child.on('message', (message: MemberMessage) =>
-      'call' in message ? this.calls.push(message.call) : this.waiting?.resolve(message.answer),
+      'call' in message ? this.calls.push(message.call) : this.waiting?.resolve(message.result),
     );
     child.on('exit', (code) =>
       this.waiting?.reject(new Error(`Member ${this.setup.nodeId} exited with code ${code}.`)),
     );
-    await this.answer();
+    await this.result();
   }
 
-  ask<N extends keyof MemberAnswers>(name: N, argument = 0): Promise<Awaited<ReturnType<MemberAnswers[N]>>> {
+  request<N extends keyof MemberRequests>(name: N, argument = 0): Promise<Awaited<ReturnType<MemberRequests[N]>>> {
     this.child?.send([name, argument]);
-    return this.answer() as Promise<Awaited<ReturnType<MemberAnswers[N]>>>;
+    return this.result() as Promise<Awaited<ReturnType<MemberRequests[N]>>>;
   }
 
   get pid(): number | undefined {
@@ -58,18 +58,18 @@ export class JobMember {
     if (child?.kill(signal) === true) await once(child, 'exit');
   }
 
-  /** It counts as down, and only `kill` ends that. */
+  /** Pauses the process. It counts as down until `kill` is called. */
   freeze(): void {
     this.isFrozen = true;
     this.child?.kill('SIGSTOP');
   }
 
-  private answer(): Promise<unknown> {
+  private result(): Promise<unknown> {
     return new Promise((resolve, reject) => (this.waiting = { resolve, reject }));
   }
 }
 
-/** Three members by default, and the calls of the job that they have reported. */
+/** A group of members, three by default, with the job calls that they have reported. */
 export class JobGroup {
   private constructor(
     readonly members: readonly JobMember[],
@@ -92,11 +92,11 @@ export class JobGroup {
     return new JobGroup(all, calls);
   }
 
-  /** Once every member that is up follows it. */
+  /** Resolves to the leader once every running member follows it. */
   leader(): Promise<JobMember> {
     return until('a leader', async () => {
       const up = this.members.filter(({ isUp }) => isUp);
-      const all = await Promise.all(up.map((member) => member.ask('status')));
+      const all = await Promise.all(up.map((member) => member.request('status')));
       const agree = all.every(({ isReady, term }) => isReady && term === all[0]?.term);
       return agree ? up[all.findIndex(({ serving }) => serving)] : undefined;
     });
@@ -107,10 +107,10 @@ export class JobGroup {
   }
 }
 
-export async function until<T>(what: string, look: () => Promise<T | undefined> | T | undefined): Promise<T> {
-  for (const deadline = performance.now() + patienceMs; performance.now() < deadline; await sleep(10)) {
-    const found = await look();
+export async function until<T>(what: string, probe: () => Promise<T | undefined> | T | undefined): Promise<T> {
+  for (const deadline = performance.now() + waitLimitMs; performance.now() < deadline; await sleep(10)) {
+    const found = await probe();
     if (found !== undefined) return found;
   }
-  throw new Error(`Waited ${patienceMs} ms for ${what}.`);
+  throw new Error(`Waited ${waitLimitMs} ms for ${what}.`);
 }

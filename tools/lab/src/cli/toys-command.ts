@@ -22,10 +22,10 @@ export interface ToysPorts {
   /** Adds a command with the common options. */
   readonly command: (parent: Command, nameAndArguments: string, description: string) => Command;
   readonly send: (options: ToysOptions, command: LabCommand) => Promise<unknown>;
-  readonly print: <T>(options: ToysOptions, answer: T, text: (answer: T) => string) => void;
+  readonly print: <T>(options: ToysOptions, result: T, text: (result: T) => string) => void;
 }
 
-/** `lab toys import FILE` and `lab toys export FILE`. */
+/** Adds `lab toys import FILE` and `lab toys export FILE`. */
 export function addToysCommand(program: Command, { command, send, print }: ToysPorts): void {
   const toys = program.command('toys').description('import, export, correct or remove the toys of a running store');
   const importing = command(

@@ -39,7 +39,7 @@ async function runLab(handler: CommandHandler, pageOrigins: readonly string[] = 
   return file;
 }
 
-const answerStatus: CommandHandler = () => Promise.resolve({ leader: null, services: [] });
+const respondWithStatus: CommandHandler = () => Promise.resolve({ leader: null, services: [] });
 const goneLab: LabFile = {
   pid: 1,
   controlUrl: 'http://127.0.0.1:1',
@@ -49,15 +49,15 @@ const goneLab: LabFile = {
 };
 
 describe('control endpoint', () => {
-  it('carries a command to the lab and its answer back', async () => {
+  it('delivers a command to the lab and returns its response', async () => {
     await runLab((command) => Promise.resolve({ got: command }));
 
-    const answer = await sendCommand(dataDir, { kind: 'kill', name: 'order-1', signal: 'SIGTERM' });
+    const response = await sendCommand(dataDir, { kind: 'kill', name: 'order-1', signal: 'SIGTERM' });
 
-    expect(answer).toEqual({ got: { kind: 'kill', name: 'order-1', signal: 'SIGTERM' } });
+    expect(response).toEqual({ got: { kind: 'kill', name: 'order-1', signal: 'SIGTERM' } });
   });
 
-  it('brings a refusal back as it was', async () => {
+  it('rethrows an error of the lab unchanged', async () => {
     await runLab(() => Promise.reject(new LabError('already-dead', 'order-1 is already dead.')));
 
     await expect(sendCommand(dataDir, { kind: 'start', name: 'order-1' })).rejects.toMatchObject({
@@ -66,69 +66,69 @@ describe('control endpoint', () => {
     });
   });
 
-  it('does nothing for a caller without the token', async () => {
+  it('does not execute a command without the token', async () => {
     const calls: unknown[] = [];
     const { controlUrl } = await runLab((command) => Promise.resolve(calls.push(command)));
 
-    const answers = await Promise.all(
+    const responses = await Promise.all(
       ['', 'Bearer wrong'].map((authorization) =>
         fetch(`${controlUrl}/commands`, { method: 'POST', headers: { authorization }, body: '{"kind":"down"}' }),
       ),
     );
 
-    expect(answers.map(({ status }) => status)).toEqual([401, 401]);
-    expect(answers[0]?.headers.get('www-authenticate')).toBe('Bearer realm="lab"');
+    expect(responses.map(({ status }) => status)).toEqual([401, 401]);
+    expect(responses[0]?.headers.get('www-authenticate')).toBe('Bearer realm="lab"');
     expect(calls).toEqual([]);
   });
 
-  it('does not wait, when it closes, for a connection on which nothing was ever asked', async () => {
-    const { controlUrl } = await runLab(answerStatus);
-    const silent = connect(Number(new URL(controlUrl).port), '127.0.0.1');
-    await once(silent, 'connect');
-    // It has been accepted: a later one has been answered.
+  it('closes without waiting for a connection that never sent a request', async () => {
+    const { controlUrl } = await runLab(respondWithStatus);
+    const idle = connect(Number(new URL(controlUrl).port), '127.0.0.1');
+    await once(idle, 'connect');
+    // The response on this later connection proves that the idle one has been accepted.
     await sendCommand(dataDir, { kind: 'status' });
 
     await open.splice(0)[0]?.close();
 
-    silent.destroy();
+    idle.destroy();
   });
 
-  it('answers what is in progress before it closes', async () => {
-    let finish: (answer: unknown) => void = () => undefined;
+  it('completes the commands in progress before it closes', async () => {
+    let finish: (response: unknown) => void = () => undefined;
     let begin: () => void = () => undefined;
-    const begun = new Promise<void>((resolve) => (begin = resolve));
+    const started = new Promise<void>((resolve) => (begin = resolve));
     await runLab(() => {
       begin();
       return new Promise((resolve) => (finish = resolve));
     });
-    const answer = sendCommand(dataDir, { kind: 'status' });
-    await begun;
+    const response = sendCommand(dataDir, { kind: 'status' });
+    await started;
 
     const closed = open.splice(0)[0]?.close();
     finish({ leader: 'order-2' });
 
-    expect(await answer).toEqual({ leader: 'order-2' });
+    expect(await response).toEqual({ leader: 'order-2' });
     await closed;
   });
 
-  it('takes commands from pages of the store, which the browser asks about beforehand', async () => {
+  it("accepts commands and CORS preflight requests from the store's own pages", async () => {
     const origin = 'http://127.0.0.1:8080';
     const { controlUrl, token } = await runLab((command) => Promise.resolve({ got: command }), [origin]);
 
-    const asked = await fetch(`${controlUrl}/commands`, { method: 'OPTIONS', headers: { origin } });
-    const answer = await fetch(`${controlUrl}/commands`, {
+    const preflight = await fetch(`${controlUrl}/commands`, { method: 'OPTIONS', headers: { origin } });
+    const response = await fetch(`${controlUrl}/commands`, {
       method: 'POST',
       headers: { origin, authorization: `Bearer ${token}` },
       body: '{"kind":"pause","name":"order-1"}',
     });
 
-    expect(asked.status).toBe(204);
-    for (const { headers } of [asked, answer]) expect(headers.get('access-control-allow-origin')).toBe(origin);
-    expect(asked.headers.get('access-control-allow-headers')).toContain('authorization');
-    expect(await answer.json()).toEqual({ got: { kind: 'pause', name: 'order-1' } });
+    expect(preflight.status).toBe(204);
+    for (const { headers } of [preflight, response]) expect(headers.get('access-control-allow-origin')).toBe(origin);
+    expect(preflight.headers.get('access-control-allow-headers')).toContain('authorization');
+    expect(await response.json()).toEqual({ got: { kind: 'pause', name: 'order-1' } });
   });
 
-  it('takes none from pages of other origins, token or not', async () => {
+  it('rejects commands from other origins, even with the token', async () => {
     const calls: unknown[] = [];
     const { controlUrl, token } = await runLab(
       (command) => Promise.resolve(calls.push(command)),
@@ -137,52 +137,52 @@ describe('control endpoint', () => {
 
     for (const origin of ['http://127.0.0.1:8081', 'http://127.0.0.1:8080.evil.example', 'null'])
       for (const method of ['OPTIONS', 'POST']) {
-        const answer = await fetch(`${controlUrl}/commands`, {
+        const response = await fetch(`${controlUrl}/commands`, {
           method,
           headers: { origin, authorization: `Bearer ${token}` },
           ...(method === 'POST' && { body: '{"kind":"down"}' }),
         });
-        expect(answer.status).toBe(403);
-        expect(answer.headers.get('access-control-allow-origin')).toBeNull();
+        expect(response.status).toBe(403);
+        expect(response.headers.get('access-control-allow-origin')).toBeNull();
       }
     expect(calls).toEqual([]);
   });
 
-  it('wants the token from pages of the store as well', async () => {
-    const { controlUrl } = await runLab(answerStatus, ['http://127.0.0.1:8080']);
+  it("requires the token from the store's own pages too", async () => {
+    const { controlUrl } = await runLab(respondWithStatus, ['http://127.0.0.1:8080']);
 
-    const answer = await fetch(`${controlUrl}/commands`, {
+    const response = await fetch(`${controlUrl}/commands`, {
       method: 'POST',
       headers: { origin: 'http://127.0.0.1:8080' },
       body: '{"kind":"down"}',
     });
 
-    expect(answer.status).toBe(401);
+    expect(response.status).toBe(401);
   });
 
   it.each(['no json', '[]', '{"kind":"explode"}', '{"kind":"kill","name":"","signal":"KILL"}'])(
-    'refuses the body %s',
+    'rejects the body %s',
     async (body) => {
-      const { controlUrl, token } = await runLab(answerStatus);
+      const { controlUrl, token } = await runLab(respondWithStatus);
 
-      const answer = await fetch(`${controlUrl}/commands`, {
+      const response = await fetch(`${controlUrl}/commands`, {
         method: 'POST',
         headers: { authorization: `Bearer ${token}` },
         body,
       });
 
-      expect(answer.status).toBe(409);
+      expect(response.status).toBe(409);
     },
   );
 
-  it('says that no store runs when there is no lab file', async () => {
+  it('reports that no store is running when there is no lab file', async () => {
     await expect(sendCommand(dataDir, { kind: 'status' })).rejects.toMatchObject({
       code: 'no-store',
       message: expect.stringContaining(`npm start -- --data-dir ${shellWord(dataDir)}`),
     });
   });
 
-  it('says that no store runs when the lab that wrote the file is gone', async () => {
+  it('reports that no store is running when the lab that wrote the file has exited', async () => {
     claimLabFile(dataDir, goneLab);
 
     await expect(sendCommand(dataDir, { kind: 'status' })).rejects.toMatchObject({
@@ -193,27 +193,27 @@ describe('control endpoint', () => {
 });
 
 describe('isLabAlive', () => {
-  it('is true for a lab that answers', async () => {
-    expect(await isLabAlive(await runLab(answerStatus))).toBe(true);
+  it('is true for a lab that responds', async () => {
+    expect(await isLabAlive(await runLab(respondWithStatus))).toBe(true);
   });
 
-  it('is true for a lab that answers with a refusal', async () => {
+  it('is true for a lab that responds with an error', async () => {
     expect(await isLabAlive(await runLab(() => Promise.reject(new Error('busy'))))).toBe(true);
   });
 
-  it('is false when another process has been given its number, whoever answers at its port', async () => {
-    const lab = await runLab(answerStatus);
+  it('is false when another process has reused the pid, even if the port responds', async () => {
+    const lab = await runLab(respondWithStatus);
 
     expect(await isLabAlive({ ...lab, processStart: processStart(process.pid) })).toBe(true);
     expect(await isLabAlive({ ...lab, processStart: 'another start' })).toBe(false);
   });
 
-  it('is false when nobody listens', async () => {
+  it('is false when nothing listens on the port', async () => {
     expect(await isLabAlive(goneLab)).toBe(false);
   });
 
-  it('is false when another lab has been given the port', async () => {
-    const other = await runLab(answerStatus);
+  it('is false when another lab has reused the port', async () => {
+    const other = await runLab(respondWithStatus);
 
     expect(await isLabAlive({ ...other, token: 'of the lab before' })).toBe(false);
   });
@@ -227,8 +227,8 @@ describe('lab file', () => {
     expect(readLabFile(dataDir)).toEqual(goneLab);
   });
 
-  it('is not believed in a copy of its folder, also when the copy has taken its place', async () => {
-    const lab = await runLab(answerStatus);
+  it('is ignored in a copy of the data folder, even if the copy has replaced the original', async () => {
+    const lab = await runLab(respondWithStatus);
     discardLabFile(dataDir, lab);
     claimLabFile(dataDir, { ...lab, folder: folderIdentity(dataDir) });
     const original = `${dataDir}-moved`;
@@ -246,7 +246,7 @@ describe('lab file', () => {
     }
   });
 
-  it('is gone when a command that stops the store is answered', async () => {
+  it('has been removed when a command that stops the store resolves', async () => {
     const lab = await runLab(() => {
       setTimeout(() => discardLabFile(dataDir, lab), 20);
       return Promise.resolve({ pid: lab.pid });
@@ -257,13 +257,13 @@ describe('lab file', () => {
     expect(readLabFile(dataDir)).toBeUndefined();
   });
 
-  it('is given to the first of two labs only', () => {
+  it('can be claimed only by the first of two labs', () => {
     expect(claimLabFile(dataDir, goneLab)).toBe(true);
     expect(claimLabFile(dataDir, { ...goneLab, token: 'second' })).toBe(false);
     expect(readLabFile(dataDir)?.token).toBe('old');
   });
 
-  it('is cleared away for the lab that is gone, not for one that came meanwhile', () => {
+  it('is removed for a lab that has exited, but not if a new lab has replaced it', () => {
     claimLabFile(dataDir, { ...goneLab, token: 'new' });
 
     discardLabFile(dataDir, goneLab);
@@ -275,11 +275,11 @@ describe('lab file', () => {
 });
 
 describe('parseLabCommand', () => {
-  it.each(['message-trace', 'talk'])('takes %s as a request for the message trace', (kind) => {
+  it.each(['message-trace', 'talk'])('parses %s as a request for the message trace', (kind) => {
     expect(parseLabCommand({ kind, sinceMs: 5 })).toEqual({ kind: 'message-trace', sinceMs: 5 });
   });
 
-  it('takes a command with everything that it needs', () => {
+  it('accepts a command that has all required fields', () => {
     const acknowledged = [{ number: 1, name: 'tux', quantity: 2, note: 'n', cost: 51.98, source: 'c.csv', key: 'k' }];
 
     expect(parseLabCommand({ kind: 'verify', restWaitMs: 500, acknowledged })).toEqual({
@@ -289,7 +289,7 @@ describe('parseLabCommand', () => {
     });
   });
 
-  it('tells healing one pair from healing everything', () => {
+  it('distinguishes healing one pair from healing all partitions', () => {
     expect(parseLabCommand({ kind: 'heal' })).toEqual({ kind: 'heal' });
     expect(parseLabCommand({ kind: 'heal', pair: { a: 'order-1', b: 'order-2' } })).toEqual({
       kind: 'heal',
@@ -309,7 +309,7 @@ describe('parseLabCommand', () => {
     { kind: 'heal', pair: { a: 'order-1' } },
     { kind: 'heal', pair: null },
     { kind: 'kill', name: 'order-1', signal: 'STOP' },
-  ])('refuses %j', (command) => {
+  ])('rejects %j', (command) => {
     expect(() => parseLabCommand(command)).toThrow(expect.objectContaining({ code: 'invalid-command' }));
   });
 });

@@ -3,10 +3,10 @@ import type { StoreLink } from '../topology/store-links.js';
 import {
   addCut,
   cutsOf,
-  fateOf,
+  conditionOf,
   isCut,
   removeCuts,
-  wholeNetwork,
+  healthyNetwork,
   type Cut,
   type LinkTable,
   type ProcessPair,
@@ -15,7 +15,7 @@ import { LinkProxy } from './link-proxy.js';
 import { TargetPort } from './target-port.js';
 
 export interface CutReport {
-  /** All cuts that are in force, the oldest first. */
+  /** All active partitions, oldest first. */
   readonly cut: readonly Cut[];
 }
 
@@ -27,19 +27,19 @@ export class FaultNetwork {
   private readonly proxies: readonly LinkProxy[];
   private readonly targets: ReadonlyMap<number, TargetPort>;
   private readonly names: readonly string[];
-  private table: LinkTable = wholeNetwork;
+  private table: LinkTable = healthyNetwork;
 
   /** `onTrouble` is called when a link cannot reopen its port. */
   constructor(
     links: readonly StoreLink[],
-    { onTrouble = () => undefined }: { onTrouble?: (message: string) => void } = {},
+    { onError = () => undefined }: { onError?: (message: string) => void } = {},
   ) {
     this.names = [...new Set(links.flatMap(({ from, to }) => [from, to]))].sort();
     const targets = new Map(links.map(({ targetPort }) => [targetPort, new TargetPort(targetPort)]));
     this.targets = targets;
     this.proxies = links.map(
       (link) =>
-        new LinkProxy(link, { target: targets.get(link.targetPort) ?? new TargetPort(link.targetPort), onTrouble }),
+        new LinkProxy(link, { target: targets.get(link.targetPort) ?? new TargetPort(link.targetPort), onError }),
     );
     for (const target of targets.values()) target.watch();
   }
@@ -48,7 +48,7 @@ export class FaultNetwork {
     return cutsOf(this.table);
   }
 
-  /** Resolves when the cut is in force. */
+  /** Resolves when the partition is in effect. */
   async cut(cut: Cut): Promise<CutReport> {
     this.requirePair(cut);
     const { a, b, oneWay, refuse } = cut;
@@ -79,7 +79,7 @@ export class FaultNetwork {
 
   private async adopt(table: LinkTable): Promise<CutReport> {
     this.table = table;
-    await Promise.all(this.proxies.map((proxy) => proxy.apply(fateOf(table, proxy.link))));
+    await Promise.all(this.proxies.map((proxy) => proxy.apply(conditionOf(table, proxy.link))));
     return { cut: cutsOf(table) };
   }
 

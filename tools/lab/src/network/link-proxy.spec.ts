@@ -3,18 +3,18 @@ import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { freePort } from '@quorumkit/leader/testing';
 import { isPortFree } from '../topology/free-ports.js';
-import type { LinkFate } from './link-table.js';
+import type { LinkCondition } from './link-table.js';
 import { LinkProxy } from './link-proxy.js';
 import { TargetPort } from './target-port.js';
 
-// Conditions are waited for; the limit is for a broken proxy, not for a slow machine.
+// The tests wait for conditions. This timeout only catches a broken proxy, so it allows for a slow machine.
 jest.setTimeout(60_000);
 
 const host = '127.0.0.1';
-const whole: LinkFate = { refused: false, forwardHeld: false, backHeld: false };
-const cutBoth: LinkFate = { ...whole, forwardHeld: true, backHeld: true };
+const healthy: LinkCondition = { refused: false, forwardHeld: false, backHeld: false };
+const partitioned: LinkCondition = { ...healthy, forwardHeld: true, backHeld: true };
 
-let answering: Server;
+let echoServer: Server;
 let atTarget: Socket[];
 let target: TargetPort;
 let proxy: LinkProxy;
@@ -28,17 +28,17 @@ async function until(what: string, condition: () => boolean | Promise<boolean>):
   }
 }
 
-/** A listener that echoes what it gets, on a free port or the given one. */
+/** Starts an echo server on the given port, or on a free one. */
 async function listen(port?: number): Promise<number> {
-  answering = createServer({ allowHalfOpen: false }, (socket) => {
+  echoServer = createServer({ allowHalfOpen: false }, (socket) => {
     atTarget.push(socket);
     socket.on('error', () => undefined).on('data', (bytes) => void socket.write(`<${bytes.toString()}>`));
   });
-  await once(answering.listen({ port: port ?? (await freePort()), host }), 'listening');
-  return (answering.address() as AddressInfo).port;
+  await once(echoServer.listen({ port: port ?? (await freePort()), host }), 'listening');
+  return (echoServer.address() as AddressInfo).port;
 }
 
-/** A caller's end, with everything that arrives there. */
+/** Opens a client connection to the proxy, and records everything that it receives. */
 async function call(): Promise<{
   socket: Socket;
   got: () => string;
@@ -56,7 +56,9 @@ async function call(): Promise<{
   return { socket, got: () => text, ended: () => socket.readableEnded, failed: () => code };
 }
 
-/** One exchange on a fresh connection: all that was sent before on other connections has then been seen by the proxy, too. */
+/**
+ * Makes a round trip on a new connection. Afterwards, the proxy has also read all earlier data of other connections.
+ */
 async function roundTrip(text = 'x'): Promise<Awaited<ReturnType<typeof call>>> {
   const caller = await call();
   caller.socket.write(text);
@@ -64,13 +66,13 @@ async function roundTrip(text = 'x'): Promise<Awaited<ReturnType<typeof call>>> 
   return caller;
 }
 
-/** Whole exchanges past the proxy, in the same event loop: what was sent before them and is not held has arrived by their end. */
+/** Makes several round trips that bypass the proxy. Afterwards, all earlier data has arrived unless it is held back. */
 async function loopsPass(): Promise<void> {
   for (let turn = 0; turn < 5; turn += 1) {
     const socket = connect({ port: target.port, host });
-    const answered = once(socket, 'data');
+    const echoed = once(socket, 'data');
     socket.write('!');
-    await answered;
+    await echoed;
     socket.destroy();
     await once(socket, 'close');
   }
@@ -90,7 +92,7 @@ beforeEach(async () => {
   target = new TargetPort(targetPort);
   proxy = new LinkProxy(
     { from: 'a', to: 'b', port: await freePort(), targetPort },
-    { target, onTrouble: () => undefined },
+    { target, onError: () => undefined },
   );
   target.watch();
   await until('the link is open', async () => !(await refused()));
@@ -101,17 +103,17 @@ afterEach(async () => {
   target.close();
   await proxy.close();
   for (const socket of [...opened.splice(0), ...atTarget]) socket.destroy();
-  await new Promise((resolve) => answering.close(resolve));
+  await new Promise((resolve) => echoServer.close(resolve));
 });
 
-describe('a whole link', () => {
-  it('carries bytes both ways', async () => {
+describe('a healthy link', () => {
+  it('forwards bytes in both directions', async () => {
     const caller = await roundTrip('hello');
 
     expect(caller.got()).toBe('<hello>');
   });
 
-  it('passes the end of a connection on, in both directions', async () => {
+  it('forwards the end of a connection in both directions', async () => {
     const [first, second] = [await roundTrip('first'), await roundTrip('second')];
 
     first.socket.end();
@@ -121,7 +123,7 @@ describe('a whole link', () => {
     await until('the lab keeps nothing', () => proxy.connectionCount === 0);
   });
 
-  it('passes a reset on', async () => {
+  it('forwards a connection reset', async () => {
     const caller = await roundTrip();
 
     atTarget.at(-1)?.resetAndDestroy();
@@ -129,10 +131,10 @@ describe('a whole link', () => {
     await until('the caller is reset', () => caller.failed() === 'ECONNRESET');
   });
 
-  it('refuses while nobody listens behind it, and accepts again afterwards', async () => {
-    const { port } = answering.address() as AddressInfo;
+  it('refuses connections while the target is down, and accepts them when it is back', async () => {
+    const { port } = echoServer.address() as AddressInfo;
     await new Promise((resolve) => {
-      answering.close(resolve);
+      echoServer.close(resolve);
       for (const socket of atTarget) socket.destroy();
     });
 
@@ -145,42 +147,42 @@ describe('a whole link', () => {
   });
 });
 
-describe('a link that is cut', () => {
-  it('holds what is sent on an open connection in both directions, and delivers it when it is healed', async () => {
+describe('a partitioned link', () => {
+  it('holds back the data of an open connection in both directions, and delivers it after healing', async () => {
     const caller = await roundTrip('before');
     const served = atTarget.at(-1);
 
-    await proxy.apply(cutBoth);
+    await proxy.apply(partitioned);
     caller.socket.write('after');
     served?.write('unasked');
     await loopsPass();
     expect([caller.got(), served?.bytesRead]).toEqual(['<before>', 'before'.length]);
 
-    await proxy.apply(whole);
+    await proxy.apply(healthy);
     await until('everything has arrived', () => caller.got() === '<before>unasked<after>');
   });
 
-  it('accepts a new connection and never answers it, even when nobody listens behind it', async () => {
+  it('accepts a new connection and never responds, even when the target is down', async () => {
     await new Promise((resolve) => {
-      answering.close(resolve);
+      echoServer.close(resolve);
       for (const socket of atTarget) socket.destroy();
     });
     await until('callers are refused', refused);
 
-    await proxy.apply(cutBoth);
+    await proxy.apply(partitioned);
     const caller = await call();
     caller.socket.write('anyone?');
 
     await until('the lab holds it', () => proxy.connectionCount === 1);
     expect([caller.failed(), caller.ended(), caller.got()]).toEqual([undefined, false, '']);
 
-    await proxy.apply(whole);
+    await proxy.apply(healthy);
     await until('the caller learns that nobody is there', () => caller.failed() === 'ECONNRESET');
     await until('callers are refused again', refused);
   });
 
-  it('delivers a held connection attempt late, but never one that was given up meanwhile', async () => {
-    await proxy.apply(cutBoth);
+  it('completes a connection attempt after healing, unless the client has given up', async () => {
+    await proxy.apply(partitioned);
     const [patient, impatient] = [await call(), await call()];
     patient.socket.write('patient');
     impatient.socket.write('impatient');
@@ -188,17 +190,17 @@ describe('a link that is cut', () => {
     await until('the lab has forgotten the one that hung up', () => proxy.connectionCount === 1);
     const connectionsBefore = atTarget.length;
 
-    await proxy.apply(whole);
+    await proxy.apply(healthy);
 
     await until('the patient one is answered', () => patient.got() === '<patient>');
     expect(atTarget.length - connectionsBefore).toBe(1);
   });
 
-  it('keeps a held end and a held reset back as well', async () => {
+  it('also holds back the end and the reset of a connection', async () => {
     const [ending, resetting] = [await roundTrip('ending'), await roundTrip('resetting')];
     const [endingServed, resettingServed] = atTarget.slice(-2);
 
-    await proxy.apply(cutBoth);
+    await proxy.apply(partitioned);
     endingServed?.end();
     resettingServed?.resetAndDestroy();
     await until(
@@ -213,17 +215,17 @@ describe('a link that is cut', () => {
       undefined,
     ]);
 
-    await proxy.apply(whole);
+    await proxy.apply(healthy);
     await until('the callers learn of it', () => ending.ended() && resetting.failed() === 'ECONNRESET');
   });
 });
 
-describe('a link that is cut one way', () => {
-  it("loses the opener's bytes while the other side's still arrive", async () => {
+describe('a link with a one-way partition', () => {
+  it("blocks the client's bytes while the server's bytes still arrive", async () => {
     const caller = await roundTrip('before');
     const served = atTarget.at(-1);
 
-    await proxy.apply({ ...whole, forwardHeld: true });
+    await proxy.apply({ ...healthy, forwardHeld: true });
     caller.socket.write('lost');
     served?.write('news');
 
@@ -232,9 +234,9 @@ describe('a link that is cut one way', () => {
     expect(served?.bytesRead).toBe('before'.length);
   });
 
-  it('carries out a request whose answer is lost, also on a new connection', async () => {
+  it('delivers a request but not its response, also on a new connection', async () => {
     const before = await roundTrip('before');
-    await proxy.apply({ ...whole, backHeld: true });
+    await proxy.apply({ ...healthy, backHeld: true });
     const later = await call();
     const readBefore = receivedAtTarget();
 
@@ -244,12 +246,12 @@ describe('a link that is cut one way', () => {
     await until('both requests arrive', () => receivedAtTarget() - readBefore === 6);
     await loopsPass();
     expect([before.got(), later.got()]).toEqual(['<before>', '']);
-    await proxy.apply(whole);
+    await proxy.apply(healthy);
     await until('both answers arrive', () => before.got() === '<before><one>' && later.got() === '<two>');
   });
 
-  it('keeps nothing of a caller that has hung up without its answer', async () => {
-    await proxy.apply({ ...whole, backHeld: true });
+  it('releases the connection of a client that hangs up before the response', async () => {
+    await proxy.apply({ ...healthy, backHeld: true });
     const caller = await call();
     caller.socket.write('hello');
     await until('the request arrives', () => atTarget.at(-1)?.bytesRead === 5);
@@ -260,45 +262,45 @@ describe('a link that is cut one way', () => {
   });
 });
 
-describe('a link that refuses', () => {
+describe('a link that refuses connections', () => {
   it('resets open connections, refuses new ones and accepts again when it is healed', async () => {
     const caller = await roundTrip();
     const [served] = atTarget.slice(-1);
 
-    await proxy.apply({ ...whole, refused: true });
+    await proxy.apply({ ...healthy, refused: true });
 
     await until('both ends are reset', () => caller.failed() === 'ECONNRESET' && served?.destroyed === true);
     expect(await refused()).toBe(true);
-    await proxy.apply(whole);
+    await proxy.apply(healthy);
     expect((await roundTrip('again')).got()).toBe('<again>');
   });
 
-  it('resets what was held before', async () => {
-    await proxy.apply(cutBoth);
+  it('resets the connections that a partition was holding back', async () => {
+    await proxy.apply(partitioned);
     const caller = await call();
     await until('the lab holds it', () => proxy.connectionCount === 1);
 
-    await proxy.apply({ ...whole, refused: true });
+    await proxy.apply({ ...healthy, refused: true });
 
     await until('it is reset', () => caller.failed() === 'ECONNRESET');
   });
 });
 
-describe('a link whose port is taken', () => {
-  it('says so, and opens when the port is free again', async () => {
+describe('a link whose port is in use', () => {
+  it('reports the conflict, and listens once the port is free', async () => {
     const occupant = createServer();
     await once(occupant.listen({ port: 0, host }), 'listening');
-    const troubles: string[] = [];
+    const problems: string[] = [];
     const second = new LinkProxy(
       { from: 'a', to: 'b', port: (occupant.address() as AddressInfo).port, targetPort: target.port },
-      { target, onTrouble: (message) => troubles.push(message) },
+      { target, onError: (message) => problems.push(message) },
     );
 
-    await second.apply(whole);
-    expect(troubles).toEqual([expect.stringMatching(/where a reaches b, cannot be opened \(.*EADDRINUSE/)]);
+    await second.apply(healthy);
+    expect(problems).toEqual([expect.stringMatching(/where a reaches b, cannot be opened \(.*EADDRINUSE/)]);
 
     await new Promise((resolve) => occupant.close(resolve));
-    await second.apply(whole);
+    await second.apply(healthy);
     expect(await isPortFree(second.link.port)).toBe(false);
     await second.close();
     expect(await isPortFree(second.link.port)).toBe(true);

@@ -3,7 +3,7 @@ import { connect, createServer, type Server, type Socket } from 'node:net';
 import { messageOf } from '../lab-error.js';
 import type { StoreLink } from '../topology/store-links.js';
 import { LinkConnection } from './link-connection.js';
-import type { LinkFate } from './link-table.js';
+import type { LinkCondition } from './link-table.js';
 import type { TargetPort } from './target-port.js';
 
 const host = '127.0.0.1';
@@ -18,31 +18,31 @@ const listenRetryMs = 500;
 export class LinkProxy {
   readonly link: StoreLink;
   private readonly target: TargetPort;
-  private readonly onTrouble: (message: string) => void;
+  private readonly onError: (message: string) => void;
   private readonly connections = new Set<LinkConnection>();
-  private fate: LinkFate = { refused: false, forwardHeld: false, backHeld: false };
+  private condition: LinkCondition = { refused: false, forwardHeld: false, backHeld: false };
   private server: Server | undefined;
   private retry: NodeJS.Timeout | undefined;
   private closed = false;
   /** Serializes the opening and closing of the port, because opening is asynchronous. */
   private settled: Promise<void> = Promise.resolve();
 
-  constructor(link: StoreLink, options: { target: TargetPort; onTrouble: (message: string) => void }) {
+  constructor(link: StoreLink, options: { target: TargetPort; onError: (message: string) => void }) {
     this.link = link;
     this.target = options.target;
-    this.onTrouble = options.onTrouble;
+    this.onError = options.onError;
     this.target.onChange(() => void this.openOrShut());
   }
 
-  /** Connections that are open or held. */
+  /** The number of connections that are open or held back. */
   get connectionCount(): number {
     return this.connections.size;
   }
 
   /** Resolves when the fault is in effect for all current and future connections. */
-  async apply(fate: LinkFate): Promise<void> {
-    this.fate = fate;
-    for (const connection of [...this.connections]) connection.apply(fate);
+  async apply(condition: LinkCondition): Promise<void> {
+    this.condition = condition;
+    for (const connection of [...this.connections]) connection.apply(condition);
     await this.openOrShut();
   }
 
@@ -58,7 +58,7 @@ export class LinkProxy {
    * the caller must not even learn that it is dead.
    */
   private get accepts(): boolean {
-    const { refused, forwardHeld, backHeld } = this.fate;
+    const { refused, forwardHeld, backHeld } = this.condition;
     return !this.closed && !refused && (this.target.listens || forwardHeld || backHeld);
   }
 
@@ -74,27 +74,27 @@ export class LinkProxy {
   }
 
   private async listen(): Promise<void> {
-    const server = createServer({ allowHalfOpen: true, noDelay: true }, (opener) => this.accept(opener));
+    const server = createServer({ allowHalfOpen: true, noDelay: true }, (client) => this.accept(client));
     server.maxConnections = connectionsMax;
     try {
       await once(server.listen({ port: this.link.port, host, exclusive: true }), 'listening');
       this.server = server;
     } catch (error) {
       const { from, to, port } = this.link;
-      this.onTrouble(
+      this.onError(
         `Port ${port}, where ${from} reaches ${to}, cannot be opened (${messageOf(error)}). Connections from ${from} are refused until it opens. Retrying.`,
       );
       if (!this.closed) this.retry = setTimeout(() => void this.openOrShut(), listenRetryMs);
     }
   }
 
-  private accept(opener: Socket): void {
-    if (this.closed || this.fate.refused) {
-      opener.resetAndDestroy();
+  private accept(client: Socket): void {
+    if (this.closed || this.condition.refused) {
+      client.resetAndDestroy();
       return;
     }
-    const connection: LinkConnection = new LinkConnection(opener, {
-      fate: this.fate,
+    const connection: LinkConnection = new LinkConnection(client, {
+      condition: this.condition,
       dial: () => this.dial(),
       onClosed: () => void this.connections.delete(connection),
     });
@@ -104,7 +104,7 @@ export class LinkProxy {
   private dial(): Socket {
     const socket = connect({ port: this.target.port, host, allowHalfOpen: true, noDelay: true });
     socket.once('error', (error: NodeJS.ErrnoException) => {
-      if (error.code === 'ECONNREFUSED') this.target.noteRefused();
+      if (error.code === 'ECONNREFUSED') this.target.markClosed();
     });
     return socket;
   }

@@ -1,58 +1,67 @@
 import { describe, expect, it } from '@jest/globals';
-import { addCut, cutsOf, fateOf, isCut, removeCuts, wholeNetwork, type Cut, type LinkFate } from './link-table.js';
+import {
+  addCut,
+  cutsOf,
+  conditionOf,
+  isCut,
+  removeCuts,
+  healthyNetwork,
+  type Cut,
+  type LinkCondition,
+} from './link-table.js';
 
-const whole: LinkFate = { refused: false, forwardHeld: false, backHeld: false };
+const healthy: LinkCondition = { refused: false, forwardHeld: false, backHeld: false };
 const cut = (a: string, b: string, how: Partial<Cut> = {}): Cut => ({ a, b, oneWay: false, refuse: false, ...how });
-const tableOf = (...cuts: readonly Cut[]) => cuts.reduce(addCut, wholeNetwork);
+const tableOf = (...cuts: readonly Cut[]) => cuts.reduce(addCut, healthyNetwork);
 
-describe('fateOf', () => {
-  it.each<[string, Cut, LinkFate, LinkFate]>([
+describe('conditionOf', () => {
+  it.each<[string, Cut, LinkCondition, LinkCondition]>([
     [
-      'a cut holds both directions of every connection',
+      'a partition holds back both directions of every connection',
       cut('a', 'b'),
-      { ...whole, forwardHeld: true, backHeld: true },
-      { ...whole, forwardHeld: true, backHeld: true },
+      { ...healthy, forwardHeld: true, backHeld: true },
+      { ...healthy, forwardHeld: true, backHeld: true },
     ],
     [
-      "a one-way cut holds a's requests, and a's answers to b",
+      "a one-way partition holds back a's requests, and a's responses to b",
       cut('a', 'b', { oneWay: true }),
-      { ...whole, forwardHeld: true },
-      { ...whole, backHeld: true },
+      { ...healthy, forwardHeld: true },
+      { ...healthy, backHeld: true },
     ],
     [
-      'a refusal refuses the connections of both',
+      'a refusing partition refuses the connections of both processes',
       cut('a', 'b', { refuse: true }),
-      { ...whole, refused: true },
-      { ...whole, refused: true },
+      { ...healthy, refused: true },
+      { ...healthy, refused: true },
     ],
     [
-      'a one-way refusal leaves the connections of b alone',
+      'a one-way refusing partition does not affect the connections that b opens',
       cut('a', 'b', { refuse: true, oneWay: true }),
-      { ...whole, refused: true },
-      whole,
+      { ...healthy, refused: true },
+      healthy,
     ],
   ])('%s', (_, fault, fromA, fromB) => {
     const table = tableOf(fault);
 
-    expect(fateOf(table, { from: 'a', to: 'b' })).toEqual(fromA);
-    expect(fateOf(table, { from: 'b', to: 'a' })).toEqual(fromB);
-    expect(fateOf(table, { from: 'a', to: 'c' })).toEqual(whole);
-    expect(fateOf(table, { from: 'c', to: 'b' })).toEqual(whole);
+    expect(conditionOf(table, { from: 'a', to: 'b' })).toEqual(fromA);
+    expect(conditionOf(table, { from: 'b', to: 'a' })).toEqual(fromB);
+    expect(conditionOf(table, { from: 'a', to: 'c' })).toEqual(healthy);
+    expect(conditionOf(table, { from: 'c', to: 'b' })).toEqual(healthy);
   });
 });
 
 describe('cutsOf', () => {
-  it('lists what was cut, the oldest first', () => {
+  it('lists the partitions, oldest first', () => {
     const cuts = [cut('c', 'a'), cut('a', 'b', { oneWay: true }), cut('b', 'c', { refuse: true })];
 
     expect(cutsOf(tableOf(...cuts))).toEqual(cuts);
   });
 
-  it('takes two one-way cuts of one kind for what they are together', () => {
+  it('merges two opposite one-way partitions of the same kind', () => {
     expect(cutsOf(tableOf(cut('a', 'b', { oneWay: true }), cut('b', 'a', { oneWay: true })))).toEqual([cut('a', 'b')]);
   });
 
-  it('keeps two directions that are broken differently apart', () => {
+  it('lists two directions separately if their faults differ', () => {
     const cuts = [cut('a', 'b', { oneWay: true }), cut('b', 'a', { oneWay: true, refuse: true })];
 
     expect(cutsOf(tableOf(...cuts))).toEqual(cuts);
@@ -60,21 +69,21 @@ describe('cutsOf', () => {
 });
 
 describe('addCut', () => {
-  it('replaces the fault of a direction that was broken before', () => {
+  it('replaces the earlier fault of the same direction', () => {
     expect(cutsOf(tableOf(cut('a', 'b'), cut('b', 'a', { refuse: true })))).toEqual([cut('b', 'a', { refuse: true })]);
   });
 
-  it('leaves the other direction cut when one is cut again', () => {
+  it('preserves the fault of the opposite direction', () => {
     const table = tableOf(cut('a', 'b'), cut('a', 'b', { oneWay: true }));
 
-    expect(fateOf(table, { from: 'a', to: 'b' })).toEqual({ ...whole, forwardHeld: true, backHeld: true });
+    expect(conditionOf(table, { from: 'a', to: 'b' })).toEqual({ ...healthy, forwardHeld: true, backHeld: true });
   });
 });
 
 describe('removeCuts', () => {
   const table = tableOf(cut('a', 'b'), cut('a', 'c', { oneWay: true }));
 
-  it('heals both directions of the pair, in whatever order it is named, and nothing else', () => {
+  it('heals both directions of the pair, named in either order, and no other pair', () => {
     expect(cutsOf(removeCuts(table, { a: 'b', b: 'a' }))).toEqual([cut('a', 'c', { oneWay: true })]);
     expect(isCut(removeCuts(table, { a: 'b', b: 'a' }), { a: 'a', b: 'b' })).toBe(false);
     expect(isCut(table, { a: 'c', b: 'a' })).toBe(true);

@@ -13,7 +13,7 @@ interface Member {
 async function find(members: Readonly<Record<string, Member>>): Promise<boolean | undefined> {
   const report = reportStatus(
     Object.keys(members).map((name) => ({
-      standing: { name, pid: null, state: 'running', spec: { kind: name === 'catalog' ? name : 'order', url: '' } },
+      supervised: { name, pid: null, state: 'running', spec: { kind: name === 'catalog' ? name : 'order', url: '' } },
       observation: { ...unobserved, term: 1 },
     })),
   );
@@ -37,7 +37,7 @@ describe('findEarlierRelease', () => {
     ['lacks that cost on one replica', { a: { orders: [{ cost: 5 }] }, b: { orders: [{}] } }, true],
     ['has a catalog of an earlier release', { catalog: { commands: 3 }, a: { orders: [{ cost: 5 }] } }, true],
     ['has no responding order replica', { catalog: {}, a: { isDown: true } }, undefined],
-  ])('judges a store that %s', async (_, members, expected) => {
+  ])('classifies a store that %s', async (_, members, expected) => {
     expect(await find(members)).toBe(expected);
   });
 });

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { CatalogClient, OrderClient } from '@toystore/contracts';
 import { MemoryTransport, type MemoryPeer } from '@toystore/contracts/testing';
 import type { ProcessState } from '../supervision/process-state.js';
-import type { ServiceStanding } from '../supervision/supervisor.js';
+import type { SupervisedService } from '../supervision/supervisor.js';
 import { storeTopology } from '../topology/store-topology.js';
 import { explainAt, requireProductName } from './explain-product.js';
 import type { ServicePeer } from './service-peers.js';
@@ -10,12 +10,12 @@ import type { ServicePeer } from './service-peers.js';
 const spec = storeTopology({ basePort: 8080, frontends: 2, dataDir: '/d', repoRoot: '/r' }).at(-1);
 if (spec === undefined) throw new Error('The topology is empty.');
 
-function frontend(state: ProcessState, answer: MemoryPeer): { standing: ServiceStanding; peer: ServicePeer } {
+function frontend(state: ProcessState, response: MemoryPeer): { supervised: SupervisedService; peer: ServicePeer } {
   if (spec === undefined) throw new Error('The topology is empty.');
-  const internal = new MemoryTransport(answer, spec.name);
+  const internal = new MemoryTransport(response, spec.name);
   const transport = new MemoryTransport(() => ({ kind: 'stay_silent' }), 'the public port');
   const peer = { spec, transport, internal, orders: new OrderClient(transport), catalog: new CatalogClient(transport) };
-  return { standing: { name: spec.name, pid: 1, state, spec } as ServiceStanding, peer };
+  return { supervised: { name: spec.name, pid: 1, state, spec } as SupervisedService, peer };
 }
 
 const held = {
@@ -33,14 +33,14 @@ const held = {
 };
 
 describe('explainAt', () => {
-  it('asks the internal listener about the product and says what it answers', async () => {
+  it('queries the internal listener of the frontend and returns its explanation', async () => {
     const paths: string[] = [];
-    const { standing, peer } = frontend('running', ({ path }) => {
+    const { supervised, peer } = frontend('running', ({ path }) => {
       paths.push(path);
       return { kind: 'answer', status: 200, json: held };
     });
 
-    expect(await explainAt(standing, peer, 'toy car')).toEqual({
+    expect(await explainAt(supervised, peer, 'toy car')).toEqual({
       name: 'frontend-2',
       kind: 'explained',
       wouldServe: 'hit',
@@ -56,11 +56,11 @@ describe('explainAt', () => {
     expect(paths).toEqual(['/cache/explain/products/toy%20car']);
   });
 
-  it('has neither version nor age of what is not held', async () => {
+  it('reports no version or age for a product that is not cached', async () => {
     const nothing = { wouldServe: 'pass', leaseRemainingMs: 0, because: 'The lease ran out.' };
-    const { standing, peer } = frontend('running', () => ({ kind: 'answer', status: 200, json: nothing }));
+    const { supervised, peer } = frontend('running', () => ({ kind: 'answer', status: 200, json: nothing }));
 
-    expect(await explainAt(standing, peer, 'tux')).toMatchObject({
+    expect(await explainAt(supervised, peer, 'tux')).toMatchObject({
       version: null,
       ageMs: null,
       wouldServe: 'pass',
@@ -70,17 +70,17 @@ describe('explainAt', () => {
 
   it.each<[string, ProcessState, MemoryPeer, RegExp]>([
     ['is paused', 'paused', () => ({ kind: 'answer', status: 200, json: held }), /it is paused/],
-    ['does not answer', 'running', () => ({ kind: 'stay_silent' }), /./],
+    ['does not respond', 'running', () => ({ kind: 'stay_silent' }), /./],
     ['refuses', 'running', () => ({ kind: 'answer', status: 401, json: {} }), /responded with 401/],
-  ])('says why there is nothing to say of a frontend that %s', async (_, state, answer, why) => {
-    const { standing, peer } = frontend(state, answer);
+  ])('gives the reason why there is no explanation from a frontend that %s', async (_, state, response, why) => {
+    const { supervised, peer } = frontend(state, response);
 
-    expect(await explainAt(standing, peer, 'tux')).toMatchObject({ kind: 'silent', why: expect.stringMatching(why) });
+    expect(await explainAt(supervised, peer, 'tux')).toMatchObject({ kind: 'silent', why: expect.stringMatching(why) });
   });
 });
 
 describe('requireProductName', () => {
-  it('takes what can be a product and refuses what cannot', () => {
+  it('accepts valid product names and rejects invalid ones', () => {
     expect(requireProductName('toy car')).toBe('toy car');
     expect(() => requireProductName('..')).toThrow(expect.objectContaining({ code: 'invalid-command' }));
   });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import type { ProcessState } from '../supervision/process-state.js';
-import type { ServiceStanding } from '../supervision/supervisor.js';
+import type { SupervisedService } from '../supervision/supervisor.js';
 import { storeTopology } from '../topology/store-topology.js';
 import { entriesBehind, reportStatus, unobserved, type Observation } from './status-report.js';
 
@@ -9,12 +9,12 @@ const topology = storeTopology({ basePort: 8080, dataDir: '/d', repoRoot: '/r' }
 function service(
   name: string,
   over: { state?: ProcessState; role?: string; term?: number } = {},
-): { standing: ServiceStanding; observation: Observation } {
+): { supervised: SupervisedService; observation: Observation } {
   const spec = topology.find((candidate) => candidate.name === name);
   if (spec === undefined) throw new Error(`no ${name} in the topology`);
   const { state = 'running', role = null, term = null } = over;
   return {
-    standing: { name, state, pid: state === 'dead' ? null : 4711, spec },
+    supervised: { name, state, pid: state === 'dead' ? null : 4711, spec },
     observation: { ...unobserved, role, term },
   };
 }
@@ -37,7 +37,7 @@ describe('reportStatus', () => {
     ]);
   });
 
-  it('believes the higher term when a deposed leader still says that it leads', () => {
+  it('picks the leader with the higher term when a deposed leader still claims leadership', () => {
     const report = reportStatus([
       service('order-3', { role: 'leader', term: 3 }),
       service('order-2', { role: 'leader', term: 4 }),
@@ -46,14 +46,14 @@ describe('reportStatus', () => {
     expect(report.leader).toBe('order-2');
   });
 
-  it.each<ProcessState>(['paused', 'dead'])('takes no %s process for the leader', (state) => {
+  it.each<ProcessState>(['paused', 'dead'])('does not report a %s process as the leader', (state) => {
     expect(reportStatus([service('order-3', { state, role: 'leader', term: 9 })]).leader).toBeNull();
   });
 
-  it('tells how far a replica is behind what its own group has committed', () => {
+  it('reports how far a replica is behind the commit index of its own group', () => {
     const applied = (name: string, appliedIndex: number | null, commitIndex = appliedIndex) => {
-      const { standing } = service(name);
-      return { standing, observation: { ...unobserved, appliedIndex, commitIndex } };
+      const { supervised } = service(name);
+      return { supervised, observation: { ...unobserved, appliedIndex, commitIndex } };
     };
 
     const { services } = reportStatus([
@@ -66,7 +66,7 @@ describe('reportStatus', () => {
     expect(services.map((row) => entriesBehind(row, services))).toEqual([0, 61, null, 1]);
   });
 
-  it('never takes the catalog, which leads its own group, for the leader', () => {
+  it('never reports the catalog, which leads its own group, as the order leader', () => {
     expect(reportStatus([service('catalog', { role: 'leader', term: 9 })]).leader).toBeNull();
   });
 });

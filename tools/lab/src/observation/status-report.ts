@@ -37,7 +37,7 @@ export interface StatusReport {
   /** The catalog that leads; null while there is none. */
   readonly catalogLeader: string | null;
   readonly services: readonly ServiceStatus[];
-  /** The cuts between processes that are in force, the oldest first. */
+  /** The active partitions between processes, oldest first. */
   readonly cut: readonly Cut[];
   /** Why no order can be placed, where that is known; absent while orders are accepted. */
   readonly ordersRefused?: string;
@@ -59,13 +59,13 @@ export const unobserved: Observation = {
   obstacle: null,
 };
 
-type Standing = Pick<ServiceStatus, 'name' | 'pid' | 'state'> & { readonly spec: Pick<ServiceSpec, 'kind' | 'url'> };
+type ProcessRow = Pick<ServiceStatus, 'name' | 'pid' | 'state'> & { readonly spec: Pick<ServiceSpec, 'kind' | 'url'> };
 
 export function reportStatus(
-  services: readonly { readonly standing: Standing; readonly observation: Observation }[],
+  services: readonly { readonly supervised: ProcessRow; readonly observation: Observation }[],
   cut: readonly Cut[] = [],
 ): StatusReport {
-  const rows = services.map(({ standing: { name, pid, state, spec }, observation }): ServiceStatus => ({
+  const rows = services.map(({ supervised: { name, pid, state, spec }, observation }): ServiceStatus => ({
     name,
     kind: spec.kind,
     pid,

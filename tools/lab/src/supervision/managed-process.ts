@@ -4,8 +4,8 @@ import { fileURLToPath } from 'node:url';
 import { LabError } from '../lab-error.js';
 import type { ServiceSpec } from '../topology/store-topology.js';
 import { PauseWatch } from './pause-watch.js';
-import { forgetPid, notePid } from './pid-file.js';
-import { decideAction, type ProcessStanding, type ProcessState } from './process-state.js';
+import { forgetPid, writePidFile } from './pid-file.js';
+import { decideAction, type ProcessStatus, type ProcessState } from './process-state.js';
 import { requirePausing, sendSignal } from './send-signal.js';
 import { lastLogLines, openServiceLog, rotateServiceLog, serviceLogPath } from './service-log.js';
 
@@ -52,7 +52,7 @@ export class ManagedProcess {
     this.onExit = options.onExit;
   }
 
-  standing(): ProcessStanding {
+  status(): ProcessStatus {
     return { name: this.spec.name, state: this.state, pid: this.run?.pid ?? null };
   }
 
@@ -67,7 +67,7 @@ export class ManagedProcess {
 
   /** Spawns the process and returns its pid, without waiting for it to be ready. */
   start(): number {
-    const next = decideAction('start', this.standing());
+    const next = decideAction('start', this.status());
     const log = openServiceLog(this.spec.dataDir);
     let child: ChildProcess;
     let spawnFailure: unknown;
@@ -98,7 +98,7 @@ export class ManagedProcess {
     });
     const logWatch = setInterval(() => rotateServiceLog(this.spec.dataDir), logWatchMs).unref();
     const run: Run = { child, pid, logOffset: log.offset, logWatch, exited, asked: false, watch: undefined };
-    notePid(this.spec.dataDir, pid);
+    writePidFile(this.spec.dataDir, pid);
     this.run = run;
     this.lastLogOffset = log.offset;
     this.state = next;
@@ -108,7 +108,7 @@ export class ManagedProcess {
   /** Sends SIGSTOP, and starts a watchdog that resumes the process if the lab dies. */
   pause(): number {
     requirePausing();
-    const next = decideAction('pause', this.standing());
+    const next = decideAction('pause', this.status());
     const run = this.running();
     run.watch = new PauseWatch(run.pid);
     this.deliver(run, 'SIGSTOP');
@@ -118,7 +118,7 @@ export class ManagedProcess {
 
   resume(): number {
     requirePausing();
-    const next = decideAction('resume', this.standing());
+    const next = decideAction('resume', this.status());
     const run = this.running();
     this.endWatch(run);
     this.deliver(run, 'SIGCONT');
@@ -131,7 +131,7 @@ export class ManagedProcess {
    * resolve.
    */
   kill(signal: NodeJS.Signals): { pid: number; exited: Promise<ProcessExit> } {
-    decideAction('kill', this.standing());
+    decideAction('kill', this.status());
     const run = this.running();
     this.deliver(run, signal);
     run.asked = true;

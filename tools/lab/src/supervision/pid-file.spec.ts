@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { closeSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { forgetPid, leftoversEnded, notePid } from './pid-file.js';
+import { forgetPid, leftoversEnded, writePidFile } from './pid-file.js';
 import { serviceLogPath } from './service-log.js';
 
 jest.setTimeout(120_000);
@@ -20,10 +20,10 @@ afterEach(() => {
 });
 
 describe('leftoversEnded', () => {
-  it('waits until the noted process is gone', async () => {
+  it('waits until the process in the pid file has exited', async () => {
     const leftover = spawn(process.execPath, ['-e', 'setInterval(() => {}, 1000)'], { stdio: 'ignore' });
     const exited = once(leftover, 'exit').then(() => 'exited');
-    notePid(folder, leftover.pid ?? 0);
+    writePidFile(folder, leftover.pid ?? 0);
 
     const waiting = leftoversEnded([folder], 60_000).then(() => 'waited');
     leftover.kill('SIGKILL');
@@ -43,22 +43,22 @@ describe('leftoversEnded', () => {
     expect(sightings).toEqual([]);
   });
 
-  it('gives up when its limit is over', async () => {
-    notePid(folder, process.pid);
+  it('gives up after its time limit', async () => {
+    writePidFile(folder, process.pid);
 
     await expect(leftoversEnded([folder], 0)).resolves.toBeUndefined();
   });
 
-  it('does not wait for a program that was given the number of a process of the store', async () => {
-    notePid(folder, process.pid);
+  it('does not wait for another program that has reused the pid', async () => {
+    writePidFile(folder, process.pid);
     const file = join(folder, 'service.pid');
     writeFileSync(file, readFileSync(file, 'utf8').replace(/ .*/, ' another-start'));
 
     await expect(leftoversEnded([folder], 3_600_000)).resolves.toBeUndefined();
   });
 
-  it('does not wait where nothing is noted', async () => {
-    notePid(folder, process.pid);
+  it('does not wait if there is no pid file', async () => {
+    writePidFile(folder, process.pid);
     forgetPid(folder);
 
     await expect(leftoversEnded([folder, join(folder, 'never-used')], 60_000)).resolves.toBeUndefined();

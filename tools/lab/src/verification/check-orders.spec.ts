@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { shoppersName } from '@toystore/demo/traffic';
 import type { AcknowledgedOrder } from './acknowledged-orders.js';
-import { RunningCheck, wholeCheck } from './check-orders.js';
+import { RunningCheck, finalCheck } from './check-orders.js';
 
 const acknowledged = (number: number, key = `key-${number}`): AcknowledgedOrder => ({
   number,
@@ -12,13 +12,13 @@ const acknowledged = (number: number, key = `key-${number}`): AcknowledgedOrder 
 });
 const held = (...numbers: number[]) => numbers.map((number) => ({ number, name: 'tux', quantity: 1 }));
 
-describe('the check while shoppers shop', () => {
-  it('asks for what is new and leaves what the replica may not have applied yet for later', async () => {
-    const asked: number[] = [];
-    const answers = [held(3, 4), held(5, 6)];
+describe('the order check during simulated traffic', () => {
+  it('fetches only new orders, and defers those that the replica may not have applied yet', async () => {
+    const requested: number[] = [];
+    const responses = [held(3, 4), held(5, 6)];
     const check = new RunningCheck((from) => {
-      asked.push(from);
-      return Promise.resolve({ replica: 'order-1', orders: answers.shift() ?? [] });
+      requested.push(from);
+      return Promise.resolve({ replica: 'order-1', orders: responses.shift() ?? [] });
     });
 
     const first = await check.look([acknowledged(3), acknowledged(5)]);
@@ -26,10 +26,10 @@ describe('the check while shoppers shop', () => {
 
     expect(first).toMatchObject({ checked: 1, lost: 0, ok: true });
     expect(second).toMatchObject({ checked: 3, lost: 0, ok: true });
-    expect(asked).toEqual([3, 5]);
+    expect(requested).toEqual([3, 5]);
   });
 
-  it('finds an order that is lost, and one that was placed twice', async () => {
+  it('detects a lost order and a duplicated order', async () => {
     const check = new RunningCheck(() => Promise.resolve({ replica: 'order-1', orders: held(3, 5, 6) }));
 
     const found = await check.look([acknowledged(3), acknowledged(4), acknowledged(5), acknowledged(6, 'key-5')]);
@@ -38,19 +38,19 @@ describe('the check while shoppers shop', () => {
     expect(found.remarks[0]).toBe('Order 4 was acknowledged as 1 tux (the shoppers), but it does not exist.');
   });
 
-  it('checks nothing while no replica answers', async () => {
+  it('checks nothing while no replica responds', async () => {
     const check = new RunningCheck(() => Promise.resolve(undefined));
 
     expect(await check.look([acknowledged(3)])).toMatchObject({ checked: 0, ok: true });
   });
 });
 
-describe('the check when they have left', () => {
-  it('counts an order that every replica lacks once, and says who could not be asked', () => {
+describe('the order check after simulated traffic', () => {
+  it('counts an order that every replica lacks once, and names the unchecked replicas', () => {
     const lacks = (subject: string) => ({ invariant: 'acknowledged-orders' as const, subject, detail: `${subject}!` });
 
     expect(
-      wholeCheck(
+      finalCheck(
         {
           ok: false,
           orders: 9,

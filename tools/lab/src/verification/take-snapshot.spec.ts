@@ -9,10 +9,10 @@ import { verifyStore } from './verify-store.js';
 const topology = storeTopology({ basePort: 8080, dataDir: '/d', repoRoot: '/r' });
 const noDigest = '0000000000000000';
 
-function peerOf(name: string, answer: MemoryPeer): ServicePeer {
+function peerOf(name: string, response: MemoryPeer): ServicePeer {
   const spec = topology.find((candidate) => candidate.name === name);
   if (spec === undefined) throw new Error(`no ${name} in the topology`);
-  const transport = new MemoryTransport(answer, name);
+  const transport = new MemoryTransport(response, name);
   return {
     spec,
     transport,
@@ -44,7 +44,7 @@ function auditOf(replica: string, orders: readonly OrderView[], over: Partial<Or
   };
 }
 
-/** A replica that lists its orders two a page. */
+/** A fake replica that lists two orders per page. */
 function replica(name: string, orders: readonly OrderView[], over: Partial<OrderAudit> = {}): ServicePeer {
   return peerOf(name, ({ path }) => {
     if (path === '/audit') return json(auditOf(name, orders, over));
@@ -62,7 +62,7 @@ function catalog(sold: number): ServicePeer {
 const placed: readonly OrderView[] = [0, 1, 2].map((number) => ({ number, name: 'tux', quantity: 1 }));
 
 describe('takeSnapshot', () => {
-  it('reads every page of every replica of a store at rest', async () => {
+  it('reads every page of every replica of an idle store', async () => {
     const snapshot = await takeSnapshot({
       catalog: catalog(3),
       replicas: [replica('order-1', placed), replica('order-2', placed)],
@@ -71,7 +71,7 @@ describe('takeSnapshot', () => {
     expect(snapshot).toMatchObject({ kind: 'at-rest', replicas: [{ orders: placed }, { orders: placed }] });
   });
 
-  it('reports a store with an open intent as at work', async () => {
+  it('reports a store with an open intent as busy', async () => {
     const snapshot = await takeSnapshot({
       catalog: catalog(3),
       replicas: [replica('order-1', placed, { openIntents: 1 })],
@@ -80,7 +80,7 @@ describe('takeSnapshot', () => {
     expect(snapshot).toMatchObject({ kind: 'at-work', reasons: ['order-1 has 1 open intent'] });
   });
 
-  it('names a running replica that does not answer', async () => {
+  it('names a running replica that does not respond', async () => {
     const silent = peerOf('order-2', () => ({ kind: 'stay_silent' }));
 
     const snapshot = await takeSnapshot({ catalog: catalog(3), replicas: [replica('order-1', placed), silent] });
@@ -94,12 +94,12 @@ describe('takeSnapshot', () => {
     expect(snapshot).toMatchObject({ kind: 'at-work', reasons: ['the catalog is not running'] });
   });
 
-  it('does not compare what changed while it was read', async () => {
-    let looks = 0;
+  it('reports a store as busy if it changes while it is read', async () => {
+    let polls = 0;
     const busy = peerOf('order-1', ({ path }) =>
       path === '/audit'
-        ? json(auditOf('order-1', placed.slice(0, (looks += 1))))
-        : json({ orders: placed.slice(0, looks), commitIndex: 9, appliedIndex: 9, more: false }),
+        ? json(auditOf('order-1', placed.slice(0, (polls += 1))))
+        : json({ orders: placed.slice(0, polls), commitIndex: 9, appliedIndex: 9, more: false }),
     );
 
     const snapshot = await takeSnapshot({ catalog: catalog(3), replicas: [busy] });
@@ -109,16 +109,16 @@ describe('takeSnapshot', () => {
 });
 
 describe('verifyStore', () => {
-  it('waits until the store rests', async () => {
-    let looks = 0;
-    const settling = (): ServicePeer => replica('order-1', placed, { openIntents: (looks += 1) > 1 ? 0 : 1 });
+  it('waits until the store is idle', async () => {
+    let polls = 0;
+    const settling = (): ServicePeer => replica('order-1', placed, { openIntents: (polls += 1) > 1 ? 0 : 1 });
 
     const report = await verifyStore(() => takeSnapshot({ catalog: catalog(3), replicas: [settling()] }));
 
     expect(report).toMatchObject({ ok: true, orders: 3 });
   });
 
-  it('reports what kept the store at work when the wait is over', async () => {
+  it('reports why the store is still busy when the wait times out', async () => {
     const members = { catalog: catalog(3), replicas: [replica('order-1', placed, { openIntents: 1 })] };
 
     const report = await verifyStore(() => takeSnapshot(members), { restWaitMs: 0 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import type { OrderAudit } from '@toystore/contracts';
-import { isUnchanged, whyNotAtRest, whyUnrecorded } from './at-rest.js';
+import { isUnchanged, whyNotIdle, whyUnrecorded } from './idle-check.js';
 
 function audit(replica: string, over: Partial<OrderAudit> = {}): OrderAudit {
   return {
@@ -21,9 +21,9 @@ function audit(replica: string, over: Partial<OrderAudit> = {}): OrderAudit {
   };
 }
 
-describe('whyNotAtRest', () => {
-  it('finds replicas at rest that have applied the same entries and have nothing open', () => {
-    expect(whyNotAtRest([audit('order-1'), audit('order-2'), audit('order-3', { role: 'leader' })])).toEqual([]);
+describe('whyNotIdle', () => {
+  it('reports no reason when the replicas have applied the same entries and nothing is pending', () => {
+    expect(whyNotIdle([audit('order-1'), audit('order-2'), audit('order-3', { role: 'leader' })])).toEqual([]);
   });
 
   it.each<[string, Partial<OrderAudit>, RegExp]>([
@@ -35,16 +35,16 @@ describe('whyNotAtRest', () => {
       /order-2 is the leader and has 2 uncommitted/,
     ],
     ['a replica behind the others', { appliedIndex: 4, commitIndex: 4 }, /order-1 5, order-2 4/],
-  ])('names %s', (_, over, reason) => {
-    expect(whyNotAtRest([audit('order-1'), audit('order-2', over)])).toEqual([expect.stringMatching(reason)]);
+  ])('reports %s', (_, over, reason) => {
+    expect(whyNotIdle([audit('order-1'), audit('order-2', over)])).toEqual([expect.stringMatching(reason)]);
   });
 
   it('does not wait for the uncommitted tail of a follower', () => {
-    expect(whyNotAtRest([audit('order-1', { lastLogIndex: 9 })])).toEqual([]);
+    expect(whyNotIdle([audit('order-1', { lastLogIndex: 9 })])).toEqual([]);
   });
 
-  it('is not at rest when no replica answers', () => {
-    expect(whyNotAtRest([])).toEqual(['no order replica responds']);
+  it('reports a reason when no replica responds', () => {
+    expect(whyNotIdle([])).toEqual(['no order replica responds']);
   });
 });
 
@@ -52,23 +52,23 @@ describe('whyUnrecorded', () => {
   const leader = audit('order-3', { role: 'leader' });
 
   it.each<[string, OrderAudit[], number, string[]]>([
-    ['nothing while one leads', [audit('order-1'), leader], 1, []],
+    ['nothing while there is a leader', [audit('order-1'), leader], 1, []],
     ['that a majority has no leader yet', [audit('order-1'), audit('order-2')], 1, ['no replica is the leader']],
-    ['nothing where there can be none', [audit('order-1')], 2, []],
-  ])('says %s', (_, audits, notRunning, reasons) => {
+    ['nothing if no leader can be elected', [audit('order-1')], 2, []],
+  ])('reports %s', (_, audits, notRunning, reasons) => {
     expect(whyUnrecorded(audits, { notRunning })).toEqual(reasons);
   });
 });
 
 describe('isUnchanged', () => {
   it.each<[string, OrderAudit[], boolean]>([
-    ['the same', [audit('order-1')], true],
-    ['an entry that is no order', [audit('order-1', { lastLogIndex: 6, appliedIndex: 6 })], true],
-    ['one order more', [audit('order-1', { orders: 3 })], false],
-    ['an order under way', [audit('order-1', { openIntents: 1 })], false],
+    ['identical audits', [audit('order-1')], true],
+    ['a new entry that is not an order', [audit('order-1', { lastLogIndex: 6, appliedIndex: 6 })], true],
+    ['an additional order', [audit('order-1', { orders: 3 })], false],
+    ['an order in flight', [audit('order-1', { openIntents: 1 })], false],
     ['other contents', [audit('order-1', { hash: 'ab' })], false],
     ['another replica', [audit('order-2')], false],
-    ['one replica less', [], false],
+    ['a missing replica', [], false],
   ])('compares with %s', (_, after, unchanged) => {
     expect(isUnchanged([audit('order-1')], after)).toBe(unchanged);
   });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { withRefusal } from './refused-orders.js';
+import { withOrderAvailability } from './order-availability.js';
 import type { ServicePeer } from './service-peers.js';
 import { reportStatus, unobserved, type StatusReport } from './status-report.js';
 
@@ -9,7 +9,7 @@ function store(roles: { order: readonly Role[]; catalog: readonly Role[] }): Sta
   return reportStatus(
     (['order', 'catalog'] as const).flatMap((kind) =>
       roles[kind].map((role, offset) => ({
-        standing: {
+        supervised: {
           name: `${kind}-${offset + 1}`,
           pid: null,
           state: role === 'silent' || role === 'dead' ? role : ('running' as const),
@@ -21,19 +21,19 @@ function store(roles: { order: readonly Role[]; catalog: readonly Role[] }): Sta
   );
 }
 
-/** Whoever is asked answers this. */
-function saying(status: number, answer: unknown): (name: string) => ServicePeer {
-  const request = async () => ({ status, headers: {}, body: Buffer.from(JSON.stringify(answer)) });
+/** Returns a peer lookup in which every process gives this response. */
+function respondingWith(status: number, response: unknown): (name: string) => ServicePeer {
+  const request = async () => ({ status, headers: {}, body: Buffer.from(JSON.stringify(response)) });
   return (name) => ({ spec: { name }, transport: { request } }) as unknown as ServicePeer;
 }
 
 const healthy = { order: ['leader', 'follower', 'follower'], catalog: ['leader'] } as const;
 const unfit = { fit: false, why: 'the catalog did not answer within 1000 ms' };
 
-describe('why orders are refused', () => {
+describe('the reason why orders are rejected', () => {
   it.each<[string, Parameters<typeof store>[0], string]>([
     [
-      'most order replicas are gone',
+      'most order replicas are dead',
       { ...healthy, order: ['follower', 'dead', 'dead'] },
       'no order replica is the leader, and 1 of 3 responds',
     ],
@@ -48,20 +48,20 @@ describe('why orders are refused', () => {
       'no catalog is the leader, and 0 of 1 respond',
     ],
     [
-      'nobody reaches the catalog',
+      'no process reaches the catalog',
       healthy,
       'order-1 leads the order replicas but cannot reach the catalog (the catalog did not answer within 1000 ms)',
     ],
-  ])('is said when %s', async (_, roles, why) => {
-    const { ordersRefused } = await withRefusal(store(roles), saying(200, unfit));
+  ])('is reported when %s', async (_, roles, why) => {
+    const { ordersRefused } = await withOrderAvailability(store(roles), respondingWith(200, unfit));
 
     expect(ordersRefused).toBe(why);
   });
 
   it('is unknown when the unreachable replicas may have a leader', async () => {
-    const report = await withRefusal(
+    const report = await withOrderAvailability(
       store({ ...healthy, order: ['follower', 'silent', 'silent'] }),
-      saying(200, unfit),
+      respondingWith(200, unfit),
     );
 
     expect(report).not.toHaveProperty('ordersRefused');
@@ -69,9 +69,9 @@ describe('why orders are refused', () => {
   });
 
   it.each([
-    ['a leader that reaches the catalog', saying(200, { fit: true, why: null })],
-    ['a leader of a release that is not asked', saying(404, {})],
-  ])('is not said of %s', async (_, peer) => {
-    expect(await withRefusal(store(healthy), peer)).not.toHaveProperty('ordersRefused');
+    ['a leader that reaches the catalog', respondingWith(200, { fit: true, why: null })],
+    ['a leader whose release cannot report it', respondingWith(404, {})],
+  ])('is not reported for %s', async (_, peer) => {
+    expect(await withOrderAvailability(store(healthy), peer)).not.toHaveProperty('ordersRefused');
   });
 });
