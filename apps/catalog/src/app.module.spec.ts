@@ -39,7 +39,7 @@ const sale = { intent: 5, name: 'tux', quantity: 3 };
 const problem = (code: string) => expect.objectContaining({ type: `urn:toystore:problem:${code}` });
 
 describe('products', () => {
-  it('come with the version that they were read at', async () => {
+  it('are returned with the catalog version at which they were read', async () => {
     const app = await start();
 
     const before = await app.get('/products/tux');
@@ -51,7 +51,7 @@ describe('products', () => {
     expect(Number(after.body['sequence'])).toBeGreaterThan(Number(before.body['sequence']));
   });
 
-  it('are listed in the order of the file, all of one version', async () => {
+  it('are listed in the order of the toy list, all at the same version', async () => {
     const app = await start();
 
     const { body } = await app.get('/products');
@@ -65,7 +65,7 @@ describe('products', () => {
     expect(body['sequence']).toBe((await app.get('/products/fox')).body['sequence']);
   });
 
-  it('are suggested to who asks for one in other letter case', async () => {
+  it('are suggested when a request spells the name in another letter case', async () => {
     const app = await start();
 
     expect((await app.get('/products/TUX')).body).toMatchObject({ similar: 'tux' });
@@ -73,7 +73,7 @@ describe('products', () => {
   });
 
   it.each(['TUX', 'constructor', '__proto__', '=1'])(
-    'do not include %s, which is said with a version',
+    'do not include %s, and the 404 response has a version',
     async (name) => {
       const app = await start();
 
@@ -86,7 +86,7 @@ describe('products', () => {
 });
 
 describe('POST /debits', () => {
-  it('answers each debit of a batch, in its order', async () => {
+  it('returns a result for each debit of a batch, in order', async () => {
     const app = await start();
 
     const { status, body } = await app.debit([
@@ -103,7 +103,7 @@ describe('POST /debits', () => {
     ]);
   });
 
-  it('says which version shows the sale', async () => {
+  it('returns the catalog version that includes the sale', async () => {
     const app = await start();
 
     const { version } = await app.debit([sale]);
@@ -112,7 +112,7 @@ describe('POST /debits', () => {
     expect(version).toBe(`${body['epoch']};${body['sequence']}`);
   });
 
-  it('refuses a leader that was deposed, sells nothing to it, and counts it', async () => {
+  it('rejects a deposed leader, sells nothing to it, and counts the rejection', async () => {
     const app = await start();
     await app.debit([], { term: 3 });
     expect(await app.metricOf('toystore_catalog_fenced_batches_total')).toBe(0);
@@ -124,7 +124,7 @@ describe('POST /debits', () => {
     expect(await app.metricOf('toystore_catalog_fenced_batches_total')).toBe(1);
   });
 
-  it('refuses the late call of a leader that was paused, also of debits that nobody has executed', async () => {
+  it('rejects the delayed call of a paused leader, even for debits that were never executed', async () => {
     const app = await start();
     await app.debit([sale], { term: 2 });
     await app.debit([], { term: 3, settledThrough: 4 });
@@ -145,7 +145,7 @@ describe('POST /debits', () => {
     ['nothing', {}],
     ['a negative quantity', { term: 1, settledThrough: 0, debits: [{ ...sale, quantity: -1 }] }],
     ['an intent without an id', { term: 1, settledThrough: 0, debits: [{ name: 'tux', quantity: 1 }] }],
-  ])('refuses %s', async (_what, body) => {
+  ])('rejects %s', async (_what, body) => {
     const app = await start();
 
     expect(await app.post(body)).toMatchObject({ status: 400, body: problem('validation-failed') });
@@ -153,7 +153,7 @@ describe('POST /debits', () => {
 });
 
 describe('a restart', () => {
-  it('keeps the stock, the outcomes and the fence, under a higher epoch', async () => {
+  it('keeps the stock, the outcomes and the fencing term, under a higher epoch', async () => {
     const first = await start();
     const epoch = Number((await first.get('/products/tux')).body['epoch']);
     await first.debit([sale], { term: 4 });
@@ -168,7 +168,7 @@ describe('a restart', () => {
     expect((await second.get('/audit')).body).toMatchObject({ soldDebits: 1 });
   });
 
-  it('reads no file again: the log is the truth', async () => {
+  it('does not read the toy list again, because the log is the source of truth', async () => {
     await start();
     await writeFile(join(folder, 'toys.csv'), 'broken');
 
@@ -177,7 +177,7 @@ describe('a restart', () => {
     expect(await second.quantityOf('tux')).toBe(10);
   });
 
-  it('acknowledges no sale before the leases of the earlier life have ended, and serves reads meanwhile', async () => {
+  it('acknowledges no sale before the leases of the previous run have expired, and serves reads meanwhile', async () => {
     await start({ leaseMs: 400 });
     const app = await restart({ leaseMs: 400 });
     const openedAt = performance.now();
@@ -187,14 +187,14 @@ describe('a restart', () => {
     await debited;
 
     expect(read.status).toBe(200);
-    // The grace began a little before the test could look at the clock.
+    // The grace period began shortly before the test read the clock.
     expect(performance.now() - openedAt).toBeGreaterThan(200);
     expect(await app.quantityOf('tux')).toBe(7);
   });
 });
 
-describe('a restart with a shorter lease', () => {
-  it('still waits for the longer leases of the earlier life, and forgets them when they are over', async () => {
+describe('a restart with another lease duration', () => {
+  it('still waits for the longer leases of the previous run, and forgets them once they have expired', async () => {
     await start({ leaseMs: 800 });
     const app = await restart({ leaseMs: 100 });
     const { ledger } = app.app.get(StockStateMachine);
@@ -203,7 +203,7 @@ describe('a restart with a shorter lease', () => {
 
     await app.debit([sale]);
 
-    // The grace began a little before the test could look at the clock.
+    // The grace period began shortly before the test read the clock.
     expect(performance.now() - openedAt).toBeGreaterThan(500);
     await firstValueFrom(
       app.app.get(StockStateMachine).changes$.pipe(
@@ -213,7 +213,7 @@ describe('a restart with a shorter lease', () => {
     );
   });
 
-  it('is known in the log before the catalog is open', async () => {
+  it('records the lease duration in the log before the catalog opens', async () => {
     const first = await start({ leaseMs: 100 });
     expect(first.app.get(StockStateMachine).ledger.longestLeaseMs).toBe(100);
 
@@ -224,7 +224,7 @@ describe('a restart with a shorter lease', () => {
 });
 
 describe('the first start', () => {
-  it('lists everything that is wrong with the initial stock and opens nothing', async () => {
+  it('lists every problem in the initial stock and does not open the catalog', async () => {
     await writeFile(join(folder, 'toys.csv'), 'name,quantity,price\ntux,-1,25.99\ntux,1,free\n');
 
     await expect(start()).rejects.toThrow(/line 2: quantity "-1"[^]*line 3: name "tux"[^]*line 3: price "free"/);
@@ -233,7 +233,7 @@ describe('the first start', () => {
     expect(await (await start()).quantityOf('tux')).toBe(1);
   });
 
-  it('says so when there is no file', async () => {
+  it('reports a missing toy list', async () => {
     await rm(join(folder, 'toys.csv'));
 
     await expect(start()).rejects.toThrow(/toys\.csv[^]*a file that can be read/);
@@ -243,7 +243,7 @@ describe('the first start', () => {
 describe('/toys', () => {
   const list = 'name;quantity;price\ntux;99;19,99\nowl;5;1,50\n';
 
-  it('says what a toy list would change, and changes it when asked to, for good', async () => {
+  it('previews the changes of a toy list, and applies them durably on request', async () => {
     const app = await start();
     await app.debit([sale]);
 
@@ -268,7 +268,7 @@ describe('/toys', () => {
     ]);
   });
 
-  it('refuses a list with a mistake whole, and says where it is', async () => {
+  it('rejects the whole list if it has an error, and reports where the error is', async () => {
     const app = await start();
 
     const answer = await app.sendToys(`${list}cat;1;free\n`, 'apply=true');
@@ -278,7 +278,7 @@ describe('/toys', () => {
     expect((await app.get('/products/owl')).status).toBe(404);
   });
 
-  it('gives a list that changes nothing when it is imported', async () => {
+  it('exports a list that changes nothing when it is imported', async () => {
     const app = await start();
     await app.sendToys('name,quantity,price\n"=1+1, ""big""",5,1000\n', 'apply=true');
 
@@ -288,7 +288,7 @@ describe('/toys', () => {
     expect(await app.sendToys(body, 'apply=true')).toMatchObject({ body: { added: [], repriced: [], unchanged: 3 } });
   });
 
-  it('takes ten thousand toys with the longest names, and no more', async () => {
+  it('accepts 10,000 toys with names of the maximum length, and no more', async () => {
     const longest = Array.from({ length: 10_000 }, (_, n) => `${'🐧'.repeat(59)}${10_000 + n},1,1\n`);
     await writeFile(join(folder, 'toys.csv'), `name,quantity,price\n${longest.join('')}`);
 
@@ -301,7 +301,7 @@ describe('/toys', () => {
 });
 
 describe('restocking', () => {
-  it('fills up what is out of stock, and is in the books', async () => {
+  it('refills sold-out toys, and the audit shows the restocked units', async () => {
     const app = await start();
     await app.debit([{ intent: 1, name: 'fox', quantity: 1 }, sale]);
 

@@ -54,7 +54,7 @@ async function until<T>(what: string, look: () => T | undefined): Promise<T> {
 const electionOf = ({ app }: CatalogApp): Election => app.get<Election>(electionToken('catalog'));
 const epochOf = ({ app }: CatalogApp): number | undefined => app.get(CatalogEpoch).current;
 
-/** The catalog serving as leader, of those that are asked about; while there is none, the first of them is to campaign. */
+/** Returns the serving leader among these catalogs. While there is none, the first of them starts an election. */
 function inOffice(among: readonly string[] = ids): Promise<{ id: string; catalog: CatalogApp }> {
   return until('a catalog is serving as leader', () => {
     const found = [...catalogs].find(([id, each]) => among.includes(id) && electionOf(each).state().inOffice);
@@ -66,7 +66,7 @@ function inOffice(among: readonly string[] = ids): Promise<{ id: string; catalog
 const others = (id: string): readonly string[] => ids.filter((other) => other !== id);
 
 describe('several catalogs', () => {
-  it('sell and show through the one that leads; the others name it', async () => {
+  it('serve sales and reads at the leader, and the followers respond with the leader’s address', async () => {
     const leader = await inOffice();
     const standBy = catalogs.get(others(leader.id)[0] ?? '') as CatalogApp;
 
@@ -86,7 +86,7 @@ describe('several catalogs', () => {
     expect((await standBy.get('/audit/copy')).body).toMatchObject({ epoch: 0, soldDebits: 1 });
   });
 
-  it('begin an epoch with each change, which acknowledges no sale before the leases of the last one have ended', async () => {
+  it('begin a new epoch at each leader change, and acknowledge no sale before the previous epoch’s leases have expired', async () => {
     const first = await inOffice();
     await first.catalog.debit([sale]);
     const epoch = epochOf(first.catalog) as number;
@@ -97,7 +97,7 @@ describe('several catalogs', () => {
     const openedAt = performance.now();
     const again = await second.catalog.debit([sale]);
 
-    // Leadership began a little before the test could look.
+    // The term began shortly before the test read the clock.
     expect(performance.now() - openedAt).toBeGreaterThan(leaseMs - 150);
     expect(again.body['results']).toEqual([{ intent: 5, outcome: 'sold', costCents: 7797 }]);
     expect(await second.catalog.quantityOf('tux')).toBe(7);
@@ -124,7 +124,7 @@ describe('several catalogs', () => {
     expect((await first.catalog.call(request)).statusCode).toBe(421);
   });
 
-  it('show no stock and renew no lease once cut off, though they still believe that they lead', async () => {
+  it('serve no stock and renew no lease once partitioned, although they still consider themselves the leader', async () => {
     const { id, catalog } = await inOffice();
     const callbackUrl = 'http://127.0.0.1:9';
     const capability = 'c'.repeat(64);

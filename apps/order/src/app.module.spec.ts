@@ -16,7 +16,7 @@ async function start(catalog = new FakeCatalog({ tux: 10, fox: 1 }), admission =
 const problem = (code: string) => expect.objectContaining({ type: `urn:toystore:problem:${code}` });
 
 describe('POST /orders', () => {
-  it('answers with the order number, from 0', async () => {
+  it('responds with the order number, starting at 0', async () => {
     const catalog = await start();
 
     const first = await order.place({ name: 'tux', quantity: 3 }, { 'idempotency-key': 'a' });
@@ -27,7 +27,7 @@ describe('POST /orders', () => {
     expect(catalog.stock.get('tux')).toBe(7);
   });
 
-  it('replays the answer to a repeated key, and says so', async () => {
+  it('replays the response for a repeated key, and marks it as replayed', async () => {
     const catalog = await start();
     await order.place({ name: 'tux', quantity: 3 });
 
@@ -38,7 +38,7 @@ describe('POST /orders', () => {
     expect(catalog.stock.get('tux')).toBe(7);
   });
 
-  it('refuses a key that was used for something else', async () => {
+  it('rejects a key that was used for a different order', async () => {
     await start();
     await order.place({ name: 'tux', quantity: 3 });
 
@@ -56,18 +56,18 @@ describe('POST /orders', () => {
     ['a formula, which is a name like others', { name: '=1+1', quantity: 1 }, 404, 'unknown-product'],
     ['a name with a line break', { name: 'a\nb', quantity: 1 }, 400, 'validation-failed'],
     ['a note of 201 characters', { name: 'fox', quantity: 1, note: 'x'.repeat(201) }, 400, 'validation-failed'],
-    ['a note that is no text', { name: 'fox', quantity: 1, note: 7 }, 400, 'validation-failed'],
+    ['a note that is not a string', { name: 'fox', quantity: 1, note: 7 }, 400, 'validation-failed'],
     ['a note that acts on terminals', { name: 'fox', quantity: 1, note: '\u001b[2J' }, 400, 'validation-failed'],
     ['a note with half a character', { name: 'fox', quantity: 1, note: '\ud83c' }, 400, 'validation-failed'],
     ['unknown properties', { name: 'fox', quantity: 1, price: 0 }, 400, 'validation-failed'],
-  ])('refuses %s', async (_what, body, status, code) => {
+  ])('rejects %s', async (_what, body, status, code) => {
     await start();
 
     expect(await order.place(body)).toMatchObject({ status, body: problem(code) });
     expect((await order.get('/audit')).body).toMatchObject({ orders: 0, openIntents: 0 });
   });
 
-  it.each(['', '""', '"  "', 'two words', 'x'.repeat(256)])('refuses the key %p', async (key) => {
+  it.each(['', '""', '"  "', 'two words', 'x'.repeat(256)])('rejects the key %p', async (key) => {
     await start();
 
     const answer = await order.place({ name: 'tux', quantity: 1 }, { 'idempotency-key': key });
@@ -75,7 +75,7 @@ describe('POST /orders', () => {
     expect(answer).toMatchObject({ status: 400, body: problem('invalid-idempotency-key') });
   });
 
-  it('refuses a deadline that is no number', async () => {
+  it('rejects a deadline that is not a number', async () => {
     await start();
 
     expect(await order.place({ name: 'tux', quantity: 1 }, { 'deadline-ms': 'soon' })).toMatchObject({ status: 400 });
@@ -90,7 +90,7 @@ describe('POST /orders', () => {
     expect(order.app.get(Leadership).unrecordedCount).toBe(0);
   });
 
-  it('says that the outcome is not known when the catalog is silent past the deadline, and the same key finds out', async () => {
+  it('reports an unknown outcome when the catalog does not respond by the deadline, and a retry with the same key gets the result', async () => {
     const catalog = await start();
     const release = catalog.holdCalls();
 
@@ -102,7 +102,7 @@ describe('POST /orders', () => {
     expect(again).toMatchObject({ status: 200, body: { order_number: 0 } });
   });
 
-  it('refuses new orders while the catalog cannot be reached, goes on with open ones, and recovers by itself', async () => {
+  it('rejects new orders while the catalog is unreachable, continues the open ones, and recovers automatically', async () => {
     const catalog = await start();
     const leadership = order.app.get(Leadership);
     const reachability = order.app.get(CatalogReachability);
@@ -122,7 +122,7 @@ describe('POST /orders', () => {
     expect(retried).toMatchObject({ status: 200, body: { order_number: 1 } });
   });
 
-  it('finds out that the catalog is back although nothing waits for it', async () => {
+  it('detects that the catalog is back although no order is waiting for it', async () => {
     const catalog = await start();
     const reachability = order.app.get(CatalogReachability);
     await order.place({ name: 'tux', quantity: 1 }, { 'idempotency-key': 'before' });
@@ -155,7 +155,7 @@ describe('POST /orders', () => {
     expect((await Promise.all(taken)).map((answer) => answer.status)).toEqual([200, 200]);
   });
 
-  it('refuses new orders while too many wait for the catalog', async () => {
+  it('rejects new orders while too many wait for the catalog', async () => {
     const catalog = new FakeCatalog({ tux: 10 });
     await start(catalog, { pendingOrdersMax: 1 });
     const release = catalog.holdCalls();
@@ -172,8 +172,8 @@ describe('POST /orders', () => {
   });
 });
 
-describe('a replica that does not lead', () => {
-  it('points elsewhere for orders and order queries, and still shows its log and audit', async () => {
+describe('a follower', () => {
+  it('redirects orders and order queries to the leader, and still serves its log and audit', async () => {
     await start();
     await order.place({ name: 'tux', quantity: 1 });
     await order.app.get(Leadership).leave();
@@ -191,7 +191,7 @@ describe('a replica that does not lead', () => {
 });
 
 describe('GET /orders', () => {
-  it('finds an order, and denies one only after a quorum agrees', async () => {
+  it('finds an order, and responds with 404 only after a quorum confirms the read', async () => {
     await start();
     await order.place({ name: 'tux', quantity: 2 });
 
@@ -199,13 +199,13 @@ describe('GET /orders', () => {
     expect(await order.get('/orders/1')).toMatchObject({ status: 404, body: problem('order-not-found') });
   });
 
-  it.each(['01', '-1', '1e3', '1.0', 'abc', '9007199254740993'])('takes %s for no order number', async (number) => {
+  it.each(['01', '-1', '1e3', '1.0', 'abc', '9007199254740993'])('rejects %s as an order number', async (number) => {
     await start();
 
     expect(await order.get(`/orders/${number}`)).toMatchObject({ status: 400 });
   });
 
-  it('shows a note of 200 characters, but not to a caller of the release before', async () => {
+  it('returns a note of 200 characters, but not to a caller whose release has no notes', async () => {
     await start();
     const note = '🎁'.repeat(200);
     await order.place({ name: 'tux', quantity: 2, note });
@@ -230,7 +230,7 @@ describe('GET /orders', () => {
   });
 
   it.each(['/orders?after=x', '/orders?after=-2', '/orders?limit=0', '/orders?after=1&after=2'])(
-    'refuses %s',
+    'rejects %s',
     async (url) => {
       await start();
 
@@ -240,7 +240,7 @@ describe('GET /orders', () => {
 });
 
 describe('GET /audit', () => {
-  it('shows what is applied', async () => {
+  it('reports the applied state', async () => {
     const catalog = await start();
     await order.place({ name: 'tux', quantity: 2 });
 
@@ -266,7 +266,7 @@ describe('orders.csv', () => {
     expect(await csvWith('1,fox,1\n')).toBe('\ufeffnumber,name,quantity\n0,tux,2\n1,fox,1\n');
   });
 
-  it('gets a last column with the first note, where notes are text', async () => {
+  it('gets a note column with the first note, and writes notes as text', async () => {
     await start();
     await order.place({ name: 'tux', quantity: 2 });
     await csvWith('0,tux');

@@ -23,7 +23,7 @@ describe('Interrupts', () => {
   it.each([
     ['SIGINT', 130],
     ['SIGTERM', 143],
-  ] as const)('asks for an early end with the first %s, and says what to exit with then', (name, exitCode) => {
+  ] as const)('requests an early stop at the first %s, and provides the exit code', (name, exitCode) => {
     const onFirst = jest.fn();
     const interrupts = new Interrupts({ onFirst });
     const before = [interrupts.signal.aborted, interrupts.exitCode];
@@ -36,7 +36,7 @@ describe('Interrupts', () => {
     expect(exit).not.toHaveBeenCalled();
   });
 
-  it('takes a Ctrl-C that npm passes on for the same key press, and ends the process with the next one', () => {
+  it('counts a Ctrl-C that npm forwards as the same key press, and ends the process at the next one', () => {
     const onFirst = jest.fn();
     new Interrupts({ onFirst });
 
@@ -60,7 +60,7 @@ describe('Interrupts', () => {
     expect(exit).not.toHaveBeenCalled();
   });
 
-  it('leaves it to whoever has more to end than this process', () => {
+  it('calls onAgain at the second signal instead of exiting, if it is given', () => {
     const onAgain = jest.fn();
     new Interrupts({ onFirst: () => undefined, onAgain });
 

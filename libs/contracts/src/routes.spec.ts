@@ -15,7 +15,7 @@ describe('routes', () => {
     expect(parseDeadlineMs(raw)).toBe(ms);
   });
 
-  it.each(['', '-1', '1.5', '1e3', 'soon', undefined, ['1'], '9'.repeat(10)])('refuses a deadline of %j', (raw) => {
+  it.each(['', '-1', '1.5', '1e3', 'soon', undefined, ['1'], '9'.repeat(10)])('rejects a deadline of %j', (raw) => {
     expect(parseDeadlineMs(raw)).toBeUndefined();
   });
 });

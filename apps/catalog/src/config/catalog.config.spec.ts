@@ -17,7 +17,7 @@ describe('readCatalogConfig', () => {
     });
   });
 
-  it('starts paths that are not set from the home of the store', () => {
+  it('resolves default paths against the store’s home folder', () => {
     expect(readCatalogConfig({ DATA_DIR: 'here' }, '/home')).toMatchObject({
       toysCsvPath: join('/home/data/toys.csv'),
       clusterSecretPath: 'cluster-secret',
@@ -36,11 +36,11 @@ describe('readCatalogConfig', () => {
     expect(readCatalogConfig(value === undefined ? {} : { FAULT_INJECTION: value })).toMatchObject({ faultInjection });
   });
 
-  describe('of several catalogs', () => {
+  describe('with several catalogs', () => {
     const membersOf = (...numbers: readonly number[]): string =>
       numbers.map((number) => `c${number}=http://10.0.0.${number}:90${number}0;1`).join(',');
 
-    it('takes port and folder from the member', () => {
+    it('derives the port and the data folder from the member entry', () => {
       expect(readCatalogConfig({ NODE_ID: 'c2', MEMBERS: membersOf(1, 2, 3) })).toMatchObject({
         port: 9020,
         dataDir: join('data/var/c2'),
@@ -48,26 +48,26 @@ describe('readCatalogConfig', () => {
       });
     });
 
-    it('has a shorter lease, which a change of the one that leads makes sales wait for, unless it is set', () => {
+    it('defaults to a shorter lease, because sales wait for it after a leader change', () => {
       const several = { NODE_ID: 'c2', MEMBERS: membersOf(1, 2, 3) };
 
       expect(readCatalogConfig(several).leaseMs).toBe(1_000);
       expect(readCatalogConfig({ ...several, LEASE_MS: '2s' }).leaseMs).toBe(2_000);
     });
 
-    it('refuses two, which need each other, unless a server keeps their log', () => {
+    it('rejects a group of two, which tolerates no failure, unless a database server stores the log', () => {
       const two = { NODE_ID: 'c1', MEMBERS: membersOf(1, 2) };
 
       expect(() => readCatalogConfig(two)).toThrow(/MEMBERS=c1, c2.*an odd number.*a majority of 2 is 2/);
       expect(readCatalogConfig({ ...two, ENGINE: 'etcd://127.0.0.1:2379' }).hasStandBys).toBe(true);
     });
 
-    it('refuses an id that is not a member', () => {
+    it('rejects an id that is not a member', () => {
       expect(() => readCatalogConfig({ MEMBERS: membersOf(1, 2, 3) })).toThrow(/NODE_ID=catalog.*c1, c2, c3/);
     });
   });
 
-  it('lists every problem at once', () => {
+  it('lists all problems in one error', () => {
     const read = () =>
       readCatalogConfig({
         PORT: 'x',

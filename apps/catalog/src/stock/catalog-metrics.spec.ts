@@ -3,7 +3,7 @@ import { Registry } from 'prom-client';
 import { StockStateMachine } from '@toystore/domain/catalog';
 import { CatalogMetrics } from './catalog-metrics.js';
 
-it('shows the stock of a hundred toys at most, however long the list is', async () => {
+it('reports the stock of at most 100 toys, however long the list is', async () => {
   const registry = new Registry();
   const machine = new StockStateMachine();
   const products = Array.from({ length: 250 }, (_, offset) => ({

@@ -29,7 +29,7 @@ describe('import options', () => {
     expect(toysOf('name,quantity,price,status\nTop,3,2,draft\n', '--ignore status')).toEqual(['Top 3 200']);
   });
 
-  it('tells equal names apart by a column', () => {
+  it('distinguishes equal names by a column', () => {
     const list = 'Nom,Couleur,Stock,Prix\nToupie,bleu,3,2\nToupie,vert,1,2\n';
 
     expect(messageOf(list)).toContain('--column "option=Couleur"');

@@ -139,7 +139,7 @@ describe('product lists as shop systems export them', () => {
     ['WooCommerce', 'Name,In stock?,Stock,Regular price\nTop,1,,2\nDrum,0,,5\n'],
     ['BigCommerce', 'Name,Inventory Tracking,Current Stock,Price\nTop,none,0,2\nDrum,product,0,5\n'],
     ['Shopify', 'Title,Variant Inventory Tracker,Variant Inventory Qty,Variant Price\nTop,,0,2\nDrum,shopify,-4,5\n'],
-  ])('asks for a quantity where %s does not count the stock', (_shop, list) => {
+  ])('requires a quantity where %s does not track the stock', (_shop, list) => {
     expect(messageOf(list)).toMatch(/^ {2}line 2: quantity .*\n +--default-quantity 10 /);
     expect(toysOf(list, '--default-quantity 7')).toEqual(['Top 7 200', 'Drum 0 500']);
   });

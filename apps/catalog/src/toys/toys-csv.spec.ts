@@ -67,7 +67,7 @@ describe('parseToys', () => {
     expect(toysOf(`name,quantity,price\ntux,${quantity},${price}\n`)[0]).toMatch(new RegExp(`^tux ${read} `));
   });
 
-  it('asks where a number can be read either way', () => {
+  it('rejects a number whose separator may be a decimal mark or a thousands separator', () => {
     expect(problemsOf('name,quantity,price\ntux,1.000,25\n')).toEqual([
       'line 2: quantity "1.000" must be written as 1 or 1000: nothing in the list tells which of them it is',
     ]);
@@ -78,11 +78,11 @@ describe('parseToys', () => {
     ['windows-1252', 'Lego® café', 'Lego\xae caf\xe9'],
     ['windows-1250', 'żółta kolejka', '\xbf\xf3\xb3ta kolejka'],
     ['macintosh', 'Teddybär', 'Teddyb\x8ar'],
-  ])('reads %s where every page that makes sense says %s', (_page, name, bytes) => {
+  ])('reads %s if every plausible code page decodes the name as %s', (_page, name, bytes) => {
     expect(toysOf(latin(`name,quantity,price\n${bytes},1,1\n`))).toEqual([`${name} 1 100`]);
   });
 
-  it('asks for the encoding where the bytes may be several words, and takes it', () => {
+  it('requires an explicit encoding if the bytes are ambiguous, and then uses it', () => {
     const list = latin('name,quantity,price\ntux,1,1\nch\xe8vre,1,1\n');
 
     expect(problemsOf(list)).toEqual([
@@ -97,7 +97,7 @@ describe('parseToys', () => {
   it.each([
     ['klingon', 'the encoding klingon must be one that is known'],
     ['utf-8', 'the file must be in the encoding utf-8'],
-  ])('says that the encoding %s is not that of the file', (encoding, problem) => {
+  ])('reports that the file is not in the given encoding %s', (encoding, problem) => {
     const file = parseToys(latin('name,quantity,price\nch\xe8vre,1,1\n'), { encoding });
 
     expect(file.kind === 'invalid' && `${file.problems[0]?.where} must be ${file.problems[0]?.wanted}`).toContain(
@@ -119,13 +119,13 @@ describe('parseToys', () => {
     ['by its name in German', 'Summe:,15,\n', '"Summe:,15,"'],
     ['by its sum where it has no name', ',105,\n', '",105,"'],
     ['by both sums', 'Everything,105,1025.99\n', '"Everything,105,1025.99"'],
-  ])('does not take the total for a toy: it is known %s', (_how, row, shown) => {
+  ])('rejects a row of totals, which it recognizes %s', (_how, row, shown) => {
     expect(problemsOf(clean + row)).toEqual([
       `line 4: ${shown} looks like the total of the list must be left out; if it is a toy, give it another name or move it up`,
     ]);
   });
 
-  it('lists everything that is wrong at once', () => {
+  it('lists all problems in one result', () => {
     const problems = problemsOf(
       'name,quantity,price\ntux,100,25.99\na\u0000,-5,1.005\ntux,1.5,free\nfox,3\n\nowl,,\ncat,1.23E+05,1\ndog,1,€1\nrat,1,$1\n',
     );
@@ -144,7 +144,7 @@ describe('parseToys', () => {
     ]);
   });
 
-  it('does not list more than people read', () => {
+  it('limits the number of problems that it lists', () => {
     const problems = problemsOf(`name,quantity,price\n${',1,1\n'.repeat(1000)}`);
 
     expect(problems).toHaveLength(26);
@@ -166,11 +166,11 @@ describe('parseToys', () => {
     ['a decimal comma without quotes', 'name,quantity,price\ntux,100,25,99\n', /line 2: 4 cells under 3 columns/],
     ['a spreadsheet', latin('PK\x03\x04\x14'), /a spreadsheet .* must be a CSV file/],
     ['too many toys', `name,quantity,price\n${'a,1,1\n'.repeat(10_001)}`, /more than 10000 products must be/],
-  ])('refuses %s', (_what, list, problem) => {
+  ])('rejects %s', (_what, list, problem) => {
     expect(problemsOf(list).join('\n')).toMatch(problem);
   });
 
-  it('reads the copy of the stock as what it was made of', () => {
+  it('reads an exported toy list back unchanged', () => {
     const names = ['=1+1', "'=1+1", '@x', '-5', '"big" bear', 'Lego® car (red), 3+', "'tux'", 'a;b', '007'];
     const figures = { priceCents: 123456, initial: 0, restocked: 0, sold: 0, current: 1000, changedAt: 1 };
 
@@ -180,7 +180,7 @@ describe('parseToys', () => {
     expect(copy).not.toMatch(/^[=@+-]/m);
   });
 
-  it('reads names with separators in any separator', () => {
+  it('reads names that contain separators, whichever separator the file uses', () => {
     const rows = [
       ['name', 'quantity', 'price'],
       ['a;b c, d', '1', '1.50'],
@@ -190,7 +190,7 @@ describe('parseToys', () => {
       expect(toysOf(stringify(rows, { delimiter }))).toEqual(['a;b c, d 1 150']);
   });
 
-  it('takes the stock that comes with the store: the ten toys of the shop and 100 of each', () => {
+  it('reads the bundled toy list, which has the ten standard toys and 100 of each', () => {
     const file = parseToys(readFileSync(new URL('../../../../data/toys.csv', import.meta.url)));
 
     const toys = file.kind === 'valid' ? file.toys : [];

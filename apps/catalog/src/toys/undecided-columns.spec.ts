@@ -84,7 +84,7 @@ describe('a column that the import does not use', () => {
     expect(toysOf('Name,Stock,Price,Sale price,Published\nTop,3,2,,1\nDrum,1,5,4,0\n')).toEqual(['Top 3 200']);
   });
 
-  it('asks about an unknown value in a status column, and still skips the known ones', () => {
+  it('reports an unknown value in a status column, and still skips the known ones', () => {
     const list = 'name,quantity,price,status\nTop,3,2,active\nDrum,1,5,seasonal\nFlute,1,5,draft\n';
 
     expect(messageOf(list)).toMatch(/unknown meaning \("seasonal"\) on line 3: .*--skip "COLUMN=VALUE"/);

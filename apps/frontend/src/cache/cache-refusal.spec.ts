@@ -5,14 +5,14 @@ import { CatalogReader } from '../catalog/catalog-reader.js';
 import { publicApp } from '../testing/public-app.js';
 import { cacheRefusal } from './cache-refusal.js';
 
-describe('a refusal of the cache', () => {
-  it('is a 503 that says when to try again, when too many loads are in flight', () => {
+describe('an error of the cache', () => {
+  it('becomes a 503 with a retry delay when too many loads are in flight', () => {
     const refusal = new ServiceUnavailableException('x', { cause: new CacheOverloadedError('tux' as never, 1) });
 
     expect(cacheRefusal(refusal)).toMatchObject({ code: 'unavailable', status: 503, extra: { retryAfterMs: 1000 } });
   });
 
-  it('is a 503 that says when to try again, when a load times out', async () => {
+  it('becomes a 503 with a retry delay when a load times out', async () => {
     const application = await publicApp();
     application.get(CatalogReader).product = () => new Promise(() => undefined);
 

@@ -42,18 +42,18 @@ function readerOver(...reactions: (StockResult | Error)[]) {
 }
 
 describe('reading the catalog', () => {
-  it('passes its answer on', async () => {
+  it('returns the catalog’s response', async () => {
     await expect(readerOver(stock).answer).resolves.toEqual(stock);
   });
 
-  it('asks once more when a kept-alive connection turns out to be dead', async () => {
+  it('retries once when a keep-alive connection turns out to be closed', async () => {
     await expect(readerOver(broken, stock).answer).resolves.toEqual(stock);
   });
 
   it.each([
     { circumstance: 'refuses connections', reactions: [refused], questions: 1 },
     { circumstance: 'breaks every connection', reactions: [broken, broken], questions: 2 },
-    { circumstance: 'does not answer in time', reactions: [timedOut], questions: 1 },
+    { circumstance: 'does not respond in time', reactions: [timedOut], questions: 1 },
   ])('is unavailable when the catalog $circumstance', async ({ reactions, questions }) => {
     const reader = readerOver(...reactions);
 
@@ -61,7 +61,7 @@ describe('reading the catalog', () => {
     expect(reader.questions()).toBe(questions);
   });
 
-  it('does not disguise a fault of the store as an absent catalog', async () => {
+  it('does not report an internal error as an unavailable catalog', async () => {
     await expect(readerOver(serverError).answer).rejects.toBe(serverError);
   });
 });

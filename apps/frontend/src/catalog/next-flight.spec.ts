@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { NextFlight } from './next-flight.js';
 
-/** Work whose end the test decides. */
+/** A task that completes when the test resolves it. */
 class GatedWork {
   private readonly gates: { resolve: (value: string) => void; reject: (error: Error) => void }[] = [];
 
@@ -22,8 +22,8 @@ class GatedWork {
 
 const turns = async (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
-describe('the next flight', () => {
-  it('never serves a caller a read that began before the caller asked', async () => {
+describe('NextFlight', () => {
+  it('never gives a caller the result of a read that began before its call', async () => {
     const work = new GatedWork();
     const flights = new NextFlight(work.start);
     const early = flights.run();
@@ -37,7 +37,7 @@ describe('the next flight', () => {
     await expect(late).resolves.toBe('after the sale');
   });
 
-  it('serves everybody who arrived meanwhile with one read', async () => {
+  it('serves all callers that arrived during a read with one further read', async () => {
     const work = new GatedWork();
     const flights = new NextFlight(work.start);
     const first = flights.run();
@@ -52,7 +52,7 @@ describe('the next flight', () => {
     expect(work.started).toBe(2);
   });
 
-  it('goes on after a failure', async () => {
+  it('keeps working after a failed read', async () => {
     const work = new GatedWork();
     const flights = new NextFlight(work.start);
     const first = flights.run();

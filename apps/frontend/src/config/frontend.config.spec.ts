@@ -5,7 +5,7 @@ import { defaultsOf, documentedDefaults } from '@toystore/service/testing';
 import { readFrontendConfig, schema } from './frontend.config.js';
 
 describe('the frontend’s configuration', () => {
-  it('stands for a store on this machine when nothing is set', () => {
+  it('defaults to a store on the local machine', () => {
     expect(readFrontendConfig({})).toMatchObject({
       nodeId: 'frontend-1',
       port: 8080,
@@ -19,11 +19,11 @@ describe('the frontend’s configuration', () => {
     });
   });
 
-  it('starts a data folder that is not set from the home of the store', () => {
+  it('resolves the default data folder against the store’s home folder', () => {
     expect(readFrontendConfig({}, '/home').dataDir).toBe(join('/home/data/var/frontend-1'));
   });
 
-  it('lists every problem at once', () => {
+  it('lists all problems in one error', () => {
     const read = () =>
       readFrontendConfig({
         PORT: 'http',
@@ -39,7 +39,7 @@ describe('the frontend’s configuration', () => {
     );
   });
 
-  it('refuses to put the internal routes on the public port', () => {
+  it('rejects the public port as the port of the internal routes', () => {
     expect(() => readFrontendConfig({ PORT: '9000', INTERNAL_PORT: '9000' })).toThrow(/INTERNAL_PORT=9000/);
   });
 

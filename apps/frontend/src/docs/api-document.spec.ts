@@ -27,7 +27,7 @@ let document: OpenAPIObject;
 let api: DescribedApi;
 
 beforeAll(async () => {
-  // Every price of two decimals below 30: what a number of cents becomes in binary differs from one to the next.
+  // Every price with two decimals below 30, because each one has a different binary rounding error.
   for (let cents = 0; cents < 3_000; cents++) catalog.set(`toy ${cents}`, { priceCents: cents, quantity: 1 });
   application = await publicApp({
     catalog,
@@ -48,7 +48,7 @@ interface Exchange {
   readonly url?: string;
   readonly body?: string;
   readonly headers?: Record<string, string>;
-  /** What the order group does. */
+  /** The scripted responses of the order group. */
   readonly script?: Script;
   readonly isFull?: boolean;
   readonly catalogFailure?: Error;
@@ -113,12 +113,12 @@ const exchanges: Exchange[] = [
   { answer: 'GET /metrics 200' },
 ];
 
-describe('the description of the API', () => {
+describe('the API document', () => {
   it('is an OpenAPI document', async () => {
     expect(await new Validator().validate(structuredClone(document) as never)).toEqual({ valid: true });
   });
 
-  it.each(exchanges)('says what $answer looks like', async (exchange) => {
+  it.each(exchanges)('describes the response $answer', async (exchange) => {
     const [method = '', path = '', status] = exchange.answer.split(' ');
     group.play(exchange.script ?? {});
     group.isFull = exchange.isFull ?? false;
@@ -141,7 +141,7 @@ describe('the description of the API', () => {
     expect(api.problemsOf(`${method} ${path}`, { status: statusCode, headers, body })).toEqual([]);
   });
 
-  it('has no answer that is not among these', () => {
+  it('documents no response that these tests do not cover', () => {
     expect(new Set(exchanges.map(({ answer }) => answer))).toEqual(new Set(api.answers()));
   });
 
@@ -153,7 +153,7 @@ describe('the description of the API', () => {
     expect(api.facts()).toEqual(expect.arrayContaining(released));
   });
 
-  describe('allows the requests that the store takes, and no others', () => {
+  describe('allows the requests that the store accepts, and no others', () => {
     const send = async (url: string, request: { body?: unknown; headers?: Record<string, string> } = {}) => {
       group.play({ placements: [placed], lookups: [{ kind: 'absent' }] });
       group.isFull = false;

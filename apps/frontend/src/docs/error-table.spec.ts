@@ -2,11 +2,11 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
 import { problemTypes } from '@toystore/contracts';
 
-/** What only the store's own processes are told, on their internal listeners. */
+/** Problems that occur only on the internal listeners, between the store's own processes. */
 const internal = ['unauthenticated', 'forbidden', 'conflict', 'stale-fence', 'not-leader', 'not-implemented'];
 
 describe('the table of errors in docs/api.md', () => {
-  it('has every problem that a client can meet, with its status', () => {
+  it('lists every problem that a client can receive, with its status', () => {
     const page = readFileSync(new URL('../../../../docs/api.md', import.meta.url), 'utf8');
     const rows = [...page.matchAll(/^\| (\d{3}) +\| `([a-z-]+)`/gm)].map(([, status, type]) => [type, Number(status)]);
 

@@ -22,10 +22,10 @@ const bad = [
     `await call('POST /orders', { body: { name: 'tux', quantity: 3, price: 1 } });`,
     /'price' does not exist/,
   ],
-  ['what no answer has', `${order} return data.price;`, /'price' does not exist/],
+  ['a field that no response has', `${order} return data.price;`, /'price' does not exist/],
 ] as const;
 
-/** What the compiler says of programs with a client whose types are those of the description, one after the other. */
+/** Compiles each program against a client that is typed from the API document, and returns the compiler's errors. */
 async function complaintsAbout(programs: readonly string[]): Promise<readonly string[]> {
   const folder = await mkdtemp(join(tmpdir(), 'typed-client-'));
   try {
@@ -69,13 +69,13 @@ async function complaintsAbout(programs: readonly string[]): Promise<readonly st
   }
 }
 
-describe('a client with the types of the API’s description', () => {
+describe('a client that is typed from the API document', () => {
   let complaints: readonly string[];
   beforeAll(async () => {
     complaints = await complaintsAbout([good, ...bad.map(([, program]) => program)]);
   }, 120_000);
 
-  it('looks an order up by the number that it was told', () => {
+  it('looks up an order by the number that the store returned', () => {
     expect(complaints[0]).toBe('');
   });
 

@@ -5,7 +5,7 @@ import { traceTo } from './directory-trace.js';
 const leader = { id: 'order-3', url: 'http://order-3', term: 7 };
 
 describe('the log of elections', () => {
-  it('tells a doubt once, however many requests fail, until a leader is adopted again', () => {
+  it('logs a doubted leader once, however many requests fail, until a leader is adopted again', () => {
     const lines: string[] = [];
     const trace = traceTo(
       createJsonLogger({

@@ -44,7 +44,7 @@ async function watch({
 }
 
 describe('the leader watch', () => {
-  it('looks for the leader when the application starts, and ends with it', async () => {
+  it('starts leader discovery at startup, and stops it at shutdown', async () => {
     const { application, did } = await watch();
     expect(did).toEqual(['start']);
 
@@ -53,7 +53,7 @@ describe('the leader watch', () => {
     expect(did).toEqual(['start', 'close']);
   });
 
-  it('is a scheduled job with the default interval too, which ends with the application', async () => {
+  it('runs as a scheduled job with the default interval too, and stops at shutdown', async () => {
     const { application } = await watch({ heartbeatIntervalMs: 3000 });
     const scheduler = application.get(SchedulerRegistry);
     expect(scheduler.getIntervals()).toEqual([heartbeatName]);
@@ -63,7 +63,7 @@ describe('the leader watch', () => {
     expect(scheduler.getIntervals()).toEqual([]);
   });
 
-  it('beats in Nest’s scheduler, one heartbeat at a time', async () => {
+  it('runs heartbeats in Nest’s scheduler, one at a time', async () => {
     let beats = 0;
     let answer: () => void = () => undefined;
     const secondBeat = new Promise<void>((resolve) => {
@@ -92,7 +92,7 @@ describe('the leader watch', () => {
     await application.close();
   });
 
-  it('has found a leader once one was found, also while there is none', async () => {
+  it('remembers that it has found a leader, even after that leader is lost', async () => {
     const { application, known, leaderWatch, lines } = await watch();
     expect(leaderWatch.hasFoundLeader).toBe(false);
 

@@ -15,7 +15,7 @@ async function start(options: Parameters<typeof publicApp>[0] = {}): Promise<Nes
 }
 
 describe('the lab page', () => {
-  it('is a page under the policy of all pages, with its files', async () => {
+  it('is served with its files, under the content security policy of all pages', async () => {
     const application = await start();
     const page = await application.inject('/lab');
 
@@ -26,7 +26,7 @@ describe('the lab page', () => {
     expect((await application.inject('/lab/files/..%2f..%2fpackage.json')).statusCode).toBe(404);
   });
 
-  it('is told how the store is, which nobody may keep', async () => {
+  it('receives the cluster status in a response that must not be cached', async () => {
     const member = { id: 'order-1', url: 'http://127.0.0.1:8091', priority: 1, kind: 'voter' as const };
     const application = await start({ members: [{ member, reply: { kind: 'silent', why: 'timeout' } }] });
 
@@ -43,7 +43,7 @@ describe('the lab page', () => {
     });
   });
 
-  it('is told what became of the requests for a toy', async () => {
+  it('receives an explanation of how the requests for a toy were served', async () => {
     const application = await start({
       catalog: new MemoryCatalog().set('toy car', { priceCents: 100, quantity: 3 }),
     });
@@ -58,7 +58,7 @@ describe('the lab page', () => {
     });
   });
 
-  it('is told no address, by neither of its sources', async () => {
+  it('receives no member address from either of its routes', async () => {
     const member = { id: 'order-1', url: 'http://10.1.2.3:8091', priority: 1, kind: 'voter' as const };
     const reply = { kind: 'gone' as const, why: 'connect ECONNREFUSED 10.1.2.3:8091' };
     const application = await start({ members: [{ member, reply }] });
@@ -68,14 +68,14 @@ describe('the lab page', () => {
       expect((await application.inject(url)).body).not.toMatch(/10\.1\.2\.3|127\.0\.0\.1|http|:\d{4}/);
   });
 
-  it('is told that a text names no toy', async () => {
+  it('receives 404 for an invalid toy name', async () => {
     const answer = await (await start()).inject('/lab/explain/%20');
 
     expect(answer.statusCode).toBe(404);
     expect(answer.json()).toMatchObject({ type: expect.stringContaining('unknown-product') });
   });
 
-  it.each(['POST', 'PUT', 'DELETE'] as const)('lets nobody change anything: %s', async (method) => {
+  it.each(['POST', 'PUT', 'DELETE'] as const)('accepts no request that could change state: %s', async (method) => {
     const application = await start();
 
     for (const url of ['/lab', '/lab/cluster', '/lab/explain/tux'])

@@ -10,7 +10,7 @@ afterEach(async () => {
   for (const close of closing.splice(0)) await close();
 });
 
-/** A directory whose group is what the test says. */
+/** A leader directory whose members and leader the test sets. */
 class ToldDirectory {
   leader: Leader = { id: 'order-1', url: '', term: 1 };
   known: readonly GroupMember[] = [];
@@ -43,7 +43,7 @@ function setUp() {
   return { directory, group, receivers };
 }
 
-/** An order replica that knows every order, and whose it is. */
+/** An order replica that finds every order, and identifies itself in its response. */
 async function startReplica(name: string): Promise<LoopbackPeer & { readonly url: string }> {
   const peer = new LoopbackPeer(async () => ({
     kind: 'answer',
@@ -83,14 +83,14 @@ describe('OrderGroupClient', () => {
     expect([first, await askLeader(group)]).toEqual(['old', 'new']);
   });
 
-  it('knows the addresses of the present members', () => {
+  it('returns the addresses of the current members', () => {
     const { directory, group } = setUp();
     directory.known = [{ id: 'order-4', url: 'http://order-4', priority: 4, kind: 'voter' }];
 
     expect([group.urlOf('order-4'), group.urlOf('order-1')]).toEqual(['http://order-4', undefined]);
   });
 
-  it('lets go of those that have not been asked for longest', async () => {
+  it('closes the connections to the least recently used replicas', async () => {
     const { directory, group } = setUp();
     const first = await startReplica('first');
     directory.leader = { id: 'order-1', url: first.url, term: 1 };

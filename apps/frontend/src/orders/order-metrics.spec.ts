@@ -2,7 +2,7 @@ import { expect, it } from '@jest/globals';
 import { Registry } from 'prom-client';
 import { OrderMetrics } from './order-metrics.js';
 
-it('shows every way that an order can end from the start, so that the first refusal is an increase', async () => {
+it('exports every order outcome from startup, so that the first rejection shows as an increase', async () => {
   const registry = new Registry();
   const metrics = new OrderMetrics(registry);
   const counts = async (): Promise<string[]> =>

@@ -31,7 +31,7 @@ async function post(
 }
 
 describe('POST /orders', () => {
-  it('answers with the order’s number and the key that it was placed under', async () => {
+  it('responds with the order number and the idempotency key', async () => {
     const answer = await post([{ kind: 'placed', orderNumber: 0, replayed: false }], {
       headers: { 'idempotency-key': 'mine' },
     });
@@ -43,21 +43,21 @@ describe('POST /orders', () => {
     expect(group.placements).toMatchObject([{ name: 'fox', quantity: 3, key: 'mine' }]);
   });
 
-  it('makes a key where the shopper sent none, and tells it', async () => {
+  it('generates an idempotency key if the client sent none, and returns it', async () => {
     const answer = await post([{ kind: 'placed', orderNumber: 0, replayed: false }]);
 
     expect(answer.headers['idempotency-key']).toMatch(uuid);
     expect(group.placements[0]?.key).toBe(answer.headers['idempotency-key']);
   });
 
-  it('tells the catalog’s version of the sale, for reads that must show it', async () => {
+  it('returns the catalog version of the sale, for read-your-writes', async () => {
     const answer = await post([{ kind: 'placed', orderNumber: 5, replayed: false, version: '3;41' }]);
 
     expect(answer.headers['min-catalog-seq']).toBe('3;41');
     expect(answer.json()).toEqual({ data: { order_number: 5 } });
   });
 
-  it('says when the answer is an earlier one', async () => {
+  it('marks a replayed response', async () => {
     const answer = await post([{ kind: 'placed', orderNumber: 5, replayed: true }], {
       headers: { 'idempotency-key': 'mine' },
     });
@@ -95,7 +95,7 @@ describe('POST /orders', () => {
       status: 504,
     },
   ])(
-    'answers $status, a problem of type $kind, under the key that a retry needs',
+    'responds with $status, a problem of type $kind, and the idempotency key for a retry',
     async ({ kind, placements, status, retryAfter }) => {
       const answer = await post(placements);
 
@@ -118,14 +118,14 @@ describe('POST /orders', () => {
     ['a list', []],
     ['__proto__', '{"name":"fox","quantity":1,"__proto__":{}}'],
     ['no JSON', '{"name":'],
-  ])('refuses %s without asking the order group', async (_what, body) => {
+  ])('rejects %s without calling the order group', async (_what, body) => {
     const answer = await post([], { body });
 
     expect(answer.statusCode).toBe(400);
     expect(group.placements).toEqual([]);
   });
 
-  it('hands a structured key on as it is spelled: only the order group knows how it was spelled before', async () => {
+  it('forwards a quoted key unchanged, because only the order group knows its earlier spelling', async () => {
     const answer = await post([{ kind: 'placed', orderNumber: 0, replayed: false }], {
       headers: { 'idempotency-key': '"my key"' },
     });
@@ -134,7 +134,7 @@ describe('POST /orders', () => {
     expect(group.placements).toMatchObject([{ key: '"my key"' }]);
   });
 
-  it.each([[''], ['""'], ['"  "'], ["''"], ['two words'], ['x'.repeat(256)]])('refuses the key %j', async (key) => {
+  it.each([[''], ['""'], ['"  "'], ["''"], ['two words'], ['x'.repeat(256)]])('rejects the key %j', async (key) => {
     const answer = await post([], { headers: { 'idempotency-key': key } });
 
     expect(answer.statusCode).toBe(400);
@@ -144,7 +144,7 @@ describe('POST /orders', () => {
 });
 
 describe('GET /metrics', () => {
-  it('counts orders by how they ended, and repeated attempts', async () => {
+  it('counts orders by outcome, and retried attempts', async () => {
     const sample = async (line: RegExp) => Number(line.exec((await application.inject('/metrics')).body)?.[1] ?? 0);
     const soldOut = () => sample(/^toystore_frontend_order_seconds_count\{outcome="insufficient_stock"\} (\d+)$/m);
     const repetitions = () => sample(/^toystore_frontend_order_repetitions_total (\d+)$/m);
@@ -165,14 +165,14 @@ describe('GET /orders/:number', () => {
     return application.inject(`/orders/${number}`);
   }
 
-  it('answers with the order', async () => {
+  it('responds with the order', async () => {
     const answer = await get('0', [{ kind: 'order', order: { number: 0, name: 'fox', quantity: 3 } }]);
 
     expect(answer.statusCode).toBe(200);
     expect(answer.json()).toEqual({ data: { number: 0, name: 'fox', quantity: 3 } });
   });
 
-  it('answers 404 when there is none', async () => {
+  it('responds with 404 for an unknown order', async () => {
     const answer = await get('7', [{ kind: 'absent' }]);
 
     expect(answer.statusCode).toBe(404);
@@ -180,7 +180,7 @@ describe('GET /orders/:number', () => {
   });
 
   it.each(['-1', '01', '1e3', 'abc', '9007199254740993', '1.0'])(
-    'answers 404 for %s, which is no number of an order',
+    'responds with 404 for %s, which is not a valid order number',
     async (number) => {
       const answer = await get(number, []);
 
@@ -189,7 +189,7 @@ describe('GET /orders/:number', () => {
     },
   );
 
-  it('answers 503 when no leader is found in time', async () => {
+  it('responds with 503 when no leader is found in time', async () => {
     const answer = await get('0', []);
 
     expect(answer.statusCode).toBe(503);

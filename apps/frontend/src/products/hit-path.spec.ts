@@ -60,8 +60,8 @@ async function ask(path: string, headers: Record<string, string> = {}) {
   return { message, body };
 }
 
-describe('the way of hits', () => {
-  it('answers what the cache holds, and leaves a line in the request log', async () => {
+describe('the fast path for cache hits', () => {
+  it('serves a cached toy, and writes a line to the request log', async () => {
     await start();
     lines.length = 0;
 
@@ -87,7 +87,7 @@ describe('the way of hits', () => {
     ]);
   });
 
-  it('answers a toy with a slash in its name', async () => {
+  it('serves a toy with a slash in its name', async () => {
     await start();
 
     const { body } = await ask('/products/ball%2Fbat');
@@ -95,7 +95,7 @@ describe('the way of hits', () => {
     expect([JSON.parse(body), fastHits]).toEqual([{ data: { name: 'ball/bat', price: 1, quantity: 1 } }, 1]);
   });
 
-  it('answers 304 to who holds it', async () => {
+  it('responds with 304 to a matching If-None-Match', async () => {
     await start({ level: 'warn' });
 
     const { message } = await ask('/products/tux', { 'if-none-match': '"1.2-ivIksPMcD6Sf"' });
@@ -103,7 +103,7 @@ describe('the way of hits', () => {
     expect([message.statusCode, fastHits, lines]).toEqual([304, 1, []]);
   });
 
-  it('leaves everything else to the framework', async () => {
+  it('passes every other request to Nest', async () => {
     await start();
 
     for (const path of [

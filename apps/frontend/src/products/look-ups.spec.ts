@@ -17,7 +17,10 @@ beforeAll(async () => {
 
 afterAll(() => application.close());
 
-/** Counts searches of the slots. The one after the catalog's answer belongs to storing: a newer entry must stay. */
+/**
+ * Counts lookups in the cache's slots. The lookup after the catalog's response is part of storing, which must not
+ * replace a newer entry.
+ */
 async function query(name: string) {
   const slots = application.get(CoherentCache).runtime.state.values;
   const peek = slots.peek.bind(slots);
@@ -34,8 +37,8 @@ async function query(name: string) {
   return { ...searches, cacheStatus: answer.headers.get('cache-status') };
 }
 
-describe('a query', () => {
-  it('makes one look-up for a product that is not held, and one for a suggestion', async () => {
+describe('a product request', () => {
+  it('makes one cache lookup for an uncached product, and one for a suggestion', async () => {
     expect(await query('tux')).toEqual({
       lookUps: 1,
       whenStoring: 1,
@@ -44,7 +47,7 @@ describe('a query', () => {
     });
   });
 
-  it('makes one look-up for a product that is held', async () => {
+  it('makes one cache lookup for a cached product', async () => {
     await query('fox');
 
     expect(await query('fox')).toEqual({

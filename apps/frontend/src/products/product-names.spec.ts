@@ -30,7 +30,7 @@ afterAll(async () => {
   await internal.close();
 });
 
-describe('a toy with a name as toys have them', () => {
+describe('a toy with a realistic name', () => {
   it.each([
     'Lego® car (red), 3+',
     'AT&T phone',
@@ -44,7 +44,7 @@ describe('a toy with a name as toys have them', () => {
     '👨‍👩‍👧 ❤️',
     '=1+1',
     '人'.repeat(64),
-  ])('is found, kept and forgotten under %j', async (name) => {
+  ])('is found, cached and invalidated under %j', async (name) => {
     const ask = () => application.inject(productPath(name));
     catalog.set(name, { priceCents: 100, quantity: 2 });
     const first = await ask();
@@ -64,20 +64,20 @@ describe('a toy with a name as toys have them', () => {
   });
 });
 
-describe('a name that is nearly that of a toy', () => {
+describe('a name that is similar to a toy’s name', () => {
   const didYouMean = {
     type: 'urn:toystore:problem:unknown-product',
     detail: "There is no 'Tux'; did you mean 'tux'?",
   };
 
-  it('is answered with the toy that there is', async () => {
+  it('gets a response that suggests the existing toy', async () => {
     const answer = await application.inject('/products/Tux');
 
     expect(answer.statusCode).toBe(404);
     expect(answer.json()).toMatchObject(didYouMean);
   });
 
-  it('is answered so to an order, too', async () => {
+  it('gets the same suggestion in an order', async () => {
     group.play({ placements: [{ kind: 'unknown_product', detail: "There is no product 'Tux'." }] });
 
     const answer = await application.inject({
@@ -91,7 +91,7 @@ describe('a name that is nearly that of a toy', () => {
     expect(answer.headers['idempotency-key']).toBeDefined();
   });
 
-  it('does not hide the answer to an order while the catalog does not say what was meant', async () => {
+  it('still gets the order’s response when the catalog fails to provide a suggestion', async () => {
     group.play({ placements: [{ kind: 'unknown_product', detail: "There is no product 'Tux'." }] });
     application.get(CoherentCache).clear();
     catalog.failure = new UnexpectedAnswerError(

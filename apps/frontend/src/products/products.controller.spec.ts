@@ -39,7 +39,7 @@ describe('GET /products', () => {
     for (const header of ['link', 'vary', 'content-encoding']) expect(answer.headers).not.toHaveProperty(header);
   });
 
-  it('answers 304 until something changes', async () => {
+  it('responds with 304 until something changes', async () => {
     const { headers } = await application.inject('/products');
     const ask = () => application.inject({ url: '/products', headers: { 'if-none-match': String(headers.etag) } });
 
@@ -54,14 +54,14 @@ describe('GET /products of a large shop', () => {
     for (let number = 3; number <= 2001; number++) catalog.set(`toy ${number}`, { priceCents: 100, quantity: 1 });
   });
 
-  it('is everything, as it was before there were pages', async () => {
+  it('returns all toys if no page is requested', async () => {
     const answer = await application.inject('/products');
 
     expect(answer.json<{ data: unknown[] }>().data).toHaveLength(2001);
     expect(answer.headers).not.toHaveProperty('link');
   });
 
-  it('is a thousand toys where a page is asked for, and names the next one until the last', async () => {
+  it('returns 1,000 toys per page, with a link to the next page on all but the last', async () => {
     const ask = async (url: string) => {
       const answer = await application.inject(url);
       const { data } = answer.json<{ data: { name: string }[] }>();
@@ -84,7 +84,7 @@ describe('GET /products of a large shop', () => {
     ['/toys', '</toys/products?page=2>; rel="next"'],
     ['/a>; rel="prev", <b', '</products?page=2>; rel="next"'],
     ['https://elsewhere.example', '</products?page=2>; rel="next"'],
-  ])('names the next page as shoppers reach it behind a proxy that says %j', async (prefix, link) => {
+  ])('links to the next page by its public URL behind a proxy that sends %j', async (prefix, link) => {
     const headers = { 'x-forwarded-prefix': prefix };
 
     expect((await application.inject({ url: '/products?page=1', headers })).headers.link).toBe(link);
@@ -100,7 +100,7 @@ describe('GET /products of a large shop', () => {
   it.each([
     ['gzip', gunzipSync],
     ['br', brotliDecompressSync],
-  ])('is compressed for who takes %s, under a tag of its own', async (encoding, decompress) => {
+  ])('is compressed for a client that accepts %s, with a separate ETag', async (encoding, decompress) => {
     const plain = await application.inject('/products');
     const headers = { 'accept-encoding': encoding };
     const small = await application.inject({ url: '/products', headers });
@@ -122,21 +122,21 @@ describe('GET /products of a large shop', () => {
 });
 
 describe('GET /products/:name', () => {
-  it('answers with the toy', async () => {
+  it('responds with the toy', async () => {
     const answer = await application.inject('/products/tux?anything=else');
 
     expect(answer.statusCode).toBe(200);
     expect(answer.json()).toEqual({ data: { name: 'tux', price: 25.99, quantity: 100 } });
   });
 
-  it('says how a slash in a name is written, and what a proxy may have done to it', async () => {
+  it('explains how to encode a slash in a name, and that a proxy may have decoded it', async () => {
     const answer = await application.inject('/products/ball/big%20bat?a=1');
 
     expect(answer.statusCode).toBe(404);
     expect(answer.json<{ detail: string }>().detail).toMatch(/ \/products\/ball%2Fbig%20bat\..*proxy_pass/);
   });
 
-  it('is never older than the question', async () => {
+  it('reflects every change that was made before the request', async () => {
     await application.inject('/products/fox');
     catalog.set('fox', { priceCents: 2999, quantity: 3 });
 
@@ -150,7 +150,7 @@ describe('GET /products/:name', () => {
     '/products/%3Ccript%3E',
     '/products/..%2Ftux',
     '/products/-tux',
-  ])('answers 404 for %s', async (url) => {
+  ])('responds with 404 for %s', async (url) => {
     const answer = await application.inject(url);
 
     expect(answer.statusCode).toBe(404);
@@ -158,13 +158,13 @@ describe('GET /products/:name', () => {
   });
 });
 
-describe('GET /products/:name while the lease of the catalog is in force', () => {
+describe('GET /products/:name while the cache’s lease is valid', () => {
   const ask = (name: string, headers: Record<string, string> = {}) =>
     application.inject({ url: `/products/${name}`, headers });
 
   beforeEach(() => holdLease(application.get(CoherentCache), { epoch: catalog.epoch }));
 
-  it('asks the catalog once, then answers from the cache', async () => {
+  it('calls the catalog once, then serves the toy from the cache', async () => {
     const first = await ask('tux');
     const second = await ask('tux');
 
@@ -180,7 +180,7 @@ describe('GET /products/:name while the lease of the catalog is in force', () =>
     expect(catalog.questions).toBe(1);
   });
 
-  it('answers 304 to who holds the toy, and HEAD without a body', async () => {
+  it('responds with 304 to a matching If-None-Match, and to HEAD without a body', async () => {
     const { headers } = await ask('tux');
     const notModified = await ask('tux', { 'if-none-match': String(headers.etag) });
     const head = await application.inject({ method: 'HEAD', url: '/products/tux' });
@@ -190,20 +190,20 @@ describe('GET /products/:name while the lease of the catalog is in force', () =>
     expect(catalog.questions).toBe(1);
   });
 
-  it('asks once for a hundred shoppers who come at the same time', async () => {
+  it('calls the catalog once for 100 concurrent requests', async () => {
     const answers = await Promise.all(Array.from({ length: 100 }, () => ask('fox')));
 
     expect(new Set(answers.map(({ statusCode }) => statusCode))).toEqual(new Set([200]));
     expect(catalog.questions).toBe(1);
   });
 
-  it('is the same toy however its name is written, and the same cache for any query', async () => {
+  it('uses one cache entry for every spelling of the name and every query string', async () => {
     await ask('tux');
 
     expect((await ask('%74ux?a=1')).headers['cache-status']).toContain('hit');
   });
 
-  it('holds seven toys, and unknown names cost none of them', async () => {
+  it('caches seven toys, and unknown names evict none of them', async () => {
     const names = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h'];
     for (const name of names) catalog.set(name, { priceCents: 100, quantity: 1 });
     for (const name of names) await ask(name);
@@ -265,7 +265,7 @@ describe('GET /products/:name while the lease of the catalog is in force', () =>
 });
 
 describe.each(['/products', '/products/tux'])('GET %s without a catalog', (url) => {
-  it('answers 503 and when to try again, and heals by itself', async () => {
+  it('responds with 503 and Retry-After, and recovers when the catalog is back', async () => {
     catalog.failure = new ConnectionFailedError(target, { definite: true, cause: new Error('ECONNREFUSED') });
     const answer = await application.inject(url);
     catalog.failure = undefined;
@@ -276,7 +276,7 @@ describe.each(['/products', '/products/tux'])('GET %s without a catalog', (url) 
     expect((await application.inject(url)).statusCode).toBe(200);
   });
 
-  it('answers 502 when the catalog’s answer is of no use', async () => {
+  it('responds with 502 when the catalog’s response is invalid', async () => {
     catalog.failure = new UnexpectedAnswerError(target, { status: 500, reason: 'it failed' });
 
     expect((await application.inject(url)).statusCode).toBe(502);

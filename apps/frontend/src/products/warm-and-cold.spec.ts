@@ -10,10 +10,10 @@ import { exchangeRaw } from '../testing/raw-exchange.js';
 const catalog = new MemoryCatalog()
   .set('tux', { priceCents: 2599, quantity: 100 })
   .set('ball/', { priceCents: 100, quantity: 1 });
-/** Holds the toys, and answers them in front of the framework. */
+/** Has the toys cached, and serves them on the fast path. */
 let warm: NestFastifyApplication;
 let warmHits = 0;
-/** Has no lease, so the framework and the catalog answer everything. */
+/** Has no lease, so every request goes through Nest to the catalog. */
 let cold: NestFastifyApplication;
 
 beforeAll(async () => {
@@ -27,7 +27,7 @@ beforeAll(async () => {
 
 afterAll(() => Promise.all([warm.close(), cold.close()]));
 
-/** How a cache came by an answer, and when, may differ. */
+/** These headers may differ, because they describe how and when the response was produced. */
 const tellsOfTheCache = new Set(['date', 'age', 'cache-status']);
 
 async function ask(application: NestFastifyApplication, line: string, headers: readonly string[]) {
@@ -43,7 +43,7 @@ async function ask(application: NestFastifyApplication, line: string, headers: r
 
 const host = 'Host: toys.example';
 
-describe('a toy that the cache holds is answered as if it did not', () => {
+describe('the response for a toy is the same with and without the cache', () => {
   it.each<{ what: string; line?: string; headers?: string[]; status: number; isHit: boolean }>([
     { what: 'to a plain request', status: 200, isHit: true },
     { what: 'with a query', line: 'GET /products/tux?a=/ HTTP/1.1', status: 200, isHit: true },

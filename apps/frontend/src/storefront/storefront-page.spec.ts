@@ -10,7 +10,7 @@ async function open({ isObserved = true, currency = 'USD', headers = {} }): Prom
 }
 
 describe('the storefront', () => {
-  it('links to the lab only where there is one', async () => {
+  it('links to the lab page only if that page is enabled', async () => {
     expect((await open({ isObserved: true })).body).toContain('href="lab"');
     expect((await open({ isObserved: false })).body).not.toContain('href="lab"');
   });

@@ -10,8 +10,8 @@ beforeAll(async () => {
 
 afterAll(() => application.close());
 
-describe('the shop window', () => {
-  it('is served under a policy that lets nothing in from elsewhere', async () => {
+describe('the storefront page', () => {
+  it('is served with a content security policy that allows no other origin', async () => {
     const answer = await application.inject('/');
 
     expect(answer.statusCode).toBe(200);
@@ -20,7 +20,7 @@ describe('the shop window', () => {
     expect(answer.body).toContain('Toy Store');
   });
 
-  it('is not sent again to who holds it', async () => {
+  it('is not sent again for a matching If-None-Match', async () => {
     const { headers } = await application.inject('/storefront/main.js');
     const answer = await application.inject({
       url: '/storefront/main.js',
@@ -40,7 +40,7 @@ describe('the shop window', () => {
 });
 
 describe('the API page', () => {
-  it('describes every public route with its error answers', async () => {
+  it('describes every public route with its error responses', async () => {
     const document = (await application.inject('/docs/openapi.json')).json<{
       paths: Record<string, Record<string, { responses: object }>>;
       components: { schemas: Record<string, { properties: object }> };
@@ -87,7 +87,7 @@ describe('the public port', () => {
     ['POST', '/raft/orders/messages'],
     ['GET', '/audit'],
     ['GET', '/cache/explain/products/fox'],
-  ] as const)('has nothing internal: %s %s', async (method, url) => {
+  ] as const)('serves no internal route: %s %s', async (method, url) => {
     expect((await application.inject({ method, url })).statusCode).toBe(404);
   });
 });

@@ -18,14 +18,14 @@ describe('readOrderConfig', () => {
     expect(config.members.map((member) => member.priority)).toEqual([1, 2, 3]);
   });
 
-  it('starts paths that are not set from the home of the store', () => {
+  it('resolves default paths against the store’s home folder', () => {
     expect(readOrderConfig({ NODE_ID: 'order-2' }, '/home')).toMatchObject({
       dataDir: join('/home/data/var/order-2'),
       clusterSecretPath: join('/home/data/var/cluster-secret'),
     });
   });
 
-  it('takes what is set', () => {
+  it('uses the values that are set', () => {
     const config = readOrderConfig({
       NODE_ID: 'b',
       PORT: '9002',
@@ -43,7 +43,7 @@ describe('readOrderConfig', () => {
     expect(config.takeoverStableMs).toBe(0);
   });
 
-  it('lists every problem at once', () => {
+  it('lists all problems in one error', () => {
     const read = () =>
       readOrderConfig({ PORT: '-1', MEMBERS: 'order-1', CATALOG_URL: 'nowhere', DEBIT_TIMEOUT_MS: '1' });
 
@@ -58,11 +58,11 @@ describe('readOrderConfig', () => {
     expect(readOrderConfig(value === undefined ? {} : { FAULT_INJECTION: value })).toMatchObject({ faultInjection });
   });
 
-  it('does not guess what else FAULT_INJECTION may mean', () => {
+  it('rejects any other value of FAULT_INJECTION', () => {
     expect(() => readOrderConfig({ FAULT_INJECTION: 'maybe' })).toThrow(/FAULT_INJECTION=maybe/);
   });
 
-  it('refuses an id that is not a member', () => {
+  it('rejects an id that is not a member', () => {
     expect(() => readOrderConfig({ NODE_ID: 'order-9' })).toThrow(/NODE_ID=order-9.*order-1, order-2, order-3/);
   });
 

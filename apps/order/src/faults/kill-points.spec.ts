@@ -23,7 +23,7 @@ const batch = (...entries: object[]): Batch => ({ sequence: 1, entries, truncate
 const matched = (matchIndex: number) =>
   ({ kind: 'appendResponse', requestId: 1, term: 1, matchIndex }) as unknown as Envelope['message'];
 
-/** Ports that note what reaches them; an append settles when the test says so. */
+/** Ports that record their calls. An append resolves when the test releases it. */
 class Ports {
   readonly sent: Envelope[] = [];
   readonly heard: unknown[] = [];
@@ -74,7 +74,7 @@ describe('kill points', () => {
   });
   const arm = (at: KillPoint, hit = 1): void => void board.arm({ kind: 'kill', at, hit });
 
-  it('before-send: dies when its own disk has the entry, and lets nothing out before', async () => {
+  it('before-send: kills the process once the entry is durable locally, and sends nothing before that', async () => {
     arm('before-send', 2);
     void store.append(batch(entry(1)));
     transport.send(append(entry(1)));
@@ -89,7 +89,7 @@ describe('kill points', () => {
     expect(died).toEqual([expect.stringContaining('entry 2 is durable here and was not sent to any follower')]);
   });
 
-  it('before-send: does not count entries without commands, of other terms, or sent again', () => {
+  it('before-send: ignores entries without commands, entries of other terms and retransmissions', () => {
     transport.send(append(entry(1, 1, 'noop'), entry(2, 0)));
     transport.send(append(entry(3)));
     transport.send(append(entry(3)));
@@ -98,7 +98,7 @@ describe('kill points', () => {
     expect(ports.sent).toHaveLength(3);
   });
 
-  it('before-commit: dies with the first answer that makes a majority, before the leader hears it', () => {
+  it('before-commit: kills the process at the first response that forms a majority, before the leader processes it', () => {
     arm('before-commit');
     transport.send(append(entry(5)));
     ports.receiver?.message('b' as never, matched(4));
@@ -111,7 +111,7 @@ describe('kill points', () => {
     expect(board.report().passages).toContainEqual({ point: 'before-commit', count: 1 });
   });
 
-  it('passes on what else the ports can do, also what they need not have', () => {
+  it('forward the other methods of the ports, including optional ones', () => {
     transport.ignore?.('b' as never, 1);
 
     expect(ports.ignored).toBe(1);
@@ -120,7 +120,7 @@ describe('kill points', () => {
   it.each([
     ['after-intent-commit', 0],
     ['after-debit-answer', 1],
-  ] as const)('%s: dies with %i calls at the catalog', async (at, calls) => {
+  ] as const)('%s: kills the process after %i calls to the catalog', async (at, calls) => {
     const catalog = new MemoryTransport(() => ({ kind: 'answer', status: 200, json: {} }));
     const seen: number[] = [];
     const wrapped = withDebitKillPoints(catalog, board);

@@ -27,17 +27,17 @@ async function follow(texts: readonly string[]): Promise<string> {
 }
 
 describe('OrdersFile', () => {
-  it('makes the file and its folder', async () => {
+  it('creates the file and its folder', async () => {
     expect(await follow([ordersCsvHeader, ...rows])).toBe(whole);
   });
 
-  it('goes on where it stopped', async () => {
+  it('resumes where it stopped', async () => {
     await follow([ordersCsvHeader, ...rows.slice(0, 1)]);
 
     expect(await follow([ordersCsvHeader, ...rows])).toBe(whole);
   });
 
-  it('repairs what a crash tore, also when the rest is longer than what is right', async () => {
+  it('repairs a torn write, even if the damaged tail is longer than the correct content', async () => {
     await follow([ordersCsvHeader]);
     await writeFile(path, `${ordersCsvHeader}${rows[0]}1,f${'x'.repeat(200)}\n`);
 

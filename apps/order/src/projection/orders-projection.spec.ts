@@ -39,7 +39,7 @@ function replica() {
 }
 
 describe('OrdersProjection', () => {
-  it('has every order when the replica has stopped', async () => {
+  it('has written every order when the replica has stopped', async () => {
     const { projection, order } = replica();
     order('tux');
     projection.onApplicationBootstrap();
@@ -100,7 +100,7 @@ describe('OrdersProjection', () => {
     expect(await readFile(path, 'utf8')).toBe(`\ufeff${earlier}1,fox,1\n`);
   });
 
-  it('has orders that came in a snapshot', async () => {
+  it('includes orders that arrived in a snapshot', async () => {
     const ahead = replica();
     ahead.order('tux');
     const { machine, projection } = replica();
@@ -112,7 +112,7 @@ describe('OrdersProjection', () => {
     expect(await readFile(path, 'utf8')).toBe('\ufeffnumber,name,quantity\n0,tux,1\n');
   });
 
-  it('does not hold orders up when it cannot be written, and catches up when it can', async () => {
+  it('does not block orders when the file cannot be written, and catches up later', async () => {
     await mkdir(path);
     const failing = replica();
     failing.projection.onApplicationBootstrap();
@@ -129,14 +129,14 @@ describe('OrdersProjection', () => {
     expect(await readFile(path, 'utf8')).toBe('\ufeffnumber,name,quantity\n0,tux,1\n');
   });
 
-  it('compares only the end of a long file when it starts again, and all of it when the log is another', async () => {
+  it('compares only the end of a long file after a restart, and all of it when the log differs', async () => {
     const count = 12_000;
     const first = replica();
     for (let number = 0; number < count; number++) first.order(`toy ${number % 3}`);
     first.projection.onApplicationBootstrap();
     await first.projection.onApplicationShutdown();
     const whole = await readFile(path, 'utf8');
-    // Nobody looks there any more.
+    // A restart does not check this part of the file.
     await writeFile(path, whole.replace('\n1,', '\n7,'));
 
     const again = replica();

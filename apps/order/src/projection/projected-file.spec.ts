@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { ProjectedFile } from './projected-file.js';
 
-/** Follows all texts and returns what the file holds then, and how many bytes were written. */
+/** Writes all texts through a `ProjectedFile`, and returns the file's content and the number of bytes written. */
 function follow(found: string, texts: readonly string[]) {
   const file = new ProjectedFile(Buffer.byteLength(found));
   let content = Buffer.from(found);
@@ -33,20 +33,20 @@ describe('ProjectedFile', () => {
     ['of another history', `${header}0,tux,9\n1,fox,2\n2,café,3\n`, Buffer.byteLength(rows.join(''))],
     ['filled with zeros by a crash', `${header}${rows[0]}\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0`, undefined],
     ['something else altogether', 'hello', Buffer.byteLength(whole)],
-  ])('makes a file that is %s right', (_what, found, written) => {
+  ])('produces the correct content from a file that is %s', (_what, found, written) => {
     const result = follow(found, [header, ...rows]);
 
     expect(result.content).toBe(whole);
     if (written !== undefined) expect(result.written).toBe(written);
   });
 
-  it('keeps rows that are ahead of the log until the log has come there', () => {
+  it('keeps rows that are ahead of the log until the log reaches them', () => {
     const result = follow(whole, [header, '0,tux,1\n']);
 
     expect(result).toEqual({ content: whole, written: 0 });
   });
 
-  it('ends with the right content whatever it started from and however the texts are cut', () => {
+  it('ends with the correct content for any initial content and any split of the texts', () => {
     const chunks = fc.array(fc.string({ minLength: 1, maxLength: 6 }), { maxLength: 8 });
     fc.assert(
       fc.property(chunks, chunks, fc.nat(60), (texts, garbage, kept) => {

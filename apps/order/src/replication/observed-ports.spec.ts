@@ -37,8 +37,8 @@ function entries(from: number, to: number, term: number): { index: number; term:
   return Array.from({ length: to - from + 1 }, (_, offset) => ({ index: from + offset, term }));
 }
 
-describe('the notes of a replica', () => {
-  it('hold the end of its log, also after a part of it was taken back', async () => {
+describe('the message trace of a replica', () => {
+  it('contains the end of its log, also after a truncation', async () => {
     const { tracer, log } = recorded();
     await log.open();
     await log.append({ truncateFrom: 5, entries: entries(5, 6, 2) } as unknown as Batch);
@@ -49,7 +49,7 @@ describe('the notes of a replica', () => {
     expect(tracer.trace(undefined).entries).toEqual(entries(49, 60, 3));
   });
 
-  it('are taken of what is said and heard only while somebody asks, and hold nothing back', () => {
+  it('records sent and received messages only while a client polls it, and delays no message', () => {
     const { tracer, send, hear, at, sent, heard } = recorded();
     send({ kind: 'heartbeatRequest', requestId: 1, term: 4, commitIndex: 9 });
     expect(tracer.trace(0)).toMatchObject({ commitIndex: 9, notes: [] });

@@ -51,9 +51,9 @@ const broken = new ConnectionFailedError(target, { definite: false, cause: new E
 
 describe('CatalogGroupTransport', () => {
   it.each<[string, Answer]>([
-    ['says that another one leads', 421],
+    ['reports another leader', 421],
     ['is dead', refused],
-    ['dies before it answers: a debit may be repeated', broken],
+    ['crashes before it responds, because a debit is safe to retry', broken],
   ])('retries on the next leader when the first %s', async (_, first) => {
     const { transport, asked } = group([first, 200]);
 

@@ -19,17 +19,17 @@ describe('addToSoldDigest', () => {
     ['intent', { intent: 8, name: 'tux', quantity: 3 }],
     ['name', { intent: 7, name: 'Tux', quantity: 3 }],
     ['quantity', { intent: 7, name: 'tux', quantity: 4 }],
-  ])('tells sales apart that differ in their %s', (_label, other) => {
+  ])('distinguishes sales that differ in their %s', (_label, other) => {
     expect(digestOf([other])).not.toBe(digestOf([{ intent: 7, name: 'tux', quantity: 3 }]));
   });
 
-  it('tells a sale that happened twice from one that happened once', () => {
+  it('distinguishes a sale that happened twice from one that happened once', () => {
     const sale = { intent: 7, name: 'tux', quantity: 3 };
 
     expect(digestOf([sale, sale])).not.toBe(digestOf([sale]));
   });
 
-  it('has sixteen digits and no collision among a hundred thousand neighbours', () => {
+  it('has 16 digits and no collision among 100,000 similar sales', () => {
     const digests = new Set(
       Array.from({ length: 100_000 }, (_, intent) => digestOf([{ intent, name: 'tux', quantity: 1 }])),
     );
@@ -38,7 +38,7 @@ describe('addToSoldDigest', () => {
     expect([...digests].every((digest) => /^[0-9a-f]{16}$/.test(digest))).toBe(true);
   });
 
-  it('stays the same from release to release, since it is kept in logs and snapshots', () => {
+  it('stays the same across releases, because logs and snapshots store it', () => {
     expect(
       digestOf([
         { intent: 1, name: 'tux', quantity: 3 },

@@ -39,7 +39,7 @@ describe('CatalogClient', () => {
     expect(transport.calls[0]?.path).toBe('/products/a%2Fb%20%C3%A9');
   });
 
-  it('refuses an answer with a name that no product can have', async () => {
+  it('rejects a response with an invalid product name', async () => {
     const transport = playing(json({ name: 'a\nb', priceCents: 1, quantity: 2, epoch: 3, sequence: 4 }));
 
     await expect(new CatalogClient(transport).getProduct('a')).rejects.toThrow(UnexpectedAnswerError);
@@ -61,7 +61,7 @@ describe('CatalogClient', () => {
       problem('unavailable', { headers: { 'retry-after': '2' } }),
       { kind: 'unavailable', detail: 'why', retryAfterMs: 2000 },
     ],
-  ])('takes %s for what it is', async (_label, answer, expected) => {
+  ])('maps %s to its result', async (_label, answer, expected) => {
     await expect(new CatalogClient(playing(answer)).getProduct('tux')).resolves.toEqual(expected);
   });
 
@@ -71,10 +71,10 @@ describe('CatalogClient', () => {
       json({ results: [{ intent: 3, outcome: 'sold', costCents: 5 }] }),
       { kind: 'results', results: [{ intent: 3, outcome: 'sold', costCents: 5 }] },
     ],
-    ['a refused term', problem('stale-fence', { extensions: { term: 9 } }), { kind: 'stale_term', term: 9 }],
-    ['a refused term that is not told', problem('stale-fence'), { kind: 'stale_term', term: 8 }],
+    ['a rejected term', problem('stale-fence', { extensions: { term: 9 } }), { kind: 'stale_term', term: 9 }],
+    ['a rejected term without the newer term', problem('stale-fence'), { kind: 'stale_term', term: 8 }],
     ['a 503', problem('unavailable'), { kind: 'unavailable', detail: 'why', retryAfterMs: undefined }],
-  ])('takes %s of a batch for what it is', async (_label, answer, expected) => {
+  ])('maps %s of a batch to its result', async (_label, answer, expected) => {
     await expect(new CatalogClient(playing(answer)).debit(batch)).resolves.toEqual(expected);
   });
 
@@ -84,21 +84,21 @@ describe('CatalogClient', () => {
     ['an unknown outcome', json({ results: [{ intent: 3, outcome: 'eaten', costCents: 5 }] })],
     ['no JSON', { kind: 'answer', status: 200, body: Buffer.from('<html>') }],
     ['a 500', problem('internal')],
-  ])('trusts no answer with %s, and is not sure what happened', async (_label, answer) => {
+  ])('rejects a response with %s, and reports an unknown outcome', async (_label, answer) => {
     await expect(new CatalogClient(playing(answer)).debit(batch)).rejects.toMatchObject({
       code: 'UNEXPECTED_ANSWER',
       definite: false,
     });
   });
 
-  it('is sure that nothing happened when its signature is refused', async () => {
+  it('reports a definite failure when its signature is rejected', async () => {
     await expect(new CatalogClient(playing(problem('unauthenticated'))).debit(batch)).rejects.toMatchObject({
       status: 401,
       definite: true,
     });
   });
 
-  it('is not sure when its call is said to have come before', async () => {
+  it('reports an unknown outcome when its call is rejected as a replay', async () => {
     const answer = problem('unauthenticated', { extensions: { reason: 'replayed' } });
 
     await expect(new CatalogClient(playing(answer)).debit(batch)).rejects.toMatchObject({
@@ -107,7 +107,7 @@ describe('CatalogClient', () => {
     });
   });
 
-  it('reads a page from a catalog that knows none', async () => {
+  it('paginates on the client when the catalog does not support pages', async () => {
     const products = Array.from({ length: 1001 }, (_, n) => ({ name: `toy ${n}`, priceCents: 1, quantity: 1 }));
     const client = new CatalogClient(playing(json({ products, epoch: 1, sequence: 2 })));
 
@@ -117,7 +117,7 @@ describe('CatalogClient', () => {
     });
   });
 
-  it('passes on that nobody listens', async () => {
+  it('passes on a connection failure', async () => {
     await expect(new CatalogClient(playing({ kind: 'refuse_connection' })).listProducts()).rejects.toThrow(
       ConnectionFailedError,
     );
@@ -191,11 +191,11 @@ describe('OrderClient', () => {
       { kind: 'overloaded', detail: 'why', retryAfterMs: undefined },
     ],
     ['an unknown outcome', problem('outcome-unknown'), { kind: 'outcome_unknown', detail: 'why' }],
-  ])('takes %s for what it is', async (_label, answer, expected) => {
+  ])('maps %s to its result', async (_label, answer, expected) => {
     await expect(new OrderClient(playing(answer)).placeOrder(order)).resolves.toEqual(expected);
   });
 
-  it('is not sure whether an order was placed when the connection breaks', async () => {
+  it('reports an unknown outcome when the connection breaks during an order', async () => {
     await expect(new OrderClient(playing({ kind: 'break_connection' })).placeOrder(order)).rejects.toMatchObject({
       definite: false,
     });
@@ -217,7 +217,7 @@ describe('OrderClient', () => {
     await expect(new OrderClient(playing(answer)).getOrder(0)).resolves.toEqual(expected);
   });
 
-  it('asks for the orders after a number', async () => {
+  it('requests the orders after a given number', async () => {
     const transport = playing(json({ orders: [], commitIndex: 4, appliedIndex: 4, more: false }));
 
     await expect(new OrderClient(transport).ordersAfter(-1)).resolves.toMatchObject({ kind: 'page' });
@@ -226,7 +226,7 @@ describe('OrderClient', () => {
 });
 
 describe('StoreClient', () => {
-  it('unwraps answers and names its session', async () => {
+  it('unwraps responses and sends its session id', async () => {
     const transport = playing(json({ data: { name: 'tux', price: 25.99, quantity: 1 } }));
 
     const result = await new StoreClient(transport, { sessionId: 's-1' }).product('tux');
@@ -235,7 +235,7 @@ describe('StoreClient', () => {
     expect(transport.calls[0]?.headers).toMatchObject({ 'session-id': 's-1' });
   });
 
-  it('takes a 404 for an absent product even from a server without problem documents', async () => {
+  it('treats a 404 as an absent product, even from a server without problem documents', async () => {
     const result = await new StoreClient(playing({ kind: 'answer', status: 404, body: Buffer.from('gone') })).product(
       'tux',
     );
@@ -243,7 +243,7 @@ describe('StoreClient', () => {
     expect(result).toEqual({ kind: 'absent', detail: 'status 404' });
   });
 
-  it('asks for a product as it is after an order of its own', async () => {
+  it('requests a product at the version of its own order', async () => {
     const transport = playing((call) =>
       call.method === 'POST'
         ? json({ data: { order_number: 5 } }, { 'min-catalog-seq': '3;41' })
@@ -271,7 +271,7 @@ describe('StoreClient', () => {
       { kind: 'unavailable', detail: 'why', retryAfterMs: 1000 },
     ],
     ['an unknown outcome', problem('outcome-unknown'), { kind: 'outcome_unknown', detail: 'why' }],
-  ])('takes %s for what it is', async (_label, answer, expected) => {
+  ])('maps %s to its result', async (_label, answer, expected) => {
     const result = await new StoreClient(playing(answer)).placeOrder({
       name: 'tux',
       quantity: 1,
@@ -282,7 +282,7 @@ describe('StoreClient', () => {
     expect(result).toEqual(expected);
   });
 
-  it('reads all pages of products, and from no other place than the store', async () => {
+  it('reads all pages of products, and follows no link to another origin', async () => {
     const productOf = (path: string) => ({ name: path, price: 1, quantity: 1 });
     const transport = playing(({ path }) =>
       json(

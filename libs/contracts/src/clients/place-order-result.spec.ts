@@ -32,7 +32,7 @@ const notLeader = {
 } as const;
 const order = { name: 'tux', quantity: 1, key: 'k', deadlineMs: 1_000 };
 
-/** The answer that a service makes of a result. */
+/** The response that a service sends for a result. */
 function answerWith(result: PlaceOrderResult, body: (orderNumber: number) => object): PeerAnswer {
   if (result.kind === 'placed')
     return { kind: 'answer', status: 200, json: body(result.orderNumber), headers: writePlacedHeaders(result) };
@@ -59,7 +59,7 @@ describe('the result of placing an order', () => {
     expect(await new StoreClient(new MemoryTransport(() => answer)).placeOrder(order)).toEqual(outcome);
   });
 
-  it('tells a caller that has to come again when to do so, also where nothing says it', () => {
+  it('has a retry delay for every retryable result, even if the response gives none', () => {
     expect(writeRefusal({ kind: 'overloaded', detail })).toEqual({ code: 'overloaded', detail, retryAfterMs: 1_000 });
   });
 

@@ -3,7 +3,7 @@ import { MemoryTransport } from '../testing/memory-transport.js';
 import { CatalogClient } from './catalog-client.js';
 
 const report = { applied: true, added: [], repriced: [], unchanged: 1, unlisted: 0 };
-/** Imports on `/toys`, whatever the query says, and has no other route. */
+/** A catalog that imports on `/toys`, ignores the options in the query, and has no other route. */
 const earlierCatalog = (): CatalogClient =>
   new CatalogClient(
     new MemoryTransport(({ path }) =>

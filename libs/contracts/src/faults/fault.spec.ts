@@ -19,11 +19,11 @@ describe('parseFault', () => {
     { kind: 'disk-full', bytes: 4_096 },
     { kind: 'sync-error' },
     { kind: 'slow-sync', ms: 200 },
-  ])('reads what a client sends: %j', (fault) => {
+  ])('parses the request %j', (fault) => {
     expect(read(fault)).toEqual(fault);
   });
 
-  it('means the first passage, and a disk that is full at once, when nothing is said', () => {
+  it('defaults to the first pass of a kill point, and to a disk that is full immediately', () => {
     expect(read({ kind: 'kill', at: 'after-reply' })).toEqual({ kind: 'kill', at: 'after-reply', hit: 1 });
     expect(read({ kind: 'disk-full' })).toEqual({ kind: 'disk-full', bytes: 0 });
   });
@@ -34,7 +34,7 @@ describe('parseFault', () => {
     [{ kind: 'slow-sync' }, /requires ms/],
     [{ kind: 'disk-full', ms: 5 }, /does not accept ms/],
     [{ kind: 'sync-error', at: 'after-reply', hit: 1 }, /does not accept at or hit/],
-  ])('refuses %j and says why', (json, why) => {
+  ])('rejects %j with a reason', (json, why) => {
     expect(read(json)).toEqual({ kind: 'refused', why: expect.stringMatching(why) });
   });
 });

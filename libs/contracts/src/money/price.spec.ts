@@ -18,13 +18,13 @@ describe('prices', () => {
   });
 
   it.each(['', '-1', '+1', '1.', '.5', '1.234', '01', '1e2', ' 1', '1,5', 'NaN', '99999999999'])(
-    'refuses %j',
+    'rejects %j',
     (raw) => {
       expect(parsePriceCents(raw)).toBeUndefined();
     },
   );
 
-  it('shows cents as the same decimal number that they were read from', () => {
+  it('formats cents as the decimal number that they were parsed from', () => {
     fc.assert(
       fc.property(fc.integer({ min: 0, max: priceCentsMax }), (cents) => {
         const shown = JSON.stringify(toDecimal(cents));
@@ -35,7 +35,7 @@ describe('prices', () => {
     );
   });
 
-  it.each([[0.001], [-1], [1.005], [Number.NaN], [Number.POSITIVE_INFINITY]])('has no cents for %d', (price) => {
+  it.each([[0.001], [-1], [1.005], [Number.NaN], [Number.POSITIVE_INFINITY]])('cannot convert %d to cents', (price) => {
     expect(toCents(price)).toBeUndefined();
   });
 });

@@ -49,7 +49,7 @@ describe('describeMessages', () => {
     await app.close();
   });
 
-  it('describes a body by the rules that it is held to', () => {
+  it('describes a body with its validation rules', () => {
     expect(schemas['PlaceOrderBody']).toEqual({
       type: 'object',
       required: ['name', 'quantity'],
@@ -75,7 +75,7 @@ describe('describeMessages', () => {
     });
   });
 
-  it('describes lists and messages within messages', () => {
+  it('describes arrays and nested messages', () => {
     expect(schemas['ProductList']).toMatchObject({
       properties: { data: { type: 'array', items: { $ref: '#/components/schemas/ProductView' } } },
     });
@@ -85,7 +85,7 @@ describe('describeMessages', () => {
     expect(schemas).toHaveProperty('ProductView');
   });
 
-  it('describes what may be null and what may be left out', () => {
+  it('describes nullable and optional properties', () => {
     expect(schemas['OrderAudit']).toMatchObject({ properties: { leader: { nullable: true } } });
     expect(schemas['ClusterView']).toMatchObject({
       properties: {

@@ -13,7 +13,7 @@ describe('parseIdempotencyKey', () => {
     'x'.repeat(255),
     `"${'x'.repeat(255)}"`,
     '!~',
-  ])('takes %j as it is spelled', (key) => {
+  ])('accepts %j unchanged', (key) => {
     expect(parseIdempotencyKey(key)).toBe(key);
   });
 
@@ -34,18 +34,18 @@ describe('parseIdempotencyKey', () => {
     undefined,
     7,
     ['a'],
-  ])('refuses %j', (key) => {
+  ])('rejects %j', (key) => {
     expect(parseIdempotencyKey(key)).toBeUndefined();
   });
 });
 
-describe('a key that names nothing, because its client has an empty variable', () => {
-  it.each(['', '""', '"', "''", ' ', '"   "', `"''"`, '"\\"\\""'])('is refused for that: %j', (key) => {
+describe('an empty key, as a client with an unset variable sends it', () => {
+  it.each(['', '""', '"', "''", ' ', '"   "', `"''"`, '"\\"\\""'])('is rejected with a message about empty keys: %j', (key) => {
     expect(parseIdempotencyKey(key)).toBeUndefined();
     expect(describeKeyProblem(key)).toMatch(/is empty, so all clients that send it would share one order/);
   });
 
-  it.each(['a b', 'x'.repeat(256), '"", ""', '"a", "a"', undefined])('is another problem than that of %j', (key) => {
+  it.each(['a b', 'x'.repeat(256), '"", ""', '"a", "a"', undefined])('is not the reported problem for %j', (key) => {
     expect(describeKeyProblem(key)).toMatch(/must be sent once, as/);
   });
 });
@@ -56,16 +56,16 @@ describe('otherSpellingOf', () => {
     ['a"b', '"a\\"b"'],
     ['a\\b', '"a\\\\b"'],
     ['""', '"\\"\\""'],
-  ])('knows %s and %s as one key', (bare, quoted) => {
+  ])('treats %s and %s as the same key', (bare, quoted) => {
     expect(otherSpellingOf(bare)).toBe(quoted);
     expect(otherSpellingOf(quoted)).toBe(bare);
   });
 
-  it.each(['"two words"', '"\\"k\\""'])('has no other for %s', (key) => {
+  it.each(['"two words"', '"\\"k\\""'])('has no other spelling for %s', (key) => {
     expect(otherSpellingOf(key)).toBeUndefined();
   });
 
-  it('never makes one key of two', () => {
+  it('never maps two different keys to the same key', () => {
     const character = fc.constantFrom('"', '\\', 'a', ' ');
     fc.assert(
       fc.property(fc.string({ unit: character, minLength: 1, maxLength: 8 }), (key) => {

@@ -6,7 +6,7 @@ import { contentOf, KeyedOrder, keyedOrderOf } from './order-content.js';
 import { OrderView } from './order-view.js';
 
 describe('an order', () => {
-  it('has one spelling in logs, whatever it was read from', () => {
+  it('has one canonical form in logs, whatever it was parsed from', () => {
     const read = { outcome: 'sold', quantity: 3, name: 'tux', fingerprint: '0123456789abcdef', key: 'k' };
 
     expect(JSON.stringify(keyedOrderOf(read))).toBe(
@@ -14,13 +14,13 @@ describe('an order', () => {
     );
   });
 
-  it('is taken out of whatever has one', () => {
+  it('has its content extracted from any message that contains it', () => {
     const { value } = parseDto(OrderView, { number: 7, name: 'tux', quantity: 3 }) as { value: OrderView };
 
     expect(contentOf(value)).toStrictEqual({ name: 'tux', quantity: 3 });
   });
 
-  it('may have a name in the log that nobody can order any more', () => {
+  it('may have a name in the log that new orders cannot use', () => {
     const order = { key: 'k', fingerprint: '0123456789abcdef', name: ' tux', quantity: 3 };
 
     expect(parseDto(KeyedOrder, order)).toMatchObject({ ok: true, value: order });

@@ -30,11 +30,11 @@ describe('parseOrderNumber', () => {
     '9007199254740993',
     '1'.repeat(400),
     '١',
-  ])('refuses %j', (raw) => {
+  ])('rejects %j', (raw) => {
     expect(parseOrderNumber(raw)).toBeUndefined();
   });
 
-  it.each([[undefined], [1], [null]])('refuses %j, which is no text', (raw) => {
+  it.each([[undefined], [1], [null]])('rejects %j, which is not a string', (raw) => {
     expect(parseOrderNumber(raw)).toBeUndefined();
   });
 });

@@ -4,7 +4,7 @@ import { problemDetails } from './problem-details.js';
 import { type ProblemCode, problemCodeOf, problemTypes, problemTypeUri } from './problem-types.js';
 
 describe('problemDetails', () => {
-  it('carries the standard members and the older error form', () => {
+  it('has the standard members and the legacy error member', () => {
     expect(problemDetails('unknown-product', "There is no product 'tuxx'.", { instance: '/products/tuxx' })).toEqual({
       type: 'urn:toystore:problem:unknown-product',
       title: 'There is no such product',
@@ -25,12 +25,12 @@ describe('problemDetails', () => {
 });
 
 describe('problemCodeOf', () => {
-  it.each(Object.keys(problemTypes) as ProblemCode[])('finds %s behind its URI', (code) => {
+  it.each(Object.keys(problemTypes) as ProblemCode[])('finds the code %s from its URI', (code) => {
     expect(problemCodeOf(problemTypeUri(code))).toBe(code);
   });
 
   it.each([['urn:toystore:problem:toString'], ['urn:toystore:problem:'], ['about:blank'], [undefined], [404]])(
-    'knows no problem %j',
+    'returns undefined for the unknown type %j',
     (type) => {
       expect(problemCodeOf(type)).toBeUndefined();
     },

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 
 import { fromSpreadsheetText, toSpreadsheetName, toSpreadsheetText } from './spreadsheet-text.js';
 
-describe('a text in a cell of a spreadsheet', () => {
+describe('text in a spreadsheet cell', () => {
   it.each([
     ['=1+1', "'=1+1"],
     ['+1', "'+1"],
@@ -14,12 +14,12 @@ describe('a text in a cell of a spreadsheet', () => {
     ["'tux'", "'tux'"],
     ['yo-yo', 'yo-yo'],
     ['a=b', 'a=b'],
-  ])('%j is the cell %j, and comes back as it was', (text, cell) => {
+  ])('%j is written as the cell %j, and is read back unchanged', (text, cell) => {
     expect(toSpreadsheetText(text)).toBe(cell);
     expect(fromSpreadsheetText(cell)).toBe(text);
   });
 
-  it('takes a formula-like cell that nobody marked for the text that it is', () => {
+  it('reads an unescaped cell that looks like a formula as plain text', () => {
     expect(fromSpreadsheetText('=1+1')).toBe('=1+1');
   });
 });

@@ -30,7 +30,7 @@ describe('a recording', () => {
     expect(readRecording(text.replace(from, to)).problems.join()).toContain(problem);
   });
 
-  it('plays its whole lines wherever it is cut', () => {
+  it('is playable up to its last complete line, wherever it is truncated', () => {
     for (let length = text.indexOf('\n'); length < text.length - 1; length += 1) {
       const read = readRecording(text.slice(0, length));
 
@@ -51,7 +51,7 @@ describe('a recording', () => {
     ['"atMs":3', '"atMs":0', 4, 'Line 4 goes back from 2 ms to 0 ms'],
     ['"nodes"', '"lanes"', 4, 'Line 1: "nodes" is missing'],
     [/^.*\n/, '', 4, 'Line 1 is not the header'],
-  ])('with %s changed to %s plays %i events and says why', (from, to, count, problem) => {
+  ])('with %s changed to %s plays %i events and reports the problem', (from, to, count, problem) => {
     const read = readRecording(text.replace(from, to));
 
     expect(read.recording?.events).toHaveLength(count);
@@ -63,7 +63,7 @@ describe('a recording', () => {
     expect(readRecording(file)).toEqual({ recording: undefined, problems: [expect.stringContaining('--record')] });
   });
 
-  it('is read no further than its limit, with few problems', () => {
+  it('is read only up to the size limit, and reports a bounded number of problems', () => {
     const read = readRecording(text + 'x\n'.repeat(recordingLimits.eventsMax));
 
     expect(read.problems).toHaveLength(12);

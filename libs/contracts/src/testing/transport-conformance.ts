@@ -88,12 +88,12 @@ const get = (path: string, more: Partial<TransportCall> = {}): TransportCall => 
 });
 const failureOf = (call: Promise<unknown>): Promise<unknown> =>
   call.then(
-    () => assert.fail('the call was answered'),
+    () => assert.fail('the call received a response'),
     (error: unknown) => error,
   );
 
 const behaviours: Record<string, Behaviour> = {
-  'carries method, path, headers and body over as they are': {
+  'sends method, path, headers and body unchanged': {
     peer: always({ kind: 'answer', status: 200 }),
     body: async ({ transport, seen }) => {
       const headers = { 'content-type': 'application/json', 'x-mark': 'a b' };
@@ -114,7 +114,7 @@ const behaviours: Record<string, Behaviour> = {
       assert.equal(seen[0]?.body.toString(), '{"é":1}');
     },
   },
-  'carries bytes over unchanged, both ways': {
+  'transfers binary bodies unchanged in both directions': {
     peer: echo,
     body: async ({ transport }) => {
       const body = Uint8Array.from({ length: 70_000 }, (_, offset) => offset % 251);
@@ -124,7 +124,7 @@ const behaviours: Record<string, Behaviour> = {
       assert.ok(answer.body.equals(body));
     },
   },
-  'gives back status, headers and body': {
+  'returns status, headers and body': {
     peer: always({ kind: 'answer', status: 201, headers: { 'x-mark': 'yes' }, json: { ok: true } }),
     body: async ({ transport }) => {
       const answer = await transport.request(get('/'));
@@ -134,7 +134,7 @@ const behaviours: Record<string, Behaviour> = {
       assert.deepEqual(JSON.parse(answer.body.toString()), { ok: true });
     },
   },
-  'waits for an answer also when the deadline is longer than any timer': {
+  'waits for a response even if the deadline exceeds the maximum timer delay': {
     peer: always({ kind: 'answer', status: 200 }),
     body: async ({ transport }) => {
       const answer = await transport.request(get('/', { deadlineMs: Infinity }));
@@ -152,7 +152,7 @@ const behaviours: Record<string, Behaviour> = {
   },
   ...Object.fromEntries(
     [302, 400, 421, 500, 503].map((status): [string, Behaviour] => [
-      `takes ${status} as an answer like any other`,
+      `returns ${status} like any other response`,
       {
         peer: always({ kind: 'answer', status, headers: { location: '/elsewhere' } }),
         body: async ({ transport, seen }) => {
@@ -164,7 +164,7 @@ const behaviours: Record<string, Behaviour> = {
       },
     ]),
   ),
-  'has calls signed over exactly what is sent': {
+  'signs exactly what it sends': {
     peer: always({ kind: 'answer', status: 200 }),
     options: {
       sign: ({ method, path, receiver, body }) => ({
@@ -177,7 +177,7 @@ const behaviours: Record<string, Behaviour> = {
       assert.equal(seen[0]?.headers['x-signed'], 'PUT /x?y=1 peer c3a9');
     },
   },
-  'answers each of many calls at once with its own answer': {
+  'matches each of many concurrent calls with its own response': {
     peer: echo,
     body: async ({ transport }) => {
       const answers = await Promise.all(Array.from({ length: 100 }, (_, call) => transport.request(get(`/${call}`))));
@@ -188,7 +188,7 @@ const behaviours: Record<string, Behaviour> = {
       );
     },
   },
-  'keeps its connection for calls one after another': {
+  'reuses its connection for sequential calls': {
     peer: echo,
     body: async ({ transport, connections }) => {
       for (let call = 0; call < 10; call += 1) await transport.request(get('/'));
@@ -197,7 +197,7 @@ const behaviours: Record<string, Behaviour> = {
       assert.ok(connections === undefined || connections() <= 2, `it made ${connections?.()} connections`);
     },
   },
-  'is sure that nothing happened when nobody listens': {
+  'reports a definite failure when no process listens': {
     peer: echo,
     body: async ({ transport, stopPeer }) => {
       await stopPeer();
@@ -222,7 +222,7 @@ const behaviours: Record<string, Behaviour> = {
       assert.equal(answer.status, 200);
     },
   },
-  'is not sure when the connection breaks after the call was sent, and does not send it again': {
+  'reports an unknown outcome when the connection breaks after the call was sent, and does not send it again': {
     peer: always({ kind: 'break_connection' }),
     body: async ({ transport, seen }) => {
       const error = await failureOf(transport.request(get('/')));
@@ -232,7 +232,7 @@ const behaviours: Record<string, Behaviour> = {
       assert.equal(seen.length, 1);
     },
   },
-  'does not take a half answer for an answer': {
+  'rejects a truncated response': {
     peer: always({ kind: 'break_answer' }),
     body: async ({ transport }) => {
       const error = await failureOf(transport.request(get('/')));
@@ -243,7 +243,7 @@ const behaviours: Record<string, Behaviour> = {
   },
   ...Object.fromEntries(
     (['stay_silent', 'stall_answer'] as const).map((kind): [string, Behaviour] => [
-      `gives up at the deadline when the peer does ${kind}`,
+      `fails at the deadline when the peer’s behaviour is ${kind}`,
       {
         peer: ({ method }) => (method === 'POST' ? { kind } : { kind: 'answer', status: 200, body: new Uint8Array() }),
         body: async ({ transport }) => {
@@ -268,7 +268,7 @@ const behaviours: Record<string, Behaviour> = {
       assert.equal(seen.length, 0);
     },
   },
-  'sends nothing when the caller has given up': {
+  'sends nothing when the caller has already aborted': {
     peer: echo,
     body: async ({ transport, seen }) => {
       const error = await failureOf(transport.request(get('/', { signal: AbortSignal.abort() })));
@@ -278,7 +278,7 @@ const behaviours: Record<string, Behaviour> = {
       assert.equal(seen.length, 0);
     },
   },
-  'ends a call that its caller gives up, without being sure': {
+  'reports an unknown outcome when the caller aborts a call in flight': {
     peer: (call) => {
       giveUp.get(call.path)?.();
       return { kind: 'stay_silent' };
@@ -293,7 +293,7 @@ const behaviours: Record<string, Behaviour> = {
       assert.equal(error.definite, false);
     },
   },
-  'refuses an answer that is longer than allowed': {
+  'rejects a response that exceeds the size limit': {
     peer: always({ kind: 'answer', status: 200, body: new Uint8Array(2000) }),
     options: { answerBytesMax: 1000 },
     body: async ({ transport }) => {

@@ -83,7 +83,7 @@ describe.each(transports)('%s', (_name, setup) => {
   const first = 'first, true';
   const second = 'Test challenge="c"';
 
-  it('signs a call anew that is refused with 401, and sends it once more', async () => {
+  it('signs a call again after a 401, and retries it once', async () => {
     const answer: PeerAnswer = { kind: 'answer', status: 200, json: 'yes' };
 
     expect(await post((call) => (isFirst(call) ? refusal : answer))).toEqual({
@@ -92,7 +92,7 @@ describe.each(transports)('%s', (_name, setup) => {
     });
   });
 
-  it('takes the second 401 for the answer, and the first one when there is no better signature', async () => {
+  it('returns the second 401, or the first one if there is no new signature to try', async () => {
     const outcome = '401 {"detail":"no"}';
 
     expect(await post(() => refusal)).toEqual({ outcome, signatures: [first, second] });
@@ -104,14 +104,14 @@ describe.each(transports)('%s', (_name, setup) => {
     ).toEqual({ outcome, signatures: [first] });
   });
 
-  it('is not sure what happened when the connection breaks the second time', async () => {
+  it('reports an unknown outcome when the connection breaks during the retry', async () => {
     expect(await post((call) => (isFirst(call) ? refusal : { kind: 'break_connection' }))).toEqual({
       outcome: { code: 'CONNECTION_FAILED', definite: false },
       signatures: [first, second],
     });
   });
 
-  it('asks for no compression, which it would not undo', async () => {
+  it('requests no compression, because it does not decompress', async () => {
     const encodings: unknown[] = [];
 
     await post(({ headers }) => {
@@ -134,7 +134,7 @@ describe('AxiosTransport', () => {
       ),
       { baseUrl: 'http://127.0.0.1:1', receiver: 'peer' },
     );
-  it('knows that a call was not sent when it is given up while it waits for a connection', async () => {
+  it('reports a call as not sent when it is aborted while waiting for a connection', async () => {
     let arrived: () => void = () => undefined;
     const isBusy = new Promise<void>((resolve) => (arrived = resolve));
     const peer = new LoopbackPeer(() => {
@@ -171,7 +171,7 @@ describe('AxiosTransport', () => {
     ],
     ['a host that went out of reach while it was read from', { code: 'EHOSTUNREACH', syscall: 'read' }, false],
     ['a network that went away while it was written to', { code: 'ENETUNREACH', syscall: 'write' }, false],
-  ])('knows whether a call was sent: %s', async (_label, cause, definite) => {
+  ])('reports whether a call was sent: %s', async (_label, cause, definite) => {
     const failure = failing(cause).request({ method: 'POST', path: '/', deadlineMs: 60_000 });
 
     await expect(failure).rejects.toMatchObject({ code: 'CONNECTION_FAILED', definite });

@@ -77,7 +77,7 @@ describe('parseDto', () => {
     ['null', null],
     ['an object', {}],
     ['100001', 100_001],
-  ])('refuses a quantity of %s', (_label, quantity) => {
+  ])('rejects a quantity of %s', (_label, quantity) => {
     const parsed = parseDto(PlaceOrderBody, { name: 'tux', quantity });
 
     expect(parsed).toEqual({
@@ -86,19 +86,19 @@ describe('parseDto', () => {
     });
   });
 
-  it.each([['1.0'], ['1e0'], ['10e-1'], ['1']])('takes %s for the number 1', (text) => {
+  it.each([['1.0'], ['1e0'], ['10e-1'], ['1']])('reads %s as the number 1', (text) => {
     const parsed = parseDto(PlaceOrderBody, JSON.parse(`{"name":"tux","quantity":${text}}`));
 
     expect(parsed).toEqual({ ok: true, value: { name: 'tux', quantity: 1 } });
   });
 
-  it('lists everything that is wrong, unknown and missing properties among it', () => {
+  it('lists every problem, including unknown and missing properties', () => {
     const parsed = parseDto(PlaceOrderBody, { name: ' tux', 'a/b~c': 1 });
 
     expect(parsed.ok ? [] : parsed.problems.map(({ pointer }) => pointer)).toEqual(['/a~1b~0c', '/name', '/quantity']);
   });
 
-  it('points into nested messages', () => {
+  it('reports the path of a problem in a nested message', () => {
     const parsed = parseDto(DebitBatch, {
       term: 1,
       settledThrough: 0,
@@ -121,13 +121,13 @@ describe('parseDto', () => {
     ['nothing', undefined],
     ['a date', new Date()],
     ['a map', new Map()],
-  ])('refuses %s where an object is wanted', (_label, value) => {
+  ])('rejects %s where an object is expected', (_label, value) => {
     const parsed = parseDto(PlaceOrderBody, value);
 
     expect(parsed).toEqual({ ok: false, problems: [{ pointer: '', detail: 'must be a JSON object' }] });
   });
 
-  it.each([['__proto__'], ['constructor'], ['prototype']])('refuses a property %s at any depth', (name) => {
+  it.each([['__proto__'], ['constructor'], ['prototype']])('rejects a property %s at any depth', (name) => {
     const flat = parseDto(PlaceOrderBody, JSON.parse(`{"name":"tux","quantity":1,"${name}":{"quantity":2}}`));
     const nested = parseDto(DebitBatch, JSON.parse(`{"term":1,"settledThrough":0,"debits":[{"${name}":1}]}`));
 
@@ -144,7 +144,7 @@ describe('parseDto', () => {
   it.each([
     ['lists', '['.repeat(100_000) + ']'.repeat(100_000)],
     ['objects', '{"a":'.repeat(100_000) + '1' + '}'.repeat(100_000)],
-  ])('survives %s that are nested a hundred thousand deep', (_label, text) => {
+  ])('handles %s that are nested 100,000 levels deep', (_label, text) => {
     const parsed = parseDto(PlaceOrderBody, { name: 'tux', quantity: JSON.parse(text) as unknown });
 
     expect(parsed).toEqual({
@@ -161,7 +161,7 @@ describe('parseDto', () => {
     expect(parsed.ok ? [] : parsed.problems).toHaveLength(fieldProblemsMax);
   });
 
-  it('refuses a list that is longer than allowed', () => {
+  it('rejects a list that is longer than allowed', () => {
     const debits = Array.from({ length: 4097 }, (_, intent) => ({ intent: intent + 1, name: 'tux', quantity: 1 }));
 
     const parsed = parseDto(DebitBatch, { term: 1, settledThrough: 0, debits });
@@ -172,13 +172,13 @@ describe('parseDto', () => {
     });
   });
 
-  it('brings product names to NFC', () => {
+  it('normalizes product names to NFC', () => {
     const parsed = parseDto(PlaceOrderBody, { name: 'poupe\u0301e', quantity: 1 });
 
     expect(parsed).toEqual({ ok: true, value: { name: 'poupée', quantity: 1 } });
   });
 
-  it('holds a class without property decorators to its class-validator rules', () => {
+  it('validates a class without property decorators by its class-validator rules', () => {
     class Plain {
       @IsString()
       word!: string;
@@ -207,7 +207,7 @@ describe('parseDto', () => {
   });
 });
 
-/** The value with one place replaced by something a client might send, removed, or joined by something unknown. */
+/** Returns the value with one property replaced by arbitrary input, removed, or joined by an unknown property. */
 function mutated(value: object): fc.Arbitrary<unknown> {
   const odd = fc.oneof(
     fc.constantFrom<unknown>(

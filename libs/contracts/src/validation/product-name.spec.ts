@@ -39,11 +39,11 @@ describe('parseProductName', () => {
     '👨‍👩‍👧 family',
     '🏴\u{e0067}\u{e0062}\u{e0065}\u{e006e}\u{e0067}\u{e007f} flag',
     'خانه\u200cهای',
-  ])('takes %j as it is', (name) => {
+  ])('accepts %j unchanged', (name) => {
     expect(parseProductName(name)).toBe(name);
   });
 
-  it('takes a decomposed name for its composed form', () => {
+  it('normalizes a decomposed name to its composed form', () => {
     expect(parseProductName('poupe\u0301e')).toBe('poup\u00e9e');
   });
 
@@ -72,11 +72,11 @@ describe('parseProductName', () => {
     'a'.repeat(65),
     '🐧'.repeat(65),
     'a'.repeat(10_000),
-  ])('refuses %j', (name) => {
+  ])('rejects %j', (name) => {
     expect(parseProductName(name)).toBeUndefined();
   });
 
-  it.each([[undefined], [null], [1], [['tux']], [{}]])('refuses %j, which is no text', (value) => {
+  it.each([[undefined], [null], [1], [['tux']], [{}]])('rejects %j, which is not a string', (value) => {
     expect(parseProductName(value)).toBeUndefined();
   });
 });

@@ -10,7 +10,7 @@ import { UnauthenticatedCallError } from './unauthenticated-call-error.js';
 const secret = 'correct horse battery staple, many times over';
 const dayMs = 24 * 60 * 60 * 1000;
 
-/** A process with a wall clock of its own, which starts again when it is told to. */
+/** A process with its own wall clock, which the test can restart. */
 class Machine {
   wallMs: number;
   auth: HmacAuthenticator;
@@ -42,7 +42,10 @@ const refusalBy = (receiver: CallVerifier, call: IncomingCall): UnauthenticatedC
   }
 };
 
-/** Sends a call as the transports do: once more, signed anew, after a 401. Returns all that went over the wire. */
+/**
+ * Sends a call as the transports do: after a 401, it signs the call again and retries once. Returns everything that was
+ * sent.
+ */
 function send(
   from: HmacAuthenticator,
   to: CallVerifier,
@@ -64,7 +67,7 @@ describe('calls between processes', () => {
     ['differ by a minute', -60_000],
     ['differ by a day', dayMs],
     ['differ by years', -3000 * dayMs],
-  ])('are let in when the clocks %s, with one refusal at first', (_label, aheadMs) => {
+  ])('are accepted when the clocks %s, after one initial rejection', (_label, aheadMs) => {
     const order = new Machine('order-1');
     const catalog = new Machine('catalog', { wallMs: order.wallMs + aheadMs });
 
@@ -77,7 +80,7 @@ describe('calls between processes', () => {
     ]);
   });
 
-  it.each([[-60_000], [-dayMs], [dayMs]])('go on when all clocks are set by %d ms', (stepMs) => {
+  it.each([[-60_000], [-dayMs], [dayMs]])('are still accepted when all clocks jump by %d ms', (stepMs) => {
     const order = new Machine('order-1');
     const catalog = new Machine('catalog');
     send(order.auth, catalog.auth, { receiver: 'catalog' });
@@ -88,7 +91,7 @@ describe('calls between processes', () => {
     expect(send(order.auth, catalog.auth, { receiver: 'catalog' })).toMatchObject({ isLetIn: true, sent: [{}] });
   });
 
-  it('are refused when they come again, also after a restart with a clock that was set back', () => {
+  it('are rejected when they are replayed, even after a restart with a clock that was set back', () => {
     const order = new Machine('order-1');
     const catalog = new Machine('catalog');
     const { sent } = send(order.auth, catalog.auth, { receiver: 'catalog' });
@@ -102,7 +105,7 @@ describe('calls between processes', () => {
     expect(later).toEqual(['unchallenged', 'unchallenged']);
   });
 
-  it('are refused when they were changed or sent elsewhere', () => {
+  it('are rejected when they were modified or sent to another receiver', () => {
     const [order, catalog, other] = [new Machine('order-1'), new Machine('catalog'), new Machine('order-2')];
     send(order.auth, catalog.auth, { receiver: 'catalog' });
     const call = { method: 'POST', path: '/debits', receiver: 'catalog', body: Buffer.from('x'), isRepeatable: true };
@@ -117,13 +120,13 @@ describe('calls between processes', () => {
     expect(refusalBy(catalog.auth, signed)).toBeUndefined();
   });
 
-  it('are let in from more processes than can be remembered, each once', () => {
+  it('are accepted once each from more senders than the receiver can track', () => {
     const catalog = new Machine('catalog');
     const all = Array.from({ length: sessionsMax + 1 }, () =>
       send(new HmacAuthenticator({ self: 'lab', secret }), catalog.auth, { receiver: 'catalog' }),
     );
 
-    // The one that was too many got a challenge that had just been replaced.
+    // The sender that exceeded the limit received a challenge that had just been replaced.
     expect(all.filter(({ isLetIn }) => !isLetIn)).toHaveLength(1);
     expect(send(new HmacAuthenticator({ self: 'lab', secret }), catalog.auth, { receiver: 'catalog' }).isLetIn).toBe(
       true,
@@ -132,7 +135,7 @@ describe('calls between processes', () => {
       for (const call of sent) expect(refusalBy(catalog.auth, call)).toBeInstanceOf(UnauthenticatedCallError);
   });
 
-  it('are let in once each, whatever is restarted, set and sent again', () => {
+  it('are accepted once each under any restarts, clock changes and replays', () => {
     const events = fc.array(
       fc.oneof(
         { weight: 5, arbitrary: fc.record({ kind: fc.constant('call' as const), from: fc.nat(1) }) },
@@ -171,8 +174,8 @@ describe('calls between processes', () => {
   });
 });
 
-describe('a call that is refused for good', () => {
-  it('names a different secret to who asks and in the log of the caller, once', () => {
+describe('a permanently rejected call', () => {
+  it('reports a secret mismatch in the response, and once in the caller’s log', () => {
     const catalog = new Machine('catalog', { key: secret.toUpperCase() });
     const order = new Machine('order-2');
 
@@ -186,7 +189,7 @@ describe('a call that is refused for good', () => {
     expect(catalog.told).toEqual([sentence]);
   });
 
-  it('names a wrong address', () => {
+  it('reports a wrong address', () => {
     const order = new Machine('order-2');
     const catalog = new Machine('catalog');
 
@@ -197,7 +200,7 @@ describe('a call that is refused for good', () => {
   });
 });
 
-/** What processes of version 1 do, as far as calls are concerned. */
+/** Signs and verifies calls as a process that supports only signature version 1. */
 class Release1 implements CallVerifier {
   private serial = 0;
   private readonly seen = new Set<string>();
@@ -231,8 +234,8 @@ class Release1 implements CallVerifier {
   }
 }
 
-describe('a process of version 1', () => {
-  it('is let in by a new one, once', () => {
+describe('a process that supports only signature version 1', () => {
+  it('is accepted by a current process, once per call', () => {
     const catalog = new Machine('catalog');
     const old = new Release1('order-1', () => catalog.wallMs);
     const call = old.sign('catalog', 'x');
@@ -241,7 +244,7 @@ describe('a process of version 1', () => {
     expect(refusalBy(catalog.auth, call)?.reason).toBe('replayed');
   });
 
-  it('is let in with a header that a process of that release has written', () => {
+  it('is accepted with a header that was recorded from that release', () => {
     const catalog = new Machine('catalog', { wallMs: 1_700_000_000_000 });
 
     const sender = catalog.auth.verify({
@@ -257,7 +260,7 @@ describe('a process of version 1', () => {
     expect(sender).toBe('order-1');
   });
 
-  it('lets a new one in at once, and again after it was replaced by a new one and came back', () => {
+  it('accepts a current process at the first attempt, and again after an upgrade and a rollback', () => {
     const order = new Machine('order-1');
     const old = new Release1('catalog', () => order.wallMs);
     const upgraded = new Machine('catalog');

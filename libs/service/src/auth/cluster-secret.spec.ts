@@ -13,7 +13,7 @@ describe('loadClusterSecret', () => {
   });
   afterEach(() => rm(folder, { recursive: true, force: true }));
 
-  it('makes a secret that only its owner may read, in a folder that did not exist [needs POSIX file modes]', async () => {
+  it('creates an owner-only secret file, and its folder if necessary [needs POSIX file modes]', async () => {
     const file = join(folder, 'var', 'cluster-secret');
 
     const secret = await loadClusterSecret({ file });
@@ -22,7 +22,7 @@ describe('loadClusterSecret', () => {
     expect((await stat(file)).mode & 0o777).toBe(0o600);
   });
 
-  it('gives every process that starts at once the same secret and leaves no drafts behind', async () => {
+  it('gives concurrently starting processes the same secret and leaves no temporary files', async () => {
     const file = join(folder, 'cluster-secret');
 
     const secrets = await Promise.all(Array.from({ length: 20 }, () => loadClusterSecret({ file })));
@@ -45,21 +45,21 @@ describe('loadClusterSecret', () => {
     expect(warnings).toContainEqual(expect.stringContaining('UTF-16'));
   });
 
-  it('keeps the secret that is there', async () => {
+  it('keeps an existing secret', async () => {
     const file = join(folder, 'cluster-secret');
     const first = await loadClusterSecret({ file });
 
     expect(await loadClusterSecret({ file })).toBe(first);
   });
 
-  it('prefers the secret of the environment and makes no file', async () => {
+  it('prefers the secret in the environment and creates no file', async () => {
     const secret = await loadClusterSecret({ secret: 'e'.repeat(32), file: join(folder, 'cluster-secret') });
 
     expect(secret).toBe('e'.repeat(32));
     expect(await readdir(folder)).toEqual([]);
   });
 
-  it('warns when others may read it [needs POSIX file modes]', async () => {
+  it('warns when other users can read the file [needs POSIX file modes]', async () => {
     const file = join(folder, 'cluster-secret');
     await writeFile(file, 's'.repeat(40));
     await chmod(file, 0o644);
@@ -71,7 +71,7 @@ describe('loadClusterSecret', () => {
     expect(warnings.join()).not.toContain('sss');
   });
 
-  it('refuses a secret that is too short, without showing it', async () => {
+  it('rejects a secret that is too short, without showing it', async () => {
     const file = join(folder, 'cluster-secret');
     await writeFile(file, 'hunter2', { mode: 0o600 });
 
@@ -79,7 +79,7 @@ describe('loadClusterSecret', () => {
     await expect(loadClusterSecret({ file })).rejects.not.toThrow(/hunter2/);
   });
 
-  it('says what stands in the way when its folder cannot be made [needs symbolic links]', async () => {
+  it('reports the cause when its folder cannot be created [needs symbolic links]', async () => {
     const nowhere = join(folder, 'nowhere');
     await symlink(join(folder, 'missing', 'volume'), nowhere);
 
@@ -89,7 +89,7 @@ describe('loadClusterSecret', () => {
     await expect(loading).rejects.toThrow(/folder cannot be created.*nowhere/);
   });
 
-  it('says what stands in the way when the file cannot be read', async () => {
+  it('reports the cause when the file cannot be read', async () => {
     await expect(loadClusterSecret({ file: folder })).rejects.toThrow(/cannot be read/);
   });
 });

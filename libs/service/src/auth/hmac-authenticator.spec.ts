@@ -42,7 +42,7 @@ const withMac = (call: IncomingCall, change: (mac: string) => string): IncomingC
 };
 
 describe('HmacAuthenticator', () => {
-  it('lets a signed call in and says who sent it', () => {
+  it('accepts a signed call and returns its sender', () => {
     const { receiver, call } = pair();
 
     expect(receiver.verify(call())).toBe('frontend-1');
@@ -80,7 +80,7 @@ describe('HmacAuthenticator', () => {
     ['with another query', (call) => ({ ...call, path: '/orders?x=2' }), 'bad_signature'],
     ['with another spelling of the path', (call) => ({ ...call, path: '/%6frders?x=1' }), 'bad_signature'],
     ['with another letter case of the path', (call) => ({ ...call, path: '/Orders?x=1' }), 'bad_signature'],
-  ])('refuses a call %s', (_label, change, reason) => {
+  ])('rejects a call %s', (_label, change, reason) => {
     const { receiver, call } = pair();
 
     expect(reasonOf(() => receiver.verify(change(call())))).toBe(reason);
@@ -91,7 +91,7 @@ describe('HmacAuthenticator', () => {
     ['time', 3, '1000001'],
     ['session', 4, 'A'.repeat(16)],
     ['serial', 5, '99'],
-  ])('refuses a call whose %s was changed', (_label, field, value) => {
+  ])('rejects a call whose %s was changed', (_label, field, value) => {
     const { receiver, call } = pair();
     const signed = call();
     const fields = String(signed.headers['authorization']).split(/[ :]/);
@@ -103,7 +103,7 @@ describe('HmacAuthenticator', () => {
     expect(reasonOf(() => receiver.verify(forged))).toBe('bad_signature');
   });
 
-  it('refuses a call that was signed for another receiver, even if the name is changed', () => {
+  it('rejects a call that was signed for another receiver, even if the name is changed', () => {
     const { receiver, call } = pair();
     const signed = call({ receiver: 'order-3' });
     const renamed = {
@@ -115,7 +115,7 @@ describe('HmacAuthenticator', () => {
     expect(reasonOf(() => receiver.verify(renamed))).toBe('bad_signature');
   });
 
-  it('refuses a call the second time', () => {
+  it('rejects a replayed call', () => {
     const { receiver, call } = pair();
     const signed = call();
     receiver.verify(signed);
@@ -123,7 +123,7 @@ describe('HmacAuthenticator', () => {
     expect(reasonOf(() => receiver.verify(signed))).toBe('replayed');
   });
 
-  it('lets the same call in again when it was signed anew', () => {
+  it('accepts the same call again when it has a new signature', () => {
     const { receiver, call } = pair();
 
     expect([reasonOf(() => receiver.verify(call())), reasonOf(() => receiver.verify(call()))]).toEqual([
@@ -132,7 +132,7 @@ describe('HmacAuthenticator', () => {
     ]);
   });
 
-  it('does not let a forged call use up a serial', () => {
+  it('does not let a forged call consume a serial number', () => {
     const { receiver, call } = pair();
     const signed = call();
     reasonOf(() => receiver.verify({ ...signed, body: Buffer.from('x') }));
@@ -145,7 +145,7 @@ describe('HmacAuthenticator', () => {
     [5001, 'stale'],
     [3_600_000, 'stale'],
     [-5001, 'stale'],
-  ])('answers a call that is %d ms old: %s', (ageMs, expected) => {
+  ])('checks the age of a call that is %d ms old: %s', (ageMs, expected) => {
     const { clock, receiver, call } = pair();
     clock.nowMs += 10_000_000;
     const signed = call();
@@ -154,7 +154,7 @@ describe('HmacAuthenticator', () => {
     expect(reasonOf(() => receiver.verify(signed))).toBe(expected);
   });
 
-  it('refuses what was signed before it started, since it cannot know whether that was let in before', () => {
+  it('rejects a call that was signed before it started, because a previous run may have accepted it', () => {
     const { clock, sender, receiver, call } = pair();
     const signed = call();
     receiver.verify(signed);
@@ -165,7 +165,7 @@ describe('HmacAuthenticator', () => {
     expect(sender).toBeDefined();
   });
 
-  it('refuses a call under another secret', () => {
+  it('rejects a call that was signed with another secret', () => {
     const { call, clock } = pair();
     const stranger = new HmacAuthenticator({
       self: 'order-2',
@@ -176,7 +176,7 @@ describe('HmacAuthenticator', () => {
     expect(reasonOf(() => stranger.verify(call()))).toBe('bad_signature');
   });
 
-  it('has no secret in what can be printed of it or of its errors', () => {
+  it('does not expose the secret when it or its errors are printed', () => {
     const { receiver } = pair();
     const texts = [inspect(receiver, { depth: 9, showHidden: true }), JSON.stringify(receiver)];
     try {
@@ -202,7 +202,7 @@ describe('HmacAuthenticator', () => {
 });
 
 describe('keys for streams', () => {
-  it('are the same for all who hold the secret, and others for each purpose and secret', () => {
+  it('are equal for all holders of the secret, and differ by purpose and secret', () => {
     const { sender, receiver } = pair();
     const stranger = new HmacAuthenticator({ self: 'order-2', secret: `${secret}!` });
     const key = Buffer.from(sender.calling.deriveKey('peers'));

@@ -6,7 +6,7 @@ import * as fc from 'fast-check';
 import { HmacSha256 } from './hmac-sha256.js';
 
 describe('HmacSha256', () => {
-  it('agrees with createHmac for every key and text, also when it is used again', () => {
+  it('matches createHmac for every key and text, also when it is reused', () => {
     fc.assert(
       fc.property(
         fc.uint8Array({ maxLength: 200 }),
@@ -21,7 +21,7 @@ describe('HmacSha256', () => {
     );
   });
 
-  it('refuses a text that its buffer cannot hold, rather than sign a part of it', () => {
+  it('throws for a text that exceeds its buffer, instead of signing part of it', () => {
     const hmac = new HmacSha256(Buffer.alloc(32));
 
     expect(() => hmac.macOf('é'.repeat(40_000))).toThrow(RangeError);

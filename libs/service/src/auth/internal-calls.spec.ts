@@ -61,14 +61,14 @@ describe('an internal app', () => {
   ): Record<string, string> =>
     catalog.sign({ method, path, receiver: more.receiver ?? 'frontend-1', body: more.body ?? Buffer.alloc(0) });
 
-  it('carries out a signed call', async () => {
+  it('executes a signed call', async () => {
     const answer = await send('DELETE', deletion, { headers: signed('DELETE', deletion) });
 
     expect(answer?.status).toBe(204);
     expect(tinyState.deletions).toBe(1);
   });
 
-  it('carries out a signed call whose path is spelled in an unusual way, if that spelling was signed', async () => {
+  it('executes a call with an unusually encoded path, if that encoding was signed', async () => {
     const path = '/%63ache/products/%74ux';
 
     const answer = await send('DELETE', path, { headers: signed('DELETE', path) });
@@ -76,7 +76,7 @@ describe('an internal app', () => {
     expect(answer?.status).toBe(204);
   });
 
-  it('hands bytes over as they are', async () => {
+  it('passes a binary body on unchanged', async () => {
     const body = Buffer.from([0, 1, 2, 0xff, 0x7b]);
     const path = '/raft/orders/messages';
 
@@ -101,7 +101,7 @@ describe('an internal app', () => {
     ['/cache/products/..'],
     ['/cache/products/%2e%2e'],
     ['/cache/products/a%2Fb'],
-  ])('refuses an unsigned DELETE %s', async (path) => {
+  ])('rejects an unsigned DELETE %s', async (path) => {
     const answer = await send('DELETE', path);
 
     expect([answer?.status, tinyState.deletions]).toEqual([401, 0]);
@@ -116,14 +116,14 @@ describe('an internal app', () => {
     ['/cache/products/tux/'],
     ['/./cache/products/tux'],
     ['/x/../cache/products/tux'],
-  ])('knows nothing at %s, signed or not', async (path) => {
+  ])('responds with 404 at %s, signed or not', async (path) => {
     const unsigned = await send('DELETE', path);
     const answer = await send('DELETE', path, { headers: signed('DELETE', path) });
 
     expect([unsigned?.status, answer?.status, tinyState.deletions]).toEqual([404, 404, 0]);
   });
 
-  it('refuses a call that is replayed', async () => {
+  it('rejects a call that is replayed', async () => {
     const headers = signed('DELETE', deletion);
     await send('DELETE', deletion, { headers });
 
@@ -169,13 +169,13 @@ describe('an internal app', () => {
           body: Buffer.alloc(0),
         }),
     ],
-  ])('refuses a call that is signed %s', async (_label, headers) => {
+  ])('rejects a call that is signed %s', async (_label, headers) => {
     const answer = await send('DELETE', deletion, { headers: headers() });
 
     expect([answer?.status, tinyState.deletions]).toEqual([401, 0]);
   });
 
-  it('refuses an unsigned body unread, whatever it holds', async () => {
+  it('rejects an unsigned body without parsing it', async () => {
     const answer = await send('POST', '/raft/orders/messages', {
       body: '{',
       headers: { 'content-type': 'application/json' },
@@ -185,7 +185,7 @@ describe('an internal app', () => {
     expect(answer?.headers['www-authenticate']).toBe('Toystore-2');
   });
 
-  it('carries out the calls of a client whose clock is a day ahead', async () => {
+  it('executes the calls of a client whose clock is a day ahead', async () => {
     const clockMs = (): number => Date.now() + 24 * 60 * 60 * 1000;
     const auth = new HmacAuthenticator({ self: 'catalog', secret, clockMs });
     const transport = new UndiciTransport({
@@ -201,7 +201,7 @@ describe('an internal app', () => {
     await transport.close();
   });
 
-  it('names another secret in the answer, and what to do', async () => {
+  it('reports a secret mismatch in the response, and how to fix it', async () => {
     const stranger = new HmacAuthenticator({ self: 'catalog', secret: 'x'.repeat(40) });
     const headers = stranger.sign({ method: 'DELETE', path: deletion, receiver: 'frontend-1', body: Buffer.alloc(0) });
 
@@ -214,7 +214,7 @@ describe('an internal app', () => {
     });
   });
 
-  it('refuses a body that was changed on the way', async () => {
+  it('rejects a body that was modified in transit', async () => {
     const path = '/raft/orders/messages';
     const headers = {
       'content-type': 'application/octet-stream',
@@ -226,7 +226,7 @@ describe('an internal app', () => {
     expect([answer?.status, tinyState.bytes]).toEqual([401, 0]);
   });
 
-  it('answers every method on every internal path with 401 or 405 without a signature', async () => {
+  it('responds with 401 or 405 to every unsigned method on every internal path', async () => {
     const statuses = await Promise.all(
       ['/cache/products/tux', '/raft/orders/messages'].flatMap((path) =>
         ['GET', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS', 'TRACE'].map(
@@ -238,12 +238,12 @@ describe('an internal app', () => {
     expect(statuses.filter((status) => status !== 401 && status !== 405)).toEqual([]);
   });
 
-  it('lets anybody ask for health', async () => {
+  it('serves the health routes without a signature', async () => {
     expect((await send('GET', '/health/live'))?.status).toBe(200);
     expect((await send('GET', '/health/ready'))?.status).toBe(200);
   });
 
-  it('serves nothing of the public app (94)', async () => {
+  it('serves no route of the public app (94)', async () => {
     expect((await send('GET', '/products/tux'))?.status).toBe(404);
   });
 
@@ -255,8 +255,8 @@ describe('an internal app', () => {
   });
 });
 
-describe('an internal app whose library brings a parser of its own', () => {
-  it('verifies the bytes that the parser hands on', async () => {
+describe('an internal app with a library that registers its own body parser', () => {
+  it('verifies the bytes that the parser passes on', async () => {
     const caller = new HmacAuthenticator({ self: 'order-1', secret });
     class Root {}
     const app = await createServiceApp(

@@ -8,7 +8,7 @@ const accept = (window: ReplayWindow, serial: number, session = 's', nowMs = 0):
   window.accept({ session, serial, timeMs: nowMs, nowMs });
 
 describe('ReplayWindow', () => {
-  it('accepts every serial at most once, in whatever order they come', () => {
+  it('accepts every serial number at most once, in any order of arrival', () => {
     const serials = fc.array(fc.oneof(fc.integer({ min: 1, max: 50 }), fc.integer({ min: 1, max: 200_000 })), {
       maxLength: 200,
     });
@@ -23,14 +23,14 @@ describe('ReplayWindow', () => {
     );
   });
 
-  it('accepts calls that overtook each other within the window', () => {
+  it('accepts reordered calls within the window', () => {
     const window = new ReplayWindow(windowMs);
 
     expect([3, 1, 2, 1000, 4].map((serial) => accept(window, serial))).toEqual([true, true, true, true, true]);
     expect([3, 1, 2, 1000, 4].map((serial) => accept(window, serial))).toEqual([false, false, false, false, false]);
   });
 
-  it('refuses what fell out of the window, instead of forgetting that it was there', () => {
+  it('rejects a serial number that is older than the window', () => {
     const window = new ReplayWindow(windowMs);
     accept(window, 1);
     accept(window, 2 + serialsTrackedMax);
@@ -48,13 +48,13 @@ describe('ReplayWindow', () => {
     expect(accept(window, 5 + serialsTrackedMax * 3 - 1)).toBe(true);
   });
 
-  it('keeps sessions apart', () => {
+  it('tracks each session separately', () => {
     const window = new ReplayWindow(windowMs);
 
     expect([accept(window, 1, 'a'), accept(window, 1, 'b'), accept(window, 1, 'a')]).toEqual([true, true, false]);
   });
 
-  it('refuses more sessions than it can remember, until old ones can hold no fresh call', () => {
+  it('rejects new sessions at its limit, until all calls of an old session have expired', () => {
     const window = new ReplayWindow(windowMs);
     for (let session = 0; session < sessionsPerSenderMax; session += 1) accept(window, 1, `s${session}`, 0);
 

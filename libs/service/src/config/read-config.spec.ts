@@ -47,11 +47,11 @@ describe('readConfig', () => {
     expect(Object.isFrozen(config)).toBe(true);
   });
 
-  it('takes an empty variable for one that is not set', () => {
+  it('treats an empty variable as unset', () => {
     expect(readConfig(schema, { ...env, PORT: '' }).port).toBe(8091);
   });
 
-  it('lists every problem at once, with the variable, the value and what is legal', () => {
+  it('lists all problems in one error, with the variable, its value and the allowed values', () => {
     const read = () =>
       readConfig(schema, {
         PORT: '70000',
@@ -78,7 +78,7 @@ describe('readConfig', () => {
     ]);
   });
 
-  it('prints hostile values on one line', () => {
+  it('prints values with control characters on one line', () => {
     const [problem] = problemsOf(() => readConfig(schema, { ...env, PORT: `1\n2${'x'.repeat(500)}` }));
 
     expect(problem).toMatch(/^PORT=1\\n2x{117}…: /);
@@ -93,24 +93,24 @@ describe('readConfig', () => {
     expect(readConfig(schema, { ...env, LEASE_MS: raw }).leaseMs).toBe(ms);
   });
 
-  it.each(['1e3', '0x10', ' 1', '1.0', '+1', '--1', 'NaN', '١'])('takes %j for no number', (raw) => {
+  it.each(['1e3', '0x10', ' 1', '1.0', '+1', '--1', 'NaN', '١'])('rejects %j as a number', (raw) => {
     expect(problemsOf(() => readConfig(schema, { ...env, PORT: raw }))).toHaveLength(1);
   });
 
   it.each(['127.0.0.1:8082', 'http://x/path', 'http://x?y', 'ftp://x', 'http://user@x', 'http://'])(
-    'takes %j for no base URL',
+    'rejects %j as a base URL',
     (raw) => {
       expect(problemsOf(() => readConfig(schema, { CATALOG_URL: raw }))).toHaveLength(1);
     },
   );
 
-  it('lets flags win over variables', () => {
+  it('prefers flags to variables', () => {
     const config = readConfig(schema, { ...env, PORT: '1' }, ['--port', '9000', '--lease-ms=3s', '--strict=true']);
 
     expect(config).toMatchObject({ port: 9000, leaseMs: 3000, strict: true });
   });
 
-  it('reports a flag that no setting has', () => {
+  it('reports an unknown flag', () => {
     expect(problemsOf(() => readConfig(schema, env, ['--prot', '9000']))[0]).toMatch(
       /^argument=--prot: one of the flags --node-id, --port/,
     );
@@ -138,7 +138,7 @@ describe('members', () => {
     'order-1=http://x;1,order-1=http://y;2',
     'order-1=http://x;1,order-2=http://x;2',
     Array.from({ length: 10 }, (_, n) => `o${n}=http://x${n};1`).join(),
-  ])('refuses %j', (MEMBERS) => {
+  ])('rejects %j', (MEMBERS) => {
     expect(problemsOf(() => readConfig(schema, { MEMBERS }))).toHaveLength(1);
   });
 });

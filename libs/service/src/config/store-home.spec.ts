@@ -19,13 +19,13 @@ describe('storeHome', () => {
     expect(storeHome(checkout, folder)).toBe(resolve('/srv/checkout') + sep);
   });
 
-  it('is the working directory where a store has kept its data there', () => {
+  it('is the working directory if that contains a store’s data', () => {
     mkdirSync(join(folder, 'data', 'var'), { recursive: true });
 
     expect(storeHome(checkout, folder)).toBe(folder);
   });
 
-  it('is the working directory where a toy list lies in its place', () => {
+  it('is the working directory if that contains a toy list at the default path', () => {
     mkdirSync(join(folder, 'data'));
     writeFileSync(join(folder, 'data', 'toys.csv'), '');
 

@@ -71,7 +71,7 @@ describe('a process with fault injection', () => {
     await app.close();
   });
 
-  it('kills itself at the passage it was told, and nowhere else, after its last line has left', async () => {
+  it('kills itself only at the requested pass of a kill point, after its last log line is written', async () => {
     await client.arm({ kind: 'kill', at: 'before-send', hit: 2 });
 
     board.pass('before-reply');
@@ -94,7 +94,7 @@ describe('a process with fault injection', () => {
     [{ kind: 'sync-error' }, 'syncs fail'],
     [{ kind: 'slow-sync', ms: 30 }, 'syncs take 30'],
     [{ kind: 'lose-unsynced' }, 'unsynced is lost'],
-  ])('passes %j on to its disk until it is cleared, and reports it', async (fault, what) => {
+  ])('applies %j to its disk until the fault is cleared, and reports it', async (fault, what) => {
     const armed = await client.arm(fault);
     const cleared = await client.clear();
 
@@ -103,7 +103,7 @@ describe('a process with fault injection', () => {
     expect(cleared).toMatchObject({ kind: 'report', report: { armed: [] } });
   });
 
-  it('blocks its event loop once, after it has answered', async () => {
+  it('blocks its event loop once, after it has responded', async () => {
     const answer = await client.arm({ kind: 'block', ms: 5_000 });
 
     expect(answer).toMatchObject({ kind: 'report', report: { blocks: 0 } });
@@ -112,7 +112,7 @@ describe('a process with fault injection', () => {
     expect(await client.report()).toMatchObject({ report: { armed: [], blocks: 1 } });
   });
 
-  it('forgets a kill that was cleared', async () => {
+  it('does not kill itself after the fault was cleared', async () => {
     await client.arm({ kind: 'kill', at: 'before-reply', hit: 1 });
     await client.clear();
 
@@ -121,7 +121,7 @@ describe('a process with fault injection', () => {
     expect(died).toEqual([]);
   });
 
-  it('refuses a point that it does not pass, and says which it does', async () => {
+  it('rejects a kill point that it does not have, and lists those that it has', async () => {
     expect(await client.arm({ kind: 'kill', at: 'after-debit-answer', hit: 1 })).toEqual({
       kind: 'refused',
       detail: expect.stringContaining('it has only before-send, before-reply'),
@@ -129,7 +129,7 @@ describe('a process with fault injection', () => {
     expect(board.report().armed).toEqual([]);
   });
 
-  it('takes orders from nobody without a signature', async () => {
+  it('rejects unsigned fault requests', async () => {
     const answer = await fetch(`http://127.0.0.1:${portOf(app)}/faults`, {
       method: 'POST',
       headers: { 'content-type': 'application/json' },
@@ -142,7 +142,7 @@ describe('a process with fault injection', () => {
 });
 
 describe('a process without fault injection', () => {
-  it('has no such route, and its client says so', async () => {
+  it('has no fault route, and the client reports that', async () => {
     const logger = createJsonLogger({ level: 'silent', worker: 'order-1' });
     const app = await createServiceApp(TinyInternalModule, { kind: 'internal', auth: 'none', logger });
     await app.listen(0, '127.0.0.1');

@@ -7,7 +7,7 @@ describe('Readiness', () => {
     expect(await new Readiness().report()).toEqual({ ready: true, checks: {} });
   });
 
-  it('is ready when every check is, and names those that are not', async () => {
+  it('is ready when every check passes, and names the checks that fail', async () => {
     const readiness = new Readiness();
     readiness.register('log', () => ({ ready: true }));
     readiness.register('catalog', async () => ({ ready: false, reason: 'no connection' }));
@@ -21,7 +21,7 @@ describe('Readiness', () => {
     });
   });
 
-  it('is ready although something does not work that others could not do either, and says so', async () => {
+  it('stays ready and reports the problem when other instances would have the same problem', async () => {
     const readiness = new Readiness();
     readiness.register('leader', () => ({ ready: true, lacks: 'there is none' }));
 
@@ -36,7 +36,7 @@ describe('Readiness', () => {
     expect((await readiness.report()).ready).toBe(true);
   });
 
-  it('is not ready any more once it shuts down', async () => {
+  it('is not ready once shutdown has begun', async () => {
     const readiness = new Readiness();
     readiness.register('log', () => ({ ready: true }));
 

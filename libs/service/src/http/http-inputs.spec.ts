@@ -22,7 +22,7 @@ const postName = (name: string): Buffer => post(JSON.stringify({ name, quantity:
 const framed = (headers: string, body: string, type = 'Content-Type: application/json\r\n'): string =>
   `POST /orders HTTP/1.1\r\n${host}${type}${headers}\r\n${body}`;
 
-/** Number, input, bytes, required status. */
+/** Each case has a number, a description, the request bytes and the expected status. */
 const inputs: readonly [number | string, string, string | Buffer, number][] = [
   [1, 'a valid order', post(order), 200],
   [2, 'a valid get', get('/products/tux'), 200],
@@ -62,7 +62,7 @@ const inputs: readonly [number | string, string, string | Buffer, number][] = [
   [7, 'a form', post('name=tux&quantity=3', 'Content-Type: application/x-www-form-urlencoded\r\n'), 415],
   ['7b', 'a type that only starts right', post(order, 'Content-Type: application/jsonx\r\n'), 200],
   ['7c', 'a JSON suffix', post(order, 'Content-Type: application/vnd.api+json\r\n'), 200],
-  ['7d', 'a type that is no type', post(order, 'Content-Type: json\r\n'), 200],
+  ['7d', 'a malformed content type', post(order, 'Content-Type: json\r\n'), 200],
   ['7e', 'JSON with a foreign parameter', post(order, 'Content-Type: application/json; profile=x\r\n'), 200],
   ['7f', 'JSON in UTF-8', post(order, 'Content-Type: Application/JSON; Charset="UTF-8"\r\n'), 200],
   ['7g', 'JSON as bytes', post(order, 'Content-Type: application/octet-stream\r\n'), 200],
@@ -115,7 +115,7 @@ const inputs: readonly [number | string, string, string | Buffer, number][] = [
   [33, 'a path that climbs', get('/products/../boom'), 404],
   [34, 'an encoded NUL', get('/products/%00'), 404],
   [35, 'a bad percent sign', get('/products/%ZZ'), 400],
-  [36, 'an encoded byte that is no UTF-8', get('/products/%ff'), 400],
+  [36, 'an encoded byte that is not valid UTF-8', get('/products/%ff'), 400],
   [37, 'a path of 5,000 characters', get(`/products/${'a'.repeat(5000)}`), 414],
   ['37b', 'a name of 2,000 characters', get(`/products/${'a'.repeat(2000)}`), 414],
   [38, 'a path of 20,000 characters', get(`/products/${'a'.repeat(20_000)}`), 431],
@@ -150,7 +150,7 @@ const inputs: readonly [number | string, string, string | Buffer, number][] = [
   ['48e', 'OPTIONS on a product', `OPTIONS /products/tux HTTP/1.1\r\n${host}\r\n`, 405],
   [49, 'TRACE', `TRACE /products/tux HTTP/1.1\r\n${host}\r\n`, 405],
   ['49b', 'a method that Fastify does not know', `PURGE /products/tux HTTP/1.1\r\n${host}\r\n`, 405],
-  ['49c', 'a method that nobody knows', `BREW /products/tux HTTP/1.1\r\n${host}\r\n`, 400],
+  ['49c', 'an unknown method', `BREW /products/tux HTTP/1.1\r\n${host}\r\n`, 400],
   [50, 'CONNECT', `CONNECT evil.example:443 HTTP/1.1\r\n${host}\r\n`, 405],
   [51, 'a method override', get('/products/tux', 'X-HTTP-Method-Override: DELETE\r\n'), 200],
   [52, 'no Host', 'GET /products/tux HTTP/1.1\r\n\r\n', 400],
@@ -164,7 +164,7 @@ const inputs: readonly [number | string, string, string | Buffer, number][] = [
   [56, 'a negative length', framed('Content-Length: -1\r\n', order), 400],
   [57, 'a hexadecimal length', framed('Content-Length: 0x1b\r\n', order), 400],
   [58, 'a length that is too short', framed('Content-Length: 5\r\nConnection: close\r\n', order), 400],
-  [59, 'a chunk size that is no number', framed('Transfer-Encoding: chunked\r\n', 'zz\r\n'), 400],
+  [59, 'a chunk size that is not a number', framed('Transfer-Encoding: chunked\r\n', 'zz\r\n'), 400],
   [60, 'a chunk size that overflows', framed('Transfer-Encoding: chunked\r\n', 'fffffffffffffffff\r\n'), 400],
   ['60b', 'an order in chunks', framed('Transfer-Encoding: chunked\r\n', `1b\r\n${order}\r\n0\r\n\r\n`), 200],
   [61, 'a space before the colon', get('/products/tux', 'X-A : b\r\n'), 400],
@@ -174,7 +174,7 @@ const inputs: readonly [number | string, string, string | Buffer, number][] = [
   [65, '2,500 headers', get('/products/tux', 'a:b\r\n'.repeat(2500)), 431],
   ['65b', '16 KiB of headers', get('/products/tux', `X-A: ${'b'.repeat(17_000)}\r\n`), 431],
   [66, 'an escape sequence in Session-ID', get('/products/tux', 'Session-ID: \u001b[31m\r\n'), 400],
-  [68, 'an expectation that nobody can meet', get('/products/tux', 'Expect: zzz\r\n'), 417],
+  [68, 'an unsupported Expect header', get('/products/tux', 'Expect: zzz\r\n'), 417],
   [69, 'HTTP/0.9', 'GET /products/tux\r\n\r\n', 505],
   [70, 'HTTP/1.0', `GET /products/tux HTTP/1.0\r\n${host}\r\n`, 200],
   ['70b', 'HTTP/3.7', `GET /products/tux HTTP/3.7\r\n${host}\r\n`, 400],
@@ -202,7 +202,7 @@ describe('a public app', () => {
     sink.lines.length = 0;
   });
 
-  it.each(inputs)('answers input %s, %s', async (_row, _label, bytes, status) => {
+  it.each(inputs)('responds correctly to input %s, %s', async (_row, _label, bytes, status) => {
     const { answers } = await exchangeRaw(port, bytes);
 
     expect(answers.map((answer) => answer.status)).toEqual([status]);
@@ -213,13 +213,13 @@ describe('a public app', () => {
   it.each([
     ['/products/tux', 'GET, HEAD'],
     ['/orders', 'POST'],
-  ])('says in Allow what %s answers to', async (path, allow) => {
+  ])('lists the methods of %s in the Allow header', async (path, allow) => {
     const { answers } = await exchangeRaw(port, `DELETE ${path} HTTP/1.1\r\n${host}\r\n`);
 
     expect(answers[0]?.headers['allow']).toBe(allow);
   });
 
-  it('answers HEAD as GET without its body (47)', async () => {
+  it('responds to HEAD as to GET, without the body (47)', async () => {
     const head = await exchangeRaw(port, `HEAD /products/tux HTTP/1.1\r\n${host}\r\n`, { isHead: true });
     const missing = await exchangeRaw(port, `HEAD /products/nope HTTP/1.1\r\n${host}Connection: close\r\n\r\n`, {
       isHead: true,
@@ -236,14 +236,14 @@ describe('a public app', () => {
   it.each([
     ['a blank', '/products/toy car'],
     ['a letter beyond ASCII', '/products/café'],
-  ])('says how %s is written in an address', async (_label, target) => {
+  ])('explains that %s must be percent-encoded in a URL', async (_label, target) => {
     const { answers } = await exchangeRaw(port, get(target));
 
     expect(answers[0]?.status).toBe(400);
     expect(answers[0]?.body).toContain('must be percent-encoded');
   });
 
-  it('does not run a request in a foreign transfer encoding (54)', async () => {
+  it('does not execute a request with an unsupported transfer encoding (54)', async () => {
     const { answers } = await exchangeRaw(port, framed('Transfer-Encoding: xchunked\r\n', order), { count: 2 });
 
     expect(answers[0]?.status).toBeGreaterThanOrEqual(400);
@@ -251,7 +251,7 @@ describe('a public app', () => {
     for (const answer of answers) expectProblem(answer);
   });
 
-  it('meets an expected 100-continue (67)', async () => {
+  it('supports Expect: 100-continue (67)', async () => {
     const { answers } = await exchangeRaw(
       port,
       framed(`Content-Length: ${order.length}\r\nExpect: 100-continue\r\n`, order),
@@ -261,7 +261,7 @@ describe('a public app', () => {
     expect(answers.map(({ status }) => status)).toEqual([100, 200]);
   });
 
-  it('answers pipelined requests in their order (75)', async () => {
+  it('responds to pipelined requests in order (75)', async () => {
     const { answers } = await exchangeRaw(port, get('/products/tux') + get('/products/nope') + get('/products/tux'), {
       count: 3,
     });
@@ -269,7 +269,7 @@ describe('a public app', () => {
     expect(answers.map(({ status }) => status)).toEqual([200, 404, 200]);
   });
 
-  it('keeps the connection of a refused order for the next one', async () => {
+  it('keeps the connection open after a rejected order', async () => {
     const { answers, isEnded } = await exchangeRaw(port, Buffer.concat([postQuantity('0'), post(order)]), { count: 2 });
 
     expect(answers.map(({ status }) => status)).toEqual([400, 200]);
@@ -286,7 +286,7 @@ describe('a public app', () => {
     });
   });
 
-  it('tells nothing about a failure, and all of it to the log', async () => {
+  it('hides the details of an internal error from the client, and logs them', async () => {
     const { answers } = await exchangeRaw(port, get('/failure?token=x'));
 
     expect(answers[0]?.body).not.toMatch(/hunter2|Error|token/);
@@ -296,7 +296,7 @@ describe('a public app', () => {
     });
   });
 
-  it('writes one line a request, in which nothing can pose as another line', async () => {
+  it('writes one log line per request, and input cannot forge another line', async () => {
     await exchangeRaw(port, get('/products/a%0d%0a%7b%22level%22:%22"x', 'Session-ID: s-1\r\n'));
 
     const [line, ...others] = sink.parsed().filter(({ message }) => message === 'request');
@@ -316,7 +316,7 @@ describe('a public app', () => {
     ['a half header (76)', 'GET /products/tux HTTP/1.1\r\nHost: x\r\nX-'],
     ['nothing (77)', ''],
     ['a half body', `POST /orders HTTP/1.1\r\n${host}Content-Type: application/json\r\nContent-Length: 27\r\n\r\n{"na`],
-  ])('cuts off a client that sends %s and waits', async (_label, bytes) => {
+  ])('disconnects a client that sends %s and then stalls', async (_label, bytes) => {
     const { answers, isEnded } = await exchangeRaw(port, bytes, { count: 2 });
 
     expect(answers.map(({ status }) => status)).toEqual([408]);
@@ -324,7 +324,7 @@ describe('a public app', () => {
     expectProblem(answers[0]);
   });
 
-  it('serves others while many clients stall', async () => {
+  it('serves other clients while many clients stall', async () => {
     const stalled = await Promise.all(Array.from({ length: 100 }, () => openSocket(port)));
     for (const socket of stalled) socket.on('error', () => socket.destroy()).write('GET /products/tux HTTP/1.1\r\n');
 

@@ -15,7 +15,7 @@ describe('scanJson', () => {
     ['{"__proto":1,"constructors":2}'],
     ['{"x":"__proto__"}'],
     ['["__proto__","constructor"]'],
-  ])('finds nothing in %s', (text) => {
+  ])('finds no problem in %s', (text) => {
     expect(scanJson(text, 3)).toBeUndefined();
   });
 
@@ -30,14 +30,14 @@ describe('scanJson', () => {
     ['{"prototype":1}', { kind: 'forbidden_property', name: 'prototype' }],
     ['[[[[1]]]]', { kind: 'too_deep', depthMax: 3 }],
     ['{"a":[{"b":[]}]}', { kind: 'too_deep', depthMax: 3 }],
-  ])('finds what is wrong with %s', (text, finding) => {
+  ])('finds the problem in %s', (text, finding) => {
     expect(scanJson(text, 3)).toEqual(finding);
   });
 
-  it('finds nothing in what JSON.stringify writes, at its own depth', () => {
+  it('finds no problem in the output of JSON.stringify, with its depth as the limit', () => {
     fc.assert(
       fc.property(fc.json({ maxDepth: 6 }), (text) => {
-        // fast-check likes to generate __proto__, which is found on purpose.
+        // fast-check often generates `__proto__`, which the scan rejects on purpose.
         fc.pre(!/"(?:__proto__|constructor|prototype)"/.test(text));
 
         expect(scanJson(text, 64)).toBeUndefined();
@@ -45,7 +45,7 @@ describe('scanJson', () => {
     );
   });
 
-  it('finds a repeated property wherever it stands', () => {
+  it('finds a duplicate property at any depth', () => {
     const scenario = fc.record({
       value: fc.dictionary(fc.string({ minLength: 1 }), fc.jsonValue({ maxDepth: 2 }), { minKeys: 1 }),
       wraps: fc.nat(5),
@@ -63,7 +63,7 @@ describe('scanJson', () => {
     );
   });
 
-  it('survives texts that are not JSON, in linear time', () => {
+  it('handles texts that are not JSON, in linear time', () => {
     fc.assert(
       fc.property(
         fc.string({ unit: fc.constantFrom('{', '}', '[', ']', '"', '\\', ':', ',', 'a', ' ') }),

@@ -14,7 +14,7 @@ describe('plainTarget', () => {
     ['/a%2F', '/a%2F'],
     ['/a%2F/', '/a%2F'],
     ['//', '/'],
-  ])('takes %s for %s', (target, path) => {
+  ])('normalizes %s to %s', (target, path) => {
     expect(plainTarget(target)).toEqual({ path });
   });
 
@@ -23,12 +23,12 @@ describe('plainTarget', () => {
     ['HTTP://a:80', '/', 'a:80'],
     ['https://[::1]:8080?b', '/?b', '[::1]:8080'],
     ['http://a//b', '//b', 'a'],
-  ])('takes %s for %s at %s', (target, path, host) => {
+  ])('splits %s into the path %s and the host %s', (target, path, host) => {
     expect(plainTarget(target)).toEqual({ path, host });
   });
 
   it.each(['', '*', 'a', 'a:80', 'http:///a', 'http://', 'http://a@b/c', 'http://a b/', 'ftp://a/b', 'file:///a'])(
-    'refuses %j',
+    'rejects %j',
     (target) => {
       expect(plainTarget(target)).toBeUndefined();
     },

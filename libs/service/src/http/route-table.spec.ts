@@ -25,7 +25,7 @@ describe('RouteTable', () => {
     ['/Products/a', []],
     ['/%zz/a', []],
     ['', []],
-  ])('knows who answers at %s', (target, methods) => {
+  ])('lists the methods that are routed at %s', (target, methods) => {
     expect(routes.methodsAt(target)).toEqual(methods);
   });
 });

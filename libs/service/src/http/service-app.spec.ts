@@ -122,13 +122,13 @@ describe('createServiceApp', () => {
     });
   });
 
-  it("keeps a library's 421 with its hint", async () => {
+  it("preserves a library's 421 response with its leader hint", async () => {
     const answer = await ask('GET', '/follower');
 
     expect(JSON.parse(answer?.body ?? '')).toMatchObject({ status: 421, leader: 'order-3', term: 7 });
   });
 
-  it('rounds Retry-After up to whole seconds and logs the facts that a handler added', async () => {
+  it('rounds Retry-After up to whole seconds and logs the fields that a handler added', async () => {
     const answer = await ask('GET', '/busy?x=1', { 'session-id': 's-9' });
 
     expect(answer).toMatchObject({ status: 429, headers: { 'retry-after': '2' } });
@@ -138,7 +138,7 @@ describe('createServiceApp', () => {
     ]);
   });
 
-  it('lets a fast path answer ahead of the framework', async () => {
+  it('lets a fast path respond before Nest', async () => {
     const { answers, isEnded } = await exchangeRaw(port, 'GET /fast HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n', {
       count: 9,
     });
@@ -150,11 +150,11 @@ describe('createServiceApp', () => {
   it.each([
     ['http://x/fast', 400],
     ['/fast/', 404],
-  ])('takes an internal target only as its own clients write it, not %s', async (target, status) => {
+  ])('accepts an internal target only in the form that the store’s clients send, not %s', async (target, status) => {
     expect((await ask('GET', target))?.status).toBe(status);
   });
 
-  it('shows metrics', async () => {
+  it('serves metrics', async () => {
     const answer = await ask('GET', '/metrics');
 
     expect(answer?.headers['content-type']).toMatch(/^text\/plain/);
@@ -174,7 +174,7 @@ describe('createServiceApp under random bodies', () => {
   });
   afterAll(() => app.close());
 
-  it('answers with 200, 400 or 413 and nothing else', async () => {
+  it('responds only with 200, 400 or 413', async () => {
     const deep = fc
       .record({ open: fc.constantFrom('[', '{"a":', '[{"a":'), depth: fc.nat(9000) })
       .map(({ open, depth }) => open.repeat(depth));
@@ -206,7 +206,7 @@ describe('createServiceApp under random bodies', () => {
     );
   });
 
-  it('answers any path with 200, 400, 404, 405 or 414', async () => {
+  it('responds to any path with 200, 400, 404, 405 or 414', async () => {
     const fastify = app.getHttpAdapter().getInstance() as unknown as FastifyInstance;
     const segment = fc.oneof(
       fc.webSegment(),

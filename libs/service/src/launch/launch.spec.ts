@@ -32,7 +32,7 @@ describe('a bundle', () => {
   });
 });
 
-describe('the modules in place of the bundle', () => {
+describe('the unbundled modules', () => {
   it.each([
     [[], { NODE_OPTIONS: '--max-old-space-size=128' }, false],
     [['--import=file:///lab/preload/orphan-guard.mjs'], {}, false],
@@ -41,7 +41,7 @@ describe('the modules in place of the bundle', () => {
     [['--enable-source-maps'], {}, true],
     [['--inspect-brk'], {}, true],
     [[], { WATCH_REPORT_DEPENDENCIES: '1' }, true],
-  ])('are wanted with %j and %j: %s', (execArgv, env, areWanted) => {
+  ])('are selected with the Node.js flags %j and the environment %j: %s', (execArgv, env, areWanted) => {
     expect(areModulesWanted({ execArgv, env })).toBe(areWanted);
   });
 });

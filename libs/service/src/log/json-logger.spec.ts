@@ -12,7 +12,7 @@ function logging(level: LogLevel) {
 }
 
 describe('JsonLogger', () => {
-  it('writes one object a line, time and worker first', () => {
+  it('writes one JSON object per line, with time and worker first', () => {
     const { sink, clock, logger } = logging('info');
 
     logger.write('info', 'elected', { term: 7, leader: 'order-1' });
@@ -37,7 +37,7 @@ describe('JsonLogger', () => {
     expect([logger.isEnabled('info'), logger.isEnabled('warn')]).toEqual([false, true]);
   });
 
-  it('writes errors with their stack, and survives what JSON cannot hold', () => {
+  it('writes errors with their stack, and handles values that JSON cannot represent', () => {
     const { sink, logger } = logging('info');
     const cycle: Record<string, unknown> = {};
     cycle['self'] = cycle;
@@ -58,7 +58,7 @@ describe('JsonLogger', () => {
     expect(line).not.toHaveProperty('nothing');
   });
 
-  it('keeps line breaks and control characters inside of values', () => {
+  it('escapes line breaks and control characters in values', () => {
     const { sink, logger } = logging('info');
 
     logger.write('info', 'a\nb', { '\n': '\u001b[2J\n{"level":"error"}' });
@@ -68,7 +68,7 @@ describe('JsonLogger', () => {
     expect(sink.parsed()[0]).toMatchObject({ message: 'a\nb', '\n': '\u001b[2J\n{"level":"error"}' });
   });
 
-  it('serves Nest: context is a fact, a stack is one, and tales of its start are for debugging', () => {
+  it('works as Nest’s logger: context and stack become fields, and startup messages are logged at debug', () => {
     const { sink, logger } = logging('info');
     const error = new Error('boom');
 

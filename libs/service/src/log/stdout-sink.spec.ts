@@ -18,7 +18,7 @@ function collecting() {
 }
 
 describe('StdoutSink', () => {
-  it('writes the lines of a moment in one piece', () => {
+  it('writes buffered lines in a single write', () => {
     const { writes, sink } = collecting();
 
     sink.write('a\n');
@@ -30,7 +30,7 @@ describe('StdoutSink', () => {
     expect(writes).toEqual(['a\nb\n']);
   });
 
-  it('writes by itself after a moment', async () => {
+  it('flushes automatically after a short delay', async () => {
     const { writes, stream, sink } = collecting();
     const written = new Promise((resolve) => stream.on('written', resolve));
 
@@ -40,7 +40,7 @@ describe('StdoutSink', () => {
     expect(writes).toEqual(['a\n']);
   });
 
-  it('does not let its memory grow', () => {
+  it('bounds the size of its buffer', () => {
     const { writes, sink } = collecting();
 
     for (let line = 0; line < 3; line += 1) sink.write('x'.repeat(40_000));
@@ -48,7 +48,7 @@ describe('StdoutSink', () => {
     expect(writes).toHaveLength(1);
   });
 
-  it('goes on when nobody reads any more', () => {
+  it('keeps running after the reader has closed the pipe', () => {
     const { writes, stream, sink } = collecting();
 
     stream.emit('error', Object.assign(new Error('write EPIPE'), { code: 'EPIPE' }));
@@ -58,7 +58,7 @@ describe('StdoutSink', () => {
     expect(writes).toEqual([]);
   });
 
-  it('counts what a full disk costs, and tries again', () => {
+  it('counts the writes that fail on a full disk, and keeps writing', () => {
     const { writes, stream, sink } = collecting();
 
     stream.emit('error', Object.assign(new Error('disk full'), { code: 'ENOSPC' }));

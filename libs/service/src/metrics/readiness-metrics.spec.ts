@@ -25,7 +25,7 @@ const checksIn = async (registry: Registry): Promise<string[]> =>
   (await registry.metrics()).split('\n').filter((line) => line.startsWith('toystore_readiness_check{'));
 
 describe('the readiness of a process as a metric', () => {
-  it('is 0 for what /health/ready finds fault with, also when the process stays ready', async () => {
+  it('is 0 for each check that /health/ready reports as failing, even if the process stays ready', async () => {
     const registry = new Registry();
     const readiness = new Readiness();
     let leader: { ready: true; lacks?: string } = { ready: true };
@@ -44,7 +44,7 @@ describe('the readiness of a process as a metric', () => {
     await app.close();
   });
 
-  it('shows the application that runs now where one ran before with the same registry', async () => {
+  it('reports the current application when an earlier one used the same registry', async () => {
     const registry = new Registry();
     const [first, second] = [new Readiness(), new Readiness()];
     first.register('old', () => ({ ready: true }));
@@ -57,7 +57,7 @@ describe('the readiness of a process as a metric', () => {
     await app.close();
   });
 
-  it('is missing where there are no health routes', async () => {
+  it('is absent in an application without health routes', async () => {
     const registry = new Registry();
     const app = await startWith(undefined, registry);
 

@@ -11,7 +11,7 @@ describe('If-None-Match', () => {
     ['"4.16"', false],
     ['4.17', false],
     ['', false],
-  ])('%s holds "4.17": %s', (header, expected) => {
+  ])('%s matches "4.17": %s', (header, expected) => {
     expect(holds(header, '"4.17"')).toBe(expected);
   });
 });

@@ -13,13 +13,13 @@ async function policyOf(options?: PageOptions): Promise<string> {
 }
 
 describe('a page', () => {
-  it('may call nobody but its own origin, and whom it is allowed to', async () => {
+  it('may connect only to its own origin and to explicitly allowed ones', async () => {
     expect(await policyOf()).toContain("connect-src 'self';");
     expect(await policyOf({ connectTo: 'http://127.0.0.1:*' })).toContain("connect-src 'self' http://127.0.0.1:*;");
     expect(await policyOf()).toMatch(/^default-src 'none'; script-src 'self';/);
   });
 
-  it('is under its policy by whichever name it is asked for', async () => {
+  it('has its content security policy under each of its URLs', async () => {
     const page = new Page(new Map([['index.html', staticFile(Buffer.from('<!doctype html>'), 'text/html')]]));
     const server = fastify();
     server.get('/files/:file', (request, reply) =>
@@ -31,7 +31,7 @@ describe('a page', () => {
     expect(headers['content-security-policy']).toContain("frame-ancestors 'none'");
   });
 
-  it('says where its scripts are missing, and how to make them', async () => {
+  it('reports which scripts are missing, and how to build them', async () => {
     await expect(readPage([new URL('not-built/', import.meta.url)])).rejects.toThrow(
       /not-built\/ cannot be read.*npm run build/,
     );

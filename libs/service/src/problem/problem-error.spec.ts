@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { type PlaceOrderRefusal, writeRefusal } from '@toystore/contracts';
 import { ProblemError } from './problem-error.js';
 
-describe('an order’s problem answer', () => {
+describe('the problem response for an order', () => {
   it.each<[PlaceOrderRefusal, number, number | undefined]>([
     [{ kind: 'unknown_product', detail: 'd' }, 404, undefined],
     [{ kind: 'insufficient_stock', detail: 'd' }, 400, undefined],
@@ -11,7 +11,7 @@ describe('an order’s problem answer', () => {
     [{ kind: 'overloaded', detail: 'd', retryAfterMs: 2500 }, 429, 2500],
     [{ kind: 'no_leader', detail: 'd', retryAfterMs: undefined }, 503, 1000],
     [{ kind: 'outcome_unknown', detail: 'd' }, 504, undefined],
-  ])('for %j has status %i and asks to wait %s ms', (refusal, status, retryAfterMs) => {
+  ])('for %j has status %i and a retry delay of %s ms', (refusal, status, retryAfterMs) => {
     const problem = ProblemError.of(writeRefusal(refusal), { headers: { 'idempotency-key': 'k' } });
 
     expect(problem.status).toBe(status);

@@ -16,14 +16,14 @@ import { problemOf } from './problem-of.js';
 const target: CallTarget = { method: 'POST', path: '/debits', receiver: 'catalog' };
 
 describe('problemOf', () => {
-  it('leaves a problem as it is', () => {
+  it('returns a ProblemError unchanged', () => {
     const problem = new ProblemError('unknown-product', 'x');
 
     expect(problemOf(problem)).toBe(problem);
   });
 
   it.each<[string, unknown, string, number]>([
-    ['a refused call', new UnauthenticatedCallError('replayed'), 'unauthenticated', 401],
+    ['a rejected call', new UnauthenticatedCallError('replayed'), 'unauthenticated', 401],
     ['a missing connection', new ConnectionFailedError(target, { definite: true, cause: 'x' }), 'unavailable', 503],
     ['a broken connection', new ConnectionFailedError(target, { definite: false, cause: 'x' }), 'outcome-unknown', 504],
     [
@@ -35,7 +35,7 @@ describe('problemOf', () => {
     ['a deadline', new DeadlineExceededError(target, { deadlineMs: 1, definite: false }), 'outcome-unknown', 504],
     ['a call that was given up', new CallAbortedError(target, { definite: false }), 'outcome-unknown', 504],
     [
-      'an unusable answer',
+      'an invalid response',
       new UnexpectedAnswerError(target, { status: 500, reason: 'secret reason' }),
       'bad-gateway',
       502,
@@ -60,7 +60,7 @@ describe('problemOf', () => {
       413,
     ],
     ['a client error of a plugin', { statusCode: 400, message: 'secret' }, 'bad-request', 400],
-  ])('knows %s', (_label, error, code, status) => {
+  ])('translates %s', (_label, error, code, status) => {
     const problem = problemOf(error);
 
     expect(problem).toMatchObject({ code, status });
@@ -73,11 +73,11 @@ describe('problemOf', () => {
     ['nothing', undefined],
     ['a failure of a plugin', { statusCode: 500 }],
     ['a 500 of Nest', new HttpException('secret', 500)],
-  ])('has nothing to tell about %s', (_label, error) => {
+  ])('returns undefined for %s', (_label, error) => {
     expect(problemOf(error)).toBeUndefined();
   });
 
-  it('keeps what a library adds to its answer, but not its standard members', () => {
+  it('keeps the fields that a library adds to its response, but not its standard members', () => {
     const problem = problemOf(
       new HttpException(
         { statusCode: 421, message: 'Ask order-3.', error: 'x', type: 'x', leader: 'order-3', term: 7 },
@@ -89,7 +89,7 @@ describe('problemOf', () => {
     expect(problem?.extra.extensions).toEqual({ leader: 'order-3', term: 7 });
   });
 
-  it('joins the messages of a list', () => {
+  it('joins an array of messages', () => {
     expect(problemOf(new BadRequestException(['a', 'b']))?.message).toBe('a; b');
   });
 });

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 
 import { type FolderOps, openDataFolder } from './data-folder.js';
 
-/** Files by path; one operation can be refused. */
+/** An in-memory file system in which one operation can be made to fail. */
 class Folder implements FolderOps {
   readonly files = new Set<string>();
 
@@ -39,7 +39,7 @@ describe('openDataFolder', () => {
     ['write', 'ENOSPC', /no space left on its disk\. Free some space, then start the process again/],
     ['create', 'EIO', /EIO: refused\. Set DATA_DIR to another folder/],
   ] as const)(
-    'says in one sentence what is wrong and what to do when %s fails with %s',
+    'reports the problem and the fix in one sentence when %s fails with %s',
     async (operation, code, text) => {
       const folder = new Folder({ operation, code });
 
@@ -48,7 +48,7 @@ describe('openDataFolder', () => {
     },
   );
 
-  it('leaves nothing in a folder that can be used', async () => {
+  it('leaves no file behind in a usable folder', async () => {
     const folder = new Folder();
 
     await openDataFolder('/data', folder);

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { expect, it } from '@jest/globals';
 import { flagFor } from './early-optimization.js';
 
-it('sets only what this Node.js knows', () => {
+it('sets only V8 flags that this Node.js supports', () => {
   const flags = [flagFor(process.versions.v8) ?? []].flat();
 
   const { status, stderr } = spawnSync(process.execPath, [...flags, '--eval', '0'], { encoding: 'utf8' });

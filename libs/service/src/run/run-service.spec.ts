@@ -14,7 +14,7 @@ import type { HangUp } from './hang-up.js';
 import type { ProcessPort } from './process-port.js';
 import { runService, type RunServiceOptions, type ServiceRun } from './run-service.js';
 
-/** A process that records its end instead of ending. */
+/** A fake process that records its exit code instead of exiting. */
 class FakeProcess implements ProcessPort {
   readonly errors: string[] = [];
   readonly exitCodes: number[] = [];
@@ -131,7 +131,7 @@ describe('runService', () => {
     expect(process.errors.join()).toContain('PORT=x: it must be a port');
   });
 
-  it('shows what an error of this system says about a start that failed, without its stack', async () => {
+  it('prints the message of a known startup error without its stack', async () => {
     const process = new FakeProcess();
     const inUse = Object.assign(new Error('/data is in use: stop process 11 first.'), {
       code: 'IN_USE',
@@ -176,7 +176,7 @@ describe('runService', () => {
     expect(await process.exited).toBe(0);
   });
 
-  it('takes requests and says that it is not ready while it hands over, and asks clients to leave', async () => {
+  it('serves requests during the handover, reports not ready, and closes connections after each response', async () => {
     const handover = new Gate();
     const { process, port } = await started({
       bootstrap: (service) =>
@@ -198,7 +198,7 @@ describe('runService', () => {
     expect(await process.exited).toBe(0);
   });
 
-  it('serves on for the delay after SIGTERM, then hands over and stops accepting', async () => {
+  it('keeps serving for the shutdown delay after SIGTERM, then hands over and stops accepting connections', async () => {
     const delay = new Gate();
     const waits: number[] = [];
     let isHandedOver = false;
@@ -230,7 +230,7 @@ describe('runService', () => {
     expect(waits).toEqual([100, 100, 50]);
   });
 
-  it('waits for no load balancer when somebody at a terminal stops it', async () => {
+  it('skips the shutdown delay after SIGINT', async () => {
     const waits: number[] = [];
     const { process } = await started({
       bootstrap: (service) => service.useShutdownDelay(60_000),
@@ -256,7 +256,7 @@ describe('runService', () => {
     expect(await process.exited).toBe(0);
   });
 
-  it('runs the steps in their order, and goes on behind one that fails', async () => {
+  it('runs the shutdown steps in order, and continues after one fails', async () => {
     const steps: string[] = [];
     const { process, sink } = await started({
       bootstrap: (service) => {
@@ -280,7 +280,7 @@ describe('runService', () => {
     expect(sink.parsed().at(-1)).toMatchObject({ message: 'stopped', clean: false });
   });
 
-  it('cuts what is still open when the grace time is over', async () => {
+  it('closes the remaining connections when the grace period ends', async () => {
     const { process, port } = await started({ options: { graceMs: 50 } });
     const inFlight = exchangeRaw(port, get('/slow'));
     await gate.arrived;
@@ -292,7 +292,7 @@ describe('runService', () => {
     gate.open();
   });
 
-  it('ends at once at a second signal', async () => {
+  it('exits immediately at a second signal', async () => {
     const { process, port } = await started();
     const inFlight = exchangeRaw(port, get('/slow'));
     await gate.arrived;
@@ -316,7 +316,7 @@ describe('runService', () => {
     expect(sink.parsed()).toContainEqual(expect.objectContaining({ message: 'shutting down', reason: 'SIGHUP' }));
   });
 
-  it('ends with 70 and the stack in the log when nobody handled a failure', async () => {
+  it('exits with 70 and logs the stack after an unhandled error', async () => {
     const { process, sink } = await started();
 
     process.fail(new Error('forgotten'));

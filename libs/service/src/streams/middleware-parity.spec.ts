@@ -15,7 +15,7 @@ const headers = { host: 'order-1', 'idempotency-key': 'k', 'content-type': 'appl
 const body = '{}';
 const channels = ['http.server.request.start', 'http.server.response.finish'];
 
-/** Reads and hooks what morgan, pino-http, on-headers, on-finished and tracing agents do. */
+/** Reads and hooks the same properties as morgan, pino-http, on-headers, on-finished and tracing agents. */
 function observe(request: IncomingMessage, response: ServerResponse) {
   const { method, url, httpVersion, rawHeaders, headersDistinct, socket } = request;
   const seen = {

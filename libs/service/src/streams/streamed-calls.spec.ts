@@ -15,7 +15,7 @@ const routes: StreamedRoutes = {
   },
 };
 
-/** Resolves with status, headers and body of the answer, and the lines that were logged. */
+/** Resolves with the status, headers and body of the response, and the lines that were logged. */
 async function call(path: string, body: unknown) {
   const sink = new CollectingSink();
   const logger = createJsonLogger({ level: 'debug', worker: 'order-1', sink });
@@ -32,7 +32,7 @@ async function call(path: string, body: unknown) {
 }
 
 describe('calls on streams', () => {
-  it('are answered by the handler, with its headers, and logged like requests', async () => {
+  it('are served by the handler, with its headers, and are logged like requests', async () => {
     const { status, headers, body, lines } = await call('/orders', { name: 'tux', quantity: 1 });
 
     expect([status, headers['x-key'], body]).toEqual([200, 'k', '{"order_number":7}']);
@@ -43,7 +43,7 @@ describe('calls on streams', () => {
     ['none', 503, 'Not now.'],
     ['bug', 500, 'The server failed. Its log has the details.'],
     ['', 400, undefined],
-  ])('are refused with the problems of HTTP: %j with %i', async (name, status, detail) => {
+  ])('are rejected with the same problems as over HTTP: %j with %i', async (name, status, detail) => {
     const answer = await call('/orders', { name, quantity: 1 });
 
     expect(answer.status).toBe(status);
@@ -52,7 +52,7 @@ describe('calls on streams', () => {
     if (detail !== undefined) expect(JSON.parse(answer.body)).toMatchObject({ status, detail, instance: '/orders' });
   });
 
-  it('say so when this process does not serve them on streams', async () => {
+  it('are reported as unsupported when this process does not serve them on streams', async () => {
     expect((await call('/elsewhere', {})).status).toBe(0);
   });
 });

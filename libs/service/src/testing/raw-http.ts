@@ -30,7 +30,7 @@ export async function exchangeRaw(
   try {
     return await new Promise<RawExchange>((resolve, reject) => {
       const timer = setTimeout(
-        () => reject(new Error(`no ${count} answers: ${received.toString('latin1')}`)),
+        () => reject(new Error(`fewer than ${count} responses: ${received.toString('latin1')}`)),
         giveUpMs,
       );
       const finish = (isEnded: boolean): void => {

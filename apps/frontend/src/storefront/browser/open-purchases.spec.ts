@@ -27,7 +27,7 @@ describe('open purchases', () => {
     expect(new OpenPurchases(storage).of('fox')).toBeUndefined();
   });
 
-  it('leave out what is not a purchase', () => {
+  it('ignore stored values that are not purchases', () => {
     const storage = new MemoryStorage();
     storage.setItem('open-purchases', JSON.stringify([fox, { name: 'tux' }, null, 7]));
 

@@ -24,17 +24,17 @@ function answered(answer: PurchaseAnswer): PurchaseEvent {
 }
 
 describe('a purchase', () => {
-  it('is sent at once', () => {
+  it('is sent immediately', () => {
     expect(after(buy)).toEqual({ kind: 'sending', purchase, attempt: 1, mayBePlaced: false });
   });
 
-  it('keeps its key when the shopper presses Buy again before the answer', () => {
+  it('keeps its key when the shopper presses Buy again before the response arrives', () => {
     const state = after(buy, { kind: 'buy', purchase: { name: 'fox', quantity: 1, key: 'k2' } });
 
     expect(state).toMatchObject({ kind: 'sending', purchase: { key: 'k1' } });
   });
 
-  it('goes on under the same key after an answer that says nothing was placed', () => {
+  it('is retried under the same key after a response that nothing was placed', () => {
     const waiting = after(buy, answered(notPlaced));
     const sending = nextPurchase(waiting, { kind: 'retry_due' });
 
@@ -42,7 +42,7 @@ describe('a purchase', () => {
     expect(sending).toMatchObject({ kind: 'sending', attempt: 2, purchase: { key: 'k1' } });
   });
 
-  it('stops retrying by itself and asks the shopper, still under the same key', () => {
+  it('stops retrying automatically and prompts the shopper, still under the same key', () => {
     let state = after(buy);
     for (let attempt = 1; attempt < attemptsMax; attempt++)
       state = [answered(notPlaced), { kind: 'retry_due' } as const].reduce(nextPurchase, state);
@@ -52,21 +52,21 @@ describe('a purchase', () => {
     expect(nextPurchase(state, { kind: 'check_again' })).toMatchObject({ kind: 'sending', purchase: { key: 'k1' } });
   });
 
-  it('stays in doubt when a later attempt says that it placed nothing', () => {
+  it('stays in doubt when a later attempt reports that it placed nothing', () => {
     const state = after(buy, answered(unknown), { kind: 'check_again' }, answered(notPlaced));
 
     expect(state).toMatchObject({ kind: 'waiting', mayBePlaced: true });
     expect(wordsFor(state)?.text).toContain('may or may not be placed');
   });
 
-  it('of an earlier page view can be checked, not forgotten', () => {
+  it('from an earlier page view can be checked but not discarded', () => {
     const state = after({ kind: 'restored', purchase });
 
     expect(isOpen(state)).toBe(true);
     expect(wordsFor(state)?.again).toBe('Check again');
   });
 
-  it('is over once it is placed or refused', () => {
+  it('ends once it is placed or rejected', () => {
     const placed = after(buy, answered({ kind: 'placed', orderNumber: 7 }));
     const refused = after(buy, answered({ kind: 'refused', reason: 'insufficient_stock', detail: '' }));
 
@@ -79,7 +79,7 @@ describe('a purchase', () => {
     });
   });
 
-  it('ignores answers and timers that no longer concern it', () => {
+  it('ignores stale responses and timers', () => {
     const placed = after(buy, answered({ kind: 'placed', orderNumber: 7 }));
 
     expect(nextPurchase(placed, answered(unknown))).toBe(placed);
@@ -87,11 +87,11 @@ describe('a purchase', () => {
   });
 });
 
-describe('a purchase that the page has given up', () => {
+describe('a purchase that the page has stopped retrying', () => {
   it.each([
     { mayBePlaced: false, key: 'other' },
     { mayBePlaced: true, key: 'first' },
-  ])('makes way for another one unless it may be placed: $mayBePlaced', ({ mayBePlaced, key }) => {
+  ])('is replaced by a new purchase unless it may have been placed: $mayBePlaced', ({ mayBePlaced, key }) => {
     const first = { name: 'tux', quantity: 1, key: 'first' };
 
     const next = nextPurchase(

@@ -31,7 +31,7 @@ function shop(stock: Readonly<Record<string, number>>, { open = true } = {}) {
     mutate: async <T>(keys: readonly CacheKey[], fn: () => Promise<Committed<T>>) => {
       const committed = await fn();
       await hold;
-      if (faults.afterCommit) throw new Error('the answer was lost');
+      if (faults.afterCommit) throw new Error('the response was lost');
       invalidated.push(keys);
       return committed;
     },

@@ -35,7 +35,7 @@ function newCatalog({ commands = 2 } = {}) {
 
 const order = (key: string, name = 'tux', quantity = 2) => ({ key, fingerprint: '00000000000000aa', name, quantity });
 
-/** A leader's session, and what it sells there. */
+/** Opens a sales session for a leader, and returns a function that sells in it. */
 async function openSession({ takeSales }: ReturnType<typeof newCatalog>, term = 1) {
   const opened = await takeSales.openSession(term);
   if (opened.kind !== 'till') throw new Error(`The session is ${opened.kind}.`);

@@ -157,7 +157,7 @@ describe('any sequence of sales, retries, restocks, imports, corrections and res
     fc.record({ action: fc.constant('restart' as const) }),
   );
 
-  it('matches a plain model, repeats the first result of a sale, and keeps the books of every sale', () => {
+  it('matches a simple model, repeats the first result of a sale, and accounts for every sale', () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 60, size: 'max' }), (steps) => {
         const [catalog, neverRestarted] = [new Catalog(), new Catalog()];

@@ -4,9 +4,10 @@ import type { StockCommand } from './stock-command.js';
 import { StockLedger } from './stock-ledger.js';
 
 /**
- * Goal: stock is conserved and each intent is executed at most once, whatever batches are repeated, delayed or sent
- * by rival leaders, and a snapshot at any point stands for the log before it.
- * Method: random logs over few products and intents, checked against sums that are kept apart from the ledger.
+ * Goal: stock is conserved and each intent is executed at most once, whatever batches are repeated, delayed or sent by
+ * competing leaders. A snapshot at any point is equivalent to the log before it.
+ *
+ * Method: random logs over a few products and intents, checked against sums that are computed outside the ledger.
  */
 const names = ['tux', 'fox', 'unicorn'] as const;
 

@@ -56,7 +56,7 @@ describe('debit', () => {
     expect(ledger.find('tux')).toMatchObject({ sold: 3, current: 7, changedAt: 2 });
   });
 
-  it('sells the last one, and nothing beyond it', () => {
+  it('sells the last unit, and nothing beyond it', () => {
     const { ledger, load, debit } = ledgerWithLog();
     load({ tux: 2 });
 

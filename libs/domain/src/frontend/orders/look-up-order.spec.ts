@@ -39,7 +39,7 @@ describe('finding an order', () => {
     await expect(find(timedOut)).resolves.toMatchObject({ found: { kind: 'no_leader' } });
   });
 
-  it('does not disguise a fault of the store as a missing leader', async () => {
+  it('does not report an internal error as a missing leader', async () => {
     await expect(find(unauthenticated)).rejects.toBe(unauthenticated);
   });
 });

@@ -73,7 +73,7 @@ describe('placing an order', () => {
     expect(new Set(group.placements.map(({ key }) => key))).toEqual(new Set(['key-1']));
   });
 
-  it('passes the leader’s hint on', async () => {
+  it('forwards the leader hint to the directory', async () => {
     const { group, settled } = place(notLeader, placed);
     await settled;
 
@@ -91,7 +91,7 @@ describe('placing an order', () => {
   it.each<{ circumstance: string; attempts: Reaction<PlaceOrderResult>[]; outcome: string }>([
     { circumstance: 'no replica was reached', attempts: [refused, refused], outcome: 'no_leader' },
     {
-      circumstance: 'every replica says that it does not lead',
+      circumstance: 'every replica reports that it is not the leader',
       attempts: [notLeader, notLeader],
       outcome: 'no_leader',
     },
@@ -106,7 +106,7 @@ describe('placing an order', () => {
       attempts: [broken, refused, notLeader],
       outcome: 'outcome_unknown',
     },
-    { circumstance: 'an attempt was not answered in time', attempts: [timedOut], outcome: 'outcome_unknown' },
+    { circumstance: 'an attempt timed out', attempts: [timedOut], outcome: 'outcome_unknown' },
     { circumstance: 'the leader itself does not know', attempts: [unknown, refused], outcome: 'outcome_unknown' },
     { circumstance: 'the leader failed inside', attempts: [serverError, notLeader], outcome: 'outcome_unknown' },
   ])('ends with $outcome when $circumstance and time is up', async ({ attempts, outcome }) => {
@@ -156,7 +156,7 @@ describe('placing an order', () => {
     await expect(place(idle, placed).settled).resolves.toMatchObject({ outcome: placed, attempts: 2 });
   });
 
-  it('does not disguise a fault of the store as a missing leader', async () => {
+  it('does not report an internal error as a missing leader', async () => {
     await expect(place(unauthenticated).settled).rejects.toBe(unauthenticated);
     await expect(place(new TypeError('a bug')).settled).rejects.toThrow('a bug');
   });

@@ -50,7 +50,7 @@ async function groupOfThree({ isIntent } = { isIntent: false }) {
 
 type Setup = Awaited<ReturnType<typeof groupOfThree>>;
 
-/** Does something the first time that a point is reached. */
+/** Returns a hook that runs the action the first time that a point is reached. */
 function onceAt({ group, catalog }: Setup, point: Point, act: () => void | CatalogFate | Promise<void>): void {
   let isDone = false;
   const reach = async (reached: Point): Promise<CatalogFate> => {
@@ -136,7 +136,7 @@ describe.each(points)('at $point, of an intent: $isIntent', ({ point, isIntent }
     await expectExactlyOnce(setup);
   });
 
-  it('lets a second request of the key join the first', async () => {
+  it('lets a second request with the same key join the first', async () => {
     const setup = await groupOfThree({ isIntent });
     let second: ReturnType<typeof shop> | undefined;
     onceAt(setup, point, () => {

@@ -12,7 +12,7 @@ describe('an order', () => {
     { keys: ['"k"', 'k', '"k"', 'k'], stored: ['"k"'] },
     { keys: ['k', '"k"'], stored: ['k'] },
     { keys: ['k', '"my key"'], stored: ['k', '"my key"'] },
-  ])('is stored as $stored when $keys come before any is in the log', async ({ keys, stored }) => {
+  ])('is stored as $stored when $keys arrive before any of them is in the log', async ({ keys, stored }) => {
     const group = new ScriptedGroup(new FakeCatalog({ tux: 9 }));
     await group.elect(group.addReplica('order-a'));
 
@@ -26,7 +26,7 @@ describe('an order', () => {
   it.each([
     ['k', 0],
     ['"k"', 1],
-  ])('is found by %s as it is spelled, where an old log has both spellings as two orders', async (key, orderNumber) => {
+  ])('is found under the exact spelling %s if an old log has both spellings as two orders', async (key, orderNumber) => {
     const group = new ScriptedGroup(new FakeCatalog({ tux: 9 }));
     const order = { fingerprint: hash64('1 tux'), name: 'tux', quantity: 1 };
     const commands: OrderCommand[] = [
@@ -43,7 +43,7 @@ describe('an order', () => {
     expect(answer).toMatchObject({ kind: 'placed', orderNumber, replayed: true });
   });
 
-  it('is placed once for both spellings of its key, also when both come at the same time', async () => {
+  it('is placed once for both spellings of its key, even when they arrive concurrently', async () => {
     const group = new ScriptedGroup(new FakeCatalog({ tux: 9 }));
     const replica = group.addReplica('order-a');
     await group.elect(replica);

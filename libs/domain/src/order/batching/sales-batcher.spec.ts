@@ -25,7 +25,7 @@ const wish = (key: string) => ({ key, name: 'tux', quantity: 1 });
 const soon = () => performance.now() + 600_000;
 
 describe('orders in a session', () => {
-  it('take one entry each, after the entry that marks the session', async () => {
+  it('take one log entry each, after the entry that marks the session', async () => {
     const { group, one } = await groupOfTwo();
     await untilOpen(one);
 

@@ -29,7 +29,7 @@ function watchDebits(...fates: 'break'[]) {
 }
 
 describe('intents that an earlier release has left open', () => {
-  it('are settled when the catalog is back, and their shoppers get the numbers', async () => {
+  it('are settled when the catalog is back, and their clients receive the order numbers', async () => {
     group.leaveIntent(wish('old'));
     catalog.isDown = true;
     await group.elect(one);

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import type { SnapshotParts } from '@quorumkit/leader/internal';
 import { OrderLedger } from './order-ledger.js';
 
-/** Orders enough for full blocks of orders and of keys. */
+/** Enough orders to fill whole blocks of orders and of keys. */
 const orderCount = 70_000;
 
 class PartsInMemory implements SnapshotParts {
@@ -19,7 +19,7 @@ class PartsInMemory implements SnapshotParts {
   }
 }
 
-/** Sales in entries of at most a thousand; order `n` has the key `key-<n>`. */
+/** Applies sales in entries of at most 1,000. Order `n` has the key `key-<n>`. */
 function sell(ledger: OrderLedger, from: number, to: number): void {
   for (let first = from; first < to; first += 1000) {
     const sales = Array.from({ length: Math.min(1000, to - first) }, (_unused, at) => ({
@@ -35,7 +35,7 @@ function sell(ledger: OrderLedger, from: number, to: number): void {
 }
 
 describe('a large ledger', () => {
-  it('hands full blocks to the snapshot’s parts once, and is restored from them', () => {
+  it('writes each full block to the snapshot’s parts once, and is restored from them', () => {
     const ledger = new OrderLedger();
     const parts = new PartsInMemory();
     sell(ledger, 0, orderCount);

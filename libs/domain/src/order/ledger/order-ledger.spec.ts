@@ -23,7 +23,7 @@ function ledgerWithLog(ledger = new OrderLedger()) {
 }
 
 describe('intents', () => {
-  it('names an intent by the index of its entry', () => {
+  it('identifies an intent by the log index of its entry', () => {
     const { intent, skipEntries, ledger } = ledgerWithLog();
 
     skipEntries(4);

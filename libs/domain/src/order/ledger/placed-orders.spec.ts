@@ -22,7 +22,7 @@ describe('placed orders', () => {
     );
   });
 
-  it.each([-1, 0.5, 3, NaN])('have none with the number %p', (number) => {
+  it.each([-1, 0.5, 3, NaN])('do not include the number %p', (number) => {
     const orders = new PlacedOrders();
     for (let count = 0; count < 3; count++) orders.place({ name: 'tux', quantity: 1 });
 

@@ -37,7 +37,7 @@ export async function shop(group: ScriptedGroup, order: OrderRequest): Promise<F
         await soon();
     }
   }
-  throw new Error(`The order of ${order.key} was not answered in 500 attempts.`);
+  throw new Error(`The order of ${order.key} got no final response in 500 attempts.`);
 }
 
 /** Resolves when the condition is true. It polls on a timer, so all pending work can run between two checks. */
@@ -53,7 +53,7 @@ async function untilGone(group: ScriptedGroup, asked: NonNullable<ScriptedGroup[
   const giveUpAt = performance.now() + patienceMs;
   while (group.leader === asked && asked.isAlive) {
     // Throw, because a test that kept waiting would hide the defect and keep running after it has ended.
-    if (performance.now() > giveUpAt) throw new Error(`${asked.id} leads and has not answered for ${patienceMs} ms.`);
+    if (performance.now() > giveUpAt) throw new Error(`${asked.id} is the leader and has not responded for ${patienceMs} ms.`);
     await soon();
   }
   // A deposed leader can still get a valid outcome from the log, so give it a moment to respond.
