@@ -15,6 +15,7 @@ const boundaries = [
   { sourceTag: 'layer:contracts', onlyDependOnLibsWithTags: [] },
   { sourceTag: 'layer:report', onlyDependOnLibsWithTags: [] },
   { sourceTag: 'layer:service', onlyDependOnLibsWithTags: ['layer:contracts'] },
+  { sourceTag: 'layer:toy-list', onlyDependOnLibsWithTags: ['layer:contracts'] },
   { sourceTag: 'layer:domain', onlyDependOnLibsWithTags: ['layer:contracts', 'layer:nest'] },
   {
     sourceTag: 'layer:cluster',

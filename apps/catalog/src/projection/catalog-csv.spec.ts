@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import type { ProductFigures } from '@toystore/domain/catalog';
-import { parseToys } from '../toys/toys-csv.js';
+import { parseToys } from '@toystore/toy-list';
 import { catalogCsv } from './catalog-csv.js';
 
 const names = ['Teddybär', 'bat; ball', '007', '=1+1', "'67 Mustang"];
@@ -18,5 +18,15 @@ describe('an exported toy list', () => {
     ['saved without the optional quotes', csv.replaceAll('"', '')],
   ])('is imported with the same names %s', (_, text) => {
     expect(parseToys(Buffer.from(text))).toMatchObject({ kind: 'valid', toys: names.map((name) => ({ name })) });
+  });
+
+  it('is imported with the same names, quantities and prices, and has no cell that starts a formula', () => {
+    const names = ['=1+1', "'=1+1", '@x', '-5', '"big" bear', 'Lego® car (red), 3+', "'tux'", 'a;b', '007'];
+
+    const copy = catalogCsv(names.map((name) => ({ name, current: 1000, priceCents: 123456 }) as ProductFigures));
+
+    const toys = names.map((name) => ({ name, quantity: 1000, priceCents: 123456 }));
+    expect(parseToys(copy)).toMatchObject({ kind: 'valid', toys });
+    expect(copy).not.toMatch(/^[=@+-]/m);
   });
 });

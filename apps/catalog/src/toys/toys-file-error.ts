@@ -1,6 +1,5 @@
 import { InitialStockError } from '@toystore/domain/catalog';
-import { problemLines } from './problem-lines.js';
-import type { InvalidList } from './toys-csv.js';
+import { type InvalidList, problemLines } from '@toystore/toy-list';
 
 const howToPass =
   "Choose an option for each problem and add it to TOYS_CSV_OPTIONS, as in TOYS_CSV_OPTIONS='OPTION …'.";

@@ -3,12 +3,9 @@ import { join } from 'node:path';
 import { Logger } from '@nestjs/common';
 import type { InitialStock } from '@toystore/domain/catalog';
 import { type FirstImport, firstImportFile, toyListBytesMax, toyListReadingLines } from '@toystore/contracts';
+import { comparedWithStore, optionsInSetting, type ParsedList, parseToys, type Toy, ToyListError } from '@toystore/toy-list';
 import type { CatalogConfig } from '../config/catalog.config.js';
-import { comparedWithStore } from './list-currency.js';
-import { optionsInSetting } from './list-options.js';
-import { parseToys, type Toy, type ToysFile as ParsedList } from './toys-csv.js';
 import { ToysFileError } from './toys-file-error.js';
-import { ToyListError } from './toys-problem.js';
 
 type ToysFileSettings = Pick<
   CatalogConfig,

@@ -8,15 +8,12 @@ import {
   StockStateMachine,
 } from '@toystore/domain/catalog';
 import { ProblemError } from '@toystore/service';
+import { comparedWithStore, optionsInQuery, type ParsedList, parseToys, problemLines } from '@toystore/toy-list';
 import { type CatalogConfig, catalogConfig } from '../config/catalog.config.js';
 import { openEpoch } from '../stock/open-epoch.js';
 import { operatorDeadline } from '../stock/operator-deadline.js';
 import { catalogCsv } from '../projection/catalog-csv.js';
 import { repeatLater } from '../stock/repeat-later.js';
-import { comparedWithStore } from './list-currency.js';
-import { optionsInQuery } from './list-options.js';
-import { problemLines } from './problem-lines.js';
-import { parseToys, type ToysFile } from './toys-csv.js';
 
 /** `/toys` exports the products as a toy list, and imports new toys and prices from one. */
 @Controller(catalogRoutes.toys)
@@ -65,7 +62,7 @@ export class ToysController {
   }
 }
 
-function toysIn(list: unknown, query: Record<string, unknown>): Extract<ToysFile, { kind: 'valid' }> {
+function toysIn(list: unknown, query: Record<string, unknown>): Extract<ParsedList, { kind: 'valid' }> {
   if (!Buffer.isBuffer(list))
     throw new ProblemError('unsupported-media-type', 'A toy list is sent as application/octet-stream.');
   const encoding = typeof query['encoding'] === 'string' ? query['encoding'] : undefined;

@@ -2,7 +2,7 @@
 // `node apps/store-e2e/src/earlier-release/pack.mjs 4 [checkout]` writes `fixtures/release-4.tar.gz`.
 // The default is this checkout. Release 1 is ee1dd80, 2 is 5c0d30e, 3 is 0bb942a, and 4 is f488cf2.
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath, URL } from 'node:url';
@@ -13,7 +13,7 @@ const archive = fileURLToPath(new URL(`../../fixtures/release-${process.argv[2]}
 const packages = {
   apps: ['catalog', 'frontend', 'order'],
   'node_modules/@quorumkit': ['cache', 'leader', 'raft'],
-  'node_modules/@toystore': ['cluster', 'contracts', 'demo', 'domain', 'service'],
+  'node_modules/@toystore': ['cluster', 'contracts', 'demo', 'domain', 'service', 'toy-list'],
 };
 const isLoaded = (file) =>
   /^dist\/.*\.js$|^src\/.*\.(?:html|css|svg)$/.test(file) && !/^dist\/(?:cjs|spec|trials)\/|\/testing\//.test(file);
@@ -22,6 +22,7 @@ const folder = mkdtempSync(join(tmpdir(), 'release-'));
 for (const [group, names] of Object.entries(packages)) {
   for (const name of names) {
     const source = join(checkout, group, name);
+    if (!existsSync(source)) continue; // An earlier release may not have this package.
     const { version, type, exports } = JSON.parse(readFileSync(join(source, 'package.json'), 'utf8'));
     write(join(folder, group, name, 'package.json'), JSON.stringify({ version, type, exports }));
     for (const file of readdirSync(source, { recursive: true }).filter(isLoaded))

@@ -1,5 +1,5 @@
 import { keyHeader } from './column-words.js';
-import { groupBy } from './group-by.js';
+import { groupBy } from '../group-by.js';
 import type { ListHeader } from './list-header.js';
 
 /** A row of the file that is not empty. */

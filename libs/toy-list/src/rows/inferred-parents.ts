@@ -1,10 +1,10 @@
-import { identifierHeader } from './column-words.js';
-import { folded } from './folded.js';
-import { groupBy } from './group-by.js';
-import { keyIn, keyIndexes, referencesIn } from './parent-references.js';
-import { inheritedCell, type ProductRow, type Row } from './product-rows.js';
-import { cellOf, cellsOf, type ToyColumns } from './toy-columns.js';
-import { ToyListError } from './toys-problem.js';
+import { identifierHeader } from '../table/column-words.js';
+import { folded } from '../cells/folded.js';
+import { groupBy } from '../group-by.js';
+import { keyIn, keyIndexes, referencesIn } from '../table/parent-references.js';
+import { inheritedCell, type ProductRow, type Row } from '../table/product-rows.js';
+import { cellOf, cellsOf, type ToyColumns } from '../table/toy-columns.js';
+import { ToyListError } from '../toys-problem.js';
 
 /** The maximum number of parents above a row. */
 const depthMax = 8;

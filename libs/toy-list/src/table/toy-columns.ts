@@ -7,14 +7,14 @@ import {
   statusHeader,
   variantNameHeader,
 } from './column-words.js';
-import { folded } from './folded.js';
+import { folded } from '../cells/folded.js';
 import type { ListHeader } from './list-header.js';
 import type { AssignableRole, ListOptions } from './list-options.js';
 import { keyIndexes, referencesIn } from './parent-references.js';
-import { withoutCurrency } from './price-cell.js';
+import { withoutCurrency } from '../cells/price-cell.js';
 import { kindOf, parentColumnIn, type Row } from './product-rows.js';
 import { flagOf } from './status-words.js';
-import { quoted, ToyListError } from './toys-problem.js';
+import { quoted, ToyListError } from '../toys-problem.js';
 
 export const requiredRoles = ['name', 'quantity', 'price'] as const;
 export type RequiredRole = (typeof requiredRoles)[number];

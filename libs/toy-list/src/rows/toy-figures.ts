@@ -1,13 +1,13 @@
 import { parsePriceCents, priceCentsMax } from '@toystore/contracts';
-import { percentHeader } from './column-words.js';
-import { type Decimal, type DecimalMark, readNumber, settle } from './decimal-number.js';
-import { folded } from './folded.js';
-import type { ListOptions } from './list-options.js';
-import { currencyCodeOf, currencyInHeader, isSameCurrency, readPriceCell } from './price-cell.js';
-import { inheritedCell, type ProductRow } from './product-rows.js';
-import { flagOf } from './status-words.js';
-import { cellOf, cellsOf, type Role, type ToyColumns } from './toy-columns.js';
-import { type Choice, quoted, type ToyProblem } from './toys-problem.js';
+import { percentHeader } from '../table/column-words.js';
+import { type Decimal, type DecimalMark, readNumber, settle } from '../cells/decimal-number.js';
+import { folded } from '../cells/folded.js';
+import type { ListOptions } from '../table/list-options.js';
+import { currencyCodeOf, currencyInHeader, isSameCurrency, readPriceCell } from '../cells/price-cell.js';
+import { inheritedCell, type ProductRow } from '../table/product-rows.js';
+import { flagOf } from '../table/status-words.js';
+import { cellOf, cellsOf, type Role, type ToyColumns } from '../table/toy-columns.js';
+import { type Choice, quoted, type ToyProblem } from '../toys-problem.js';
 
 /** A quantity or a price in cents. `note` says how it was derived, if the cell does not show it. */
 export type Figure =

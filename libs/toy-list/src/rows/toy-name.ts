@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { decodeHTMLStrict } from 'entities';
 import { fromSpreadsheetText, productNameLengthMax } from '@toystore/contracts';
-import { inheritedCell, type ProductRow } from './product-rows.js';
-import { cellsOf, type ToyColumns } from './toy-columns.js';
+import { inheritedCell, type ProductRow } from '../table/product-rows.js';
+import { cellsOf, type ToyColumns } from '../table/toy-columns.js';
 
 /** A toy's name in two parts, so that shortening keeps what tells variants apart. */
 export interface ToyName {

@@ -7,14 +7,14 @@ import {
   percentHeader,
   salePriceHeader,
   suggests,
-} from './column-words.js';
-import { readNumber, settle } from './decimal-number.js';
-import { folded } from './folded.js';
-import { readPriceCell } from './price-cell.js';
-import { inheritedCell, type ProductRow } from './product-rows.js';
-import { isForSale, statusOf } from './status-words.js';
-import type { Role, ToyColumns } from './toy-columns.js';
-import type { Choice } from './toys-problem.js';
+} from '../table/column-words.js';
+import { readNumber, settle } from '../cells/decimal-number.js';
+import { folded } from '../cells/folded.js';
+import { readPriceCell } from '../cells/price-cell.js';
+import { inheritedCell, type ProductRow } from '../table/product-rows.js';
+import { isForSale, statusOf } from '../table/status-words.js';
+import type { Role, ToyColumns } from '../table/toy-columns.js';
+import type { Choice } from '../toys-problem.js';
 
 /*
  * Users paste the option that a message suggests. An option is therefore suggested only if the header and the values of

@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import { readCodePage } from './code-page.js';
-import { ToyListError } from './toys-problem.js';
+import { ToyListError } from '../toys-problem.js';
 
 /** Other file formats that spreadsheet programs save, identified by their first bytes. */
 const otherFiles: readonly (readonly [name: string, begin: readonly number[]])[] = [

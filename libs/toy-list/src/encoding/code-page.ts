@@ -1,4 +1,4 @@
-import { quoted, ToyListError } from './toys-problem.js';
+import { quoted, ToyListError } from '../toys-problem.js';
 
 /**
  * The Windows code pages of Europe and the Americas. Pages of the same region map most non-ASCII bytes to the same

@@ -1,5 +1,5 @@
 import { suggests } from './column-words.js';
-import { folded } from './folded.js';
+import { folded } from '../cells/folded.js';
 
 const setOf = (list: string): ReadonlySet<string> => new Set(list.split(/\s*[|\n]\s*/).map(folded));
 

@@ -1,14 +1,14 @@
 import { CsvError, parse } from 'csv-parse/sync';
 import { toyListColumnsMax } from '@toystore/contracts';
 import { formerPriceHeader, identifierHeader, suggests } from './column-words.js';
-import { folded } from './folded.js';
+import { folded } from '../cells/folded.js';
 import { ListHeader } from './list-header.js';
 import type { ListOptions } from './list-options.js';
-import { readPriceCell } from './price-cell.js';
+import { readPriceCell } from '../cells/price-cell.js';
 import type { Row } from './product-rows.js';
 import { flagOf } from './status-words.js';
 import { requiredColumns, type RequiredRole, requiredRoles } from './toy-columns.js';
-import { type Choice, quoted, samples, ToyListError, type ToyProblem } from './toys-problem.js';
+import { type Choice, quoted, samples, ToyListError, type ToyProblem } from '../toys-problem.js';
 
 const separators = [',', ';', '\t'] as const;
 /** The optional first line, such as `sep=;`, with which Excel declares the separator. */

@@ -1,5 +1,5 @@
 import type { ToyListReading } from '@toystore/contracts';
-import { isSameCurrency } from './price-cell.js';
+import { isSameCurrency } from '../cells/price-cell.js';
 
 /** Adds `storeCurrency` to the report if the list shows a currency that is not the store's. */
 export function comparedWithStore(reading: ToyListReading, storeCurrency: string): ToyListReading {

@@ -1,5 +1,5 @@
-import { folded, matchesPattern } from './folded.js';
-import { quoted } from './toys-problem.js';
+import { folded, matchesPattern } from '../cells/folded.js';
+import { quoted } from '../toys-problem.js';
 
 /** Characters that sh, PowerShell or cmd interpret inside double quotes, or that end the quotes. */
 const unsafe = /[\p{C}"'`$!\\‘’‚“”„]|%(?=.*%)/gu;

@@ -1,12 +1,12 @@
-import { identifierHeader, optionHeader, optionLikeHeader, variantNameHeader } from './column-words.js';
-import { addToGroup, groupBy } from './group-by.js';
-import { describingOptions, linesOf, stockOf } from './inferred-parents.js';
-import { keyIn, keyIndexes, referencesIn } from './parent-references.js';
-import { inheritedCell, type ProductRow, type Row } from './product-rows.js';
-import type { RowSelection } from './rows-for-sale.js';
-import { cellOf, type ToyColumns } from './toy-columns.js';
-import { toyNameOf } from './toy-name.js';
-import { quoted, type ToyProblem } from './toys-problem.js';
+import { identifierHeader, optionHeader, optionLikeHeader, variantNameHeader } from '../table/column-words.js';
+import { addToGroup, groupBy } from '../group-by.js';
+import { describingOptions, linesOf, stockOf } from '../rows/inferred-parents.js';
+import { keyIn, keyIndexes, referencesIn } from '../table/parent-references.js';
+import { inheritedCell, type ProductRow, type Row } from '../table/product-rows.js';
+import type { RowSelection } from '../rows/rows-for-sale.js';
+import { cellOf, type ToyColumns } from '../table/toy-columns.js';
+import { toyNameOf } from '../rows/toy-name.js';
+import { quoted, type ToyProblem } from '../toys-problem.js';
 
 /** Only this many characters of a name or an identifier are searched for the name of a parent. */
 const prefixLengthMax = 100;

@@ -1,7 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
 import { stringify } from 'csv-stringify/sync';
-import { catalogCsv } from '../projection/catalog-csv.js';
 import { parseToys } from './toys-csv.js';
 
 const problemsOf = (list: string | Uint8Array): readonly string[] => {
@@ -168,16 +167,6 @@ describe('parseToys', () => {
     ['too many toys', `name,quantity,price\n${'a,1,1\n'.repeat(10_001)}`, /more than 10000 products must be/],
   ])('rejects %s', (_what, list, problem) => {
     expect(problemsOf(list).join('\n')).toMatch(problem);
-  });
-
-  it('reads an exported toy list back unchanged', () => {
-    const names = ['=1+1', "'=1+1", '@x', '-5', '"big" bear', 'Lego® car (red), 3+', "'tux'", 'a;b', '007'];
-    const figures = { priceCents: 123456, initial: 0, restocked: 0, sold: 0, current: 1000, changedAt: 1 };
-
-    const copy = catalogCsv(names.map((name) => ({ name, ...figures })));
-
-    expect(toysOf(copy)).toEqual(names.map((name) => `${name} 1000 123456`));
-    expect(copy).not.toMatch(/^[=@+-]/m);
   });
 
   it('reads names that contain separators, whichever separator the file uses', () => {

@@ -1,7 +1,7 @@
 import { parseArgs } from 'node:util';
 import { type ToyListOptionName, toyListOptions, type ToyListOptions } from '@toystore/contracts';
-import type { DecimalMark } from './decimal-number.js';
-import { quoted, ToyListError } from './toys-problem.js';
+import type { DecimalMark } from '../cells/decimal-number.js';
+import { quoted, ToyListError } from '../toys-problem.js';
 
 /** The roles that `--column` can assign. */
 export const assignableRoles = [

@@ -1,9 +1,9 @@
 import type { ToyListReading } from '@toystore/contracts';
-import { optionsInSetting } from '../toys/list-options.js';
-import { problemLines } from '../toys/problem-lines.js';
-import { parseToys, type ToysFile } from '../toys/toys-csv.js';
+import { optionsInSetting } from '../table/list-options.js';
+import { problemLines } from '../list/problem-lines.js';
+import { parseToys, type ParsedList } from '../list/toys-csv.js';
 
-function valid(list: string, options: string): Extract<ToysFile, { kind: 'valid' }> {
+function valid(list: string, options: string): Extract<ParsedList, { kind: 'valid' }> {
   const file = parseToys(list, { options: optionsInSetting(options) });
   if (file.kind === 'invalid') throw new Error(problemLines(file, '').join('\n'));
   return file;

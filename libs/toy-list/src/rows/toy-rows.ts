@@ -1,13 +1,13 @@
 import { parseProductName, productNameLengthMax, productNameRule, type RowRemark } from '@toystore/contracts';
-import { identifierHeader, optionLikeHeader } from './column-words.js';
-import { groupBy } from './group-by.js';
-import type { ListOptions } from './list-options.js';
-import type { ProductRow } from './product-rows.js';
+import { identifierHeader, optionLikeHeader } from '../table/column-words.js';
+import { groupBy } from '../group-by.js';
+import type { ListOptions } from '../table/list-options.js';
+import type { ProductRow } from '../table/product-rows.js';
 import { isTotalRow } from './total-row.js';
-import { cellOf, type ToyColumns } from './toy-columns.js';
+import { cellOf, type ToyColumns } from '../table/toy-columns.js';
 import type { ToyFigures } from './toy-figures.js';
 import { isTooLong, shortenedNames, toyNameOf } from './toy-name.js';
-import { type Choice, clipped, quoted, type ToyProblem } from './toys-problem.js';
+import { type Choice, clipped, quoted, type ToyProblem } from '../toys-problem.js';
 
 /** One toy of a list. */
 export interface Toy {

@@ -1,17 +1,17 @@
 import { productsMax, type ToyListOptions, type ToyListReading } from '@toystore/contracts';
-import { parentsWithOwnStock, suspectedParents } from './doubtful-parents.js';
-import { type ListOptions, readListOptions } from './list-options.js';
+import { parentsWithOwnStock, suspectedParents } from '../ambiguities/doubtful-parents.js';
+import { type ListOptions, readListOptions } from '../table/list-options.js';
 import { listReading } from './list-reading.js';
-import { decodeList } from './list-text.js';
-import { selectRows } from './rows-for-sale.js';
-import { assignColumns } from './toy-columns.js';
-import { ToyFigures } from './toy-figures.js';
-import { readToyRows, type Toy } from './toy-rows.js';
-import { findToyTable } from './toy-table.js';
-import { clipped, ToyListError, type ToyProblem } from './toys-problem.js';
-import { undecidedColumns } from './undecided-columns.js';
+import { decodeList } from '../encoding/list-text.js';
+import { selectRows } from '../rows/rows-for-sale.js';
+import { assignColumns } from '../table/toy-columns.js';
+import { ToyFigures } from '../rows/toy-figures.js';
+import { readToyRows, type Toy } from '../rows/toy-rows.js';
+import { findToyTable } from '../table/toy-table.js';
+import { clipped, ToyListError, type ToyProblem } from '../toys-problem.js';
+import { undecidedColumns } from '../ambiguities/undecided-columns.js';
 
-export type { Toy } from './toy-rows.js';
+export type { Toy } from '../rows/toy-rows.js';
 
 /** A list that cannot be used. It has a `reading` if its columns could be assigned. */
 export interface InvalidList {
@@ -20,7 +20,7 @@ export interface InvalidList {
   readonly reading?: ToyListReading;
 }
 
-export type ToysFile =
+export type ParsedList =
   { readonly kind: 'valid'; readonly toys: readonly Toy[]; readonly reading: ToyListReading } | InvalidList;
 
 interface ParseOptions {
@@ -38,7 +38,7 @@ const rowsMax = 5 * productsMax;
  * Reads a toy list from the bytes or the text of a CSV file. The list is invalid as a whole if a row cannot be read, or
  * if an unused column could change what is sold and no option decides about it.
  */
-export function parseToys(list: Uint8Array | string, { encoding, options = {} }: ParseOptions = {}): ToysFile {
+export function parseToys(list: Uint8Array | string, { encoding, options = {} }: ParseOptions = {}): ParsedList {
   try {
     const text = typeof list === 'string' ? list.replace(/^\ufeff/, '') : decodeList(list, encoding);
     return readToys(text.replace(/\r\n?/g, '\n'), readListOptions(options));
@@ -48,7 +48,7 @@ export function parseToys(list: Uint8Array | string, { encoding, options = {} }:
   }
 }
 
-function readToys(text: string, options: ListOptions): ToysFile {
+function readToys(text: string, options: ListOptions): ParsedList {
   const { header, rows, above } = findToyTable(text, rowsMax, options);
   const columns = assignColumns(header, rows, options);
   const selection = selectRows(rows, columns);

@@ -1,5 +1,5 @@
 import { identifierHeader } from './column-words.js';
-import { groupBy } from './group-by.js';
+import { groupBy } from '../group-by.js';
 import type { ListHeader } from './list-header.js';
 import type { Row } from './product-rows.js';
 

@@ -1,6 +1,6 @@
 import { type RowRemark, type ToyListReading, toyListRowsReportedMax } from '@toystore/contracts';
-import { currencyCodeOf } from './price-cell.js';
-import type { Role, ToyColumns } from './toy-columns.js';
+import { currencyCodeOf } from '../cells/price-cell.js';
+import type { Role, ToyColumns } from '../table/toy-columns.js';
 
 /** The roles that reports call by a more general name. */
 const reportedAs: Partial<Record<Role, string>> = {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { toyListReadingLines } from '@toystore/contracts';
 import { messageOf, readingOf, toysOf } from '../testing/read-list.js';
-import { optionsInSetting } from './list-options.js';
+import { optionsInSetting } from '../table/list-options.js';
 
 describe('import options', () => {
   const sheet = 'Spis\nTowar;Sklep A;Sklep B;Kwota;W ofercie\nBąk;1;2;2,00 zł;tak\nBęben;4;;5,00 zł;nie\n';

@@ -1,14 +1,14 @@
 import { type Column, priceChoice, statusChoice, stockChoice } from './column-choices.js';
-import { discountHeader, legend, suggests, withoutTax, withTax } from './column-words.js';
-import { readNumber } from './decimal-number.js';
-import { folded } from './folded.js';
-import { linesOf } from './inferred-parents.js';
-import { readPriceCell } from './price-cell.js';
-import { inheritedCell, type ProductRow } from './product-rows.js';
-import { decidingCells, type RowSelection } from './rows-for-sale.js';
-import { flagOf, isForSale, statusOf } from './status-words.js';
-import type { Role, ToyColumns } from './toy-columns.js';
-import { samples, type ToyProblem } from './toys-problem.js';
+import { discountHeader, legend, suggests, withoutTax, withTax } from '../table/column-words.js';
+import { readNumber } from '../cells/decimal-number.js';
+import { folded } from '../cells/folded.js';
+import { linesOf } from '../rows/inferred-parents.js';
+import { readPriceCell } from '../cells/price-cell.js';
+import { inheritedCell, type ProductRow } from '../table/product-rows.js';
+import { decidingCells, type RowSelection } from '../rows/rows-for-sale.js';
+import { flagOf, isForSale, statusOf } from '../table/status-words.js';
+import type { Role, ToyColumns } from '../table/toy-columns.js';
+import { samples, type ToyProblem } from '../toys-problem.js';
 
 type Likeness = 'status' | 'price' | 'quantity';
 

@@ -1,11 +1,11 @@
 import type { RowRemark } from '@toystore/contracts';
-import { identifierHeader, parentHeader } from './column-words.js';
-import { folded, matchesPattern } from './folded.js';
+import { identifierHeader, parentHeader } from '../table/column-words.js';
+import { folded, matchesPattern } from '../cells/folded.js';
 import { withInferredParents } from './inferred-parents.js';
-import { inheritedCell, type ProductRow, productRows, type Row, type RowKind } from './product-rows.js';
-import { flagOf, isForSale, statusOf } from './status-words.js';
-import { cellOf, cellsOf, type Role, type ToyColumns } from './toy-columns.js';
-import { clipped, quoted } from './toys-problem.js';
+import { inheritedCell, type ProductRow, productRows, type Row, type RowKind } from '../table/product-rows.js';
+import { flagOf, isForSale, statusOf } from '../table/status-words.js';
+import { cellOf, cellsOf, type Role, type ToyColumns } from '../table/toy-columns.js';
+import { clipped, quoted } from '../toys-problem.js';
 
 /** The rows that become toys, and the others with the reason. */
 export interface RowSelection {

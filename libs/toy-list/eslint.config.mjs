@@ -1,0 +1,14 @@
+import workspace from '../../eslint.config.mjs';
+import { layers } from '../../tools/eslint-layers.mjs';
+
+export default [
+  ...workspace,
+  layers(import.meta.dirname, [
+    ['list'], // runs the steps below, and reports the result
+    ['ambiguities'], // columns and rows that need a decision by the user
+    ['rows'],
+    ['table'],
+    ['cells', 'encoding'],
+    ['group-by', 'toys-problem'],
+  ]),
+];

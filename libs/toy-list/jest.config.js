@@ -1,0 +1,4 @@
+export default {
+  displayName: 'toy-list',
+  preset: '../../jest.preset.js',
+};
