@@ -131,6 +131,22 @@ export default tseslint.config(
     },
   },
   {
+    // Architecture invariant: the services use only the supported API of the published packages.
+    basePath: import.meta.dirname,
+    files: ['apps/{catalog,frontend,order}/src/**/*.ts'],
+    ignores: ['**/*.spec.ts', '**/testing/**'],
+    rules: {
+      '@typescript-eslint/no-restricted-imports': [
+        'error',
+        {
+          patterns: [
+            { regex: '^@quorumkit/.*/internal', message: 'Use a supported name, or export it from @toystore/cluster.' },
+          ],
+        },
+      ],
+    },
+  },
+  {
     // Architecture invariant: the consensus core and the cache core know no I/O, no clock and no randomness.
     // Without a base, paths would be read from the folder of the project that takes this configuration over.
     basePath: import.meta.dirname,

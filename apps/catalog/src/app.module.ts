@@ -1,8 +1,7 @@
 import { Module } from '@nestjs/common';
 import { ConditionalModule, ConfigModule } from '@nestjs/config';
 import { ScheduleModule } from '@nestjs/schedule';
-import { nodeFileOps } from '@quorumkit/leader/internal';
-import { IncomingCallsModule } from '@toystore/cluster';
+import { IncomingCallsModule, nodeFileOps } from '@toystore/cluster';
 import { HttpPipelineModule, isFlagOn, openDataFolder, ServiceModule } from '@toystore/service';
 import { AuditModule } from './audit/audit.module.js';
 import { type CatalogConfig, catalogConfig, schema } from './config/catalog.config.js';

@@ -1,7 +1,6 @@
 import { type DynamicModule, Module } from '@nestjs/common';
 import { ConditionalModule, ConfigModule } from '@nestjs/config';
-import { nodeFileOps } from '@quorumkit/leader/internal';
-import { IncomingCallsModule } from '@toystore/cluster';
+import { IncomingCallsModule, nodeFileOps } from '@toystore/cluster';
 import { HttpPipelineModule, isFlagOn, openDataFolder, ServiceModule } from '@toystore/service';
 import { AuditModule } from './audit/audit.module.js';
 import { type OrderConfig, orderConfig, schema } from './config/order.config.js';

@@ -29,6 +29,12 @@ const cases: readonly Case[] = [
   ['allows the demonstration in the root module of a service', '../apps/order/src/app.module.ts', demonstration],
   ['allows a supported name', tool, "export { Election } from '@quorumkit/leader';"],
   ['allows a name from an internal entry point', tool, "export { SystemClock } from '@quorumkit/leader/internal';"],
+  [
+    'rejects an internal entry point in a service',
+    '../apps/order/src/app.module.ts',
+    "export type { Leader } from '@quorumkit/leader/internal';",
+    'Use a supported name',
+  ],
   ['rejects a deprecated import', tool, "import { SystemClock as _C } from '@quorumkit/leader';", deprecated],
   ['rejects a deprecated re-export', tool, "export { SystemClock } from '@quorumkit/leader';", deprecated],
   ['rejects a deprecated type', tool, "import type { Gate as _G } from '@quorumkit/cache/testing';", 'Gate is dep'],

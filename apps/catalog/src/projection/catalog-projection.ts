@@ -1,5 +1,5 @@
 import { Inject, Injectable, Logger, type OnApplicationBootstrap, type OnApplicationShutdown } from '@nestjs/common';
-import { writeFileAtomically } from '@quorumkit/leader/internal';
+import { writeFileAtomically } from '@toystore/cluster';
 import { StockStateMachine } from '@toystore/domain/catalog';
 import { catalogCsv } from './catalog-csv.js';
 

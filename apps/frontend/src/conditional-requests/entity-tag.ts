@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { Version } from '@quorumkit/cache';
-import { formatVersion } from '@quorumkit/cache/internal';
+import { formatVersion } from '@toystore/cluster/cache';
 
 /**
  * Returns the strong ETag (RFC 9110 §8.8.3) of a response that is derived from the catalog's state. Like the ETag of a

@@ -1,5 +1,7 @@
-import type { DirectoryEvent } from '@quorumkit/leader/internal';
+import type { LeaderDirectoryOptions } from '@quorumkit/leader';
 import type { JsonLogger, LogLevel } from '@toystore/service';
+
+type DirectoryEvent = Parameters<NonNullable<LeaderDirectoryOptions['trace']>>[0];
 
 /** The log level of each event. Events that occur frequently while there is no leader are logged at `debug`. */
 const levels: Readonly<Record<DirectoryEvent['kind'], LogLevel>> = {

@@ -1,8 +1,8 @@
 import { Module } from '@nestjs/common';
 import { LeaderDirectory } from '@quorumkit/leader';
+import { CoarseClock } from '@toystore/cluster';
 import { HmacAuthenticator, JsonLogger } from '@toystore/service';
 import { type FrontendConfig, frontendConfig } from '../config/frontend.config.js';
-import { CoarseClock } from './coarse-clock.js';
 import { traceTo } from './directory-trace.js';
 import { LeaderWatch } from './leader-watch.js';
 

@@ -10,7 +10,6 @@ import {
   ApiTags,
 } from '@nestjs/swagger';
 import { Cached, CacheInterceptor } from '@quorumkit/cache';
-import type { CachedResult } from '@quorumkit/cache/internal';
 import {
   headerNames,
   parsePage,
@@ -31,7 +30,7 @@ import { compressedBytesMin } from './compressed-lists.js';
 import { productKeyInPath } from '@toystore/domain/products';
 import { productView } from './product-mapping.js';
 import { ProductListQuery, ProductParams } from './product-params.js';
-import { ProductsService } from './products.service.js';
+import { type ProductResult, ProductsService } from './products.service.js';
 import { unknownProduct } from './unknown-product.js';
 
 @ApiTags('products')
@@ -95,7 +94,7 @@ export class ProductsController {
   product(
     @Param() params: ProductParams,
     @Headers(headerNames.minCatalogSeq) minimumVersion: string | undefined,
-  ): Promise<CachedResult<ProductAnswer>> {
+  ): Promise<ProductResult> {
     // The pipe has validated the name. Parsing normalizes it to NFC.
     const name = parseProductName(params.name) as ProductName;
     return this.products.find(name, { hasMinimumVersion: minimumVersion !== undefined });

@@ -1,6 +1,5 @@
 import { Injectable } from '@nestjs/common';
 import { absent, versioned } from '@quorumkit/cache';
-import type { CachedResult } from '@quorumkit/cache/internal';
 import {
   type ProductAnswer,
   type ProductName,
@@ -13,6 +12,9 @@ import { CatalogReader } from '../catalog/catalog-reader.js';
 import { productView } from './product-mapping.js';
 import { SuggestionsService } from './suggestions.service.js';
 import { unknownProduct } from './unknown-product.js';
+
+/** A product or its absence, with the catalog's version. */
+export type ProductResult = ReturnType<typeof versioned<ProductAnswer> | typeof absent>;
 
 /** Reads products from the catalog. Both methods report a failure by throwing a `ProblemError`. */
 @Injectable()
@@ -35,7 +37,7 @@ export class ProductsService {
    * With `hasMinimumVersion`, cached suggestions are bypassed, because the client may have seen a newer version than
    * theirs.
    */
-  async find(name: ProductName, { hasMinimumVersion = false } = {}): Promise<CachedResult<ProductAnswer>> {
+  async find(name: ProductName, { hasMinimumVersion = false } = {}): Promise<ProductResult> {
     const suggestion = hasMinimumVersion ? undefined : await this.suggestions.cached(name);
     if (suggestion !== undefined) throw unknownProduct(name, suggestion);
     const answer = await this.catalog.product(name);

@@ -1,7 +1,7 @@
 import { CACHE_MANAGER } from '@nestjs/cache-manager';
 import { Inject, Injectable } from '@nestjs/common';
 import { type Version, versioned } from '@quorumkit/cache';
-import { variantOf } from '@quorumkit/cache/internal';
+import { variantOf } from '@toystore/cluster/cache';
 import { productKey } from '@toystore/domain/products';
 import type { Cache } from 'cache-manager';
 import { CatalogReader } from '../catalog/catalog-reader.js';

@@ -1,8 +1,9 @@
 import type { LogStore, PeerTransport } from '@quorumkit/leader';
-import type { PeerReceiver, PortDecorators } from '@quorumkit/leader/internal';
+import type { PortDecorators } from '@toystore/cluster';
 import type { FaultBoard } from '@toystore/service';
 import { withMethods } from '../replication/with-methods.js';
 
+type PeerReceiver = Parameters<PeerTransport['open']>[0];
 type Envelope = Parameters<PeerTransport['send']>[0];
 type Message = Envelope['message'];
 type Batch = Parameters<LogStore['append']>[0];

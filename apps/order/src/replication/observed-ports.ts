@@ -1,5 +1,5 @@
 import type { LogStore, PeerTransport } from '@quorumkit/leader';
-import type { PortDecorators } from '@quorumkit/leader/internal';
+import type { PortDecorators } from '@toystore/cluster';
 import type { Observer } from '@toystore/domain/observer';
 import { withMethods } from './with-methods.js';
 

@@ -1,6 +1,6 @@
 import { Module } from '@nestjs/common';
 import { LeaderModule, type LeaderModuleOptions, raft } from '@quorumkit/leader';
-import type { PortDecorators } from '@quorumkit/leader/internal';
+import type { PortDecorators } from '@toystore/cluster';
 import { engineOfMember } from '@toystore/cluster/engine';
 import { OBSERVER, type Observer } from '@toystore/domain/observer';
 import { HmacAuthenticator, METRICS_REGISTRY } from '@toystore/service';
