@@ -247,7 +247,7 @@ describe('/toys', () => {
     const app = await start();
     await app.debit([sale]);
 
-    const asked = await app.sendToys(list, 'apply=false');
+    const preview = await app.sendToys(list, 'apply=false');
     const before = await app.get('/products/owl');
     const done = await app.sendToys(list, 'apply=true');
 
@@ -258,7 +258,7 @@ describe('/toys', () => {
       unlisted: 1,
     };
     const reading = expect.objectContaining({ columnsIgnored: [], skippedCount: 0 });
-    expect(asked).toEqual({ status: 200, body: { applied: false, ...changes, reading } });
+    expect(preview).toEqual({ status: 200, body: { applied: false, ...changes, reading } });
     expect(before.status).toBe(404);
     expect(done).toEqual({ status: 200, body: { applied: true, ...changes, reading } });
     expect((await (await restart()).get('/products')).body['products']).toEqual([
@@ -271,10 +271,10 @@ describe('/toys', () => {
   it('rejects the whole list if it has an error, and reports where the error is', async () => {
     const app = await start();
 
-    const answer = await app.sendToys(`${list}cat;1;free\n`, 'apply=true');
+    const response = await app.sendToys(`${list}cat;1;free\n`, 'apply=true');
 
-    expect(answer).toMatchObject({ status: 400, body: problem('validation-failed') });
-    expect(answer.body['detail']).toMatch(/nothing was changed: \n {2}line 4: price "free": it must be an amount/);
+    expect(response).toMatchObject({ status: 400, body: problem('validation-failed') });
+    expect(response.body['detail']).toMatch(/nothing was changed: \n {2}line 4: price "free": it must be an amount/);
     expect((await app.get('/products/owl')).status).toBe(404);
   });
 

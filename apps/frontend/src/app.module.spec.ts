@@ -24,13 +24,13 @@ const placed = { kind: 'placed', orderNumber: 0, replayed: false } as const;
 
 async function post(app: INestApplication, type: string | undefined, order: object = { name: 'tux', quantity: 1 }) {
   const headers: Record<string, string> = type === undefined ? {} : { 'content-type': type };
-  const answer = await fetch(`${await app.getUrl()}/orders`, {
+  const reply = await fetch(`${await app.getUrl()}/orders`, {
     method: 'POST',
     headers,
     body: Buffer.from(JSON.stringify(order)),
   });
-  await answer.text();
-  return answer.status;
+  await reply.text();
+  return reply.status;
 }
 
 describe.each(['application/json', 'application/x-www-form-urlencoded', undefined])('an order sent as %s', (type) => {
@@ -151,9 +151,9 @@ it('boots with only its configuration replaced, on a plain adapter, and calls th
   });
   await application.init();
 
-  const answer = await application.inject('/products/tux');
+  const reply = await application.inject('/products/tux');
   await peer.stop();
 
-  expect(answer.json()).toEqual({ data: { name: 'tux', price: 25.99, quantity: 3 } });
+  expect(reply.json()).toEqual({ data: { name: 'tux', price: 25.99, quantity: 3 } });
   expect(called).toEqual([`${url}/products/tux`]);
 });

@@ -3,7 +3,7 @@ import { ConfigModule } from '@nestjs/config';
 import { ScheduleModule } from '@nestjs/schedule';
 import { HttpPipelineModule, isFlagOn, ServiceModule } from '@toystore/service';
 import { cacheFacts } from './cache/cache-facts.js';
-import { cacheRefusal } from './cache/cache-refusal.js';
+import { cacheProblem } from './cache/cache-problem.js';
 import { type FrontendConfig, frontendConfig, schema } from './config/frontend.config.js';
 import { DocsModule } from './docs/docs.module.js';
 import { NominationModule } from './nomination/nomination.module.js';
@@ -19,7 +19,7 @@ import { StorefrontModule } from './storefront/storefront.module.js';
     ConfigModule.forRoot({ isGlobal: true, ignoreEnvFile: true, load: [frontendConfig] }),
     ScheduleModule.forRoot(),
     ServiceModule.forRootAsync({ inject: [frontendConfig.KEY], useFactory: (config: FrontendConfig) => config }),
-    HttpPipelineModule.forRoot({ kind: 'public', toProblem: cacheRefusal, answerFacts: cacheFacts }),
+    HttpPipelineModule.forRoot({ kind: 'public', toProblem: cacheProblem, answerFacts: cacheFacts }),
     ProductsModule,
     OrdersModule,
     StoreModule,

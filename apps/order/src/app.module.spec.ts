@@ -70,9 +70,9 @@ describe('POST /orders', () => {
   it.each(['', '""', '"  "', 'two words', 'x'.repeat(256)])('rejects the key %p', async (key) => {
     await start();
 
-    const answer = await order.place({ name: 'tux', quantity: 1 }, { 'idempotency-key': key });
+    const response = await order.place({ name: 'tux', quantity: 1 }, { 'idempotency-key': key });
 
-    expect(answer).toMatchObject({ status: 400, body: problem('invalid-idempotency-key') });
+    expect(response).toMatchObject({ status: 400, body: problem('invalid-idempotency-key') });
   });
 
   it('rejects a deadline that is not a number', async () => {
@@ -84,9 +84,9 @@ describe('POST /orders', () => {
   it('writes nothing for a deadline that has passed', async () => {
     await start();
 
-    const answer = await order.place({ name: 'tux', quantity: 1 }, { 'deadline-ms': '0' });
+    const response = await order.place({ name: 'tux', quantity: 1 }, { 'deadline-ms': '0' });
 
-    expect(answer).toMatchObject({ status: 503, body: problem('unavailable') });
+    expect(response).toMatchObject({ status: 503, body: problem('unavailable') });
     expect(order.app.get(Leadership).unrecordedCount).toBe(0);
   });
 
@@ -110,10 +110,10 @@ describe('POST /orders', () => {
     const open = order.place({ name: 'tux', quantity: 1 }, { 'idempotency-key': 'open', 'deadline-ms': '60000' });
     await until(() => !reachability.isReachable, 'the catalog is believed unreachable');
 
-    const refused = await order.place({ name: 'tux', quantity: 1 }, { 'idempotency-key': 'new' });
+    const rejected = await order.place({ name: 'tux', quantity: 1 }, { 'idempotency-key': 'new' });
 
-    expect(refused).toMatchObject({ status: 503, body: problem('unavailable') });
-    expect(refused.headers['retry-after']).toBe('1');
+    expect(rejected).toMatchObject({ status: 503, body: problem('unavailable') });
+    expect(rejected.headers['retry-after']).toBe('1');
     expect(['open', 'new'].map((key) => leadership.sales?.isPending(key))).toEqual([true, false]);
     catalog.at = () => 'go on';
     expect(await open).toMatchObject({ status: 200, body: { order_number: 0 } });
@@ -152,7 +152,7 @@ describe('POST /orders', () => {
     release();
 
     expect(third).toMatchObject({ status: 429, body: problem('overloaded') });
-    expect((await Promise.all(taken)).map((answer) => answer.status)).toEqual([200, 200]);
+    expect((await Promise.all(taken)).map((response) => response.status)).toEqual([200, 200]);
   });
 
   it('rejects new orders while too many wait for the catalog', async () => {
@@ -179,10 +179,10 @@ describe('a follower', () => {
     await order.app.get(Leadership).leave();
 
     const placed = await order.place({ name: 'tux', quantity: 1 }, { 'idempotency-key': 'b' });
-    const asked = await order.get('/orders/0');
+    const lookup = await order.get('/orders/0');
 
     expect(placed).toMatchObject({ status: 421, body: problem('not-leader') });
-    expect(asked).toMatchObject({ status: 421, body: problem('not-leader') });
+    expect(lookup).toMatchObject({ status: 421, body: problem('not-leader') });
     expect((await order.get('/orders?after=-1')).body).toMatchObject({
       orders: [{ number: 0, name: 'tux', quantity: 1 }],
     });

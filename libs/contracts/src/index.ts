@@ -1,7 +1,7 @@
 export { CatalogAudit, ProductAudit } from './audit/catalog-audit.js';
 export { OrderAudit, SoldProduct } from './audit/order-audit.js';
 export { addToSoldDigest, emptySoldDigest, type Sale } from './audit/sold-digest.js';
-export type { Unavailable } from './clients/answer.js';
+export type { Unavailable } from './clients/read-response.js';
 export { callDeadlineMsDefault, type CallOptions } from './clients/call-sender.js';
 export {
   type CatalogAuditResult,

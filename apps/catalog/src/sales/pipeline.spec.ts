@@ -48,16 +48,16 @@ const request = (url: string, body: object) =>
   ({ method: 'POST', url, headers: { 'content-type': 'application/json' }, payload: JSON.stringify(body) }) as const;
 
 async function byHttp(url: string, body: object) {
-  const answer = await catalog.call(request(url, body));
-  return { status: answer.statusCode, hasVersion: 'min-catalog-seq' in answer.headers, body: answer.json() };
+  const response = await catalog.call(request(url, body));
+  return { status: response.statusCode, hasVersion: 'min-catalog-seq' in response.headers, body: response.json() };
 }
 
 async function byStream(url: string, body: object) {
-  const answer = await callOnStream(catalog.app, request(url, body));
+  const response = await callOnStream(catalog.app, request(url, body));
   return {
-    status: answer.status,
-    hasVersion: 'min-catalog-seq' in answer.headers,
-    body: JSON.parse(answer.body.toString()),
+    status: response.status,
+    hasVersion: 'min-catalog-seq' in response.headers,
+    body: JSON.parse(response.body.toString()),
   };
 }
 
@@ -66,9 +66,9 @@ describe.each([
   ['on a stream', byStream],
 ])('a sale %s', (_transport, send) => {
   it.each(['/sales', '/debits'] as const)('passes the global and the controller’s enhancers: %s', async (url) => {
-    const answer = await send(url, bodies[url]);
+    const response = await send(url, bodies[url]);
 
-    expect(answer.status).toBe(200);
+    expect(response.status).toBe(200);
     expect(probe.seen).toEqual(['middleware', 'guard', 'interceptor', 'pipe']);
     expect(onController.seen).toEqual(['guard', 'interceptor', 'pipe']);
     expect(await catalog.quantityOf('tux')).toBe(8);
@@ -76,10 +76,10 @@ describe.each([
 
   it.each(['/sales', '/debits'] as const)('is rejected by a guard and a filter: %s', async (url) => {
     probe.denies = true;
-    const answer = await send(url, bodies[url]);
+    const response = await send(url, bodies[url]);
     probe.denies = false;
 
-    expect([answer.status, await catalog.quantityOf('tux')]).toEqual([418, 10]);
+    expect([response.status, await catalog.quantityOf('tux')]).toEqual([418, 10]);
   });
 });
 

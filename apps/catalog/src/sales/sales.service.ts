@@ -73,8 +73,8 @@ export class SalesService {
 
   /** Allows entries of `version` in the catalog's log, provided that every catalog supports that version. */
   async raiseLogVersion(version: number): Promise<void> {
-    const obstacle = await this.logVersion.obstacleTo(version);
-    if (obstacle !== undefined) throw new ProblemError('not-implemented', obstacle);
+    const blocker = await this.logVersion.obstacleTo(version);
+    if (blocker !== undefined) throw new ProblemError('not-implemented', blocker);
     await this.write('The version is not recorded yet', () => this.logVersion.raiseTo(version));
   }
 

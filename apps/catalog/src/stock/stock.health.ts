@@ -23,11 +23,11 @@ export class StockHealth implements OnModuleInit {
 
   private checkLog(): ReadinessResult {
     const [group] = this.groupHealth.check({ group: 'catalog' });
-    const obstacle = group?.obstacle?.why;
+    const blocker = group?.obstacle?.why;
     // A catalog that cannot write sells nothing, but it still serves reads.
-    if (this.epoch.isOpen) return obstacle === undefined ? { ready: true } : { ready: true, lacks: obstacle };
+    if (this.epoch.isOpen) return blocker === undefined ? { ready: true } : { ready: true, lacks: blocker };
     // A stand-by that is up to date is as ready as the leader.
     if (this.leadership.hasStandBys && group?.ready === true && this.machine.ledger.isLoaded) return { ready: true };
-    return { ready: false, reason: obstacle ?? 'the log is not applied yet' };
+    return { ready: false, reason: blocker ?? 'the log is not applied yet' };
   }
 }

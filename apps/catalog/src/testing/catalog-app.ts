@@ -93,14 +93,14 @@ export class CatalogApp {
     const {
       statusCode,
       json,
-      headers: answered,
+      headers: responseHeaders,
     } = await this.call({
       method: 'POST',
       url: '/debits',
       headers,
       payload: JSON.stringify(body),
     });
-    return { status: statusCode, body: json<Record<string, unknown>>(), version: answered['min-catalog-seq'] };
+    return { status: statusCode, body: json<Record<string, unknown>>(), version: responseHeaders['min-catalog-seq'] };
   }
 
   /** Posts a toy list to `/toys`, with the import's parameters in `query`. */

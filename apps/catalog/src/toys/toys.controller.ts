@@ -49,7 +49,7 @@ export class ToysController {
         })
       : this.importToys.preview(toys);
     if (outcome.kind === 'too_many')
-      throw refused(`with it there would be ${outcome.count} toys, more than the catalog may have`);
+      throw invalidList(`with it there would be ${outcome.count} toys, more than the catalog may have`);
     const { added, repriced, unchanged, unlisted } = outcome.plan;
     return {
       applied,
@@ -69,9 +69,9 @@ function toysIn(list: unknown, query: Record<string, unknown>): Extract<ParsedLi
   const file = parseToys(list, { encoding, options: optionsInQuery(query) });
   if (file.kind === 'valid') return file;
   const lines = problemLines(file, 'Choose an option for each problem and add it to the command.');
-  throw refused(`\n${lines.join('\n')}`);
+  throw invalidList(`\n${lines.join('\n')}`);
 }
 
-function refused(why: string): ProblemError {
+function invalidList(why: string): ProblemError {
   return new ProblemError('validation-failed', `The toy list cannot be used; nothing was changed: ${why}`);
 }

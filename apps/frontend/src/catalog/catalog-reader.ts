@@ -41,14 +41,14 @@ export class CatalogReader {
 
   /** @param signal aborts the request before its deadline */
   product(name: ProductName, signal?: AbortSignal): Promise<StockResult> {
-    return this.ask((remainingMs) => this.catalog.getProduct(name, { deadlineMs: remainingMs, signal }));
+    return this.query((remainingMs) => this.catalog.getProduct(name, { deadlineMs: remainingMs, signal }));
   }
 
   /** The catalog's response for a product that does not exist; undefined if it exists or the catalog is unavailable. */
   async absenceOf(name: string): Promise<Extract<StockResult, { kind: 'absent' }> | undefined> {
     try {
-      const answer = await this.ask((remainingMs) => this.catalog.getProduct(name, { deadlineMs: remainingMs }));
-      return answer.kind === 'absent' ? answer : undefined;
+      const response = await this.query((remainingMs) => this.catalog.getProduct(name, { deadlineMs: remainingMs }));
+      return response.kind === 'absent' ? response : undefined;
     } catch (error) {
       // The caller only needs a suggestion for an order whose outcome is known, so this error must not fail it.
       if (error instanceof UnexpectedAnswerError) return undefined;
@@ -61,13 +61,13 @@ export class CatalogReader {
     const known = this.lists.get(page);
     if (known !== undefined) return known.run();
     const flights = new NextFlight(() =>
-      this.ask((remainingMs) => this.catalog.listProducts({ page, deadlineMs: remainingMs })),
+      this.query((remainingMs) => this.catalog.listProducts({ page, deadlineMs: remainingMs })),
     );
     this.lists.set(page, flights);
     return flights.run();
   }
 
-  private async ask<T>(question: (remainingMs: number) => Promise<T>): Promise<T | Unavailable> {
+  private async query<T>(question: (remainingMs: number) => Promise<T>): Promise<T | Unavailable> {
     const deadline = performance.now() + this.deadlineMs;
     try {
       return await question(this.deadlineMs).catch((error: unknown) => {

@@ -129,15 +129,15 @@ describe('the API document', () => {
       .get(Readiness, { strict: false })
       .register('catalog', () => (notReady === undefined ? { ready: true } : { ready: false, reason: notReady }));
 
-    const answer = await application.inject({
+    const reply = await application.inject({
       method: method as 'GET',
       url: exchange.url ?? path,
       headers: exchange.headers ?? {},
       ...(exchange.body !== undefined && { payload: exchange.body }),
     });
 
-    expect(String(answer.statusCode)).toBe(status);
-    const { statusCode, headers, body } = answer;
+    expect(String(reply.statusCode)).toBe(status);
+    const { statusCode, headers, body } = reply;
     expect(api.problemsOf(`${method} ${path}`, { status: statusCode, headers, body })).toEqual([]);
   });
 
@@ -158,13 +158,13 @@ describe('the API document', () => {
       group.play({ placements: [placed], lookups: [{ kind: 'absent' }] });
       group.isFull = false;
       const { body, headers = {} } = request;
-      const answer = await application.inject({
+      const reply = await application.inject({
         method: body === undefined ? 'GET' : 'POST',
         url,
         headers: { ...(body !== undefined && { 'content-type': 'application/json' }), ...headers },
         ...(body !== undefined && { payload: JSON.stringify(body) }),
       });
-      return group.placements.length + group.lookups.length > 0 ? 'taken' : answer.statusCode;
+      return group.placements.length + group.lookups.length > 0 ? 'taken' : reply.statusCode;
     };
     const placed = { kind: 'placed', orderNumber: 0, replayed: false } as const;
 

@@ -39,7 +39,7 @@ function documentOf(application: INestApplication, currency: string): StaticFile
   describeServiceRoutes(document);
   describeHeaders(document);
   describeOtherProblems(document);
-  refuseUnknownProperties(document);
+  rejectUnknownProperties(document);
   return staticFile(Buffer.from(JSON.stringify(document)), 'application/json; charset=utf-8');
 }
 
@@ -63,7 +63,7 @@ function describeOtherProblems(document: OpenAPIObject): void {
  * Forbids additional properties in request bodies. Responses stay open, because a later release may add fields to them
  * and existing clients must keep working.
  */
-function refuseUnknownProperties({ paths, components }: OpenAPIObject): void {
+function rejectUnknownProperties({ paths, components }: OpenAPIObject): void {
   for (const { post } of Object.values(paths)) {
     const { content } = (post?.requestBody ?? {}) as RequestBody;
     const name = content?.['application/json']?.schema?.$ref?.split('/').at(-1) ?? '';

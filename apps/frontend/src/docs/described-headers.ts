@@ -1,7 +1,7 @@
 import type { OpenAPIObject } from '@nestjs/swagger';
 
 type Operation = NonNullable<OpenAPIObject['paths'][string]['get']>;
-type Answer = Extract<Operation['responses'][string], { readonly description: string }>;
+type ApiResponse = Extract<Operation['responses'][string], { readonly description: string }>;
 
 interface DescribedHeader {
   readonly description: string;
@@ -16,7 +16,7 @@ const products = ['GET /products', 'GET /products/{name}'];
 const hasContents = (status: number): boolean => status === 200 || status === 304;
 
 /** The API's response headers. Headers that every HTTP server sends are omitted. */
-const ofAnswers: Readonly<Record<string, DescribedHeader>> = {
+const responseHeaders: Readonly<Record<string, DescribedHeader>> = {
   'Idempotency-Key': {
     description: 'The idempotency key of the order. Send the same key to retry the order safely.',
     type: 'string',
@@ -78,10 +78,10 @@ export function describeHeaders({ paths }: OpenAPIObject): void {
 }
 
 function describeIn({ responses }: Operation, operation: string): void {
-  for (const [status, answer] of Object.entries(responses)) {
-    const headers = Object.entries(ofAnswers).flatMap(([name, { description, type, isIn }]) =>
+  for (const [status, response] of Object.entries(responses)) {
+    const headers = Object.entries(responseHeaders).flatMap(([name, { description, type, isIn }]) =>
       isIn(operation, Number(status)) ? [[name, { description, schema: { type } }]] : [],
     );
-    if (headers.length > 0) (answer as Answer).headers = Object.fromEntries(headers) as NonNullable<Answer['headers']>;
+    if (headers.length > 0) (response as ApiResponse).headers = Object.fromEntries(headers) as NonNullable<ApiResponse['headers']>;
   }
 }

@@ -54,13 +54,13 @@ describe('the catalog’s DELETE', () => {
     ['HTTP', injectSigned],
     ['a stream', callOnStream],
   ])('passes guards and interceptors, drops the toy and is logged, over %s', async (_transport, send) => {
-    const answer = await send(internal, {
+    const response = await send(internal, {
       method: 'DELETE',
       url: sale,
       headers: { ...capability, 'session-id': 's1' },
     });
 
-    expect(answer.headers).toMatchObject({ 'cache-applied': 'dropped', 'cache-session': cache.stats().session });
+    expect(response.headers).toMatchObject({ 'cache-applied': 'dropped', 'cache-session': cache.stats().session });
     expect(cache.get('products/tux')).toBeUndefined();
     expect(probe.seen).toEqual(['guard', 'interceptor']);
     while (!lines.join('').includes('"request"')) await new Promise((resolve) => setImmediate(resolve));
@@ -68,9 +68,9 @@ describe('the catalog’s DELETE', () => {
   });
 
   it('does not exist on the public port', async () => {
-    const answer = await shop.inject({ method: 'DELETE', url: sale, headers: { ...capability, ...signed(sale) } });
+    const response = await shop.inject({ method: 'DELETE', url: sale, headers: { ...capability, ...signed(sale) } });
 
-    expect([answer.statusCode, cache.get('products/tux')]).toEqual([404, 10]);
+    expect([response.statusCode, cache.get('products/tux')]).toEqual([404, 10]);
   });
 
   it.each<[string, () => Record<string, string>]>([
@@ -81,11 +81,11 @@ describe('the catalog’s DELETE', () => {
     ['was signed long ago', () => signed(sale, { clockMs: () => Date.now() - 60_000 })],
     ['has the capability of another process', () => ({ ...signed(sale), 'cache-capability': 'x' })],
   ])('is rejected when it %s', async (_what, headers) => {
-    const answer = await internal.inject({ method: 'DELETE', url: sale, headers: { ...capability, ...headers() } });
+    const response = await internal.inject({ method: 'DELETE', url: sale, headers: { ...capability, ...headers() } });
 
-    expect(answer.statusCode).toBe(401);
-    expect(answer.headers['content-type']).toContain('application/problem+json');
-    expect(answer.headers['www-authenticate']).toMatch(/^(Toystore-2 realm="frontend-test"|Quorumkit realm="cache")/);
+    expect(response.statusCode).toBe(401);
+    expect(response.headers['content-type']).toContain('application/problem+json');
+    expect(response.headers['www-authenticate']).toMatch(/^(Toystore-2 realm="frontend-test"|Quorumkit realm="cache")/);
     expect(cache.get('products/tux')).toBe(10);
   });
 
@@ -106,9 +106,9 @@ describe('the catalog’s DELETE', () => {
       auth,
     });
 
-    const answer = await caller.call({ method: 'DELETE', path: sale, headers: capability, timeoutMs: 60_000 });
+    const response = await caller.call({ method: 'DELETE', path: sale, headers: capability, timeoutMs: 60_000 });
     await caller.close();
 
-    expect([answer.status, cache.get('products/tux')]).toEqual([204, undefined]);
+    expect([response.status, cache.get('products/tux')]).toEqual([204, undefined]);
   });
 });

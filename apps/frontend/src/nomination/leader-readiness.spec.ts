@@ -10,7 +10,7 @@ describe('the readiness of a frontend', () => {
     ['has just started', { hasFoundLeader: false, hasBeaten: false }, { ready: false }],
     ['found no leader within its first heartbeat', { hasFoundLeader: false, hasBeaten: true }, lacksLeader],
     ['has lost the leader', { hasFoundLeader: true, hasBeaten: false }, lacksLeader],
-  ])('when it %s', (_, found, said) => {
-    expect(leaderReadiness({ leader: undefined, ...found })).toMatchObject(said);
+  ])('when it %s', (_, found, expected) => {
+    expect(leaderReadiness({ leader: undefined, ...found })).toMatchObject(expected);
   });
 });

@@ -65,16 +65,16 @@ describe('the leader watch', () => {
 
   it('runs heartbeats in Nest’s scheduler, one at a time', async () => {
     let beats = 0;
-    let answer: () => void = () => undefined;
+    let response: () => void = () => undefined;
     const secondBeat = new Promise<void>((resolve) => {
-      answer = resolve;
+      response = resolve;
     });
     let release: () => void = () => undefined;
     const { application } = await watch({
       heartbeatIntervalMs: 1,
       checkLeader: () => {
         beats += 1;
-        if (beats === 2) answer();
+        if (beats === 2) response();
         return new Promise((resolve) => {
           release = resolve;
         });

@@ -30,10 +30,10 @@ describe('the lab page', () => {
     const member = { id: 'order-1', url: 'http://127.0.0.1:8091', priority: 1, kind: 'voter' as const };
     const application = await start({ members: [{ member, reply: { kind: 'silent', why: 'timeout' } }] });
 
-    const answer = await application.inject(publicRoutes.cluster);
+    const response = await application.inject(publicRoutes.cluster);
 
-    expect(answer.headers['cache-control']).toBe('no-store');
-    expect(answer.json()).toMatchObject({
+    expect(response.headers['cache-control']).toBe('no-store');
+    expect(response.json()).toMatchObject({
       data: {
         frontend: 'frontend-test',
         leader: null,
@@ -69,10 +69,10 @@ describe('the lab page', () => {
   });
 
   it('receives 404 for an invalid toy name', async () => {
-    const answer = await (await start()).inject('/lab/explain/%20');
+    const response = await (await start()).inject('/lab/explain/%20');
 
-    expect(answer.statusCode).toBe(404);
-    expect(answer.json()).toMatchObject({ type: expect.stringContaining('unknown-product') });
+    expect(response.statusCode).toBe(404);
+    expect(response.json()).toMatchObject({ type: expect.stringContaining('unknown-product') });
   });
 
   it.each(['POST', 'PUT', 'DELETE'] as const)('accepts no request that could change state: %s', async (method) => {

@@ -11,7 +11,7 @@ afterEach(async () => {
 });
 
 /** A leader directory whose members and leader the test sets. */
-class ToldDirectory {
+class FakeDirectory {
   leader: Leader = { id: 'order-1', url: '', term: 1 };
   known: readonly GroupMember[] = [];
 
@@ -30,7 +30,7 @@ class ToldDirectory {
 }
 
 function setUp() {
-  const directory = new ToldDirectory();
+  const directory = new FakeDirectory();
   const receivers: string[] = [];
   const sign = ({ receiver }: { readonly receiver: string }) => {
     receivers.push(receiver);
@@ -55,7 +55,7 @@ async function startReplica(name: string): Promise<LoopbackPeer & { readonly url
   return Object.assign(peer, { url });
 }
 
-const askLeader = (group: OrderGroupClient) =>
+const callLeader = (group: OrderGroupClient) =>
   group.call(async (leader) => {
     const found = await group.replica(leader).getOrder(0, { deadlineMs: 5000 });
     return found.kind === 'order' ? found.order.name : found.kind;
@@ -67,8 +67,8 @@ describe('OrderGroupClient', () => {
     const replica = await startReplica('tux');
     directory.leader = { id: 'order-4', url: replica.url, term: 7 };
 
-    expect(await askLeader(group)).toBe('tux');
-    expect(await askLeader(group)).toBe('tux');
+    expect(await callLeader(group)).toBe('tux');
+    expect(await callLeader(group)).toBe('tux');
     expect([replica.connections, receivers]).toEqual([1, ['order-4', 'order-4']]);
   });
 
@@ -77,10 +77,10 @@ describe('OrderGroupClient', () => {
     const [before, after] = [await startReplica('old'), await startReplica('new')];
 
     directory.leader = { id: 'order-1', url: before.url, term: 7 };
-    const first = await askLeader(group);
+    const first = await callLeader(group);
     directory.leader = { id: 'order-1', url: after.url, term: 8 };
 
-    expect([first, await askLeader(group)]).toEqual(['old', 'new']);
+    expect([first, await callLeader(group)]).toEqual(['old', 'new']);
   });
 
   it('returns the addresses of the current members', () => {
@@ -94,17 +94,17 @@ describe('OrderGroupClient', () => {
     const { directory, group } = setUp();
     const first = await startReplica('first');
     directory.leader = { id: 'order-1', url: first.url, term: 1 };
-    await askLeader(group);
+    await callLeader(group);
     const gone = await startReplica('gone');
     await gone.stop();
 
     for (let number = 2; number <= 18; number++) {
       directory.leader = { id: `order-${number}`, url: gone.url, term: number };
-      await expect(askLeader(group)).rejects.toThrow();
+      await expect(callLeader(group)).rejects.toThrow();
     }
     directory.leader = { id: 'order-1', url: first.url, term: 19 };
 
-    expect(await askLeader(group)).toBe('first');
+    expect(await callLeader(group)).toBe('first');
     expect(first.connections).toBe(2);
   });
 });

@@ -21,48 +21,48 @@ async function post(
 ) {
   group.play({ placements });
   const payload = typeof body === 'string' ? body : JSON.stringify(body);
-  const answer = await application.inject({
+  const response = await application.inject({
     method: 'POST',
     url: '/orders',
     headers: { 'content-type': 'application/json', ...headers },
     payload,
   });
-  return answer;
+  return response;
 }
 
 describe('POST /orders', () => {
   it('responds with the order number and the idempotency key', async () => {
-    const answer = await post([{ kind: 'placed', orderNumber: 0, replayed: false }], {
+    const response = await post([{ kind: 'placed', orderNumber: 0, replayed: false }], {
       headers: { 'idempotency-key': 'mine' },
     });
 
-    expect(answer.statusCode).toBe(200);
-    expect(answer.json()).toEqual({ data: { order_number: 0 } });
-    expect(answer.headers['idempotency-key']).toBe('mine');
-    expect(answer.headers['idempotency-replayed']).toBeUndefined();
+    expect(response.statusCode).toBe(200);
+    expect(response.json()).toEqual({ data: { order_number: 0 } });
+    expect(response.headers['idempotency-key']).toBe('mine');
+    expect(response.headers['idempotency-replayed']).toBeUndefined();
     expect(group.placements).toMatchObject([{ name: 'fox', quantity: 3, key: 'mine' }]);
   });
 
   it('generates an idempotency key if the client sent none, and returns it', async () => {
-    const answer = await post([{ kind: 'placed', orderNumber: 0, replayed: false }]);
+    const response = await post([{ kind: 'placed', orderNumber: 0, replayed: false }]);
 
-    expect(answer.headers['idempotency-key']).toMatch(uuid);
-    expect(group.placements[0]?.key).toBe(answer.headers['idempotency-key']);
+    expect(response.headers['idempotency-key']).toMatch(uuid);
+    expect(group.placements[0]?.key).toBe(response.headers['idempotency-key']);
   });
 
   it('returns the catalog version of the sale, for read-your-writes', async () => {
-    const answer = await post([{ kind: 'placed', orderNumber: 5, replayed: false, version: '3;41' }]);
+    const response = await post([{ kind: 'placed', orderNumber: 5, replayed: false, version: '3;41' }]);
 
-    expect(answer.headers['min-catalog-seq']).toBe('3;41');
-    expect(answer.json()).toEqual({ data: { order_number: 5 } });
+    expect(response.headers['min-catalog-seq']).toBe('3;41');
+    expect(response.json()).toEqual({ data: { order_number: 5 } });
   });
 
   it('marks a replayed response', async () => {
-    const answer = await post([{ kind: 'placed', orderNumber: 5, replayed: true }], {
+    const response = await post([{ kind: 'placed', orderNumber: 5, replayed: true }], {
       headers: { 'idempotency-key': 'mine' },
     });
 
-    expect(answer.headers['idempotency-replayed']).toBe('true');
+    expect(response.headers['idempotency-replayed']).toBe('true');
   });
 
   it.each<{ kind: string; placements: Reaction<PlaceOrderResult>[]; status: number; retryAfter?: string }>([
@@ -97,13 +97,13 @@ describe('POST /orders', () => {
   ])(
     'responds with $status, a problem of type $kind, and the idempotency key for a retry',
     async ({ kind, placements, status, retryAfter }) => {
-      const answer = await post(placements);
+      const response = await post(placements);
 
-      expect(answer.statusCode).toBe(status);
-      expect(answer.headers['content-type']).toBe('application/problem+json');
-      expect(answer.json()).toMatchObject({ type: `urn:toystore:problem:${kind}`, status, error: { code: status } });
-      expect(answer.headers['retry-after']).toBe(retryAfter);
-      expect(answer.headers['idempotency-key']).toMatch(uuid);
+      expect(response.statusCode).toBe(status);
+      expect(response.headers['content-type']).toBe('application/problem+json');
+      expect(response.json()).toMatchObject({ type: `urn:toystore:problem:${kind}`, status, error: { code: status } });
+      expect(response.headers['retry-after']).toBe(retryAfter);
+      expect(response.headers['idempotency-key']).toMatch(uuid);
     },
   );
 
@@ -119,26 +119,26 @@ describe('POST /orders', () => {
     ['__proto__', '{"name":"fox","quantity":1,"__proto__":{}}'],
     ['no JSON', '{"name":'],
   ])('rejects %s without calling the order group', async (_what, body) => {
-    const answer = await post([], { body });
+    const response = await post([], { body });
 
-    expect(answer.statusCode).toBe(400);
+    expect(response.statusCode).toBe(400);
     expect(group.placements).toEqual([]);
   });
 
   it('forwards a quoted key unchanged, because only the order group knows its earlier spelling', async () => {
-    const answer = await post([{ kind: 'placed', orderNumber: 0, replayed: false }], {
+    const response = await post([{ kind: 'placed', orderNumber: 0, replayed: false }], {
       headers: { 'idempotency-key': '"my key"' },
     });
 
-    expect(answer.headers['idempotency-key']).toBe('"my key"');
+    expect(response.headers['idempotency-key']).toBe('"my key"');
     expect(group.placements).toMatchObject([{ key: '"my key"' }]);
   });
 
   it.each([[''], ['""'], ['"  "'], ["''"], ['two words'], ['x'.repeat(256)]])('rejects the key %j', async (key) => {
-    const answer = await post([], { headers: { 'idempotency-key': key } });
+    const response = await post([], { headers: { 'idempotency-key': key } });
 
-    expect(answer.statusCode).toBe(400);
-    expect(answer.json()).toMatchObject({ type: 'urn:toystore:problem:invalid-idempotency-key' });
+    expect(response.statusCode).toBe(400);
+    expect(response.json()).toMatchObject({ type: 'urn:toystore:problem:invalid-idempotency-key' });
     expect(group.placements).toEqual([]);
   });
 });
@@ -166,33 +166,33 @@ describe('GET /orders/:number', () => {
   }
 
   it('responds with the order', async () => {
-    const answer = await get('0', [{ kind: 'order', order: { number: 0, name: 'fox', quantity: 3 } }]);
+    const response = await get('0', [{ kind: 'order', order: { number: 0, name: 'fox', quantity: 3 } }]);
 
-    expect(answer.statusCode).toBe(200);
-    expect(answer.json()).toEqual({ data: { number: 0, name: 'fox', quantity: 3 } });
+    expect(response.statusCode).toBe(200);
+    expect(response.json()).toEqual({ data: { number: 0, name: 'fox', quantity: 3 } });
   });
 
   it('responds with 404 for an unknown order', async () => {
-    const answer = await get('7', [{ kind: 'absent' }]);
+    const response = await get('7', [{ kind: 'absent' }]);
 
-    expect(answer.statusCode).toBe(404);
-    expect(answer.json()).toMatchObject({ type: 'urn:toystore:problem:order-not-found' });
+    expect(response.statusCode).toBe(404);
+    expect(response.json()).toMatchObject({ type: 'urn:toystore:problem:order-not-found' });
   });
 
   it.each(['-1', '01', '1e3', 'abc', '9007199254740993', '1.0'])(
     'responds with 404 for %s, which is not a valid order number',
     async (number) => {
-      const answer = await get(number, []);
+      const response = await get(number, []);
 
-      expect(answer.statusCode).toBe(404);
+      expect(response.statusCode).toBe(404);
       expect(group.lookups).toEqual([]);
     },
   );
 
   it('responds with 503 when no leader is found in time', async () => {
-    const answer = await get('0', []);
+    const response = await get('0', []);
 
-    expect(answer.statusCode).toBe(503);
-    expect(answer.headers['retry-after']).toBe('1');
+    expect(response.statusCode).toBe(503);
+    expect(response.headers['retry-after']).toBe('1');
   });
 });

@@ -50,7 +50,7 @@ async function start({
   await application.listen(0, '127.0.0.1');
 }
 
-async function ask(path: string, headers: Record<string, string> = {}) {
+async function request(path: string, headers: Record<string, string> = {}) {
   const { port } = new URL(await application.getUrl());
   const [message] = (await once(get({ host: '127.0.0.1', port, path, headers, agent: false }), 'response')) as [
     IncomingMessage,
@@ -65,7 +65,7 @@ describe('the fast path for cache hits', () => {
     await start();
     lines.length = 0;
 
-    const { message, body } = await ask('/products/%74ux?a=1', { 'session-id': 's1' });
+    const { message, body } = await request('/products/%74ux?a=1', { 'session-id': 's1' });
 
     expect([message.statusCode, fastHits]).toEqual([200, 1]);
     expect(message.headers).toMatchObject({
@@ -90,7 +90,7 @@ describe('the fast path for cache hits', () => {
   it('serves a toy with a slash in its name', async () => {
     await start();
 
-    const { body } = await ask('/products/ball%2Fbat');
+    const { body } = await request('/products/ball%2Fbat');
 
     expect([JSON.parse(body), fastHits]).toEqual([{ data: { name: 'ball/bat', price: 1, quantity: 1 } }, 1]);
   });
@@ -98,7 +98,7 @@ describe('the fast path for cache hits', () => {
   it('responds with 304 to a matching If-None-Match', async () => {
     await start({ level: 'warn' });
 
-    const { message } = await ask('/products/tux', { 'if-none-match': '"1.2-ivIksPMcD6Sf"' });
+    const { message } = await request('/products/tux', { 'if-none-match': '"1.2-ivIksPMcD6Sf"' });
 
     expect([message.statusCode, fastHits, lines]).toEqual([304, 1, []]);
   });
@@ -115,7 +115,7 @@ describe('the fast path for cache hits', () => {
       '/orders/tux',
       '/',
     ])
-      await ask(path);
+      await request(path);
 
     expect(fastHits).toBe(0);
   });
@@ -145,7 +145,7 @@ describe('a cached toy goes through Nest when the fast path would skip something
   ])('%s', async (_what, configure, expected) => {
     await start({ configure });
 
-    const { message } = await ask('/products/tux');
+    const { message } = await request('/products/tux');
 
     expect({ statusCode: message.statusCode, headers: message.headers }).toMatchObject(expected);
     expect(fastHits).toBe(0);
@@ -156,7 +156,7 @@ describe('a cached toy goes through Nest when the fast path would skip something
     const probe = new PipelineProbe();
     await start({ builder: Test.createTestingModule({ imports: [probe.around(AppModule)] }) });
 
-    const { message } = await ask('/products/tux');
+    const { message } = await request('/products/tux');
 
     expect(message.headers['cache-status']).toContain('; hit;');
     expect(probe.seen).toEqual(['middleware', 'guard', 'interceptor']);

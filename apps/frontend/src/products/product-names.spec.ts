@@ -45,10 +45,10 @@ describe('a toy with a realistic name', () => {
     '=1+1',
     '人'.repeat(64),
   ])('is found, cached and invalidated under %j', async (name) => {
-    const ask = () => application.inject(productPath(name));
+    const get = () => application.inject(productPath(name));
     catalog.set(name, { priceCents: 100, quantity: 2 });
-    const first = await ask();
-    const second = await ask();
+    const first = await get();
+    const second = await get();
     catalog.set(name, { priceCents: 100, quantity: 1 });
     const { statusCode } = await injectSigned(internal, {
       method: 'DELETE',
@@ -60,7 +60,7 @@ describe('a toy with a realistic name', () => {
     expect(second.headers['cache-status']).toContain('; hit;');
     expect(second.headers.etag).toBe(first.headers.etag);
     expect(statusCode).toBe(204);
-    expect((await ask()).json()).toEqual({ data: { name, price: 1, quantity: 1 } });
+    expect((await get()).json()).toEqual({ data: { name, price: 1, quantity: 1 } });
   });
 });
 
@@ -71,24 +71,24 @@ describe('a name that is similar to a toy’s name', () => {
   };
 
   it('gets a response that suggests the existing toy', async () => {
-    const answer = await application.inject('/products/Tux');
+    const response = await application.inject('/products/Tux');
 
-    expect(answer.statusCode).toBe(404);
-    expect(answer.json()).toMatchObject(didYouMean);
+    expect(response.statusCode).toBe(404);
+    expect(response.json()).toMatchObject(didYouMean);
   });
 
   it('gets the same suggestion in an order', async () => {
     group.play({ placements: [{ kind: 'unknown_product', detail: "There is no product 'Tux'." }] });
 
-    const answer = await application.inject({
+    const response = await application.inject({
       method: 'POST',
       url: '/orders',
       payload: { name: 'Tux', quantity: 1 },
     });
 
-    expect(answer.statusCode).toBe(404);
-    expect(answer.json()).toMatchObject(didYouMean);
-    expect(answer.headers['idempotency-key']).toBeDefined();
+    expect(response.statusCode).toBe(404);
+    expect(response.json()).toMatchObject(didYouMean);
+    expect(response.headers['idempotency-key']).toBeDefined();
   });
 
   it('still gets the order’s response when the catalog fails to provide a suggestion', async () => {
@@ -100,8 +100,8 @@ describe('a name that is similar to a toy’s name', () => {
     );
     const order = { method: 'POST', url: '/orders', payload: { name: 'Tux', quantity: 1 } } as const;
 
-    const answer = await application.inject(order).finally(() => (catalog.failure = undefined));
+    const response = await application.inject(order).finally(() => (catalog.failure = undefined));
 
-    expect(answer.json()).toMatchObject({ detail: "There is no product 'Tux'." });
+    expect(response.json()).toMatchObject({ detail: "There is no product 'Tux'." });
   });
 });

@@ -23,29 +23,29 @@ const target = { method: 'GET', path: '/products', receiver: 'catalog' };
 
 describe('GET /products', () => {
   it('lists the toys in the catalog’s order, prices in decimals', async () => {
-    const answer = await application.inject('/products');
+    const response = await application.inject('/products');
 
-    expect(answer.statusCode).toBe(200);
-    expect(answer.json()).toEqual({
+    expect(response.statusCode).toBe(200);
+    expect(response.json()).toEqual({
       data: [
         { name: 'tux', price: 25.99, quantity: 100 },
         { name: 'fox', price: 29.99, quantity: 4 },
       ],
     });
-    expect(answer.headers).toMatchObject({
+    expect(response.headers).toMatchObject({
       etag: expect.stringMatching(/^"1\.2-[\w-]{12}"$/),
       'cache-control': 'no-cache',
     });
-    for (const header of ['link', 'vary', 'content-encoding']) expect(answer.headers).not.toHaveProperty(header);
+    for (const header of ['link', 'vary', 'content-encoding']) expect(response.headers).not.toHaveProperty(header);
   });
 
   it('responds with 304 until something changes', async () => {
     const { headers } = await application.inject('/products');
-    const ask = () => application.inject({ url: '/products', headers: { 'if-none-match': String(headers.etag) } });
+    const get = () => application.inject({ url: '/products', headers: { 'if-none-match': String(headers.etag) } });
 
-    expect((await ask()).statusCode).toBe(304);
+    expect((await get()).statusCode).toBe(304);
     catalog.set('fox', { priceCents: 2999, quantity: 3 });
-    expect((await ask()).json()).toMatchObject({ data: [{}, { quantity: 3 }] });
+    expect((await get()).json()).toMatchObject({ data: [{}, { quantity: 3 }] });
   });
 });
 
@@ -55,24 +55,24 @@ describe('GET /products of a large shop', () => {
   });
 
   it('returns all toys if no page is requested', async () => {
-    const answer = await application.inject('/products');
+    const response = await application.inject('/products');
 
-    expect(answer.json<{ data: unknown[] }>().data).toHaveLength(2001);
-    expect(answer.headers).not.toHaveProperty('link');
+    expect(response.json<{ data: unknown[] }>().data).toHaveLength(2001);
+    expect(response.headers).not.toHaveProperty('link');
   });
 
   it('returns 1,000 toys per page, with a link to the next page on all but the last', async () => {
-    const ask = async (url: string) => {
-      const answer = await application.inject(url);
-      const { data } = answer.json<{ data: { name: string }[] }>();
+    const get = async (url: string) => {
+      const response = await application.inject(url);
+      const { data } = response.json<{ data: { name: string }[] }>();
       return {
         names: data.map(({ name }) => name),
-        next: /^<(.+)>; rel="next"$/.exec(String(answer.headers.link))?.[1],
+        next: /^<(.+)>; rel="next"$/.exec(String(response.headers.link))?.[1],
       };
     };
 
-    const pages = [await ask('/products?page=1')];
-    for (let next = pages[0]?.next; next !== undefined; next = pages.at(-1)?.next) pages.push(await ask(next));
+    const pages = [await get('/products?page=1')];
+    for (let next = pages[0]?.next; next !== undefined; next = pages.at(-1)?.next) pages.push(await get(next));
     const names = pages.flatMap((page) => page.names);
 
     expect(pages.map((page) => page.names.length)).toEqual([1000, 1000, 1]);
@@ -91,10 +91,10 @@ describe('GET /products of a large shop', () => {
   });
 
   it.each(['0', '11', '1.5', '-1', 'two', '', '1&page=2'])('has no page %j', async (page) => {
-    const answer = await application.inject(`/products?page=${page}`);
+    const response = await application.inject(`/products?page=${page}`);
 
-    expect(answer.statusCode).toBe(400);
-    expect(answer.json()).toMatchObject({ detail: 'The page must be a whole number from 1 to 10.' });
+    expect(response.statusCode).toBe(400);
+    expect(response.json()).toMatchObject({ detail: 'The page must be a whole number from 1 to 10.' });
   });
 
   it.each([
@@ -123,17 +123,17 @@ describe('GET /products of a large shop', () => {
 
 describe('GET /products/:name', () => {
   it('responds with the toy', async () => {
-    const answer = await application.inject('/products/tux?anything=else');
+    const response = await application.inject('/products/tux?anything=else');
 
-    expect(answer.statusCode).toBe(200);
-    expect(answer.json()).toEqual({ data: { name: 'tux', price: 25.99, quantity: 100 } });
+    expect(response.statusCode).toBe(200);
+    expect(response.json()).toEqual({ data: { name: 'tux', price: 25.99, quantity: 100 } });
   });
 
   it('explains how to encode a slash in a name, and that a proxy may have decoded it', async () => {
-    const answer = await application.inject('/products/ball/big%20bat?a=1');
+    const response = await application.inject('/products/ball/big%20bat?a=1');
 
-    expect(answer.statusCode).toBe(404);
-    expect(answer.json<{ detail: string }>().detail).toMatch(/ \/products\/ball%2Fbig%20bat\..*proxy_pass/);
+    expect(response.statusCode).toBe(404);
+    expect(response.json<{ detail: string }>().detail).toMatch(/ \/products\/ball%2Fbig%20bat\..*proxy_pass/);
   });
 
   it('reflects every change that was made before the request', async () => {
@@ -151,22 +151,22 @@ describe('GET /products/:name', () => {
     '/products/..%2Ftux',
     '/products/-tux',
   ])('responds with 404 for %s', async (url) => {
-    const answer = await application.inject(url);
+    const response = await application.inject(url);
 
-    expect(answer.statusCode).toBe(404);
-    expect(answer.json()).toMatchObject({ type: 'urn:toystore:problem:unknown-product', error: { code: 404 } });
+    expect(response.statusCode).toBe(404);
+    expect(response.json()).toMatchObject({ type: 'urn:toystore:problem:unknown-product', error: { code: 404 } });
   });
 });
 
 describe('GET /products/:name while the cache’s lease is valid', () => {
-  const ask = (name: string, headers: Record<string, string> = {}) =>
+  const get = (name: string, headers: Record<string, string> = {}) =>
     application.inject({ url: `/products/${name}`, headers });
 
   beforeEach(() => holdLease(application.get(CoherentCache), { epoch: catalog.epoch }));
 
   it('calls the catalog once, then serves the toy from the cache', async () => {
-    const first = await ask('tux');
-    const second = await ask('tux');
+    const first = await get('tux');
+    const second = await get('tux');
 
     expect(first.headers['cache-status']).toBe('frontend; fwd=uri-miss; stored');
     expect(second.headers['cache-status']).toMatch(/^frontend; hit; ttl=\d+$/);
@@ -181,8 +181,8 @@ describe('GET /products/:name while the cache’s lease is valid', () => {
   });
 
   it('responds with 304 to a matching If-None-Match, and to HEAD without a body', async () => {
-    const { headers } = await ask('tux');
-    const notModified = await ask('tux', { 'if-none-match': String(headers.etag) });
+    const { headers } = await get('tux');
+    const notModified = await get('tux', { 'if-none-match': String(headers.etag) });
     const head = await application.inject({ method: 'HEAD', url: '/products/tux' });
 
     expect([notModified.statusCode, notModified.body]).toEqual([304, '']);
@@ -191,23 +191,23 @@ describe('GET /products/:name while the cache’s lease is valid', () => {
   });
 
   it('calls the catalog once for 100 concurrent requests', async () => {
-    const answers = await Promise.all(Array.from({ length: 100 }, () => ask('fox')));
+    const responses = await Promise.all(Array.from({ length: 100 }, () => get('fox')));
 
-    expect(new Set(answers.map(({ statusCode }) => statusCode))).toEqual(new Set([200]));
+    expect(new Set(responses.map(({ statusCode }) => statusCode))).toEqual(new Set([200]));
     expect(catalog.questions).toBe(1);
   });
 
   it('uses one cache entry for every spelling of the name and every query string', async () => {
-    await ask('tux');
+    await get('tux');
 
-    expect((await ask('%74ux?a=1')).headers['cache-status']).toContain('hit');
+    expect((await get('%74ux?a=1')).headers['cache-status']).toContain('hit');
   });
 
   it('caches seven toys, and unknown names evict none of them', async () => {
     const names = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h'];
     for (const name of names) catalog.set(name, { priceCents: 100, quantity: 1 });
-    for (const name of names) await ask(name);
-    for (let number = 0; number < 200; number++) await ask(`unknown-${number}`);
+    for (const name of names) await get(name);
+    for (let number = 0; number < 200; number++) await get(`unknown-${number}`);
 
     const held = names.slice(1).map((name) => `products/${name}`);
     expect(application.get(CoherentCache).stats().keys).toEqual(held);
@@ -218,27 +218,27 @@ describe('GET /products/:name while the cache’s lease is valid', () => {
   });
 
   it('shows shoppers their own orders even if no invalidation has come yet', async () => {
-    await ask('fox');
+    await get('fox');
     catalog.set('fox', { priceCents: 2999, quantity: 1 });
     const own = `${catalog.epoch};${catalog.sequence}`;
 
-    expect((await ask('fox')).json()).toMatchObject({ data: { quantity: 4 } });
-    const after = await ask('fox', { 'min-catalog-seq': own });
+    expect((await get('fox')).json()).toMatchObject({ data: { quantity: 4 } });
+    const after = await get('fox', { 'min-catalog-seq': own });
 
     expect(after.json()).toMatchObject({ data: { quantity: 1 } });
     expect(after.headers['cache-status']).toBe('frontend; fwd=request; stored');
-    expect((await ask('fox', { 'min-catalog-seq': own })).headers['cache-status']).toContain('; hit;');
+    expect((await get('fox', { 'min-catalog-seq': own })).headers['cache-status']).toContain('; hit;');
   });
 
   it('caches a suggestion through cache-manager without evicting a toy, until an import', async () => {
     const cache = application.get(CoherentCache);
     const names = ['a', 'b', 'c', 'd', 'e', 'f', 'g'];
     for (const name of names) catalog.set(name, { priceCents: 100, quantity: 1 });
-    for (const name of names) await ask(name);
+    for (const name of names) await get(name);
     const set = jest.spyOn(application.get<Cache>(CACHE_MANAGER), 'set');
     const questionsBefore = catalog.questions;
 
-    const details = [(await ask('TUX')).json().detail, (await ask('TUX')).json().detail];
+    const details = [(await get('TUX')).json().detail, (await get('TUX')).json().detail];
 
     expect(details).toEqual(Array(2).fill("There is no 'TUX'; did you mean 'tux'?"));
     expect([catalog.questions - questionsBefore, set.mock.calls.length]).toEqual([1, 1]);
@@ -247,32 +247,32 @@ describe('GET /products/:name while the cache’s lease is valid', () => {
     catalog.set('TUX', { priceCents: 100, quantity: 1 });
     cache.invalidate('products/', catalog);
 
-    expect((await ask('TUX')).statusCode).toBe(200);
+    expect((await get('TUX')).statusCode).toBe(200);
   });
 
   it('does not serve a cached suggestion to a client that has seen a newer version', async () => {
-    await ask('TUX');
+    await get('TUX');
     catalog.set('TUX', { priceCents: 100, quantity: 1 });
 
-    const answer = await ask('TUX', { 'min-catalog-seq': `${catalog.epoch};${catalog.sequence}` });
+    const response = await get('TUX', { 'min-catalog-seq': `${catalog.epoch};${catalog.sequence}` });
 
-    expect(answer.statusCode).toBe(200);
+    expect(response.statusCode).toBe(200);
   });
 
   it('repeats an invalid name as text', async () => {
-    expect((await ask('%20$target')).json().detail).toBe("There is no product ' $target'.");
+    expect((await get('%20$target')).json().detail).toBe("There is no product ' $target'.");
   });
 });
 
 describe.each(['/products', '/products/tux'])('GET %s without a catalog', (url) => {
   it('responds with 503 and Retry-After, and recovers when the catalog is back', async () => {
     catalog.failure = new ConnectionFailedError(target, { definite: true, cause: new Error('ECONNREFUSED') });
-    const answer = await application.inject(url);
+    const response = await application.inject(url);
     catalog.failure = undefined;
 
-    expect(answer.statusCode).toBe(503);
-    expect(answer.json()).toMatchObject({ type: 'urn:toystore:problem:unavailable' });
-    expect(answer.headers['retry-after']).toBe('1');
+    expect(response.statusCode).toBe(503);
+    expect(response.json()).toMatchObject({ type: 'urn:toystore:problem:unavailable' });
+    expect(response.headers['retry-after']).toBe('1');
     expect((await application.inject(url)).statusCode).toBe(200);
   });
 

@@ -26,9 +26,9 @@ export class ProductsService {
 
   /** @param page the page number, starting at 1; if omitted, all products are returned */
   async list(page?: number): Promise<StockList> {
-    const answer = await this.catalog.list(page);
-    if (answer.kind === 'unavailable') throw unavailable(answer);
-    return answer.list;
+    const response = await this.catalog.list(page);
+    if (response.kind === 'unavailable') throw unavailable(response);
+    return response.list;
   }
 
   /**
@@ -40,18 +40,18 @@ export class ProductsService {
   async find(name: ProductName, { hasMinimumVersion = false } = {}): Promise<ProductResult> {
     const suggestion = hasMinimumVersion ? undefined : await this.suggestions.cached(name);
     if (suggestion !== undefined) throw unknownProduct(name, suggestion);
-    const answer = await this.catalog.product(name);
-    switch (answer.kind) {
+    const response = await this.catalog.product(name);
+    switch (response.kind) {
       case 'stock':
-        return versioned({ data: productView(answer.stock) }, answer.stock);
+        return versioned({ data: productView(response.stock) }, response.stock);
       case 'absent':
-        if (answer.similar === undefined) return absent(answer);
-        await this.suggestions.remember(name, answer.similar, answer);
-        throw unknownProduct(name, answer.similar);
+        if (response.similar === undefined) return absent(response);
+        await this.suggestions.remember(name, response.similar, response);
+        throw unknownProduct(name, response.similar);
       case 'unavailable':
-        throw unavailable(answer);
+        throw unavailable(response);
       default:
-        return unreachable(answer);
+        return unreachable(response);
     }
   }
 }

@@ -22,23 +22,23 @@ beforeAll(async () => {
   cold = await publicApp({ catalog });
   await warm.listen(0, '127.0.0.1');
   await cold.listen(0, '127.0.0.1');
-  for (const name of ['tux', 'ball%2F']) await ask(warm, `GET /products/${name} HTTP/1.1`, ['Host: a']);
+  for (const name of ['tux', 'ball%2F']) await get(warm, `GET /products/${name} HTTP/1.1`, ['Host: a']);
 });
 
 afterAll(() => Promise.all([warm.close(), cold.close()]));
 
 /** These headers may differ, because they describe how and when the response was produced. */
-const tellsOfTheCache = new Set(['date', 'age', 'cache-status']);
+const cacheHeaders = new Set(['date', 'age', 'cache-status']);
 
-async function ask(application: NestFastifyApplication, line: string, headers: readonly string[]) {
+async function get(application: NestFastifyApplication, line: string, headers: readonly string[]) {
   const { port } = application.getHttpServer().address() as AddressInfo;
-  const answer = await exchangeRaw(port, [line, ...headers, 'Connection: close', '', ''].join('\r\n'));
-  const [head = '', body] = answer.split('\r\n\r\n');
+  const response = await exchangeRaw(port, [line, ...headers, 'Connection: close', '', ''].join('\r\n'));
+  const [head = '', body] = response.split('\r\n\r\n');
   const [status, ...fields] = head.split('\r\n');
-  const told = fields
+  const comparable = fields
     .map((field) => field.toLowerCase())
-    .filter((field) => !tellsOfTheCache.has(field.split(':', 1)[0] ?? ''));
-  return { status, headers: told.sort(), body };
+    .filter((field) => !cacheHeaders.has(field.split(':', 1)[0] ?? ''));
+  return { status, headers: comparable.sort(), body };
 }
 
 const host = 'Host: toys.example';
@@ -83,8 +83,8 @@ describe('the response for a toy is the same with and without the cache', () => 
   ])('$what', async ({ line = 'GET /products/tux HTTP/1.1', headers = [host], status, isHit }) => {
     const hitsBefore = warmHits;
 
-    const fromCache = await ask(warm, line, headers);
-    const fromCatalog = await ask(cold, line, headers);
+    const fromCache = await get(warm, line, headers);
+    const fromCatalog = await get(cold, line, headers);
 
     expect(fromCache).toEqual(fromCatalog);
     expect(fromCache.status).toContain(` ${status} `);

@@ -12,23 +12,23 @@ afterAll(() => application.close());
 
 describe('the storefront page', () => {
   it('is served with a content security policy that allows no other origin', async () => {
-    const answer = await application.inject('/');
+    const response = await application.inject('/');
 
-    expect(answer.statusCode).toBe(200);
-    expect(answer.headers['content-type']).toBe('text/html; charset=utf-8');
-    expect(answer.headers['content-security-policy']).toContain("default-src 'none'; script-src 'self'");
-    expect(answer.body).toContain('Toy Store');
+    expect(response.statusCode).toBe(200);
+    expect(response.headers['content-type']).toBe('text/html; charset=utf-8');
+    expect(response.headers['content-security-policy']).toContain("default-src 'none'; script-src 'self'");
+    expect(response.body).toContain('Toy Store');
   });
 
   it('is not sent again for a matching If-None-Match', async () => {
     const { headers } = await application.inject('/storefront/main.js');
-    const answer = await application.inject({
+    const response = await application.inject({
       url: '/storefront/main.js',
       headers: { 'if-none-match': String(headers.etag) },
     });
 
-    expect(answer.statusCode).toBe(304);
-    expect(answer.body).toBe('');
+    expect(response.statusCode).toBe(304);
+    expect(response.body).toBe('');
   });
 
   it.each(['/storefront/other.js', '/storefront/..%2f..%2fpackage.json', '/storefront/__proto__'])(

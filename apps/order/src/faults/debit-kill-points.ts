@@ -12,9 +12,9 @@ export function withDebitKillPoints(real: HttpTransport, board: FaultBoard): Htt
     request: async (call) => {
       if (!isSale(call)) return real.request(call);
       board.pass('after-intent-commit', 'no request was sent to the catalog');
-      const answer = await real.request(call);
-      if (answer.status === 200) board.pass('after-debit-answer', `${answer.body.length} bytes of results are lost`);
-      return answer;
+      const response = await real.request(call);
+      if (response.status === 200) board.pass('after-debit-answer', `${response.body.length} bytes of results are lost`);
+      return response;
     },
   });
 }

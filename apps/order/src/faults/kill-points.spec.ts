@@ -26,7 +26,7 @@ const matched = (matchIndex: number) =>
 /** Ports that record their calls. An append resolves when the test releases it. */
 class Ports {
   readonly sent: Envelope[] = [];
-  readonly heard: unknown[] = [];
+  readonly received: unknown[] = [];
   ignored = 0;
   makeDurable: () => void = () => undefined;
   receiver: PeerReceiver | undefined;
@@ -67,7 +67,7 @@ describe('kill points', () => {
     transport = decorators.transport(ports.transport);
     store = decorators.store(ports.store);
     transport.open({
-      message: (_from, message) => void ports.heard.push(message),
+      message: (_from, message) => void ports.received.push(message),
       peerGone: () => undefined,
       dropped: () => undefined,
     });
@@ -102,7 +102,7 @@ describe('kill points', () => {
     arm('before-commit');
     transport.send(append(entry(5)));
     ports.receiver?.message('b' as never, matched(4));
-    expect([ports.heard.length, died.length]).toEqual([1, 0]);
+    expect([ports.received.length, died.length]).toEqual([1, 0]);
 
     ports.receiver?.message('b' as never, matched(5));
 

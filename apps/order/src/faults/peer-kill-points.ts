@@ -42,7 +42,7 @@ export class PeerKillPoints {
   private receiver(real: PeerReceiver): PeerReceiver {
     return withMethods(real, {
       message: (from, message) => {
-        this.answered(message);
+        this.onResponse(message);
         real.message(from, message);
       },
     });
@@ -85,7 +85,7 @@ export class PeerKillPoints {
     this.board.pass('before-send', what);
   }
 
-  private answered(message: Message): void {
+  private onResponse(message: Message): void {
     if (message.kind !== 'appendResponse' || message.matchIndex === undefined) return;
     const { matchIndex } = message;
     // Only the first follower to acknowledge the entry triggers the kill point. In a group of three, the leader would

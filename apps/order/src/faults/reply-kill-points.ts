@@ -15,8 +15,8 @@ export class ReplyKillPoints implements NestInterceptor {
     if (method !== 'POST' || url !== orderRoutes.orders) return next.handle();
     return next.handle().pipe(
       // Only placed orders reach this operator, because rejections are thrown.
-      tap((answer) => {
-        const what = JSON.stringify(answer);
+      tap((response) => {
+        const what = JSON.stringify(response);
         this.board.pass('before-reply', `the response to ${what} was not sent`);
         const reply = http.getResponse<FastifyReply>();
         reply.raw.once('finish', () => this.board.pass('after-reply', `the response to ${what} was sent`));

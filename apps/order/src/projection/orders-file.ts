@@ -38,7 +38,7 @@ export class OrdersFile {
     const step = this.projected.follow(bytes, found);
     if (step.kind === 'present') return;
     this.pending = async () => {
-      if (step.cutFirst) await this.file.truncate(step.position);
+      if (step.truncateFirst) await this.file.truncate(step.position);
       await writeFully(this.file, step.bytes, step.position);
     };
     await this.repeat();

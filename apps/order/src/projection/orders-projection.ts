@@ -73,7 +73,7 @@ export class OrdersProjection implements OnApplicationBootstrap, OnApplicationSh
 
   private async catchUp(): Promise<void> {
     const { ledger } = this.machine;
-    if (this.columns !== columnsOf(ledger)) await this.beginAnew();
+    if (this.columns !== columnsOf(ledger)) await this.rewriteFile();
     const file = await this.openFile();
     await file.repeat();
     while (this.followed < ledger.orderCount) {
@@ -89,7 +89,7 @@ export class OrdersProjection implements OnApplicationBootstrap, OnApplicationSh
   }
 
   /** Starts again from the first order, because a change of columns changes every row. */
-  private async beginAnew(): Promise<void> {
+  private async rewriteFile(): Promise<void> {
     const { file } = this;
     this.file = undefined;
     this.columns = columnsOf(this.machine.ledger);

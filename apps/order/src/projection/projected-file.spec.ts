@@ -11,7 +11,7 @@ function follow(found: string, texts: readonly string[]) {
     const bytes = Buffer.from(text);
     const step = file.follow(bytes, content.subarray(file.verifiedBytes, file.verifiedBytes + bytes.length));
     if (step.kind === 'present') continue;
-    if (step.cutFirst) content = content.subarray(0, step.position);
+    if (step.truncateFirst) content = content.subarray(0, step.position);
     expect(content.length).toBe(step.position);
     content = Buffer.concat([content, step.bytes]);
     written += step.bytes.length;
@@ -49,9 +49,9 @@ describe('ProjectedFile', () => {
   it('ends with the correct content for any initial content and any split of the texts', () => {
     const chunks = fc.array(fc.string({ minLength: 1, maxLength: 6 }), { maxLength: 8 });
     fc.assert(
-      fc.property(chunks, chunks, fc.nat(60), (texts, garbage, kept) => {
+      fc.property(chunks, chunks, fc.nat(60), (texts, garbage, prefixLength) => {
         const right = Buffer.from(texts.join(''));
-        const found = Buffer.concat([right.subarray(0, kept), Buffer.from(garbage.join(''))]).toString();
+        const found = Buffer.concat([right.subarray(0, prefixLength), Buffer.from(garbage.join(''))]).toString();
 
         const { content } = follow(found, texts);
 

@@ -3,10 +3,10 @@ export type ProjectionStep =
   /** The file already contains these bytes. */
   | { readonly kind: 'present' }
   /**
-   * Write `bytes` at `position`. If `cutFirst` is set, the file has wrong content from there on and must be truncated
+   * Write `bytes` at `position`. If `truncateFirst` is set, the file has wrong content from there on and must be truncated
    * first.
    */
-  | { readonly kind: 'write'; readonly position: number; readonly bytes: Buffer; readonly cutFirst: boolean };
+  | { readonly kind: 'write'; readonly position: number; readonly bytes: Buffer; readonly truncateFirst: boolean };
 
 /**
  * Decides what to write to a file whose whole content is derived from the applied log. After a restart, the existing
@@ -44,9 +44,9 @@ export class ProjectedFile {
   follow(bytes: Buffer, found: Buffer): ProjectionStep {
     const position = this.position;
     this.position += bytes.length;
-    if (!this.comparing) return { kind: 'write', position, bytes, cutFirst: false };
+    if (!this.comparing) return { kind: 'write', position, bytes, truncateFirst: false };
     const agrees = found.equals(bytes);
     this.comparing = agrees && this.foundBytes > this.position;
-    return agrees ? { kind: 'present' } : { kind: 'write', position, bytes, cutFirst: this.foundBytes > position };
+    return agrees ? { kind: 'present' } : { kind: 'write', position, bytes, truncateFirst: this.foundBytes > position };
   }
 }

@@ -20,16 +20,16 @@ function recorded() {
     open: (given: PeerReceiver) => (receiver = given),
     send: (envelope: unknown) => sent.push(envelope),
   } as unknown as PeerTransport) as PeerTransport;
-  const heard: unknown[] = [];
-  peers.open({ message: (...message: unknown[]) => heard.push(message) } as unknown as PeerReceiver);
+  const received: unknown[] = [];
+  peers.open({ message: (...message: unknown[]) => received.push(message) } as unknown as PeerReceiver);
   return {
     tracer,
     log,
     sent,
-    heard,
+    received,
     at: (ms: number) => (nowMs = ms),
     send: (message: object) => peers.send({ from: 'order-1', to: 'order-2', message } as never),
-    hear: (message: object) => receiver?.message('order-2' as never, message as never),
+    receive: (message: object) => receiver?.message('order-2' as never, message as never),
   };
 }
 
@@ -50,13 +50,13 @@ describe('the message trace of a replica', () => {
   });
 
   it('records sent and received messages only while a client polls it, and delays no message', () => {
-    const { tracer, send, hear, at, sent, heard } = recorded();
+    const { tracer, send, receive, at, sent, received } = recorded();
     send({ kind: 'heartbeatRequest', requestId: 1, term: 4, commitIndex: 9 });
     expect(tracer.trace(0)).toMatchObject({ commitIndex: 9, notes: [] });
 
     at(1_500);
     send({ kind: 'voteRequest', requestId: 2, term: 5 });
-    hear({ kind: 'voteResponse', requestId: 2, term: 5, granted: true });
+    receive({ kind: 'voteResponse', requestId: 2, term: 5, granted: true });
 
     expect(tracer.trace(1_000).notes).toEqual([
       {
@@ -81,7 +81,7 @@ describe('the message trace of a replica', () => {
       },
     ]);
     expect(tracer.trace(1_500).notes).toEqual([]);
-    expect([sent.length, heard.length]).toEqual([2, 1]);
+    expect([sent.length, received.length]).toEqual([2, 1]);
 
     at(20_000);
     send({ kind: 'voteRequest', requestId: 3, term: 6 });

@@ -58,14 +58,14 @@ export class OrderApp {
     const {
       statusCode,
       json,
-      headers: answered,
+      headers: responseHeaders,
     } = await this.call({
       method: 'POST',
       url: '/orders',
       headers: { 'content-type': 'application/json', 'idempotency-key': 'k', ...headers },
       payload: JSON.stringify(body),
     });
-    return { status: statusCode, body: json<Record<string, unknown>>(), headers: answered };
+    return { status: statusCode, body: json<Record<string, unknown>>(), headers: responseHeaders };
   }
 
   async get(url: string, headers: Record<string, string> = {}) {

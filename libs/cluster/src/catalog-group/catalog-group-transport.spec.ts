@@ -4,11 +4,11 @@ import { type Attempt, classifyFailure, type Leader } from '@quorumkit/leader/in
 import { ConnectionFailedError, type TransportAnswer, type TransportCall } from '@toystore/contracts';
 import { CatalogGroupTransport } from './catalog-group-transport.js';
 
-type Answer = number | Error;
+type ScriptedResponse = number | Error;
 
 /** Catalogs with scripted responses. The directory tries them in turn for as long as a failure may be retried. */
-function group(answers: readonly Answer[]) {
-  const asked: string[] = [];
+function group(responses: readonly ScriptedResponse[]) {
+  const called: string[] = [];
   const closed: string[] = [];
   const directory = {
     call: async <T>(
@@ -16,7 +16,7 @@ function group(answers: readonly Answer[]) {
       { classify = classifyFailure, retryIndeterminate = false, deadline = 0 },
     ): Promise<T> => {
       let last: unknown;
-      for (let number = 1; number <= answers.length; number++) {
+      for (let number = 1; number <= responses.length; number++) {
         const leader = { id: `catalog-${number}`, url: `http://c${number}`, term: number };
         const attempt = { signal: new AbortController().signal, deadline, number, indeterminateBefore: false };
         try {
@@ -34,14 +34,14 @@ function group(answers: readonly Answer[]) {
     directory,
     connect: ({ id }) => ({
       request: async ({ path }: TransportCall): Promise<TransportAnswer> => {
-        const answer = answers[asked.push(`${id} ${path}`) - 1] as Answer;
-        if (answer instanceof Error) throw answer;
-        return { status: answer, headers: {}, body: Buffer.alloc(0) };
+        const response = responses[called.push(`${id} ${path}`) - 1] as ScriptedResponse;
+        if (response instanceof Error) throw response;
+        return { status: response, headers: {}, body: Buffer.alloc(0) };
       },
       close: async () => void closed.push(id),
     }),
   });
-  return { transport, asked, closed };
+  return { transport, called, closed };
 }
 
 const call: TransportCall = { method: 'POST', path: '/debits', deadlineMs: 1_000 };
@@ -50,22 +50,22 @@ const refused = new ConnectionFailedError(target, { definite: true, cause: new E
 const broken = new ConnectionFailedError(target, { definite: false, cause: new Error('ECONNRESET') });
 
 describe('CatalogGroupTransport', () => {
-  it.each<[string, Answer]>([
+  it.each<[string, ScriptedResponse]>([
     ['reports another leader', 421],
     ['is dead', refused],
     ['crashes before it responds, because a debit is safe to retry', broken],
   ])('retries on the next leader when the first %s', async (_, first) => {
-    const { transport, asked } = group([first, 200]);
+    const { transport, called } = group([first, 200]);
 
     expect((await transport.request(call)).status).toBe(200);
-    expect(asked).toEqual(['catalog-1 /debits', 'catalog-2 /debits']);
+    expect(called).toEqual(['catalog-1 /debits', 'catalog-2 /debits']);
   });
 
   it.each([200, 404, 412, 503])('returns any other response, such as %i', async (status) => {
-    const { transport, asked } = group([status, 200]);
+    const { transport, called } = group([status, 200]);
 
     expect((await transport.request(call)).status).toBe(status);
-    expect(asked).toHaveLength(1);
+    expect(called).toHaveLength(1);
   });
 
   it('fails with a deadline error, having sent nothing, when no leader is found in time', async () => {

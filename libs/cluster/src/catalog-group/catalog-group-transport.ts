@@ -47,9 +47,9 @@ export class CatalogGroupTransport implements HttpTransport {
     try {
       return await this.options.directory.call(async (leader, attempt) => {
         const deadlineMs = attempt.deadline - performance.now();
-        const answer = await this.transportTo(leader).request({ ...call, deadlineMs, signal: attempt.signal });
-        if (answer.status === misdirected) throw new NotLeaderError(leader.id, undefined, leader.term);
-        return answer;
+        const response = await this.transportTo(leader).request({ ...call, deadlineMs, signal: attempt.signal });
+        if (response.status === misdirected) throw new NotLeaderError(leader.id, undefined, leader.term);
+        return response;
       }, options);
     } catch (error) {
       throw asTransportError(error, { target, call });

@@ -77,10 +77,10 @@ describe('an address that is neither PostgreSQL nor etcd', () => {
   it.each(['mysql://ada:secret@db/shop', 'db:5432', 'http://ada:secret@db:2379'])(
     'is rejected without being quoted in the error',
     async (engine) => {
-      const refusal = storeEngine({ engine, storeName: 'shop' });
+      const rejection = storeEngine({ engine, storeName: 'shop' });
 
-      await expect(refusal).rejects.toThrow(/must begin with postgres:\/\/, etcd:\/\//);
-      await expect(refusal).rejects.not.toThrow(/secret/);
+      await expect(rejection).rejects.toThrow(/must begin with postgres:\/\/, etcd:\/\//);
+      await expect(rejection).rejects.not.toThrow(/secret/);
     },
   );
 });

@@ -17,14 +17,14 @@ export class Deadlines {
     const set = this.due.get(step) ?? new Set();
     if (set.size === 0) this.due.set(step, set);
     set.add(fire);
-    this.timer ??= setInterval(() => this.look(), deadlineStepMs);
+    this.timer ??= setInterval(() => this.fireDue(), deadlineStepMs);
     return () => {
       set.delete(fire);
       if (set.size === 0 && this.due.get(step) === set) this.due.delete(step);
     };
   }
 
-  private look(): void {
+  private fireDue(): void {
     const now = performance.now() / deadlineStepMs;
     for (const [step, set] of this.due) {
       if (step > now) continue;

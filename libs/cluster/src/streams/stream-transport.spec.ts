@@ -12,12 +12,12 @@ const deriveKey = (purpose: string): Uint8Array => Buffer.alloc(32, purpose);
 /** The stream equivalent of `LoopbackPeer`, which uses HTTP. */
 const serve =
   (script: ScriptedPeer) =>
-  async ({ head, body, answer, connection }: HostedCall): Promise<void> => {
+  async ({ head, body, answer: reply, connection }: HostedCall): Promise<void> => {
     const [method, path, headers] = JSON.parse(head) as [never, string, Record<string, string>];
     const done = await script({ method, path, headers, body: Buffer.from(body) });
     if (done.kind === 'answer') {
       const text = done.json === undefined ? Buffer.from(done.body ?? []) : Buffer.from(JSON.stringify(done.json));
-      answer(JSON.stringify([done.status, done.headers ?? {}]), text);
+      reply(JSON.stringify([done.status, done.headers ?? {}]), text);
     } else if (done.kind.startsWith('break')) connection.destroy();
   };
 

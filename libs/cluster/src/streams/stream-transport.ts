@@ -47,7 +47,7 @@ const notServed = 0;
 /** Sends calls to one process on a stream, with the same responses and errors as over HTTP. */
 export class StreamTransport implements HttpTransport {
   private readonly stream: StreamCaller;
-  private answeredAt = -Infinity;
+  private respondedAt = -Infinity;
 
   constructor(private readonly options: StreamTransportOptions) {
     const { baseUrl, receiver, self, deriveKey, sendsAtOnce } = options;
@@ -104,11 +104,11 @@ export class StreamTransport implements HttpTransport {
       signal?.addEventListener('abort', abort, { once: true });
       const bytes = typeof body === 'string' ? Buffer.from(body) : body;
       const id = this.stream.call(JSON.stringify([method, path, headers]), bytes, {
-        answered: (head, answer) => {
+        answered: (head, response) => {
           settled();
-          this.answeredAt = performance.now();
-          const [status, answerHeaders] = JSON.parse(head) as [number, TransportAnswer['headers']];
-          if (status !== notServed) resolve({ status, headers: answerHeaders, body: answer });
+          this.respondedAt = performance.now();
+          const [status, responseHeaders] = JSON.parse(head) as [number, TransportAnswer['headers']];
+          if (status !== notServed) resolve({ status, headers: responseHeaders, body: response });
           else resolve(http.request({ ...call, deadlineMs: deadlineMs - (performance.now() - startedAt) }));
         },
         failed: (cause) => {
@@ -126,6 +126,6 @@ export class StreamTransport implements HttpTransport {
    * calls use HTTP until a new stream is open.
    */
   private giveUpWhenSilent(since: number, why: Error): void {
-    if (this.answeredAt < since && performance.now() - since >= silentMs) this.stream.giveUp(why);
+    if (this.respondedAt < since && performance.now() - since >= silentMs) this.stream.giveUp(why);
   }
 }

@@ -39,12 +39,12 @@ export function traceCall(
   span.setAttribute('toystore.receiver', receiver);
   const headers = { ...call.headers };
   propagation.inject(inside, headers);
-  const answer = send({ ...call, headers });
-  answer.then(
+  const reply = send({ ...call, headers });
+  reply.then(
     ({ status }) => endSpan(span, status),
     (error: unknown) => span.setStatus({ code: SpanStatusCode.ERROR, message: String(error) }).end(),
   );
-  return answer;
+  return reply;
 }
 
 /** Creates a server span for each request that belongs to an order, whether it arrives over HTTP or on a stream. */

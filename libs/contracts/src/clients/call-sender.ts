@@ -15,7 +15,7 @@ export interface CallOptions {
 }
 
 export interface Exchanged {
-  readonly answer: TransportAnswer;
+  readonly response: TransportAnswer;
   readonly target: CallTarget;
 }
 
@@ -36,20 +36,20 @@ export class CallSender {
   ) {}
 
   async get(path: string, options: CallOptions): Promise<Exchanged> {
-    const answer = await this.transport.request({
+    const response = await this.transport.request({
       method: 'GET',
       path,
       headers: { ...this.headers, ...options.headers },
       deadlineMs: options.deadlineMs ?? callDeadlineMsDefault,
       signal: options.signal,
     });
-    return { answer, target: { method: 'GET', path, receiver: this.receiver } };
+    return { response, target: { method: 'GET', path, receiver: this.receiver } };
   }
 
   /** @param message - A `Uint8Array` is sent unchanged. Any other value is sent as JSON. */
   async post(path: string, message: object, options: CallOptions): Promise<Exchanged> {
     const isBytes = message instanceof Uint8Array;
-    const answer = await this.transport.request({
+    const response = await this.transport.request({
       method: 'POST',
       path,
       headers: { ...(isBytes ? bytesHeaders : jsonHeaders), ...this.headers, ...options.headers },
@@ -57,6 +57,6 @@ export class CallSender {
       deadlineMs: options.deadlineMs ?? callDeadlineMsDefault,
       signal: options.signal,
     });
-    return { answer, target: { method: 'POST', path, receiver: this.receiver } };
+    return { response, target: { method: 'POST', path, receiver: this.receiver } };
   }
 }

@@ -18,7 +18,7 @@ import {
   type Unavailable,
   unavailable,
   unexpected,
-} from './answer.js';
+} from './read-response.js';
 import { type CallOptions, CallSender, withAllFields } from './call-sender.js';
 
 export type StockResult =
@@ -132,9 +132,9 @@ export class CatalogClient {
    * it relative to invalidations.
    */
   async getProduct(name: string, options: CallOptions = {}): Promise<StockResult> {
-    const { answer, target } = await this.sender.get(productPath(name), options);
-    if (answer.status === 200) return { kind: 'stock', stock: readMessage(StockView, answer, target) };
-    const problem = readProblem(answer);
+    const { response, target } = await this.sender.get(productPath(name), options);
+    if (response.status === 200) return { kind: 'stock', stock: readMessage(StockView, response, target) };
+    const problem = readProblem(response);
     if (problem.code === 'unknown-product') {
       return {
         kind: 'absent',
@@ -153,12 +153,12 @@ export class CatalogClient {
    */
   async listProducts({ page, ...options }: ListCallOptions = {}): Promise<StockListResult> {
     const path = page === undefined ? catalogRoutes.products : productsPagePath(page);
-    const { answer, target } = await this.sender.get(path, options);
-    if (answer.status === 200) {
-      const list = readMessage(StockList, answer, target);
+    const { response, target } = await this.sender.get(path, options);
+    if (response.status === 200) {
+      const list = readMessage(StockList, response, target);
       return { kind: 'stock_list', list: page === undefined ? list : pageOf(list, page) };
     }
-    const problem = readProblem(answer);
+    const problem = readProblem(response);
     if (problem.status === 503) return unavailable(problem);
     throw unexpected(problem, target);
   }
@@ -168,13 +168,13 @@ export class CatalogClient {
    * debit, in the order of the batch.
    */
   async debit(batch: DebitBatch, options: CallOptions = {}): Promise<DebitBatchResult> {
-    const { answer, target } = await this.sender.post(catalogRoutes.debits, batch, options);
-    if (answer.status === 200) {
-      const { results } = readMessage(DebitResults, answer, target);
+    const { response, target } = await this.sender.post(catalogRoutes.debits, batch, options);
+    if (response.status === 200) {
+      const { results } = readMessage(DebitResults, response, target);
       const matches =
         results.length === batch.debits.length &&
         results.every(({ intent }, offset) => intent === batch.debits[offset]?.intent);
-      const version = catalogVersionOf(answer.headers[headerNames.minCatalogSeq]);
+      const version = catalogVersionOf(response.headers[headerNames.minCatalogSeq]);
       if (matches) return { kind: 'results', results, version };
       throw new UnexpectedAnswerError(target, {
         status: 200,
@@ -182,7 +182,7 @@ export class CatalogClient {
         definite: false,
       });
     }
-    const problem = readProblem(answer);
+    const problem = readProblem(response);
     if (problem.status === 412) return { kind: 'stale_term', term: integerMember(problem, 'term', batch.term + 1) };
     if (problem.status === 503) return unavailable(problem);
     throw unexpected(problem, target);
@@ -190,12 +190,12 @@ export class CatalogClient {
 
   /** Opens the sales session of a new leader. It is always safe to retry, because only the latest session is valid. */
   async openSession(term: number, options: CallOptions = {}): Promise<SessionResult> {
-    const { answer, target } = await this.sender.post(catalogRoutes.sessions, { term }, withAllFields(options));
-    if (answer.status === 200) {
-      const version = catalogVersionOf(answer.headers[headerNames.minCatalogSeq]);
-      return { kind: 'till', till: readMessage(SessionView, answer, target), version };
+    const { response, target } = await this.sender.post(catalogRoutes.sessions, { term }, withAllFields(options));
+    if (response.status === 200) {
+      const version = catalogVersionOf(response.headers[headerNames.minCatalogSeq]);
+      return { kind: 'till', till: readMessage(SessionView, response, target), version };
     }
-    const problem = readProblem(answer);
+    const problem = readProblem(response);
     if (problem.status === 404 || problem.status === 501) return { kind: 'no_tills' };
     if (problem.status === 412) return { kind: 'stale_term', term: integerMember(problem, 'term', term + 1) };
     if (problem.status === 503) return unavailable(problem);
@@ -212,9 +212,9 @@ export class CatalogClient {
    * safe to retry.
    */
   async raiseLogVersion(version: number, options: CallOptions = {}): Promise<LogVersionResult> {
-    const { answer, target } = await this.sender.post(catalogRoutes.logVersion, { version }, options);
-    if (answer.status === 204) return { kind: 'raised' };
-    const problem = readProblem(answer);
+    const { response, target } = await this.sender.post(catalogRoutes.logVersion, { version }, options);
+    if (response.status === 204) return { kind: 'raised' };
+    const problem = readProblem(response);
     if (problem.status === 404) return { kind: 'refused', detail: 'the catalog is of an earlier release' };
     if (problem.status === 501) return { kind: 'refused', detail: problem.detail };
     if (problem.status === 503) return unavailable(problem);
@@ -226,15 +226,15 @@ export class CatalogClient {
    * a retry.
    */
   async sell(batch: SalesBatch, options: CallOptions = {}): Promise<SalesBatchResult> {
-    const { answer, target } = await this.sender.post(catalogRoutes.sales, batch, withAllFields(options));
-    if (answer.status === 200) {
-      const { results } = readMessage(SaleResults, answer, target);
-      const version = catalogVersionOf(answer.headers[headerNames.minCatalogSeq]);
+    const { response, target } = await this.sender.post(catalogRoutes.sales, batch, withAllFields(options));
+    if (response.status === 200) {
+      const { results } = readMessage(SaleResults, response, target);
+      const version = catalogVersionOf(response.headers[headerNames.minCatalogSeq]);
       if (results.length === batch.orders.length) return { kind: 'results', results, version };
       const reason = `it has ${results.length} results for ${batch.orders.length} orders`;
       throw new UnexpectedAnswerError(target, { status: 200, reason, definite: false });
     }
-    const problem = readProblem(answer);
+    const problem = readProblem(response);
     if (problem.status === 409) return { kind: 'till_closed' };
     if (problem.status === 412) return { kind: 'stale_term', term: integerMember(problem, 'term', batch.term + 1) };
     if (problem.status === 503) return unavailable(problem);
@@ -255,9 +255,9 @@ export class CatalogClient {
     const hasOptions = Object.keys(listOptions).length > 0;
     const path = hasOptions ? `${catalogRoutes.toys}/imports` : catalogRoutes.toys;
     if (query.toString().length > importQueryLengthMax) return { kind: 'refused', detail: optionsTooLong };
-    const { answer, target } = await this.sender.post(`${path}?${query.toString()}`, list, options);
-    if (answer.status === 200) return { kind: 'report', report: readMessage(ToyImportReport, answer, target) };
-    const problem = readProblem(answer);
+    const { response, target } = await this.sender.post(`${path}?${query.toString()}`, list, options);
+    if (response.status === 200) return { kind: 'report', report: readMessage(ToyImportReport, response, target) };
+    const problem = readProblem(response);
     if (problem.code === 'validation-failed') return { kind: 'refused', detail: problem.detail };
     if (hasOptions && problem.status === 404) return { kind: 'refused', detail: optionsUnsupported };
     if (problem.status === 503) return unavailable(problem);
@@ -266,18 +266,18 @@ export class CatalogClient {
 
   /** Exports all products as a toy list in CSV format. */
   async exportToys(options: CallOptions = {}): Promise<ToyListResult> {
-    const { answer, target } = await this.sender.get(catalogRoutes.toys, options);
-    if (answer.status === 200) return { kind: 'list', list: answer.body.toString('utf8') };
-    const problem = readProblem(answer);
+    const { response, target } = await this.sender.get(catalogRoutes.toys, options);
+    if (response.status === 200) return { kind: 'list', list: response.body.toString('utf8') };
+    const problem = readProblem(response);
     if (problem.status === 503) return unavailable(problem);
     throw unexpected(problem, target);
   }
 
   /** Sets the stock or price of a toy, or removes it. A retry is safe only with the same `key`. */
   async correctToy(correction: ToyCorrection, options: CallOptions = {}): Promise<ToyCorrectionResult> {
-    const { answer, target } = await this.sender.post(catalogRoutes.corrections, correction, options);
-    if (answer.status === 200) return { kind: 'corrected', report: readMessage(ToyCorrectionReport, answer, target) };
-    const problem = readProblem(answer);
+    const { response, target } = await this.sender.post(catalogRoutes.corrections, correction, options);
+    if (response.status === 200) return { kind: 'corrected', report: readMessage(ToyCorrectionReport, response, target) };
+    const problem = readProblem(response);
     const { status, code, detail } = problem;
     if (code === 'unknown-product') return { kind: 'unknown_product', detail };
     if (code === 'validation-failed' || status === 409 || status === 422) return { kind: 'rejected', detail };
@@ -302,9 +302,9 @@ export class CatalogClient {
   }
 
   private async books(path: string, options: CallOptions): Promise<CatalogAuditResult> {
-    const { answer, target } = await this.sender.get(path, withAllFields(options));
-    if (answer.status === 200) return { kind: 'audit', audit: readMessage(CatalogAudit, answer, target) };
-    const problem = readProblem(answer);
+    const { response, target } = await this.sender.get(path, withAllFields(options));
+    if (response.status === 200) return { kind: 'audit', audit: readMessage(CatalogAudit, response, target) };
+    const problem = readProblem(response);
     if (problem.status === 503) return unavailable(problem);
     throw unexpected(problem, target);
   }

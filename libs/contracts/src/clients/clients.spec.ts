@@ -61,8 +61,8 @@ describe('CatalogClient', () => {
       problem('unavailable', { headers: { 'retry-after': '2' } }),
       { kind: 'unavailable', detail: 'why', retryAfterMs: 2000 },
     ],
-  ])('maps %s to its result', async (_label, answer, expected) => {
-    await expect(new CatalogClient(playing(answer)).getProduct('tux')).resolves.toEqual(expected);
+  ])('maps %s to its result', async (_label, response, expected) => {
+    await expect(new CatalogClient(playing(response)).getProduct('tux')).resolves.toEqual(expected);
   });
 
   it.each<[string, PeerAnswer, object]>([
@@ -74,8 +74,8 @@ describe('CatalogClient', () => {
     ['a rejected term', problem('stale-fence', { extensions: { term: 9 } }), { kind: 'stale_term', term: 9 }],
     ['a rejected term without the newer term', problem('stale-fence'), { kind: 'stale_term', term: 8 }],
     ['a 503', problem('unavailable'), { kind: 'unavailable', detail: 'why', retryAfterMs: undefined }],
-  ])('maps %s of a batch to its result', async (_label, answer, expected) => {
-    await expect(new CatalogClient(playing(answer)).debit(batch)).resolves.toEqual(expected);
+  ])('maps %s of a batch to its result', async (_label, response, expected) => {
+    await expect(new CatalogClient(playing(response)).debit(batch)).resolves.toEqual(expected);
   });
 
   it.each<[string, PeerAnswer]>([
@@ -84,8 +84,8 @@ describe('CatalogClient', () => {
     ['an unknown outcome', json({ results: [{ intent: 3, outcome: 'eaten', costCents: 5 }] })],
     ['no JSON', { kind: 'answer', status: 200, body: Buffer.from('<html>') }],
     ['a 500', problem('internal')],
-  ])('rejects a response with %s, and reports an unknown outcome', async (_label, answer) => {
-    await expect(new CatalogClient(playing(answer)).debit(batch)).rejects.toMatchObject({
+  ])('rejects a response with %s, and reports an unknown outcome', async (_label, response) => {
+    await expect(new CatalogClient(playing(response)).debit(batch)).rejects.toMatchObject({
       code: 'UNEXPECTED_ANSWER',
       definite: false,
     });
@@ -99,9 +99,9 @@ describe('CatalogClient', () => {
   });
 
   it('reports an unknown outcome when its call is rejected as a replay', async () => {
-    const answer = problem('unauthenticated', { extensions: { reason: 'replayed' } });
+    const response = problem('unauthenticated', { extensions: { reason: 'replayed' } });
 
-    await expect(new CatalogClient(playing(answer)).debit(batch)).rejects.toMatchObject({
+    await expect(new CatalogClient(playing(response)).debit(batch)).rejects.toMatchObject({
       status: 401,
       definite: false,
     });
@@ -191,8 +191,8 @@ describe('OrderClient', () => {
       { kind: 'overloaded', detail: 'why', retryAfterMs: undefined },
     ],
     ['an unknown outcome', problem('outcome-unknown'), { kind: 'outcome_unknown', detail: 'why' }],
-  ])('maps %s to its result', async (_label, answer, expected) => {
-    await expect(new OrderClient(playing(answer)).placeOrder(order)).resolves.toEqual(expected);
+  ])('maps %s to its result', async (_label, response, expected) => {
+    await expect(new OrderClient(playing(response)).placeOrder(order)).resolves.toEqual(expected);
   });
 
   it('reports an unknown outcome when the connection breaks during an order', async () => {
@@ -213,8 +213,8 @@ describe('OrderClient', () => {
       problem('not-leader', { extensions: { leader: 'order-2', term: 1 } }),
       { kind: 'not_leader', detail: 'why', leader: 'order-2', term: 1 },
     ],
-  ])('reads %s', async (_label, answer, expected) => {
-    await expect(new OrderClient(playing(answer)).getOrder(0)).resolves.toEqual(expected);
+  ])('reads %s', async (_label, response, expected) => {
+    await expect(new OrderClient(playing(response)).getOrder(0)).resolves.toEqual(expected);
   });
 
   it('requests the orders after a given number', async () => {
@@ -271,8 +271,8 @@ describe('StoreClient', () => {
       { kind: 'unavailable', detail: 'why', retryAfterMs: 1000 },
     ],
     ['an unknown outcome', problem('outcome-unknown'), { kind: 'outcome_unknown', detail: 'why' }],
-  ])('maps %s to its result', async (_label, answer, expected) => {
-    const result = await new StoreClient(playing(answer)).placeOrder({
+  ])('maps %s to its result', async (_label, response, expected) => {
+    const result = await new StoreClient(playing(response)).placeOrder({
       name: 'tux',
       quantity: 1,
       key: 'k',

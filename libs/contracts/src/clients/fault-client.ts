@@ -4,7 +4,7 @@ import { faultRoutes } from '../routes.js';
 import type { HttpTransport, TransportAnswer } from '../transport/http-transport.js';
 import type { CallTarget } from '../transport/transport-error.js';
 
-import { readMessage, readProblem, unexpected } from './answer.js';
+import { readMessage, readProblem, unexpected } from './read-response.js';
 import { type CallOptions, CallSender } from './call-sender.js';
 
 export type FaultResult =
@@ -26,26 +26,26 @@ export class FaultClient {
   }
 
   async arm(fault: Fault, options: CallOptions = {}): Promise<FaultResult> {
-    const { answer, target } = await this.sender.post(faultRoutes.faults, fault, options);
-    return resultOf(answer, target);
+    const { response, target } = await this.sender.post(faultRoutes.faults, fault, options);
+    return resultOf(response, target);
   }
 
   async report(options: CallOptions = {}): Promise<FaultResult> {
-    const { answer, target } = await this.sender.get(faultRoutes.faults, options);
-    return resultOf(answer, target);
+    const { response, target } = await this.sender.get(faultRoutes.faults, options);
+    return resultOf(response, target);
   }
 
   /** Disarms all faults. It does not undo the effects that they have already had. */
   async clear({ deadlineMs = 5_000 }: CallOptions = {}): Promise<FaultResult> {
     const call = { method: 'DELETE', path: faultRoutes.faults } as const;
-    const answer = await this.transport.request({ ...call, deadlineMs });
-    return resultOf(answer, { ...call, receiver: this.receiver });
+    const response = await this.transport.request({ ...call, deadlineMs });
+    return resultOf(response, { ...call, receiver: this.receiver });
   }
 }
 
-function resultOf(answer: TransportAnswer, target: CallTarget): FaultResult {
-  if (answer.status === 200) return { kind: 'report', report: readMessage(FaultReport, answer, target) };
-  const problem = readProblem(answer);
+function resultOf(response: TransportAnswer, target: CallTarget): FaultResult {
+  if (response.status === 200) return { kind: 'report', report: readMessage(FaultReport, response, target) };
+  const problem = readProblem(response);
   if (problem.status === 404) return { kind: 'not_injectable' };
   if (problem.status === 400) return { kind: 'refused', detail: problem.detail };
   throw unexpected(problem, target);

@@ -2,11 +2,11 @@ import { OrderAudit } from '../audit/order-audit.js';
 import { contentOf, type OrderRequest } from '../orders/order-content.js';
 import { OrdersPage, OrderView } from '../orders/order-view.js';
 import { OrderPlacedView } from '../orders/place-order.js';
-import { type NotLeader, type PlaceOrderResult, readNotLeader, readPlaced, readRefusal } from './place-order-result.js';
+import { type NotLeader, type PlaceOrderResult, readNotLeader, readPlaced, readRejection } from './place-order-result.js';
 import { headerNames, orderPath, orderRoutes, ordersAfterPath } from '../routes.js';
 import type { HttpTransport } from '../transport/http-transport.js';
 
-import { readMessage, readProblem, type Unavailable, unavailable, unexpected } from './answer.js';
+import { readMessage, readProblem, type Unavailable, unavailable, unexpected } from './read-response.js';
 import { type CallOptions, CallSender, withAllFields } from './call-sender.js';
 
 /** An order, with the options of the call that places it. */
@@ -42,25 +42,25 @@ export class OrderClient {
       [headerNames.idempotencyKey]: key,
       [headerNames.deadlineMs]: String(Math.max(0, Math.floor(deadlineMs))),
     };
-    const { answer, target } = await this.sender.post(
+    const { response, target } = await this.sender.post(
       orderRoutes.orders,
       contentOf(order),
       withAllFields({ headers, deadlineMs, signal }),
     );
-    if (answer.status === 200) {
-      return readPlaced(readMessage(OrderPlacedView, answer, target), answer.headers);
+    if (response.status === 200) {
+      return readPlaced(readMessage(OrderPlacedView, response, target), response.headers);
     }
-    const problem = readProblem(answer);
+    const problem = readProblem(response);
     if (problem.status === 421) return readNotLeader(problem);
-    const refusal = readRefusal(problem);
-    if (refusal !== undefined) return refusal;
+    const rejection = readRejection(problem);
+    if (rejection !== undefined) return rejection;
     throw unexpected(problem, target);
   }
 
   async getOrder(number: number, options: CallOptions = {}): Promise<OrderResult> {
-    const { answer, target } = await this.sender.get(orderPath(number), withAllFields(options));
-    if (answer.status === 200) return { kind: 'order', order: readMessage(OrderView, answer, target) };
-    const problem = readProblem(answer);
+    const { response, target } = await this.sender.get(orderPath(number), withAllFields(options));
+    if (response.status === 200) return { kind: 'order', order: readMessage(OrderView, response, target) };
+    const problem = readProblem(response);
     if (problem.code === 'order-not-found') return { kind: 'absent' };
     if (problem.status === 421) return readNotLeader(problem);
     if (problem.status === 503) return unavailable(problem);
@@ -72,9 +72,9 @@ export class OrderClient {
    * order.
    */
   async ordersAfter(after: number, options: CallOptions = {}): Promise<OrdersPageResult> {
-    const { answer, target } = await this.sender.get(ordersAfterPath(after), withAllFields(options));
-    if (answer.status === 200) return { kind: 'page', page: readMessage(OrdersPage, answer, target) };
-    const problem = readProblem(answer);
+    const { response, target } = await this.sender.get(ordersAfterPath(after), withAllFields(options));
+    if (response.status === 200) return { kind: 'page', page: readMessage(OrdersPage, response, target) };
+    const problem = readProblem(response);
     if (problem.status === 421) return readNotLeader(problem);
     if (problem.status === 503) return unavailable(problem);
     throw unexpected(problem, target);
@@ -82,9 +82,9 @@ export class OrderClient {
 
   /** Returns a summary of the replica's applied state. The replica does not have to be the leader. */
   async audit(options: CallOptions = {}): Promise<OrderAuditResult> {
-    const { answer, target } = await this.sender.get(orderRoutes.audit, options);
-    if (answer.status === 200) return { kind: 'audit', audit: readMessage(OrderAudit, answer, target) };
-    const problem = readProblem(answer);
+    const { response, target } = await this.sender.get(orderRoutes.audit, options);
+    if (response.status === 200) return { kind: 'audit', audit: readMessage(OrderAudit, response, target) };
+    const problem = readProblem(response);
     if (problem.status === 503) return unavailable(problem);
     throw unexpected(problem, target);
   }

@@ -33,7 +33,7 @@ const notLeader = {
 const order = { name: 'tux', quantity: 1, key: 'k', deadlineMs: 1_000 };
 
 /** The response that a service sends for a result. */
-function answerWith(result: PlaceOrderResult, body: (orderNumber: number) => object): PeerAnswer {
+function responseWith(result: PlaceOrderResult, body: (orderNumber: number) => object): PeerAnswer {
   if (result.kind === 'placed')
     return { kind: 'answer', status: 200, json: body(result.orderNumber), headers: writePlacedHeaders(result) };
   const { code, extensions, errors, retryAfterMs, ...problem } = writeRefusal(result);
@@ -47,16 +47,16 @@ describe('the result of placing an order', () => {
   it.each<PlaceOrderResult>([...Object.values(outcomes), notLeader])(
     'is read as a replica wrote it: $kind',
     async (result) => {
-      const answer = answerWith(result, (orderNumber) => ({ order_number: orderNumber }));
+      const response = responseWith(result, (orderNumber) => ({ order_number: orderNumber }));
 
-      expect(await new OrderClient(new MemoryTransport(() => answer)).placeOrder(order)).toEqual(result);
+      expect(await new OrderClient(new MemoryTransport(() => response)).placeOrder(order)).toEqual(result);
     },
   );
 
   it.each<OrderOutcome>(Object.values(outcomes))('is read as the store wrote it: $kind', async (outcome) => {
-    const answer = answerWith(outcome, (orderNumber) => ({ data: { order_number: orderNumber } }));
+    const response = responseWith(outcome, (orderNumber) => ({ data: { order_number: orderNumber } }));
 
-    expect(await new StoreClient(new MemoryTransport(() => answer)).placeOrder(order)).toEqual(outcome);
+    expect(await new StoreClient(new MemoryTransport(() => response)).placeOrder(order)).toEqual(outcome);
   });
 
   it('has a retry delay for every retryable result, even if the response gives none', () => {

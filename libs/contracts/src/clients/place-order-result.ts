@@ -1,4 +1,4 @@
-import { integerMember, type ProblemAnswer, textMember } from './answer.js';
+import { integerMember, type ProblemResponse, textMember } from './read-response.js';
 import type { OrderPlacedView } from '../orders/place-order.js';
 import type { ProblemExtensions } from '../problem/problem-details.js';
 import type { ProblemCode } from '../problem/problem-types.js';
@@ -62,7 +62,7 @@ export interface ProblemToSend {
 /** The retry delay in ms for an order that is rejected temporarily, if the rejection does not specify one. */
 const retryAfterMsDefault = 1_000;
 
-const codeOfRefusal = {
+const codeOfRejection = {
   unknown_product: 'unknown-product',
   insufficient_stock: 'insufficient-stock',
   invalid: 'validation-failed',
@@ -73,27 +73,27 @@ const codeOfRefusal = {
   outcome_unknown: 'outcome-unknown',
 } as const satisfies Record<PlaceOrderRefusal['kind'], ProblemCode>;
 
-/** Converts an unsuccessful order result to a problem. Clients parse it with `readRefusal` and `readNotLeader`. */
-export function writeRefusal(refusal: PlaceOrderRefusal | NotLeader): ProblemToSend {
-  const { kind, detail } = refusal;
+/** Converts an unsuccessful order result to a problem. Clients parse it with `readRejection` and `readNotLeader`. */
+export function writeRefusal(rejection: PlaceOrderRefusal | NotLeader): ProblemToSend {
+  const { kind, detail } = rejection;
   switch (kind) {
     case 'not_leader': {
-      const { leader = null, leaderUrl = null, term } = refusal;
+      const { leader = null, leaderUrl = null, term } = rejection;
       return { code: 'not-leader', detail, extensions: { leader, leaderUrl, term } };
     }
     case 'invalid':
-      return { code: codeOfRefusal[kind], detail, errors: refusal.errors };
+      return { code: codeOfRejection[kind], detail, errors: rejection.errors };
     case 'no_leader':
     case 'overloaded':
     case 'unavailable':
-      return { code: codeOfRefusal[kind], detail, retryAfterMs: refusal.retryAfterMs ?? retryAfterMsDefault };
+      return { code: codeOfRejection[kind], detail, retryAfterMs: rejection.retryAfterMs ?? retryAfterMsDefault };
     default:
-      return { code: codeOfRefusal[kind], detail };
+      return { code: codeOfRejection[kind], detail };
   }
 }
 
 /** Converts an error response to an order outcome. Returns `undefined` if the response does not represent one. */
-export function readRefusal(problem: ProblemAnswer): PlaceOrderRefusal | undefined {
+export function readRejection(problem: ProblemResponse): PlaceOrderRefusal | undefined {
   const { detail, retryAfterMs } = problem;
   switch (problem.status) {
     case 400:
@@ -115,7 +115,7 @@ export function readRefusal(problem: ProblemAnswer): PlaceOrderRefusal | undefin
 }
 
 /** Parses the leader hint of a 421 response. Its `leader` member is either an id or an object with an `id`. */
-export function readNotLeader(problem: ProblemAnswer): NotLeader {
+export function readNotLeader(problem: ProblemResponse): NotLeader {
   const { leader } = problem.members as { leader?: unknown };
   const id = typeof leader === 'object' && leader !== null ? (leader as { id?: unknown }).id : leader;
   return {
@@ -149,7 +149,7 @@ export function readPlaced(
   };
 }
 
-function fieldProblems(problem: ProblemAnswer): FieldProblem[] {
+function fieldProblems(problem: ProblemResponse): FieldProblem[] {
   const { errors } = problem.members as { errors?: unknown };
   if (!Array.isArray(errors)) return [];
   return errors.flatMap((entry: unknown) => {

@@ -2,7 +2,7 @@ import { contentOf } from '../orders/order-content.js';
 import type { OrderQuery } from '../orders/order-cost.js';
 import { OrderAnswer, type OrderView } from '../orders/order-view.js';
 import { OrderPlacedAnswer } from '../orders/place-order.js';
-import { type OrderOutcome, readPlaced, readRefusal } from './place-order-result.js';
+import { type OrderOutcome, readPlaced, readRejection } from './place-order-result.js';
 import {
   ProductAnswer,
   ProductList,
@@ -14,7 +14,7 @@ import { StoreAnswer } from '../products/store-view.js';
 import { headerNames, namesNextPage, orderPath, productPath, productsPagePath, publicRoutes } from '../routes.js';
 import type { HttpTransport } from '../transport/http-transport.js';
 
-import { readMessage, readProblem, type Unavailable, unavailable, unexpected } from './answer.js';
+import { readMessage, readProblem, type Unavailable, unavailable, unexpected } from './read-response.js';
 import { type CallOptions, CallSender } from './call-sender.js';
 import type { OrderToPlace } from './order-client.js';
 
@@ -58,10 +58,10 @@ export class StoreClient {
 
   /** The ISO 4217 code of all prices and costs. An earlier release has no such route, and its prices are in USD. */
   async currency(options: CallOptions = {}): Promise<string> {
-    const { answer, target } = await this.sender.get(publicRoutes.store, options);
-    if (answer.status === 200) return readMessage(StoreAnswer, answer, target).data.currency;
-    if (answer.status === 404) return 'USD';
-    throw unexpected(readProblem(answer), target);
+    const { response, target } = await this.sender.get(publicRoutes.store, options);
+    if (response.status === 200) return readMessage(StoreAnswer, response, target).data.currency;
+    if (response.status === 404) return 'USD';
+    throw unexpected(readProblem(response), target);
   }
 
   /** Fetches all products, one page at a time. The deadline applies to each page separately. */
@@ -69,14 +69,14 @@ export class StoreClient {
     const products: ProductView[] = [];
     // The loop is bounded, in case a faulty server links to a next page forever.
     for (let page = 1; page <= productsMax / productsPerPage; page++) {
-      const { answer, target } = await this.sender.get(productsPagePath(page), options);
-      if (answer.status !== 200) {
-        const problem = readProblem(answer);
+      const { response, target } = await this.sender.get(productsPagePath(page), options);
+      if (response.status !== 200) {
+        const problem = readProblem(response);
         if (problem.status === 503) return unavailable(problem);
         throw unexpected(problem, target);
       }
-      products.push(...readMessage(ProductList, answer, target).data);
-      if (!namesNextPage(answer.headers['link'])) break;
+      products.push(...readMessage(ProductList, response, target).data);
+      if (!namesNextPage(response.headers['link'])) break;
     }
     return { kind: 'products', products };
   }
@@ -84,9 +84,9 @@ export class StoreClient {
   async product(name: string, { minVersion, ...options }: ProductCallOptions = {}): Promise<ProductResult> {
     const headers =
       minVersion === undefined ? options.headers : { ...options.headers, [headerNames.minCatalogSeq]: minVersion };
-    const { answer, target } = await this.sender.get(productPath(name), { ...options, headers });
-    if (answer.status === 200) return { kind: 'product', product: readMessage(ProductAnswer, answer, target).data };
-    const problem = readProblem(answer);
+    const { response, target } = await this.sender.get(productPath(name), { ...options, headers });
+    if (response.status === 200) return { kind: 'product', product: readMessage(ProductAnswer, response, target).data };
+    const problem = readProblem(response);
     if (problem.status === 404) return { kind: 'absent', detail: problem.detail };
     if (problem.status === 503) return unavailable(problem);
     throw unexpected(problem, target);
@@ -96,25 +96,25 @@ export class StoreClient {
   async placeOrder(order: OrderToPlace & OrderQuery): Promise<OrderOutcome> {
     const { key, deadlineMs, signal } = order;
     const headers = { [headerNames.idempotencyKey]: key };
-    const { answer, target } = await this.sender.post(withQuery(publicRoutes.orders, order), contentOf(order), {
+    const { response, target } = await this.sender.post(withQuery(publicRoutes.orders, order), contentOf(order), {
       headers,
       deadlineMs,
       signal,
     });
-    if (answer.status === 200) {
-      return readPlaced(readMessage(OrderPlacedAnswer, answer, target).data, answer.headers);
+    if (response.status === 200) {
+      return readPlaced(readMessage(OrderPlacedAnswer, response, target).data, response.headers);
     }
-    const problem = readProblem(answer);
-    const refusal = readRefusal(problem);
-    if (refusal !== undefined) return refusal;
+    const problem = readProblem(response);
+    const rejection = readRejection(problem);
+    if (rejection !== undefined) return rejection;
     throw unexpected(problem, target);
   }
 
   /** With `include: 'cost'`, the order has its cost, provided that the store recorded one. */
   async order(number: number, options: CallOptions & OrderQuery = {}): Promise<StoreOrderResult> {
-    const { answer, target } = await this.sender.get(withQuery(orderPath(number), options), options);
-    if (answer.status === 200) return { kind: 'order', order: readMessage(OrderAnswer, answer, target).data };
-    const problem = readProblem(answer);
+    const { response, target } = await this.sender.get(withQuery(orderPath(number), options), options);
+    if (response.status === 200) return { kind: 'order', order: readMessage(OrderAnswer, response, target).data };
+    const problem = readProblem(response);
     if (problem.status === 404) return { kind: 'absent', detail: problem.detail };
     if (problem.status === 503) return unavailable(problem);
     throw unexpected(problem, target);

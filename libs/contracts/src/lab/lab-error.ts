@@ -37,9 +37,9 @@ export class LabError extends Error {
     this.definite = options.definite ?? true;
   }
 
-  /** Returns a copy of this error with its message transformed by `words`. */
-  reworded(words: (message: string) => string): LabError {
-    return new LabError(this.code, words(this.message), { definite: this.definite, cause: this });
+  /** Returns a copy of this error with its message transformed by `rewrite`. */
+  reworded(rewrite: (message: string) => string): LabError {
+    return new LabError(this.code, rewrite(this.message), { definite: this.definite, cause: this });
   }
 
   /** 2 if the command was invalid or is not available, and 1 if the state of the store prevented it. */

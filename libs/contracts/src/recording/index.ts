@@ -1,4 +1,4 @@
-export { describeEvent, nodesOf } from './event-words.js';
+export { describeEvent, nodesOf } from './describe-event.js';
 export type { Lesson, Rule } from './lesson.js';
 export { readRecording, type ReadRecording } from './read-recording.js';
 export {

@@ -20,7 +20,7 @@ const time: Check = [
 ];
 const count: Check = ['a whole number from 0', (value) => Number.isSafeInteger(value) && Number(value) >= 0];
 const flag: Check = ['true or false', (value) => typeof value === 'boolean'];
-const oneOf = (words: readonly unknown[]): Check => [`one of ${words.join(', ')}`, (value) => words.includes(value)];
+const oneOf = (values: readonly unknown[]): Check => [`one of ${values.join(', ')}`, (value) => values.includes(value)];
 const orNull = ([expected, holds]: Check): Check => [`${expected}, or null`, (value) => value === null || holds(value)];
 const optional = ([expected, holds]: Check): Check => [expected, (value) => value === undefined || holds(value)];
 const listOf = (lengthMax: number, [expected, holds]: Check): Check => [

@@ -1,5 +1,5 @@
 import { checksumOf } from './checksum.js';
-import { nodesOf } from './event-words.js';
+import { nodesOf } from './describe-event.js';
 import { eventMismatch, type Fields, headerMismatch, isFields, quoted } from './line-shapes.js';
 import {
   type RecordedEvent,

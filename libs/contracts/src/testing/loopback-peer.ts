@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import type { TransportCall } from '../transport/http-transport.js';
 import { unreachable } from '../unreachable.js';
 
-import { renderAnswer, type ScriptedPeer } from './scripted-peer.js';
+import { renderResponse, type ScriptedPeer } from './scripted-peer.js';
 
 /** Serves a scripted peer over HTTP on the loopback interface. */
 export class LoopbackPeer {
@@ -37,15 +37,15 @@ export class LoopbackPeer {
   private async serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const chunks: Buffer[] = [];
     for await (const chunk of request) chunks.push(chunk as Buffer);
-    const answer = await this.peer({
+    const reply = await this.peer({
       method: request.method as TransportCall['method'],
       path: request.url ?? '',
       headers: request.headers,
       body: Buffer.concat(chunks),
     });
-    switch (answer.kind) {
+    switch (reply.kind) {
       case 'answer': {
-        const { status, headers, body } = renderAnswer(answer);
+        const { status, headers, body } = renderResponse(reply);
         response.writeHead(status, body.length === 0 ? headers : { ...headers, 'content-length': String(body.length) });
         response.end(body);
         return;
@@ -66,7 +66,7 @@ export class LoopbackPeer {
       case 'stay_silent':
         return;
       default:
-        unreachable(answer);
+        unreachable(reply);
     }
   }
 }

@@ -1,5 +1,5 @@
 import type { HttpTransport, TransportAnswer, TransportCall, TransportOptions } from '../transport/http-transport.js';
-import { answerBytesMaxDefault, type PreparedCall, prepareAnew, prepareCall } from '../transport/prepare-call.js';
+import { responseBytesMaxDefault, type PreparedCall, prepareRetry, prepareCall } from '../transport/prepare-call.js';
 import {
   CallAbortedError,
   type CallTarget,
@@ -9,7 +9,7 @@ import {
 } from '../transport/transport-error.js';
 import { unreachable } from '../unreachable.js';
 
-import { renderAnswer, type ScriptedPeer, type SeenCall } from './scripted-peer.js';
+import { renderResponse, type ScriptedPeer, type SeenCall } from './scripted-peer.js';
 
 /**
  * An in-memory transport for tests, in which a function acts as the peer. `calls` records the calls that the peer
@@ -36,9 +36,9 @@ export class MemoryTransport implements HttpTransport {
       throw new DeadlineExceededError(target, { deadlineMs: call.deadlineMs, definite: true });
     if (this.isClosed)
       throw new ConnectionFailedError(target, { definite: true, cause: new Error('the transport is closed') });
-    const answer = await this.exchange(call, prepareCall(call, this.options), target);
-    const anew = answer.status === 401 ? prepareAnew(call, this.options, answer.headers) : undefined;
-    return anew === undefined ? answer : this.exchange(call, anew, target);
+    const response = await this.exchange(call, prepareCall(call, this.options), target);
+    const retry = response.status === 401 ? prepareRetry(call, this.options, response.headers) : undefined;
+    return retry === undefined ? response : this.exchange(call, retry, target);
   }
 
   private async exchange(
@@ -48,9 +48,9 @@ export class MemoryTransport implements HttpTransport {
   ): Promise<TransportAnswer> {
     const seen: SeenCall = { method: call.method, path: call.path, headers, body: Buffer.from(body ?? []) };
     this.calls.push(seen);
-    const answer = await this.peer(seen);
+    const response = await this.peer(seen);
     if (hasFired(call.signal)) throw new CallAbortedError(target, { definite: false, cause: call.signal?.reason });
-    switch (answer.kind) {
+    switch (response.kind) {
       case 'refuse_connection':
         throw new ConnectionFailedError(target, { definite: true, cause: new Error('connection refused') });
       case 'break_connection':
@@ -60,9 +60,9 @@ export class MemoryTransport implements HttpTransport {
       case 'stall_answer':
         throw new DeadlineExceededError(target, { deadlineMs: call.deadlineMs, definite: false });
       case 'answer':
-        return this.bounded(renderAnswer(answer), target);
+        return this.bounded(renderResponse(response), target);
       default:
-        return unreachable(answer);
+        return unreachable(response);
     }
   }
 
@@ -70,11 +70,11 @@ export class MemoryTransport implements HttpTransport {
     this.isClosed = true;
   }
 
-  private bounded(answer: TransportAnswer, target: CallTarget): TransportAnswer {
-    const bytesMax = this.options.answerBytesMax ?? answerBytesMaxDefault;
-    if (answer.body.length <= bytesMax) return answer;
+  private bounded(response: TransportAnswer, target: CallTarget): TransportAnswer {
+    const bytesMax = this.options.answerBytesMax ?? responseBytesMaxDefault;
+    if (response.body.length <= bytesMax) return response;
     throw new UnexpectedAnswerError(target, {
-      status: answer.status,
+      status: response.status,
       reason: `its body is longer than ${bytesMax} bytes`,
       definite: false,
     });

@@ -32,14 +32,14 @@ export interface SeenCall {
 /** A function that decides how the peer handles a call. It may be asynchronous. */
 export type ScriptedPeer = (call: SeenCall) => PeerAnswer | Promise<PeerAnswer>;
 
-/** Converts a scripted `answer` to the status, headers and body of a response. */
-export function renderAnswer(answer: Extract<PeerAnswer, { kind: 'answer' }>): {
+/** Converts a scripted `response` to the status, headers and body of a response. */
+export function renderResponse(response: Extract<PeerAnswer, { kind: 'answer' }>): {
   status: number;
   headers: Record<string, string>;
   body: Buffer;
 } {
-  const body = answer.json === undefined ? Buffer.from(answer.body ?? []) : Buffer.from(JSON.stringify(answer.json));
-  const type = answer.status >= 400 ? 'application/problem+json' : 'application/json';
-  const typed: Record<string, string> = answer.json === undefined ? {} : { 'content-type': type };
-  return { status: answer.status, headers: { ...typed, ...answer.headers }, body };
+  const body = response.json === undefined ? Buffer.from(response.body ?? []) : Buffer.from(JSON.stringify(response.json));
+  const type = response.status >= 400 ? 'application/problem+json' : 'application/json';
+  const typed: Record<string, string> = response.json === undefined ? {} : { 'content-type': type };
+  return { status: response.status, headers: { ...typed, ...response.headers }, body };
 }

@@ -77,9 +77,9 @@ interface Behaviour {
 
 const echo: ScriptedPeer = ({ path, body }) => ({ kind: 'answer', status: 200, headers: { 'x-path': path }, body });
 const always =
-  (answer: PeerAnswer): ScriptedPeer =>
+  (response: PeerAnswer): ScriptedPeer =>
   () =>
-    answer;
+    response;
 const get = (path: string, more: Partial<TransportCall> = {}): TransportCall => ({
   method: 'GET',
   path,
@@ -119,35 +119,35 @@ const behaviours: Record<string, Behaviour> = {
     body: async ({ transport }) => {
       const body = Uint8Array.from({ length: 70_000 }, (_, offset) => offset % 251);
 
-      const answer = await transport.request({ method: 'POST', path: '/', body, deadlineMs: generousMs });
+      const response = await transport.request({ method: 'POST', path: '/', body, deadlineMs: generousMs });
 
-      assert.ok(answer.body.equals(body));
+      assert.ok(response.body.equals(body));
     },
   },
   'returns status, headers and body': {
     peer: always({ kind: 'answer', status: 201, headers: { 'x-mark': 'yes' }, json: { ok: true } }),
     body: async ({ transport }) => {
-      const answer = await transport.request(get('/'));
+      const response = await transport.request(get('/'));
 
-      assert.equal(answer.status, 201);
-      assert.equal(answer.headers['x-mark'], 'yes');
-      assert.deepEqual(JSON.parse(answer.body.toString()), { ok: true });
+      assert.equal(response.status, 201);
+      assert.equal(response.headers['x-mark'], 'yes');
+      assert.deepEqual(JSON.parse(response.body.toString()), { ok: true });
     },
   },
   'waits for a response even if the deadline exceeds the maximum timer delay': {
     peer: always({ kind: 'answer', status: 200 }),
     body: async ({ transport }) => {
-      const answer = await transport.request(get('/', { deadlineMs: Infinity }));
+      const response = await transport.request(get('/', { deadlineMs: Infinity }));
 
-      assert.equal(answer.status, 200);
+      assert.equal(response.status, 200);
     },
   },
   'gives back an empty body for 204': {
     peer: always({ kind: 'answer', status: 204 }),
     body: async ({ transport }) => {
-      const answer = await transport.request({ method: 'DELETE', path: '/', deadlineMs: generousMs });
+      const response = await transport.request({ method: 'DELETE', path: '/', deadlineMs: generousMs });
 
-      assert.deepEqual([answer.status, answer.body.length], [204, 0]);
+      assert.deepEqual([response.status, response.body.length], [204, 0]);
     },
   },
   ...Object.fromEntries(
@@ -156,9 +156,9 @@ const behaviours: Record<string, Behaviour> = {
       {
         peer: always({ kind: 'answer', status, headers: { location: '/elsewhere' } }),
         body: async ({ transport, seen }) => {
-          const answer = await transport.request(get('/'));
+          const response = await transport.request(get('/'));
 
-          assert.equal(answer.status, status);
+          assert.equal(response.status, status);
           assert.equal(seen.length, 1);
         },
       },
@@ -180,10 +180,10 @@ const behaviours: Record<string, Behaviour> = {
   'matches each of many concurrent calls with its own response': {
     peer: echo,
     body: async ({ transport }) => {
-      const answers = await Promise.all(Array.from({ length: 100 }, (_, call) => transport.request(get(`/${call}`))));
+      const responses = await Promise.all(Array.from({ length: 100 }, (_, call) => transport.request(get(`/${call}`))));
 
       assert.deepEqual(
-        answers.map(({ headers }) => headers['x-path']),
+        responses.map(({ headers }) => headers['x-path']),
         Array.from({ length: 100 }, (_, call) => `/${call}`),
       );
     },
@@ -217,9 +217,9 @@ const behaviours: Record<string, Behaviour> = {
       await failureOf(transport.request(get('/')));
       await startPeer();
 
-      const answer = await transport.request(get('/'));
+      const response = await transport.request(get('/'));
 
-      assert.equal(answer.status, 200);
+      assert.equal(response.status, 200);
     },
   },
   'reports an unknown outcome when the connection breaks after the call was sent, and does not send it again': {

@@ -6,11 +6,11 @@ import type { AxiosRequestConfig } from 'axios';
 
 import type { HttpTransport, TransportAnswer, TransportCall, TransportOptions } from './http-transport.js';
 import {
-  answerBytesMaxDefault,
+  responseBytesMaxDefault,
   longestTimerMs,
   originOf,
   type PreparedCall,
-  prepareAnew,
+  prepareRetry,
   prepareCall,
 } from './prepare-call.js';
 import {
@@ -56,7 +56,7 @@ export class AxiosTransport implements HttpTransport {
     private readonly options: AxiosTransportOptions,
   ) {
     this.origin = originOf(options.baseUrl);
-    this.answerBytesMax = options.answerBytesMax ?? answerBytesMaxDefault;
+    this.answerBytesMax = options.answerBytesMax ?? responseBytesMaxDefault;
     this.protocol = this.origin.startsWith('https:') ? https : http;
     const maxSockets = options.connections ?? 16;
     this.agent = new this.protocol.Agent({ keepAlive: true, maxSockets, timeout: keepAliveMs });
@@ -83,9 +83,9 @@ export class AxiosTransport implements HttpTransport {
     this.inFlight.add(abort);
     const exchange: Exchange = { signal: abort.signal, isUnsent: false };
     try {
-      const answer = await this.send(call, prepareCall(call, this.options), exchange);
-      const anew = answer.status === 401 ? prepareAnew(call, this.options, answer.headers) : undefined;
-      return anew === undefined ? answer : await this.send(call, anew, exchange);
+      const reply = await this.send(call, prepareCall(call, this.options), exchange);
+      const retry = reply.status === 401 ? prepareRetry(call, this.options, reply.headers) : undefined;
+      return retry === undefined ? reply : await this.send(call, retry, exchange);
     } catch (cause) {
       throw this.errorOf(target, call, reason, { definite: exchange.isUnsent, cause });
     } finally {
@@ -102,8 +102,8 @@ export class AxiosTransport implements HttpTransport {
   }
 
   private async send(call: TransportCall, prepared: PreparedCall, exchange: Exchange): Promise<TransportAnswer> {
-    const answer = await this.httpService.axiosRef.request<Buffer>(this.configOf(call, prepared, exchange));
-    return { status: answer.status, headers: answer.headers as TransportAnswer['headers'], body: answer.data };
+    const reply = await this.httpService.axiosRef.request<Buffer>(this.configOf(call, prepared, exchange));
+    return { status: reply.status, headers: reply.headers as TransportAnswer['headers'], body: reply.data };
   }
 
   private errorOf(

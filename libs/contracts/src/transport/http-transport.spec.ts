@@ -50,7 +50,7 @@ for (const [name, setup] of transports) describeHttpTransport(name, setup, { des
 
 describe.each(transports)('%s', (_name, setup) => {
   const deadlineMs = 60_000;
-  const refusal: PeerAnswer = {
+  const rejection: PeerAnswer = {
     kind: 'answer',
     status: 401,
     headers: { 'www-authenticate': 'Test challenge="c"' },
@@ -59,7 +59,7 @@ describe.each(transports)('%s', (_name, setup) => {
 
   async function post(
     script: (call: SeenCall) => PeerAnswer,
-    signAnew: (refusedWith: string) => Record<string, string> = (refusedWith) => ({ 'x-signed': refusedWith }),
+    signAgain: (refusedWith: string) => Record<string, string> = (refusedWith) => ({ 'x-signed': refusedWith }),
   ): Promise<{ outcome: unknown; signatures: unknown[] }> {
     const signatures: unknown[] = [];
     const { transport, dispose } = await setup(
@@ -69,7 +69,7 @@ describe.each(transports)('%s', (_name, setup) => {
       },
       {
         sign: ({ refusedWith, isRepeatable }) =>
-          refusedWith === undefined ? { 'x-signed': `first, ${isRepeatable}` } : signAnew(refusedWith),
+          refusedWith === undefined ? { 'x-signed': `first, ${isRepeatable}` } : signAgain(refusedWith),
       },
     );
     const outcome = await transport.request({ method: 'POST', path: '/', body: 'x', deadlineMs }).then(
@@ -84,9 +84,9 @@ describe.each(transports)('%s', (_name, setup) => {
   const second = 'Test challenge="c"';
 
   it('signs a call again after a 401, and retries it once', async () => {
-    const answer: PeerAnswer = { kind: 'answer', status: 200, json: 'yes' };
+    const response: PeerAnswer = { kind: 'answer', status: 200, json: 'yes' };
 
-    expect(await post((call) => (isFirst(call) ? refusal : answer))).toEqual({
+    expect(await post((call) => (isFirst(call) ? rejection : response))).toEqual({
       outcome: '200 "yes"',
       signatures: [first, second],
     });
@@ -95,17 +95,17 @@ describe.each(transports)('%s', (_name, setup) => {
   it('returns the second 401, or the first one if there is no new signature to try', async () => {
     const outcome = '401 {"detail":"no"}';
 
-    expect(await post(() => refusal)).toEqual({ outcome, signatures: [first, second] });
+    expect(await post(() => rejection)).toEqual({ outcome, signatures: [first, second] });
     expect(
       await post(
-        () => refusal,
+        () => rejection,
         () => ({}),
       ),
     ).toEqual({ outcome, signatures: [first] });
   });
 
   it('reports an unknown outcome when the connection breaks during the retry', async () => {
-    expect(await post((call) => (isFirst(call) ? refusal : { kind: 'break_connection' }))).toEqual({
+    expect(await post((call) => (isFirst(call) ? rejection : { kind: 'break_connection' }))).toEqual({
       outcome: { code: 'CONNECTION_FAILED', definite: false },
       signatures: [first, second],
     });

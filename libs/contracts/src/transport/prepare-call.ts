@@ -1,7 +1,7 @@
 import type { TransportAnswer, TransportCall, TransportOptions } from './http-transport.js';
 
 /** Default of `answerBytesMax`. */
-export const answerBytesMaxDefault = 16 * 1024 * 1024;
+export const responseBytesMaxDefault = 16 * 1024 * 1024;
 
 /**
  * The longest delay that Node.js timers support (24.8 days). A longer delay, including `Infinity`, fires immediately.
@@ -30,14 +30,14 @@ export function prepareCall(call: TransportCall, options: TransportOptions): Pre
 }
 
 /** Signs a call again for one retry after a 401 response. Returns `undefined` if a retry would not succeed. */
-export function prepareAnew(
+export function prepareRetry(
   call: TransportCall,
   { sign, receiver }: TransportOptions,
-  refusal: TransportAnswer['headers'],
+  rejection: TransportAnswer['headers'],
 ): PreparedCall | undefined {
   if (sign === undefined) return undefined;
   const body = typeof call.body === 'string' ? Buffer.from(call.body) : call.body;
-  const refusedWith = [refusal['www-authenticate'] ?? ''].flat().join(', ');
+  const refusedWith = [rejection['www-authenticate'] ?? ''].flat().join(', ');
   const { method, path } = call;
   const signature = sign({ method, path, receiver, body: body ?? noBody, isRepeatable: true, refusedWith });
   return Object.keys(signature).length === 0 ? undefined : { body, headers: { ...call.headers, ...signature } };

@@ -68,20 +68,20 @@ export class UnexpectedAnswerError extends Error {
   readonly definite: boolean;
   readonly status: number;
 
-  constructor(target: CallTarget, answer: { status: number; reason: string; definite?: boolean; cause?: unknown }) {
+  constructor(target: CallTarget, response: { status: number; reason: string; definite?: boolean; cause?: unknown }) {
     super(
-      `${describe(target)} returned status ${answer.status}, which this client cannot use: ${answer.reason.replace(/\.$/, '')}.`,
+      `${describe(target)} returned status ${response.status}, which this client cannot use: ${response.reason.replace(/\.$/, '')}.`,
       {
-        cause: answer.cause,
+        cause: response.cause,
       },
     );
     this.name = 'UnexpectedAnswerError';
-    this.status = answer.status;
-    this.definite = answer.definite ?? refusals.has(answer.status);
+    this.status = response.status;
+    this.definite = response.definite ?? rejectionStatuses.has(response.status);
   }
 }
 
-const refusals: ReadonlySet<number> = new Set([400, 401, 403, 404, 405, 408, 413, 414, 415, 417, 421, 429, 431, 505]);
+const rejectionStatuses: ReadonlySet<number> = new Set([400, 401, 403, 404, 405, 408, 413, 414, 415, 417, 421, 429, 431, 505]);
 
 /** The errors with which a transport or a typed client rejects. */
 export type TransportError = ConnectionFailedError | DeadlineExceededError | CallAbortedError | UnexpectedAnswerError;

@@ -2,11 +2,11 @@ import { type Dispatcher, Pool } from 'undici/index.js';
 
 import type { HttpTransport, TransportAnswer, TransportCall, TransportOptions } from './http-transport.js';
 import {
-  answerBytesMaxDefault,
+  responseBytesMaxDefault,
   longestTimerMs,
   originOf,
   type PreparedCall,
-  prepareAnew,
+  prepareRetry,
   prepareCall,
 } from './prepare-call.js';
 import {
@@ -65,11 +65,11 @@ export class UndiciTransport implements HttpTransport {
     }
     const prepared = prepareCall(call, this.options);
     return new Promise((resolve, reject) => {
-      const bytesMax = this.options.answerBytesMax ?? answerBytesMaxDefault;
-      const exchange = new Exchange(target, call, bytesMax, resolve, reject, (refusal) => {
-        const anew = prepareAnew(call, this.options, refusal);
-        if (anew !== undefined) this.send(call, anew, exchange);
-        return anew !== undefined;
+      const bytesMax = this.options.answerBytesMax ?? responseBytesMaxDefault;
+      const exchange = new Exchange(target, call, bytesMax, resolve, reject, (rejection) => {
+        const retry = prepareRetry(call, this.options, rejection);
+        if (retry !== undefined) this.send(call, retry, exchange);
+        return retry !== undefined;
       });
       this.send(call, prepared, exchange);
     });
@@ -99,10 +99,10 @@ class Exchange implements Dispatcher.DispatchHandler {
     private readonly target: CallTarget,
     private readonly call: TransportCall,
     private readonly bytesMax: number,
-    private readonly resolve: (answer: TransportAnswer) => void,
+    private readonly resolve: (response: TransportAnswer) => void,
     private readonly reject: (error: TransportError) => void,
     /** Signs the call as the 401 response requests, and resends it. Returns false if a retry would not succeed. */
-    private readonly sendAnew: (refusal: TransportAnswer['headers']) => boolean,
+    private readonly resend: (rejection: TransportAnswer['headers']) => boolean,
   ) {
     this.timer = setTimeout(this.onDeadline, Math.min(call.deadlineMs, longestTimerMs));
     call.signal?.addEventListener('abort', this.onAbort, { once: true });
@@ -135,7 +135,7 @@ class Exchange implements Dispatcher.DispatchHandler {
   }
 
   onResponseEnd(): void {
-    if (this.status === 401 && this.isSentAnew()) return;
+    if (this.status === 401 && this.isResent()) return;
     // undici does not call this method for an informational (1xx) response. It waits for the final response.
     if (!this.settle()) return;
     const [first] = this.chunks;
@@ -159,13 +159,13 @@ class Exchange implements Dispatcher.DispatchHandler {
     this.controller?.abort(new Error('aborted by the caller'));
   };
 
-  private isSentAnew(): boolean {
+  private isResent(): boolean {
     if (this.settled || this.isRepeated) return false;
     const { controller } = this;
     this.isRepeated = true;
     // The rejected request had no effect, so any failure is definite until the retry is sent.
     this.controller = undefined;
-    if (this.sendAnew(this.headers)) {
+    if (this.resend(this.headers)) {
       this.chunks.length = 0;
       this.bytes = 0;
       return true;

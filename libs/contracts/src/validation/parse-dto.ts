@@ -47,13 +47,13 @@ export function parseWithClassValidator<T extends object>(
   value: unknown,
   unknownProperties: UnknownProperties = 'reject',
 ): ParsedDto<T> {
-  if (!isPlainObject(value)) return refuse([{ pointer: '', detail: 'must be a JSON object' }]);
+  if (!isPlainObject(value)) return invalid([{ pointer: '', detail: 'must be a JSON object' }]);
   const hostile = findHostileStructure(value);
-  if (hostile !== undefined) return refuse([hostile]);
+  if (hostile !== undefined) return invalid([hostile]);
   const message = plainToInstance(type, value, { enableImplicitConversion: false, exposeDefaultValues: false });
   const forbidNonWhitelisted = unknownProperties === 'reject';
   const errors = validateSync(message, { whitelist: true, forbidNonWhitelisted, forbidUnknownValues: true });
-  return errors.length === 0 ? { ok: true, value: message } : refuse(fieldProblemsOf(errors));
+  return errors.length === 0 ? { ok: true, value: message } : invalid(fieldProblemsOf(errors));
 }
 
 /** Converts class-validator's errors to JSON pointers with messages, at most `fieldProblemsMax` of them. */
@@ -61,7 +61,7 @@ export function fieldProblemsOf(errors: readonly ValidationError[]): FieldProble
   return flatten(errors, '').slice(0, fieldProblemsMax);
 }
 
-function refuse(problems: FieldProblem[]): { ok: false; problems: readonly FieldProblem[] } {
+function invalid(problems: FieldProblem[]): { ok: false; problems: readonly FieldProblem[] } {
   return { ok: false, problems };
 }
 

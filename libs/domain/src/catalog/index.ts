@@ -20,7 +20,7 @@ export { StockInvariantError } from './stock/invariant.js';
 export type { ProductFigures } from './stock/product-stock.js';
 export type {
   Correction,
-  DebitAnswer,
+  DebitReply,
   DebitCommand,
   ImportCommand,
   InitialProduct,

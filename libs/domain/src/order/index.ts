@@ -15,7 +15,7 @@ export type {
   OrderCommandResult,
   OutcomesCommand,
   RecordedSale,
-  RefusalReason,
+  RejectionReason,
   SalesCommand,
   Settlement,
 } from './ledger/order-command.js';

@@ -17,7 +17,7 @@ export interface VersionedGroup extends Pick<HostedGroup, 'commandsNeeded' | 'co
 }
 
 /** The interval at which the members are queried until all of them support the newest version, in ms. */
-const askAgainMs = 500;
+const retryIntervalMs = 500;
 
 /**
  * Tracks the log version of a group, which determines the kinds of entries that its log may contain. The version is
@@ -31,9 +31,9 @@ export class LogVersion implements OnApplicationBootstrap, OnModuleDestroy {
   /**
    * The version that each other member last reported, or undefined if it has not responded since this process started.
    */
-  private heard = new Map<string, number | undefined>();
-  private hasAsked = false;
-  private refusal: string | undefined;
+  private reported = new Map<string, number | undefined>();
+  private hasQueried = false;
+  private rejection: string | undefined;
   private timer: NodeJS.Timeout | undefined;
   private isStopped = false;
 
@@ -49,7 +49,7 @@ export class LogVersion implements OnApplicationBootstrap, OnModuleDestroy {
    * none.
    */
   get tooOld(): string | undefined {
-    return this.current < logVersionMin ? this.refusal : undefined;
+    return this.current < logVersionMin ? this.rejection : undefined;
   }
 
   /**
@@ -65,7 +65,7 @@ export class LogVersion implements OnApplicationBootstrap, OnModuleDestroy {
    * it may have been stopped for its upgrade.
    */
   async findTooOld(): Promise<string | undefined> {
-    if (this.current < logVersionMin) await this.askMembers();
+    if (this.current < logVersionMin) await this.queryMembers();
     return this.tooOld;
   }
 
@@ -76,8 +76,8 @@ export class LogVersion implements OnApplicationBootstrap, OnModuleDestroy {
   async obstacleTo(version: number): Promise<string | undefined> {
     if (version <= this.current) return undefined;
     if (version > logVersionMax) return `a leader supports the log only up to version ${logVersionMax}, not ${version}`;
-    await this.askMembers();
-    const lacking = [...this.heard]
+    await this.queryMembers();
+    const lacking = [...this.reported]
       .filter(([, known = 0]) => known < version)
       .map(([id, known]) => `${id} ${known === undefined ? 'does not respond' : 'is of an earlier release'}`);
     return lacking.length === 0 ? undefined : lacking.join(', ');
@@ -88,9 +88,9 @@ export class LogVersion implements OnApplicationBootstrap, OnModuleDestroy {
    * reported an older version, but that at least one has not responded since this process started.
    */
   supportFor(version: number): 'all' | 'not_all' | 'unknown' {
-    const versions = [...this.heard.values()];
+    const versions = [...this.reported.values()];
     if (versions.some((known) => known !== undefined && known < version)) return 'not_all';
-    return this.hasAsked && !versions.includes(undefined) ? 'all' : 'unknown';
+    return this.hasQueried && !versions.includes(undefined) ? 'all' : 'unknown';
   }
 
   /**
@@ -117,18 +117,18 @@ export class LogVersion implements OnApplicationBootstrap, OnModuleDestroy {
    */
   private async watchMembers(): Promise<void> {
     if ((await this.obstacleTo(logVersionMax)) === undefined || this.isStopped) return;
-    this.timer = setTimeout(() => void this.watchMembers(), askAgainMs).unref();
+    this.timer = setTimeout(() => void this.watchMembers(), retryIntervalMs).unref();
   }
 
   /** Queries the versions of the other members. Never rejects. */
-  async askMembers(): Promise<void> {
-    const answers = await this.group.commandsOfOthers();
-    this.heard = new Map(answers.map(({ id, commands }) => [id, commands ?? this.heard.get(id)]));
-    this.hasAsked = true;
-    const old = answers.filter(({ commands = Infinity }) => commands < logVersionMin).map(({ id }) => id);
-    const refusal = old.length === 0 ? undefined : describeTooOld(old.join(' and '));
-    if (refusal !== undefined && refusal !== this.refusal) this.logger.error(`An upgrade cannot go on: ${refusal}.`);
-    this.refusal = refusal;
+  async queryMembers(): Promise<void> {
+    const responses = await this.group.commandsOfOthers();
+    this.reported = new Map(responses.map(({ id, commands }) => [id, commands ?? this.reported.get(id)]));
+    this.hasQueried = true;
+    const old = responses.filter(({ commands = Infinity }) => commands < logVersionMin).map(({ id }) => id);
+    const rejection = old.length === 0 ? undefined : describeTooOld(old.join(' and '));
+    if (rejection !== undefined && rejection !== this.rejection) this.logger.error(`An upgrade cannot go on: ${rejection}.`);
+    this.rejection = rejection;
   }
 }
 

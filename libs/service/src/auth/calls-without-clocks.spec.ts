@@ -14,7 +14,7 @@ const dayMs = 24 * 60 * 60 * 1000;
 class Machine {
   wallMs: number;
   auth: HmacAuthenticator;
-  readonly told: string[] = [];
+  readonly reported: string[] = [];
 
   constructor(
     readonly id: string,
@@ -22,7 +22,7 @@ class Machine {
   ) {
     this.wallMs = wallMs;
     this.restart = () => {
-      const onRefused = (sentence: string): unknown => this.told.push(sentence);
+      const onRefused = (message: string): unknown => this.reported.push(message);
       this.auth = new HmacAuthenticator({ self: id, secret: key, clockMs: () => this.wallMs, onRefused });
     };
     this.auth = new HmacAuthenticator({ self: id, secret: key });
@@ -32,7 +32,7 @@ class Machine {
   readonly restart: () => void;
 }
 
-const refusalBy = (receiver: CallVerifier, call: IncomingCall): UnauthenticatedCallError | undefined => {
+const rejectionBy = (receiver: CallVerifier, call: IncomingCall): UnauthenticatedCallError | undefined => {
   try {
     receiver.verify(call);
     return undefined;
@@ -53,12 +53,12 @@ function send(
 ): { isLetIn: boolean; sent: IncomingCall[] } {
   const call = { method: 'POST', path: '/debits', receiver, body: Buffer.from(body), isRepeatable: true };
   const first = { ...call, headers: from.sign(call) };
-  const refusal = refusalBy(to, first);
-  if (refusal === undefined) return { isLetIn: true, sent: [first] };
-  const headers = from.sign({ ...call, refusedWith: refusal.wwwAuthenticate ?? '' });
+  const rejection = rejectionBy(to, first);
+  if (rejection === undefined) return { isLetIn: true, sent: [first] };
+  const headers = from.sign({ ...call, refusedWith: rejection.wwwAuthenticate ?? '' });
   if (Object.keys(headers).length === 0) return { isLetIn: false, sent: [first] };
   const second = { ...call, headers };
-  return { isLetIn: refusalBy(to, second) === undefined, sent: [first, second] };
+  return { isLetIn: rejectionBy(to, second) === undefined, sent: [first, second] };
 }
 
 describe('calls between processes', () => {
@@ -96,10 +96,10 @@ describe('calls between processes', () => {
     const catalog = new Machine('catalog');
     const { sent } = send(order.auth, catalog.auth, { receiver: 'catalog' });
 
-    const again = sent.map((call) => refusalBy(catalog.auth, call)?.reason);
+    const again = sent.map((call) => rejectionBy(catalog.auth, call)?.reason);
     catalog.wallMs -= 3000;
     catalog.restart();
-    const later = sent.map((call) => refusalBy(catalog.auth, call)?.reason);
+    const later = sent.map((call) => rejectionBy(catalog.auth, call)?.reason);
 
     expect(again).toEqual(['unchallenged', 'replayed']);
     expect(later).toEqual(['unchallenged', 'unchallenged']);
@@ -113,11 +113,11 @@ describe('calls between processes', () => {
 
     const changes: Partial<IncomingCall>[] = [{ method: 'PUT' }, { path: '/debits?' }, { body: Buffer.from('y') }];
 
-    expect(changes.map((change) => refusalBy(catalog.auth, { ...signed, ...change })?.reason)).toEqual(
+    expect(changes.map((change) => rejectionBy(catalog.auth, { ...signed, ...change })?.reason)).toEqual(
       changes.map(() => 'bad_signature'),
     );
-    expect(refusalBy(other.auth, signed)?.reason).toBe('wrong_receiver');
-    expect(refusalBy(catalog.auth, signed)).toBeUndefined();
+    expect(rejectionBy(other.auth, signed)?.reason).toBe('wrong_receiver');
+    expect(rejectionBy(catalog.auth, signed)).toBeUndefined();
   });
 
   it('are accepted once each from more senders than the receiver can track', () => {
@@ -132,7 +132,7 @@ describe('calls between processes', () => {
       true,
     );
     for (const { sent } of all)
-      for (const call of sent) expect(refusalBy(catalog.auth, call)).toBeInstanceOf(UnauthenticatedCallError);
+      for (const call of sent) expect(rejectionBy(catalog.auth, call)).toBeInstanceOf(UnauthenticatedCallError);
   });
 
   it('are accepted once each under any restarts, clock changes and replays', () => {
@@ -166,7 +166,7 @@ describe('calls between processes', () => {
             expect(isLetIn).toBe(true);
           } else {
             const call = wire[event.which % wire.length];
-            if (call !== undefined) expect(refusalBy(catalog.auth, call)).toBeDefined();
+            if (call !== undefined) expect(rejectionBy(catalog.auth, call)).toBeDefined();
           }
         }
       }),
@@ -179,14 +179,14 @@ describe('a permanently rejected call', () => {
     const catalog = new Machine('catalog', { key: secret.toUpperCase() });
     const order = new Machine('order-2');
 
-    const refused = send(catalog.auth, order.auth, { receiver: 'order-2' });
+    const rejected = send(catalog.auth, order.auth, { receiver: 'order-2' });
     send(catalog.auth, order.auth, { receiver: 'order-2' });
 
-    const sentence =
+    const message =
       'order-2 does not accept the signature of catalog: they have different secrets. Start both with the same CLUSTER_SECRET, or with the same CLUSTER_SECRET_FILE.';
-    expect(refused).toMatchObject({ isLetIn: false, sent: [{}] });
-    expect(refusalBy(order.auth, refused.sent[0] as IncomingCall)?.message).toBe(`${sentence} Nothing was done.`);
-    expect(catalog.told).toEqual([sentence]);
+    expect(rejected).toMatchObject({ isLetIn: false, sent: [{}] });
+    expect(rejectionBy(order.auth, rejected.sent[0] as IncomingCall)?.message).toBe(`${message} Nothing was done.`);
+    expect(catalog.reported).toEqual([message]);
   });
 
   it('reports a wrong address', () => {
@@ -194,7 +194,7 @@ describe('a permanently rejected call', () => {
     const catalog = new Machine('catalog');
 
     expect(send(catalog.auth, order.auth, { receiver: 'order-3' }).isLetIn).toBe(false);
-    expect(catalog.told).toEqual([
+    expect(catalog.reported).toEqual([
       'A call of catalog for order-3 reached order-2: the address that catalog has for order-3 is wrong, or order-3 was started with another NODE_ID.',
     ]);
   });
@@ -240,8 +240,8 @@ describe('a process that supports only signature version 1', () => {
     const old = new Release1('order-1', () => catalog.wallMs);
     const call = old.sign('catalog', 'x');
 
-    expect(refusalBy(catalog.auth, call)).toBeUndefined();
-    expect(refusalBy(catalog.auth, call)?.reason).toBe('replayed');
+    expect(rejectionBy(catalog.auth, call)).toBeUndefined();
+    expect(rejectionBy(catalog.auth, call)?.reason).toBe('replayed');
   });
 
   it('is accepted with a header that was recorded from that release', () => {
@@ -282,6 +282,6 @@ describe('a process that supports only signature version 1', () => {
       [true, 2],
       [true, 1],
     ]);
-    expect(order.told).toEqual([]);
+    expect(order.reported).toEqual([]);
   });
 });

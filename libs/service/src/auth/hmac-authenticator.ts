@@ -1,11 +1,11 @@
 import { timingSafeEqual } from 'node:crypto';
 
 import { AcceptedCalls, newRandomId } from './accepted-calls.js';
-import { AskedChallenges } from './asked-challenges.js';
+import { ChallengeCache } from './challenge-cache.js';
 import { type CallCredentials, isPartyId, readCallHeader, writeCallHeader } from './call-header.js';
 import { canonicalCall } from './canonical-call.js';
 import { HmacSha256 } from './hmac-sha256.js';
-import type { RefusalReason } from './refusal.js';
+import type { RefusalReason } from './rejection.js';
 import { ReplayWindow } from './replay-window.js';
 import { UnauthenticatedCallError } from './unauthenticated-call-error.js';
 import { writeChallenge } from './www-authenticate.js';
@@ -55,7 +55,7 @@ export interface HmacAuthenticatorOptions {
    * because of a different secret or a wrong address. It is called at most once a minute for each reason. By default,
    * nothing is reported.
    */
-  readonly onRefused?: (sentence: string) => void;
+  readonly onRefused?: (message: string) => void;
 }
 
 /** The maximum number of tracked senders of version 1 calls. A cluster has only a few. */
@@ -69,7 +69,7 @@ const keyScheme = 'toystore-key-1';
  * receiver that supports only version 1 accepts it as usual. A newer receiver always rejects it, and responds with its
  * challenge.
  */
-const askingSerialMin = 900_000_000_000_000;
+const probeSerialMin = 900_000_000_000_000;
 
 /**
  * Signs and verifies internal calls with HMAC-SHA256, using the cluster secret as the key.
@@ -98,9 +98,9 @@ export class HmacAuthenticator implements CallVerifier {
   private serial = 0;
   // Calls that request a challenge use a separate session. In a shared session, their high serial numbers would push
   // all other calls out of the replay window.
-  private readonly askingSession = newRandomId();
-  private askingSerial = askingSerialMin;
-  private readonly asked: AskedChallenges;
+  private readonly probeSession = newRandomId();
+  private probeSerial = probeSerialMin;
+  private readonly challenges: ChallengeCache;
   private readonly accepted = new AcceptedCalls();
   private readonly windows = new Map<string, ReplayWindow>();
 
@@ -115,7 +115,7 @@ export class HmacAuthenticator implements CallVerifier {
     this.windowMs = windowMs;
     this.clockMs = clockMs;
     this.startedMs = clockMs();
-    this.asked = new AskedChallenges(self, onRefused ?? (() => undefined));
+    this.challenges = new ChallengeCache(self, onRefused ?? (() => undefined));
   }
 
   /**
@@ -125,16 +125,16 @@ export class HmacAuthenticator implements CallVerifier {
   sign(call: OutgoingCall): Record<string, string> {
     const { receiver, isRepeatable = false, refusedWith } = call;
     const sender = this.self;
-    const secondTry = refusedWith === undefined ? undefined : this.asked.learn(receiver, refusedWith);
+    const secondTry = refusedWith === undefined ? undefined : this.challenges.learn(receiver, refusedWith);
     if (secondTry === 'none') return {};
-    const challenge = isRepeatable || secondTry !== undefined ? this.asked.of(receiver) : undefined;
+    const challenge = isRepeatable || secondTry !== undefined ? this.challenges.of(receiver) : undefined;
     if (challenge !== undefined) {
       const { session } = this;
       return this.signed(call, { version: 2, sender, receiver, freshness: challenge, session, serial: ++this.serial });
     }
-    const asks = isRepeatable && secondTry === undefined;
-    const session = asks ? this.askingSession : this.session;
-    const serial = asks ? ++this.askingSerial : ++this.serial;
+    const isProbe = isRepeatable && secondTry === undefined;
+    const session = isProbe ? this.probeSession : this.session;
+    const serial = isProbe ? ++this.probeSerial : ++this.serial;
     return this.signed(call, { version: 1, sender, receiver, freshness: String(this.clockMs()), session, serial });
   }
 
@@ -162,15 +162,15 @@ export class HmacAuthenticator implements CallVerifier {
    */
   verify(incoming: IncomingCall): string {
     const header = incoming.headers['authorization'];
-    if (typeof header !== 'string') throw this.refusal('unsigned');
+    if (typeof header !== 'string') throw this.rejection('unsigned');
     const call = readCallHeader(header);
-    if (call === undefined) throw this.refusal('malformed');
-    if (call.receiver !== this.self) throw this.refusal('wrong_receiver', call);
+    if (call === undefined) throw this.rejection('malformed');
+    if (call.receiver !== this.self) throw this.rejection('wrong_receiver', call);
     const expected = this.#hmac.macOf(canonicalCall(call, incoming));
-    if (!isSameMac(expected, call.mac)) throw this.refusal('bad_signature', call);
+    if (!isSameMac(expected, call.mac)) throw this.rejection('bad_signature', call);
     const { freshness: challenge, session, serial } = call;
     const verdict = call.version === 1 ? this.judgeByTime(call) : this.accepted.accept({ challenge, session, serial });
-    if (verdict !== 'accepted') throw this.refusal(verdict, call);
+    if (verdict !== 'accepted') throw this.rejection(verdict, call);
     return call.sender;
   }
 
@@ -179,7 +179,7 @@ export class HmacAuthenticator implements CallVerifier {
   }
 
   private judgeByTime({ sender, freshness, session, serial }: CallCredentials): 'accepted' | RefusalReason {
-    if (serial >= askingSerialMin) return 'unchallenged';
+    if (serial >= probeSerialMin) return 'unchallenged';
     const timeMs = Number(freshness);
     const nowMs = this.clockMs();
     if (Math.abs(nowMs - timeMs) > this.windowMs) return 'stale';
@@ -197,7 +197,7 @@ export class HmacAuthenticator implements CallVerifier {
     return window;
   }
 
-  private refusal(reason: RefusalReason, call?: CallCredentials): UnauthenticatedCallError {
+  private rejection(reason: RefusalReason, call?: CallCredentials): UnauthenticatedCallError {
     const { self: realm } = this;
     const named = call && { sender: call.sender, receiver: call.receiver, reached: realm };
     const wwwAuthenticate = writeChallenge({ realm, challenge: this.accepted.challenge, reason });

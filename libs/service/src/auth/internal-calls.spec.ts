@@ -7,7 +7,7 @@ import { Readiness } from '../health/readiness.js';
 import { createServiceApp } from '../http/service-app.js';
 import { createJsonLogger } from '../log/json-logger.js';
 import { CollectingSink } from '../testing/collecting-sink.js';
-import { exchangeRaw, type RawAnswer } from '../testing/raw-http.js';
+import { exchangeRaw, type RawResponse } from '../testing/raw-http.js';
 import { portOf, TinyInternalModule, tinyState } from '../testing/tiny-store.js';
 
 import { HmacAuthenticator } from './hmac-authenticator.js';
@@ -44,15 +44,15 @@ describe('an internal app', () => {
     method: string,
     path: string,
     { headers = {}, body = '' }: { headers?: Record<string, string>; body?: string | Buffer } = {},
-  ): Promise<RawAnswer | undefined> => {
+  ): Promise<RawResponse | undefined> => {
     const fields = Object.entries({
       host: 'x',
       ...(body === '' ? {} : { 'content-length': String(Buffer.byteLength(body)) }),
       ...headers,
     });
     const head = `${method} ${path} HTTP/1.1\r\n${fields.map(([name, value]) => `${name}: ${value}\r\n`).join('')}\r\n`;
-    const { answers } = await exchangeRaw(port, Buffer.concat([Buffer.from(head), Buffer.from(body)]));
-    return answers[0];
+    const { responses } = await exchangeRaw(port, Buffer.concat([Buffer.from(head), Buffer.from(body)]));
+    return responses[0];
   };
   const signed = (
     method: string,
@@ -62,30 +62,30 @@ describe('an internal app', () => {
     catalog.sign({ method, path, receiver: more.receiver ?? 'frontend-1', body: more.body ?? Buffer.alloc(0) });
 
   it('executes a signed call', async () => {
-    const answer = await send('DELETE', deletion, { headers: signed('DELETE', deletion) });
+    const response = await send('DELETE', deletion, { headers: signed('DELETE', deletion) });
 
-    expect(answer?.status).toBe(204);
+    expect(response?.status).toBe(204);
     expect(tinyState.deletions).toBe(1);
   });
 
   it('executes a call with an unusually encoded path, if that encoding was signed', async () => {
     const path = '/%63ache/products/%74ux';
 
-    const answer = await send('DELETE', path, { headers: signed('DELETE', path) });
+    const response = await send('DELETE', path, { headers: signed('DELETE', path) });
 
-    expect(answer?.status).toBe(204);
+    expect(response?.status).toBe(204);
   });
 
   it('passes a binary body on unchanged', async () => {
     const body = Buffer.from([0, 1, 2, 0xff, 0x7b]);
     const path = '/raft/orders/messages';
 
-    const answer = await send('POST', path, {
+    const response = await send('POST', path, {
       body,
       headers: { 'content-type': 'application/octet-stream', ...signed('POST', path, { body }) },
     });
 
-    expect(answer?.status).toBe(204);
+    expect(response?.status).toBe(204);
     expect(tinyState.bytes).toBe(5);
   });
 
@@ -102,11 +102,11 @@ describe('an internal app', () => {
     ['/cache/products/%2e%2e'],
     ['/cache/products/a%2Fb'],
   ])('rejects an unsigned DELETE %s', async (path) => {
-    const answer = await send('DELETE', path);
+    const response = await send('DELETE', path);
 
-    expect([answer?.status, tinyState.deletions]).toEqual([401, 0]);
-    expect(JSON.parse(answer?.body ?? '')).toMatchObject({ type: 'urn:toystore:problem:unauthenticated' });
-    expect(answer?.headers['www-authenticate']).toMatch(/^Toystore-2 realm="frontend-1", challenge="/);
+    expect([response?.status, tinyState.deletions]).toEqual([401, 0]);
+    expect(JSON.parse(response?.body ?? '')).toMatchObject({ type: 'urn:toystore:problem:unauthenticated' });
+    expect(response?.headers['www-authenticate']).toMatch(/^Toystore-2 realm="frontend-1", challenge="/);
   });
 
   it.each([
@@ -118,18 +118,18 @@ describe('an internal app', () => {
     ['/x/../cache/products/tux'],
   ])('responds with 404 at %s, signed or not', async (path) => {
     const unsigned = await send('DELETE', path);
-    const answer = await send('DELETE', path, { headers: signed('DELETE', path) });
+    const response = await send('DELETE', path, { headers: signed('DELETE', path) });
 
-    expect([unsigned?.status, answer?.status, tinyState.deletions]).toEqual([404, 404, 0]);
+    expect([unsigned?.status, response?.status, tinyState.deletions]).toEqual([404, 404, 0]);
   });
 
   it('rejects a call that is replayed', async () => {
     const headers = signed('DELETE', deletion);
     await send('DELETE', deletion, { headers });
 
-    const answer = await send('DELETE', deletion, { headers });
+    const response = await send('DELETE', deletion, { headers });
 
-    expect([answer?.status, tinyState.deletions]).toEqual([401, 1]);
+    expect([response?.status, tinyState.deletions]).toEqual([401, 1]);
   });
 
   it.each<[string, () => Record<string, string>]>([
@@ -170,19 +170,19 @@ describe('an internal app', () => {
         }),
     ],
   ])('rejects a call that is signed %s', async (_label, headers) => {
-    const answer = await send('DELETE', deletion, { headers: headers() });
+    const response = await send('DELETE', deletion, { headers: headers() });
 
-    expect([answer?.status, tinyState.deletions]).toEqual([401, 0]);
+    expect([response?.status, tinyState.deletions]).toEqual([401, 0]);
   });
 
   it('rejects an unsigned body without parsing it', async () => {
-    const answer = await send('POST', '/raft/orders/messages', {
+    const response = await send('POST', '/raft/orders/messages', {
       body: '{',
       headers: { 'content-type': 'application/json' },
     });
 
-    expect(answer?.status).toBe(401);
-    expect(answer?.headers['www-authenticate']).toBe('Toystore-2');
+    expect(response?.status).toBe(401);
+    expect(response?.headers['www-authenticate']).toBe('Toystore-2');
   });
 
   it('executes the calls of a client whose clock is a day ahead', async () => {
@@ -194,9 +194,9 @@ describe('an internal app', () => {
       sign: (call) => auth.sign(call),
     });
 
-    const answers = [1, 2].map(() => transport.request({ method: 'DELETE', path: deletion, deadlineMs: 60_000 }));
+    const responses = [1, 2].map(() => transport.request({ method: 'DELETE', path: deletion, deadlineMs: 60_000 }));
 
-    expect((await Promise.all(answers)).map(({ status }) => status)).toEqual([204, 204]);
+    expect((await Promise.all(responses)).map(({ status }) => status)).toEqual([204, 204]);
     expect(tinyState.deletions).toBe(2);
     await transport.close();
   });
@@ -205,9 +205,9 @@ describe('an internal app', () => {
     const stranger = new HmacAuthenticator({ self: 'catalog', secret: 'x'.repeat(40) });
     const headers = stranger.sign({ method: 'DELETE', path: deletion, receiver: 'frontend-1', body: Buffer.alloc(0) });
 
-    const answer = await send('DELETE', deletion, { headers });
+    const response = await send('DELETE', deletion, { headers });
 
-    expect(JSON.parse(answer?.body ?? '')).toMatchObject({
+    expect(JSON.parse(response?.body ?? '')).toMatchObject({
       status: 401,
       reason: 'bad_signature',
       detail: expect.stringMatching(/^frontend-1 does not accept the signature of catalog: .* CLUSTER_SECRET/),
@@ -221,9 +221,9 @@ describe('an internal app', () => {
       ...signed('POST', path, { body: Buffer.from('yes') }),
     };
 
-    const answer = await send('POST', path, { body: 'no!', headers });
+    const response = await send('POST', path, { body: 'no!', headers });
 
-    expect([answer?.status, tinyState.bytes]).toEqual([401, 0]);
+    expect([response?.status, tinyState.bytes]).toEqual([401, 0]);
   });
 
   it('responds with 401 or 405 to every unsigned method on every internal path', async () => {
@@ -277,12 +277,12 @@ describe('an internal app with a library that registers its own body parser', ()
     const path = '/raft/orders/messages';
     const post = async (sent: Buffer): Promise<number> => {
       const headers = caller.sign({ method: 'POST', path, receiver: 'order-2', body: Buffer.from([1, 2, 3]) });
-      const answer = await fetch(`http://127.0.0.1:${portOf(app)}${path}`, {
+      const response = await fetch(`http://127.0.0.1:${portOf(app)}${path}`, {
         method: 'POST',
         headers: { ...headers, 'content-type': 'application/octet-stream' },
         body: new Uint8Array(sent),
       });
-      return answer.status;
+      return response.status;
     };
 
     const genuine = await post(Buffer.from([1, 2, 3]));

@@ -20,5 +20,5 @@ export async function authenticatorOf(settings: SigningSettings, logger: JsonLog
     file: settings.clusterSecretPath,
     warn: (message) => logger.warn(message),
   });
-  return new HmacAuthenticator({ self: settings.nodeId, secret, onRefused: (sentence) => logger.error(sentence) });
+  return new HmacAuthenticator({ self: settings.nodeId, secret, onRefused: (reason) => logger.error(reason) });
 }

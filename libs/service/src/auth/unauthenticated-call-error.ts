@@ -1,6 +1,6 @@
-import { explainRefusal, type RefusalReason, type RefusedCall } from './refusal.js';
+import { explainRejection, type RefusalReason, type RejectedCall } from './rejection.js';
 
-export type { RefusalReason } from './refusal.js';
+export type { RefusalReason } from './rejection.js';
 
 /** An internal call failed authentication and was not executed. The caller can safely sign it again and retry. */
 export class UnauthenticatedCallError extends Error {
@@ -9,11 +9,11 @@ export class UnauthenticatedCallError extends Error {
 
   constructor(
     readonly reason: RefusalReason,
-    call?: RefusedCall,
+    call?: RejectedCall,
     /** The `WWW-Authenticate` header of the 401. */
     readonly wwwAuthenticate?: string,
   ) {
-    super(`${explainRefusal(reason, call)} Nothing was done.`);
+    super(`${explainRejection(reason, call)} Nothing was done.`);
     this.name = 'UnauthenticatedCallError';
   }
 }

@@ -1,4 +1,4 @@
-import { isRefusalReason, type RefusalReason } from './refusal.js';
+import { isRejectionReason, type RefusalReason } from './rejection.js';
 
 /** The authentication scheme of internal calls, which every 401 response names. */
 export const callScheme = 'Toystore-2';
@@ -22,5 +22,5 @@ export function writeChallenge({ realm, challenge, reason }: CallChallenge): str
 export function readChallenge(header: string): CallChallenge | undefined {
   const [, realm, challenge, reason] = form.exec(header) ?? [];
   if (realm === undefined || challenge === undefined || reason === undefined) return undefined;
-  return { realm, challenge, reason: isRefusalReason(reason) ? reason : 'malformed' };
+  return { realm, challenge, reason: isRejectionReason(reason) ? reason : 'malformed' };
 }

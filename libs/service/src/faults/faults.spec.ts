@@ -104,9 +104,9 @@ describe('a process with fault injection', () => {
   });
 
   it('blocks its event loop once, after it has responded', async () => {
-    const answer = await client.arm({ kind: 'block', ms: 5_000 });
+    const response = await client.arm({ kind: 'block', ms: 5_000 });
 
-    expect(answer).toMatchObject({ kind: 'report', report: { blocks: 0 } });
+    expect(response).toMatchObject({ kind: 'report', report: { blocks: 0 } });
     while (board.report().blocks === 0) await new Promise((resolve) => setTimeout(resolve, 1));
     expect(blockedMs).toEqual([5_000]);
     expect(await client.report()).toMatchObject({ report: { armed: [], blocks: 1 } });
@@ -130,13 +130,13 @@ describe('a process with fault injection', () => {
   });
 
   it('rejects unsigned fault requests', async () => {
-    const answer = await fetch(`http://127.0.0.1:${portOf(app)}/faults`, {
+    const response = await fetch(`http://127.0.0.1:${portOf(app)}/faults`, {
       method: 'POST',
       headers: { 'content-type': 'application/json' },
       body: JSON.stringify({ kind: 'sync-error' }),
     });
 
-    expect(answer.status).toBe(401);
+    expect(response.status).toBe(401);
     expect(disk.done).toEqual([]);
   });
 });
@@ -152,9 +152,9 @@ describe('a process without fault injection', () => {
       connections: 1,
     });
 
-    const answer = await new FaultClient(transport).arm({ kind: 'sync-error' });
+    const response = await new FaultClient(transport).arm({ kind: 'sync-error' });
 
-    expect(answer).toEqual({ kind: 'not_injectable' });
+    expect(response).toEqual({ kind: 'not_injectable' });
     await transport.close();
     await app.close();
   });

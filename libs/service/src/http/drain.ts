@@ -32,12 +32,12 @@ export async function drainServer(server: Server, graceMs: number): Promise<bool
   endIdleConnections(server);
   for (const response of streams.get(server) ?? []) response.end();
   const sweep = setInterval(() => endIdleConnections(server), idleSweepMs);
-  const cut = setTimeout(() => {
+  const graceTimer = setTimeout(() => {
     isClean = false;
     server.closeAllConnections();
   }, graceMs);
   await closed;
   clearInterval(sweep);
-  clearTimeout(cut);
+  clearTimeout(graceTimer);
   return isClean;
 }

@@ -14,7 +14,7 @@ import { RouteTable } from './route-table.js';
 import { isSentByPage } from './sent-by-page.js';
 
 /** Returns extra fields for a request's log line. It is called when the response has been sent. */
-export type AnswerFacts = (reply: FastifyReply) => LogFacts | undefined;
+export type ResponseFacts = (reply: FastifyReply) => LogFacts | undefined;
 
 export interface Hardening {
   readonly kind: 'public' | 'internal';
@@ -30,7 +30,7 @@ export function harden(fastify: FastifyInstance, hardening: Hardening): void {
   const routes = new RouteTable();
   fastify.addHook('onRoute', ({ method, url }) => routes.add(method, url));
   fastify.addHook('onRequest', (request, _reply, done) => {
-    done(request.is404 ? nothingAt(request, routes) : refuseBody(request.raw, hardening));
+    done(request.is404 ? nothingAt(request, routes) : rejectBody(request.raw, hardening));
   });
   fastify.removeAllContentTypeParsers();
   fastify.addContentTypeParser('*', { parseAs: 'buffer' }, (request, body, done) => {
@@ -66,7 +66,7 @@ const closing = { headers: { connection: 'close' } } as const;
 /**
  * Decides from the headers alone whether to reject a body, before any of it is read. A rejection closes the connection.
  */
-function refuseBody(request: IncomingMessage, { kind, isAuthenticated }: Hardening): ProblemError | undefined {
+function rejectBody(request: IncomingMessage, { kind, isAuthenticated }: Hardening): ProblemError | undefined {
   const { headers } = request;
   const length = headers['content-length'];
   if ((length === undefined || length === '0') && headers['transfer-encoding'] === undefined) return undefined;

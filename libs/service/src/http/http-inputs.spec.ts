@@ -3,7 +3,7 @@ import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 
 import { createJsonLogger } from '../log/json-logger.js';
 import { CollectingSink } from '../testing/collecting-sink.js';
-import { exchangeRaw, openSocket, type RawAnswer } from '../testing/raw-http.js';
+import { exchangeRaw, openSocket, type RawResponse } from '../testing/raw-http.js';
 import { portOf, TinyPublicModule, tinyState } from '../testing/tiny-store.js';
 
 import { createServiceApp } from './service-app.js';
@@ -203,20 +203,20 @@ describe('a public app', () => {
   });
 
   it.each(inputs)('responds correctly to input %s, %s', async (_row, _label, bytes, status) => {
-    const { answers } = await exchangeRaw(port, bytes);
+    const { responses } = await exchangeRaw(port, bytes);
 
-    expect(answers.map((answer) => answer.status)).toEqual([status]);
+    expect(responses.map((response) => response.status)).toEqual([status]);
     expect(tinyState.orders).toBe(status === 200 && bytes.includes('POST') ? 1 : 0);
-    if (status >= 400) expectProblem(answers[0]);
+    if (status >= 400) expectProblem(responses[0]);
   });
 
   it.each([
     ['/products/tux', 'GET, HEAD'],
     ['/orders', 'POST'],
   ])('lists the methods of %s in the Allow header', async (path, allow) => {
-    const { answers } = await exchangeRaw(port, `DELETE ${path} HTTP/1.1\r\n${host}\r\n`);
+    const { responses } = await exchangeRaw(port, `DELETE ${path} HTTP/1.1\r\n${host}\r\n`);
 
-    expect(answers[0]?.headers['allow']).toBe(allow);
+    expect(responses[0]?.headers['allow']).toBe(allow);
   });
 
   it('responds to HEAD as to GET, without the body (47)', async () => {
@@ -226,60 +226,60 @@ describe('a public app', () => {
       count: 9,
     });
 
-    expect(head.answers[0]).toMatchObject({
+    expect(head.responses[0]).toMatchObject({
       status: 200,
       headers: { 'content-type': 'application/json; charset=utf-8' },
     });
-    expect(missing.answers).toEqual([expect.objectContaining({ status: 404 })]);
+    expect(missing.responses).toEqual([expect.objectContaining({ status: 404 })]);
   });
 
   it.each([
     ['a blank', '/products/toy car'],
     ['a letter beyond ASCII', '/products/café'],
   ])('explains that %s must be percent-encoded in a URL', async (_label, target) => {
-    const { answers } = await exchangeRaw(port, get(target));
+    const { responses } = await exchangeRaw(port, get(target));
 
-    expect(answers[0]?.status).toBe(400);
-    expect(answers[0]?.body).toContain('must be percent-encoded');
+    expect(responses[0]?.status).toBe(400);
+    expect(responses[0]?.body).toContain('must be percent-encoded');
   });
 
   it('does not execute a request with an unsupported transfer encoding (54)', async () => {
-    const { answers } = await exchangeRaw(port, framed('Transfer-Encoding: xchunked\r\n', order), { count: 2 });
+    const { responses } = await exchangeRaw(port, framed('Transfer-Encoding: xchunked\r\n', order), { count: 2 });
 
-    expect(answers[0]?.status).toBeGreaterThanOrEqual(400);
+    expect(responses[0]?.status).toBeGreaterThanOrEqual(400);
     expect(tinyState.orders).toBe(0);
-    for (const answer of answers) expectProblem(answer);
+    for (const response of responses) expectProblem(response);
   });
 
   it('supports Expect: 100-continue (67)', async () => {
-    const { answers } = await exchangeRaw(
+    const { responses } = await exchangeRaw(
       port,
       framed(`Content-Length: ${order.length}\r\nExpect: 100-continue\r\n`, order),
       { count: 2 },
     );
 
-    expect(answers.map(({ status }) => status)).toEqual([100, 200]);
+    expect(responses.map(({ status }) => status)).toEqual([100, 200]);
   });
 
   it('responds to pipelined requests in order (75)', async () => {
-    const { answers } = await exchangeRaw(port, get('/products/tux') + get('/products/nope') + get('/products/tux'), {
+    const { responses } = await exchangeRaw(port, get('/products/tux') + get('/products/nope') + get('/products/tux'), {
       count: 3,
     });
 
-    expect(answers.map(({ status }) => status)).toEqual([200, 404, 200]);
+    expect(responses.map(({ status }) => status)).toEqual([200, 404, 200]);
   });
 
   it('keeps the connection open after a rejected order', async () => {
-    const { answers, isEnded } = await exchangeRaw(port, Buffer.concat([postQuantity('0'), post(order)]), { count: 2 });
+    const { responses, isEnded } = await exchangeRaw(port, Buffer.concat([postQuantity('0'), post(order)]), { count: 2 });
 
-    expect(answers.map(({ status }) => status)).toEqual([400, 200]);
+    expect(responses.map(({ status }) => status)).toEqual([400, 200]);
     expect(isEnded).toBe(false);
   });
 
   it('lists every problem of a body', async () => {
-    const { answers } = await exchangeRaw(port, post('{"name":" tux","quantity":true,"x":1}'));
+    const { responses } = await exchangeRaw(port, post('{"name":" tux","quantity":true,"x":1}'));
 
-    expect(JSON.parse(answers[0]?.body ?? '')).toMatchObject({
+    expect(JSON.parse(responses[0]?.body ?? '')).toMatchObject({
       type: 'urn:toystore:problem:validation-failed',
       instance: '/orders',
       errors: [{ pointer: '/x' }, { pointer: '/name' }, { pointer: '/quantity' }],
@@ -287,9 +287,9 @@ describe('a public app', () => {
   });
 
   it('hides the details of an internal error from the client, and logs them', async () => {
-    const { answers } = await exchangeRaw(port, get('/failure?token=x'));
+    const { responses } = await exchangeRaw(port, get('/failure?token=x'));
 
-    expect(answers[0]?.body).not.toMatch(/hunter2|Error|token/);
+    expect(responses[0]?.body).not.toMatch(/hunter2|Error|token/);
     expect(sink.parsed().find(({ message }) => message === 'request failed')).toMatchObject({
       level: 'error',
       failure: expect.stringContaining('hunter2'),
@@ -317,33 +317,33 @@ describe('a public app', () => {
     ['nothing (77)', ''],
     ['a half body', `POST /orders HTTP/1.1\r\n${host}Content-Type: application/json\r\nContent-Length: 27\r\n\r\n{"na`],
   ])('disconnects a client that sends %s and then stalls', async (_label, bytes) => {
-    const { answers, isEnded } = await exchangeRaw(port, bytes, { count: 2 });
+    const { responses, isEnded } = await exchangeRaw(port, bytes, { count: 2 });
 
-    expect(answers.map(({ status }) => status)).toEqual([408]);
+    expect(responses.map(({ status }) => status)).toEqual([408]);
     expect(isEnded).toBe(true);
-    expectProblem(answers[0]);
+    expectProblem(responses[0]);
   });
 
   it('serves other clients while many clients stall', async () => {
     const stalled = await Promise.all(Array.from({ length: 100 }, () => openSocket(port)));
     for (const socket of stalled) socket.on('error', () => socket.destroy()).write('GET /products/tux HTTP/1.1\r\n');
 
-    const { answers } = await exchangeRaw(port, get('/products/tux'));
+    const { responses } = await exchangeRaw(port, get('/products/tux'));
 
-    expect(answers[0]?.status).toBe(200);
+    expect(responses[0]?.status).toBe(200);
     for (const socket of stalled) socket.destroy();
   });
 });
 
-function expectProblem(answer: RawAnswer | undefined): void {
-  const details = JSON.parse(answer?.body ?? '') as Record<string, unknown>;
-  expect(answer?.headers['content-type']).toBe('application/problem+json');
+function expectProblem(response: RawResponse | undefined): void {
+  const details = JSON.parse(response?.body ?? '') as Record<string, unknown>;
+  expect(response?.headers['content-type']).toBe('application/problem+json');
   expect(details).toMatchObject({
     type: expect.stringMatching(/^urn:toystore:problem:[a-z-]+$/),
     title: expect.any(String),
-    status: answer?.status,
+    status: response?.status,
     detail: expect.any(String),
-    error: { code: answer?.status, message: details['detail'] },
+    error: { code: response?.status, message: details['detail'] },
   });
-  expect(answer?.body).not.toMatch(/FST_|HPE_|node:|\.js|SyntaxError/);
+  expect(response?.body).not.toMatch(/FST_|HPE_|node:|\.js|SyntaxError/);
 }

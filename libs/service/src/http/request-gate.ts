@@ -13,7 +13,7 @@ export interface GateLimits {
 }
 
 /** The problem with which the gate rejects a request. */
-export interface Refusal {
+export interface Rejection {
   readonly code: ProblemCode;
   readonly detail: string;
 }
@@ -24,11 +24,11 @@ export interface Refusal {
  *
  * On a public listener it also normalizes the request target, so that later code has to handle only one form.
  */
-export function refuseAtGate(
+export function rejectAtGate(
   request: IncomingMessage,
   limits: GateLimits,
   kind: 'public' | 'internal',
-): Refusal | undefined {
+): Rejection | undefined {
   const target = request.url ?? '';
   const { host } = request.headers;
   if (request.httpVersionMajor !== 1) {
@@ -63,15 +63,15 @@ export function refuseAtGate(
 
 const slash = 0x2f;
 
-const notOriginForm: Refusal = { code: 'bad-request', detail: 'The request path must start with a slash.' };
+const notOriginForm: Rejection = { code: 'bad-request', detail: 'The request path must start with a slash.' };
 
 /**
  * Sends a problem response without the framework, and closes the connection because further data on it cannot be
  * trusted.
  */
-export function answerProblem(
+export function respondWithProblem(
   response: ServerResponse,
-  { code, detail }: Refusal,
+  { code, detail }: Rejection,
   headers: Record<string, string> = {},
 ): void {
   const details = problemDetails(code, detail);
@@ -86,7 +86,7 @@ export function answerProblem(
 }
 
 /** Serializes a problem response for a socket that has no `ServerResponse`, as after a client error or CONNECT. */
-export function rawProblem({ code, detail }: Refusal, headers: Record<string, string> = {}): string {
+export function rawProblem({ code, detail }: Rejection, headers: Record<string, string> = {}): string {
   const details = problemDetails(code, detail);
   const body = JSON.stringify(details);
   const lines = Object.entries(headers).map(([name, value]) => `${name}: ${value}\r\n`);

@@ -1,7 +1,7 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 
-import { answerProblem, type GateLimits, rawProblem, refuseAtGate, type Refusal } from './request-gate.js';
+import { respondWithProblem, type GateLimits, rawProblem, rejectAtGate, type Rejection } from './request-gate.js';
 
 /** Timeouts and limits of a listener. */
 export interface ServerLimits extends GateLimits {
@@ -52,7 +52,7 @@ export function markDraining(server: Server): void {
  */
 export function endIdleConnections(server: Server): void {
   for (const socket of connectionsOf.get(server)?.open ?? []) {
-    if (currentAnswer(socket) === undefined) socket.destroy();
+    if (currentResponse(socket) === undefined) socket.destroy();
   }
 }
 
@@ -74,9 +74,9 @@ export function createHardenedServer(handler: RequestHandler, { kind, limits, fa
       noDelay: true,
     },
     (request, response) => {
-      const refusal = refuseAtGate(request, limits, kind);
-      if (refusal !== undefined) {
-        answerProblem(response, refusal);
+      const rejection = rejectAtGate(request, limits, kind);
+      if (rejection !== undefined) {
+        respondWithProblem(response, rejection);
         return;
       }
       if (connections.isDraining) response.setHeader('connection', 'close');
@@ -91,7 +91,7 @@ export function createHardenedServer(handler: RequestHandler, { kind, limits, fa
   // Node silently drops headers beyond this count. Allowing one extra lets the gate detect that the limit is exceeded.
   server.maxHeadersCount = limits.headersMax + 1;
   server.on('checkExpectation', (_request: IncomingMessage, response: ServerResponse) => {
-    answerProblem(response, { code: 'expectation-failed', detail: 'The Expect header supports only 100-continue.' });
+    respondWithProblem(response, { code: 'expectation-failed', detail: 'The Expect header supports only 100-continue.' });
   });
   server.on('connect', (_request: IncomingMessage, socket: Socket) => {
     endWith(
@@ -104,15 +104,15 @@ export function createHardenedServer(handler: RequestHandler, { kind, limits, fa
 }
 
 /** Responds to a request that failed in the HTTP parser or timed out, and closes the connection. */
-export function answerClientError(error: NodeJS.ErrnoException, socket: Socket): void {
-  if (error.code === 'ECONNRESET' || !socket.writable || hasOpenAnswer(socket)) {
+export function respondToClientError(error: NodeJS.ErrnoException, socket: Socket): void {
+  if (error.code === 'ECONNRESET' || !socket.writable || hasOpenResponse(socket)) {
     socket.destroy();
     return;
   }
-  endWith(socket, refusalOf(error));
+  endWith(socket, rejectionOf(error));
 }
 
-function refusalOf(error: NodeJS.ErrnoException): Refusal {
+function rejectionOf(error: NodeJS.ErrnoException): Rejection {
   switch (error.code) {
     case 'ERR_HTTP_REQUEST_TIMEOUT':
       return { code: 'request-timeout', detail: 'The request did not arrive in time.' };
@@ -136,17 +136,17 @@ function refusalOf(error: NodeJS.ErrnoException): Refusal {
 }
 
 // Once a response's headers are sent, the client would read any further bytes as part of that response.
-function hasOpenAnswer(socket: Socket): boolean {
-  const answer = currentAnswer(socket);
-  return answer !== undefined && answer.headersSent && !answer.writableEnded;
+function hasOpenResponse(socket: Socket): boolean {
+  const reply = currentResponse(socket);
+  return reply !== undefined && reply.headersSent && !reply.writableEnded;
 }
 
 // Node stores a connection's current response in this private property, and has no public API for it.
-function currentAnswer(socket: Socket): ServerResponse | undefined {
+function currentResponse(socket: Socket): ServerResponse | undefined {
   return (socket as Socket & { _httpMessage?: ServerResponse | null })._httpMessage ?? undefined;
 }
 
-function endWith(socket: Socket, refusal: Refusal, headers: Record<string, string> = {}): void {
+function endWith(socket: Socket, rejection: Rejection, headers: Record<string, string> = {}): void {
   socket.on('error', () => socket.destroy());
-  socket.end(rawProblem(refusal, headers), () => socket.destroy());
+  socket.end(rawProblem(rejection, headers), () => socket.destroy());
 }

@@ -4,9 +4,9 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { RequestLog } from '../log/request-log.js';
 import type { ProblemFilter } from '../problem/problem.filter.js';
 
-import { type AnswerFacts, harden } from './harden.js';
+import { type ResponseFacts, harden } from './harden.js';
 import {
-  answerClientError,
+  respondToClientError,
   createHardenedServer,
   type FastPath,
   type RequestHandler,
@@ -28,7 +28,7 @@ interface AdapterBindings {
   /** Formats the errors that Fastify's router raises before a route is found. */
   readonly filter: ProblemFilter;
   readonly log: RequestLog;
-  readonly answerFacts?: AnswerFacts | undefined;
+  readonly answerFacts?: ResponseFacts | undefined;
   /** Whether callers must authenticate. The body of an unsigned request is then not read. */
   readonly isAuthenticated: boolean;
 }
@@ -66,7 +66,7 @@ export class ServiceAdapter extends FastifyAdapter {
     const fastPath: FastPath = (request, response) => late.fastPath?.(request, response) ?? false;
     super({
       serverFactory: (handler: RequestHandler) => createHardenedServer(handler, { kind, limits, fastPath }),
-      clientErrorHandler: answerClientError as never,
+      clientErrorHandler: respondToClientError as never,
       frameworkErrors: (error: Error, request: FastifyRequest, reply: FastifyReply) =>
         late.application === undefined ? reply.send(error) : late.application.filter.answer(error, request, reply),
       bodyLimit: options.bodyBytesMax ?? bodyBytesMaxOf[kind],

@@ -76,7 +76,7 @@ describe('createServiceApp', () => {
   });
   afterAll(() => app.close());
 
-  const ask = async (
+  const send = async (
     method: string,
     path: string,
     headers: Record<string, string> = {},
@@ -90,60 +90,60 @@ describe('createServiceApp', () => {
     const head = `${method} ${path} HTTP/1.1\r\n${Object.entries(fields)
       .map(([name, value]) => `${name}: ${value}\r\n`)
       .join('')}\r\n`;
-    const { answers } = await exchangeRaw(port, Buffer.concat([Buffer.from(head), Buffer.from(body)]));
-    return answers[0];
+    const { responses } = await exchangeRaw(port, Buffer.concat([Buffer.from(head), Buffer.from(body)]));
+    return responses[0];
   };
 
   it('gives an internal handler bytes as a Buffer', async () => {
-    const answer = await ask('POST', '/bytes', { 'content-type': 'application/octet-stream' }, Buffer.from([0, 255]));
+    const reply = await send('POST', '/bytes', { 'content-type': 'application/octet-stream' }, Buffer.from([0, 255]));
 
-    expect(JSON.parse(answer?.body ?? '')).toEqual({ isBuffer: true, raw: '00ff' });
+    expect(JSON.parse(reply?.body ?? '')).toEqual({ isBuffer: true, raw: '00ff' });
   });
 
   it('keeps the raw body of JSON', async () => {
-    const answer = await ask('POST', '/bytes', { 'content-type': 'application/json' }, '{ }');
+    const reply = await send('POST', '/bytes', { 'content-type': 'application/json' }, '{ }');
 
-    expect(JSON.parse(answer?.body ?? '')).toEqual({ isBuffer: false, raw: Buffer.from('{ }').toString('hex') });
+    expect(JSON.parse(reply?.body ?? '')).toEqual({ isBuffer: false, raw: Buffer.from('{ }').toString('hex') });
   });
 
   it('passes a body through that is declared with no message class', async () => {
-    const answer = await ask('POST', '/untyped', { 'content-type': 'application/json' }, '{"any":[1]}');
+    const reply = await send('POST', '/untyped', { 'content-type': 'application/json' }, '{"any":[1]}');
 
-    expect(JSON.parse(answer?.body ?? '')).toEqual({ body: { any: [1] } });
+    expect(JSON.parse(reply?.body ?? '')).toEqual({ body: { any: [1] } });
   });
 
   it("translates the app's own errors first", async () => {
-    const answer = await ask('GET', '/no-leader');
+    const reply = await send('GET', '/no-leader');
 
-    expect(answer).toMatchObject({ status: 503, headers: { 'retry-after': '1' } });
-    expect(JSON.parse(answer?.body ?? '')).toMatchObject({
+    expect(reply).toMatchObject({ status: 503, headers: { 'retry-after': '1' } });
+    expect(JSON.parse(reply?.body ?? '')).toMatchObject({
       type: 'urn:toystore:problem:no-leader',
       detail: 'Ask again.',
     });
   });
 
   it("preserves a library's 421 response with its leader hint", async () => {
-    const answer = await ask('GET', '/follower');
+    const reply = await send('GET', '/follower');
 
-    expect(JSON.parse(answer?.body ?? '')).toMatchObject({ status: 421, leader: 'order-3', term: 7 });
+    expect(JSON.parse(reply?.body ?? '')).toMatchObject({ status: 421, leader: 'order-3', term: 7 });
   });
 
   it('rounds Retry-After up to whole seconds and logs the fields that a handler added', async () => {
-    const answer = await ask('GET', '/busy?x=1', { 'session-id': 's-9' });
+    const reply = await send('GET', '/busy?x=1', { 'session-id': 's-9' });
 
-    expect(answer).toMatchObject({ status: 429, headers: { 'retry-after': '2' } });
-    expect(JSON.parse(answer?.body ?? '')).toMatchObject({ queue: 9, instance: '/busy' });
+    expect(reply).toMatchObject({ status: 429, headers: { 'retry-after': '2' } });
+    expect(JSON.parse(reply?.body ?? '')).toMatchObject({ queue: 9, instance: '/busy' });
     expect(sink.parsed().filter(({ path }) => path === '/busy?x=1')).toEqual([
       expect.objectContaining({ level: 'debug', session: 's-9', status: 429, cache: 'miss', leader: 'order-3' }),
     ]);
   });
 
   it('lets a fast path respond before Nest', async () => {
-    const { answers, isEnded } = await exchangeRaw(port, 'GET /fast HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n', {
+    const { responses, isEnded } = await exchangeRaw(port, 'GET /fast HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n', {
       count: 9,
     });
 
-    expect(answers.map(({ status }) => status)).toEqual([200]);
+    expect(responses.map(({ status }) => status)).toEqual([200]);
     expect(isEnded).toBe(true);
   });
 
@@ -151,13 +151,13 @@ describe('createServiceApp', () => {
     ['http://x/fast', 400],
     ['/fast/', 404],
   ])('accepts an internal target only in the form that the store’s clients send, not %s', async (target, status) => {
-    expect((await ask('GET', target))?.status).toBe(status);
+    expect((await send('GET', target))?.status).toBe(status);
   });
 
   it('serves metrics', async () => {
-    const answer = await ask('GET', '/metrics');
+    const reply = await send('GET', '/metrics');
 
-    expect(answer?.headers['content-type']).toMatch(/^text\/plain/);
+    expect(reply?.headers['content-type']).toMatch(/^text\/plain/);
   });
 });
 
@@ -193,14 +193,14 @@ describe('createServiceApp under random bodies', () => {
 
     await fc.assert(
       fc.asyncProperty(body, async (payload) => {
-        const answer = await fastify.inject({
+        const reply = await fastify.inject({
           method: 'POST',
           url: '/orders',
           headers: { 'content-type': 'application/json' },
           payload: Buffer.from(payload),
         });
 
-        expect([200, 400, 413]).toContain(answer.statusCode);
+        expect([200, 400, 413]).toContain(reply.statusCode);
       }),
       { numRuns: 200 },
     );
@@ -218,9 +218,9 @@ describe('createServiceApp under random bodies', () => {
         fc.array(segment, { maxLength: 4 }),
         fc.constantFrom('GET', 'DELETE', 'PUT'),
         async (segments, method) => {
-          const answer = await fastify.inject({ method: method as 'GET', url: `/${segments.join('/')}` });
+          const reply = await fastify.inject({ method: method as 'GET', url: `/${segments.join('/')}` });
 
-          expect([200, 400, 404, 405, 414]).toContain(answer.statusCode === 500 ? 0 : answer.statusCode);
+          expect([200, 400, 404, 405, 414]).toContain(reply.statusCode === 500 ? 0 : reply.statusCode);
         },
       ),
       { numRuns: 200 },

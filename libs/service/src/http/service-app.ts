@@ -13,7 +13,7 @@ import type { ProblemTranslation } from '../problem/problem-of.js';
 import { ProblemFilter } from '../problem/problem.filter.js';
 
 import { DtoPipe } from './dto.pipe.js';
-import type { AnswerFacts } from './harden.js';
+import type { ResponseFacts } from './harden.js';
 import type { FastPath, ServerLimits } from './server-factory.js';
 import { ServiceAdapter } from './service-adapter.js';
 
@@ -29,7 +29,7 @@ interface CommonAppOptions {
    * Returns extra fields for a request's log line, such as the cache status. It is called when the response has been
    * sent.
    */
-  readonly answerFacts?: AnswerFacts;
+  readonly answerFacts?: ResponseFacts;
   /**
    * The maximum size of a request body in bytes. The default is 16 KiB in a public application, and 8 MiB in an
    * internal one.

@@ -3,7 +3,7 @@ import { APP_GUARD, APP_PIPE, ApplicationConfig, HttpAdapterHost } from '@nestjs
 
 import { HmacAuthenticator } from '../auth/hmac-authenticator.js';
 import { InternalCallGuard } from '../auth/internal-call.guard.js';
-import type { AnswerFacts } from '../http/harden.js';
+import type { ResponseFacts } from '../http/harden.js';
 import { RequestValidationPipe } from '../http/request-validation.pipe.js';
 import { type ListenerKind, ServiceAdapter } from '../http/service-adapter.js';
 import { JsonLogger } from '../log/json-logger.js';
@@ -17,7 +17,7 @@ export interface HttpPipelineOptions {
   /** Translates the application's own errors to problem documents. */
   readonly toProblem?: ProblemTranslation;
   /** Returns extra fields about a response for its line in the request log. */
-  readonly answerFacts?: AnswerFacts;
+  readonly answerFacts?: ResponseFacts;
 }
 
 const OPTIONS = Symbol('HTTP pipeline options');

@@ -11,8 +11,8 @@ describe('the problem response for an order', () => {
     [{ kind: 'overloaded', detail: 'd', retryAfterMs: 2500 }, 429, 2500],
     [{ kind: 'no_leader', detail: 'd', retryAfterMs: undefined }, 503, 1000],
     [{ kind: 'outcome_unknown', detail: 'd' }, 504, undefined],
-  ])('for %j has status %i and a retry delay of %s ms', (refusal, status, retryAfterMs) => {
-    const problem = ProblemError.of(writeRefusal(refusal), { headers: { 'idempotency-key': 'k' } });
+  ])('for %j has status %i and a retry delay of %s ms', (rejection, status, retryAfterMs) => {
+    const problem = ProblemError.of(writeRefusal(rejection), { headers: { 'idempotency-key': 'k' } });
 
     expect(problem.status).toBe(status);
     expect(problem.message).toBe('d');

@@ -49,7 +49,7 @@ const unavailableRetryMs = 1000;
 /**
  * The retry delay after an authentication failure between services, which lasts until an operator changes a setting.
  */
-const refusedRetryMs = 30_000;
+const rejectedRetryMs = 30_000;
 
 /**
  * Translates an error to a problem. Returns `undefined` for an error whose details must not reach the client. The
@@ -70,7 +70,7 @@ export function problemOf(error: unknown): ProblemError | undefined {
     return new ProblemError(
       'unavailable',
       'The services of this store cannot authenticate each other. Nothing was done. The operator can find the reason in their logs.',
-      { retryAfterMs: refusedRetryMs, cause: error },
+      { retryAfterMs: rejectedRetryMs, cause: error },
     );
   }
   if (error instanceof UnexpectedAnswerError) {

@@ -10,13 +10,13 @@ import { ProblemError } from './problem-error.js';
 import { problemOf, type ProblemTranslation } from './problem-of.js';
 
 /** The parts of a failed request that appear in the problem document and in the log. */
-export interface AnsweredRequest {
+export interface FailedRequest {
   readonly method: string;
   /** The raw request target. */
   readonly path: string;
 }
 
-export interface ProblemAnswer {
+export interface ProblemResponse {
   readonly status: number;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: string;
@@ -58,7 +58,7 @@ export class ProblemFilter implements ExceptionFilter {
   }
 
   /** Builds the response for an error, to be sent either over HTTP or on a stream between two processes. */
-  answerTo(error: unknown, request: AnsweredRequest): ProblemAnswer {
+  answerTo(error: unknown, request: FailedRequest): ProblemResponse {
     const problem = this.translate(error) ?? problemOf(error) ?? this.failure(error, request);
     const { retryAfterMs, errors, extensions, headers, title } = problem.extra;
     const details = problemDetails(problem.code, problem.message, {
@@ -80,7 +80,7 @@ export class ProblemFilter implements ExceptionFilter {
     };
   }
 
-  private failure(error: unknown, { method, path }: AnsweredRequest): ProblemError {
+  private failure(error: unknown, { method, path }: FailedRequest): ProblemError {
     this.logger.write('error', 'request failed', { method, path, failure: error });
     return new ProblemError('internal', 'The server failed. Its log has the details.', { cause: error });
   }

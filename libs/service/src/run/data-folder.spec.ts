@@ -6,7 +6,7 @@ import { type FolderOps, openDataFolder } from './data-folder.js';
 class Folder implements FolderOps {
   readonly files = new Set<string>();
 
-  constructor(private readonly refused?: { readonly operation: keyof FolderOps | 'write'; readonly code: string }) {}
+  constructor(private readonly failing?: { readonly operation: keyof FolderOps | 'write'; readonly code: string }) {}
 
   makeFolder(): Promise<void> {
     return this.try('makeFolder', () => undefined);
@@ -25,8 +25,8 @@ class Folder implements FolderOps {
   }
 
   private try<T>(operation: string, act: () => T): Promise<T> {
-    if (this.refused?.operation !== operation) return Promise.resolve(act());
-    return Promise.reject(Object.assign(new Error(`${this.refused.code}: refused`), { code: this.refused.code }));
+    if (this.failing?.operation !== operation) return Promise.resolve(act());
+    return Promise.reject(Object.assign(new Error(`${this.failing.code}: refused`), { code: this.failing.code }));
   }
 }
 

@@ -170,8 +170,8 @@ describe('runService', () => {
     await idleEnded;
     gate.open();
 
-    const { answers, isEnded } = await inFlight;
-    expect(answers.map(({ status, body }) => [status, body])).toEqual([[200, '{"done":true}']]);
+    const { responses, isEnded } = await inFlight;
+    expect(responses.map(({ status, body }) => [status, body])).toEqual([[200, '{"done":true}']]);
     expect(isEnded).toBe(true);
     expect(await process.exited).toBe(0);
   });
@@ -188,13 +188,13 @@ describe('runService', () => {
 
     process.send('SIGTERM');
     await handover.arrived;
-    const { answers } = await exchangeRaw(port, get('/health/ready'));
+    const { responses } = await exchangeRaw(port, get('/health/ready'));
     const live = await exchangeRaw(port, get('/health/live'));
     handover.open();
 
-    expect(answers[0]?.status).toBe(503);
-    expect(JSON.parse(answers[0]?.body ?? '')).toMatchObject({ checks: { shutdown: 'the process is shutting down' } });
-    expect(live.answers[0]).toMatchObject({ status: 200, headers: { connection: 'close' } });
+    expect(responses[0]?.status).toBe(503);
+    expect(JSON.parse(responses[0]?.body ?? '')).toMatchObject({ checks: { shutdown: 'the process is shutting down' } });
+    expect(live.responses[0]).toMatchObject({ status: 200, headers: { connection: 'close' } });
     expect(await process.exited).toBe(0);
   });
 
@@ -225,7 +225,7 @@ describe('runService', () => {
     delay.open();
 
     expect(await process.exited).toBe(0);
-    expect([ready, slow].map(({ answers }) => answers[0]?.status)).toEqual([503, 200]);
+    expect([ready, slow].map(({ responses }) => responses[0]?.status)).toEqual([503, 200]);
     expect([wasHandedOver, isHandedOver]).toEqual([false, true]);
     expect(waits).toEqual([100, 100, 50]);
   });
@@ -287,7 +287,7 @@ describe('runService', () => {
 
     process.send('SIGTERM');
 
-    expect((await inFlight).answers).toEqual([]);
+    expect((await inFlight).responses).toEqual([]);
     expect(await process.exited).toBe(0);
     gate.open();
   });

@@ -204,7 +204,7 @@ class ProcessRun implements ServiceRun {
   }
 
   private async shutDown(reason: string): Promise<void> {
-    const toldMs = performance.now();
+    const signalledAtMs = performance.now();
     // The delay is skipped if the process is not listening yet, because no traffic is routed to it. It is also skipped
     // for signals from a terminal, where the user does not want to wait.
     const delayMs = reason === 'SIGINT' || reason === 'SIGHUP' || this.apps.length === 0 ? 0 : this.delayMs;
@@ -223,7 +223,7 @@ class ProcessRun implements ServiceRun {
     isClean = drained.every(Boolean) && isClean;
     const closing = this.apps.map((app): ShutdownStep => ({ name: 'close the app', run: () => app.close() }));
     isClean = (await this.runAll([...closing, ...this.after], remainingMs)) && isClean;
-    this.logger.write('info', 'stopped', { clean: isClean, durationMs: Math.round(performance.now() - toldMs) });
+    this.logger.write('info', 'stopped', { clean: isClean, durationMs: Math.round(performance.now() - signalledAtMs) });
   }
 
   private async runAll(steps: readonly ShutdownStep[], timeoutMs: () => number): Promise<boolean> {

@@ -23,9 +23,9 @@ describe('a call on a stream', () => {
   it('is a request with its caller, target, headers and body', async () => {
     let seen: IncomingMessage | undefined;
 
-    const answer = await call(async (request, response) => response.end(await text((seen = request))), 'Bär');
+    const reply = await call(async (request, response) => response.end(await text((seen = request))), 'Bär');
 
-    expect(answer).toEqual([200, {}, 'Bär']);
+    expect(reply).toEqual([200, {}, 'Bär']);
     expect(seen).toMatchObject({
       method: 'POST',
       url: '/sales?a=1',

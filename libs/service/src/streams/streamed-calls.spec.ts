@@ -20,15 +20,15 @@ async function call(path: string, body: unknown) {
   const sink = new CollectingSink();
   const logger = createJsonLogger({ level: 'debug', worker: 'order-1', sink });
   const head = JSON.stringify(['POST', path, { 'idempotency-key': 'k' }]);
-  const answer = await new Promise<[string, Buffer]>((resolve) =>
+  const response = await new Promise<[string, Buffer]>((resolve) =>
     serveStreamedCalls(routes, { logger })({
       head,
       body: Buffer.from(JSON.stringify(body)),
-      answer: (answerHead, text) => resolve([answerHead, Buffer.from(text ?? [])]),
+      answer: (responseHead, text) => resolve([responseHead, Buffer.from(text ?? [])]),
     }),
   );
-  const [status, headers] = JSON.parse(answer[0]) as [number, Record<string, string>];
-  return { status, headers, body: answer[1].toString(), lines: JSON.stringify(sink) };
+  const [status, headers] = JSON.parse(response[0]) as [number, Record<string, string>];
+  return { status, headers, body: response[1].toString(), lines: JSON.stringify(sink) };
 }
 
 describe('calls on streams', () => {
@@ -44,12 +44,12 @@ describe('calls on streams', () => {
     ['bug', 500, 'The server failed. Its log has the details.'],
     ['', 400, undefined],
   ])('are rejected with the same problems as over HTTP: %j with %i', async (name, status, detail) => {
-    const answer = await call('/orders', { name, quantity: 1 });
+    const response = await call('/orders', { name, quantity: 1 });
 
-    expect(answer.status).toBe(status);
-    expect(answer.headers['content-type']).toBe('application/problem+json');
-    expect(answer.headers['retry-after']).toBe(status === 503 ? '2' : undefined);
-    if (detail !== undefined) expect(JSON.parse(answer.body)).toMatchObject({ status, detail, instance: '/orders' });
+    expect(response.status).toBe(status);
+    expect(response.headers['content-type']).toBe('application/problem+json');
+    expect(response.headers['retry-after']).toBe(status === 503 ? '2' : undefined);
+    if (detail !== undefined) expect(JSON.parse(response.body)).toMatchObject({ status, detail, instance: '/orders' });
   });
 
   it('are reported as unsupported when this process does not serve them on streams', async () => {

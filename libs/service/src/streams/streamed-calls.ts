@@ -66,16 +66,16 @@ export function serveStreamedCalls(
 ): (call: ArrivedCall) => void {
   const log = new RequestLog(logger, 'debug');
   const filter = new ProblemFilter(logger, toProblem);
-  return ({ head, body, answer }) => {
+  return ({ head, body, answer: respond }) => {
     const [method, url, headers] = JSON.parse(head) as [string, string, Record<string, string>];
     const handle = Object.hasOwn(routes, `${method} ${url}`) ? routes[`${method} ${url}`] : undefined;
     if (handle === undefined) {
-      answer(notServed);
+      respond(notServed);
       return;
     }
     const startedAt = log.isEnabled ? performance.now() : 0;
-    const settle = (status: number, answerHeaders: Readonly<Record<string, string>>, text: string): void => {
-      answer(JSON.stringify([status, answerHeaders]), Buffer.from(text));
+    const settle = (status: number, responseHeaders: Readonly<Record<string, string>>, text: string): void => {
+      respond(JSON.stringify([status, responseHeaders]), Buffer.from(text));
       if (log.isEnabled)
         log.record({ method, url, headers } as unknown as IncomingMessage, status, performance.now() - startedAt);
     };

@@ -49,14 +49,14 @@ export function defaultsOf<S extends ConfigSchema>(
   schema: S,
   config: ConfigOf<S>,
 ): Readonly<Record<string, string | undefined>> {
-  return sorted(Object.entries(schema).map(([name, { variable }]) => [variable, inWords(config[name])]));
+  return sorted(Object.entries(schema).map(([name, { variable }]) => [variable, formatValue(config[name])]));
 }
 
 function sorted(entries: readonly [string, string | undefined][]): Readonly<Record<string, string | undefined>> {
   return Object.fromEntries([...entries].sort(([left], [right]) => (left < right ? -1 : 1)));
 }
 
-function inWords(value: unknown): string | undefined {
+function formatValue(value: unknown): string | undefined {
   if (value === undefined) return undefined;
   if (typeof value === 'boolean') return value ? 'on' : 'off';
   // The documentation writes paths with forward slashes.

@@ -1,7 +1,7 @@
 import { connect, type Socket } from 'node:net';
 
 /** An HTTP response as it was received on the socket. */
-export interface RawAnswer {
+export interface RawResponse {
   readonly status: number;
   /** Names in lower case. */
   readonly headers: Readonly<Record<string, string>>;
@@ -10,7 +10,7 @@ export interface RawAnswer {
 
 /** All responses that were received on a connection, and whether the server closed it. */
 export interface RawExchange {
-  readonly answers: readonly RawAnswer[];
+  readonly responses: readonly RawResponse[];
   readonly isEnded: boolean;
 }
 
@@ -35,11 +35,11 @@ export async function exchangeRaw(
       );
       const finish = (isEnded: boolean): void => {
         clearTimeout(timer);
-        resolve({ answers: parseAnswers(received, isHead), isEnded });
+        resolve({ responses: parseResponses(received, isHead), isEnded });
       };
       socket.on('data', (chunk) => {
         received = Buffer.concat([received, chunk]);
-        if (parseAnswers(received, isHead).length >= count) finish(false);
+        if (parseResponses(received, isHead).length >= count) finish(false);
       });
       socket.on('end', () => finish(true));
       // The server may reset a connection instead of reading the remaining bytes. The responses received until then
@@ -62,19 +62,19 @@ export async function openSocket(port: number): Promise<Socket> {
   return socket;
 }
 
-function parseAnswers(bytes: Buffer, isHead: boolean): RawAnswer[] {
-  const answers: RawAnswer[] = [];
+function parseResponses(bytes: Buffer, isHead: boolean): RawResponse[] {
+  const responses: RawResponse[] = [];
   let rest = bytes;
   for (;;) {
     const headEnd = rest.indexOf('\r\n\r\n');
-    if (headEnd < 0) return answers;
+    if (headEnd < 0) return responses;
     const [statusLine = '', ...lines] = rest.subarray(0, headEnd).toString('latin1').split('\r\n');
     const status = Number(statusLine.split(' ')[1]);
     const headers = Object.fromEntries(lines.map((line) => splitOnce(line, ': ')));
     const length =
       isHead || status < 200 || status === 204 || status === 304 ? 0 : Number(headers['content-length'] ?? 0);
-    if (rest.length < headEnd + 4 + length) return answers;
-    answers.push({ status, headers, body: rest.subarray(headEnd + 4, headEnd + 4 + length).toString('utf8') });
+    if (rest.length < headEnd + 4 + length) return responses;
+    responses.push({ status, headers, body: rest.subarray(headEnd + 4, headEnd + 4 + length).toString('utf8') });
     rest = rest.subarray(headEnd + 4 + length);
   }
 }

@@ -72,11 +72,11 @@ function shortened({ product, suffix }: ToyName, tag: string): string {
   if (!isTooLong(product + suffix)) return product + suffix;
   const room = productNameLengthMax - tag.length;
   const keepsSuffix = lengthOf(suffix) <= room / 2;
-  return keepsSuffix ? cut(product, room - lengthOf(suffix)) + suffix + tag : cut(product + suffix, room) + tag;
+  return keepsSuffix ? truncate(product, room - lengthOf(suffix)) + suffix + tag : truncate(product + suffix, room) + tag;
 }
 
 /** Cuts a text to `room` code points including an ellipsis, at a space if there is one in the second half. */
-function cut(text: string, room: number): string {
+function truncate(text: string, room: number): string {
   const start = Array.from(text.slice(0, room * 2 + 2));
   const limit = start.slice(0, room - 1).join('').length;
   const end = graphemes.segment(start.join('')).containing(limit)?.index ?? limit;

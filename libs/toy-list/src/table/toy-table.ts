@@ -55,7 +55,7 @@ export function findToyTable(text: string, rowsMax: number, options: ListOptions
   if (rows.length === 0) throw new ToyListError({ where: '0 products', wanted: 'a list with at least one product' });
   if (rows.length > rowsMax)
     throw new ToyListError({ where: `more than ${rowsMax} rows`, wanted: `a list of at most ${rowsMax} rows` });
-  for (const row of rows) refuseWiderThan(header.cells.length, row);
+  for (const row of rows) rejectWiderThan(header.cells.length, row);
   return { header, rows, above: all.slice(0, offset) };
 }
 
@@ -99,7 +99,7 @@ function rejectRepeatedColumn(header: ListHeader, line: number, options: ListOpt
   }
 }
 
-function refuseWiderThan(width: number, { line, cells }: Row): void {
+function rejectWiderThan(width: number, { line, cells }: Row): void {
   // An unquoted comma inside a number would shift all following cells.
   if (cells.slice(width).some((cell) => cell !== ''))
     throw new ToyListError({

@@ -14,7 +14,7 @@ interface Described {
   readonly headers?: object;
 }
 
-interface Answer {
+interface ApiResponse {
   readonly status: number;
   readonly headers: Readonly<Record<string, unknown>>;
   readonly body: string;
@@ -51,16 +51,16 @@ export class DescribedApi {
   }
 
   /** Lists the ways in which a response deviates from the document, including undocumented headers and properties. */
-  problemsOf(name: string, { status, headers, body }: Answer): string[] {
+  problemsOf(name: string, { status, headers, body }: ApiResponse): string[] {
     const responses = this.operation(name).responses;
     const described = (responses[status] ?? responses['default']) as Described;
-    const told = Object.keys(described.headers ?? {}).map((header) => header.toLowerCase());
-    const untold = Object.keys(headers).filter((header) => ![...usualHeaders, ...told].includes(header));
+    const documented = Object.keys(described.headers ?? {}).map((header) => header.toLowerCase());
+    const undocumented = Object.keys(headers).filter((header) => ![...usualHeaders, ...documented].includes(header));
     const contents = described.content ?? {};
     const type = String(headers['content-type'] ?? '').split(';', 1)[0] ?? '';
     const isExpected = type === '' ? body === '' && Object.keys(contents).length === 0 : type in contents;
     return [
-      ...untold.map((header) => `the header ${header} is not described`),
+      ...undocumented.map((header) => `the header ${header} is not described`),
       ...(isExpected ? [] : [`${status} is not described as '${type}'`]),
       ...(isExpected && jsonTypes.includes(type)
         ? this.violations(withoutMore({ schema: contents[type]?.schema, ...this.components }), JSON.parse(body))

@@ -2,7 +2,7 @@ import { OpenPurchases } from './open-purchases.js';
 import { startLookup } from './order-lookup.js';
 import type { PurchaseState } from './purchase.js';
 import { Shelf } from './shelf.js';
-import { orderWords } from './words.js';
+import { describeOrder } from './messages.js';
 
 function byId<T extends HTMLElement = HTMLElement>(id: string): T {
   const found = document.getElementById(id);
@@ -14,7 +14,7 @@ function listOrder(state: PurchaseState): void {
   if (state.kind !== 'placed') return;
   const item = document.createElement('li');
   const what = document.createElement('span');
-  what.textContent = orderWords(state.purchase, state.cost);
+  what.textContent = describeOrder(state.purchase, state.cost);
   const number = document.createElement('span');
   number.className = 'number';
   number.textContent = `order ${state.orderNumber}`;
@@ -45,6 +45,6 @@ const shelf = new Shelf(
 startLookup({
   form: byId<HTMLFormElement>('lookup'),
   input: byId<HTMLInputElement>('order-number'),
-  answer: byId('lookup-answer'),
+  output: byId('lookup-answer'),
 });
 shelf.start();

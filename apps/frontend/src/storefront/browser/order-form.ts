@@ -44,12 +44,12 @@ export class OrderForm {
     });
     this.quantity.setAttribute('aria-label', `Quantity of ${name}`);
     this.buy.setAttribute('aria-label', `Buy ${name}`);
-    for (const [by, words] of [
+    for (const [by, label] of [
       [-1, `One ${name} fewer`],
       [1, `One ${name} more`],
     ] as const) {
       const button = part(`[data-step="${by}"]`);
-      button.setAttribute('aria-label', words);
+      button.setAttribute('aria-label', label);
       button.addEventListener('click', () => this.step(by, stock()));
     }
     this.element.addEventListener('submit', (event) => {

@@ -1,34 +1,34 @@
-import { findOrder, type LookupAnswer } from './store-api.js';
-import { orderWords } from './words.js';
+import { findOrder, type LookupResult } from './store-api.js';
+import { describeOrder } from './messages.js';
 
 interface LookupElements {
   readonly form: HTMLFormElement;
   readonly input: HTMLInputElement;
-  readonly answer: HTMLElement;
+  readonly output: HTMLElement;
 }
 
 /** Sets up the "Find an order" form, which looks up any order by its number. */
-export function startLookup({ form, input, answer }: LookupElements): void {
-  let latestAsk = 0;
+export function startLookup({ form, input, output }: LookupElements): void {
+  let latestRequest = 0;
   form.addEventListener('submit', (event) => {
     event.preventDefault();
     const number = input.value.trim();
-    const ask = ++latestAsk;
+    const request = ++latestRequest;
     if (!/^\d{1,16}$/.test(number)) {
-      say(answer, { tone: 'bad', text: 'Type an order number, for example 0.' });
+      show(output, { tone: 'bad', text: 'Type an order number, for example 0.' });
       return;
     }
-    say(answer, { tone: 'plain', text: 'Looking…' });
+    show(output, { tone: 'plain', text: 'Looking…' });
     void findOrder(String(Number(number))).then((found) => {
-      if (ask === latestAsk) say(answer, lookupWords(number, found));
+      if (request === latestRequest) show(output, lookupNotice(number, found));
     });
   });
 }
 
-function lookupWords(number: string, found: LookupAnswer): { readonly tone: string; readonly text: string } {
+function lookupNotice(number: string, found: LookupResult): { readonly tone: string; readonly text: string } {
   switch (found.kind) {
     case 'found':
-      return { tone: 'good', text: `Order ${found.order.number}: ${orderWords(found.order, found.order.cost)}.` };
+      return { tone: 'good', text: `Order ${found.order.number}: ${describeOrder(found.order, found.order.cost)}.` };
     case 'absent':
       return { tone: 'bad', text: `There is no order ${number}.` };
     case 'unreachable':
@@ -36,7 +36,7 @@ function lookupWords(number: string, found: LookupAnswer): { readonly tone: stri
   }
 }
 
-function say(answer: HTMLElement, words: { readonly tone: string; readonly text: string }): void {
-  answer.dataset['tone'] = words.tone;
-  answer.textContent = words.text;
+function show(output: HTMLElement, notice: { readonly tone: string; readonly text: string }): void {
+  output.dataset['tone'] = notice.tone;
+  output.textContent = notice.text;
 }

@@ -4,23 +4,23 @@ import {
   idle,
   isOpen,
   nextPurchase,
-  type PurchaseAnswer,
+  type PurchaseResult,
   type PurchaseEvent,
   type PurchaseState,
 } from './purchase.js';
-import { wordsFor } from './words.js';
+import { noticeFor } from './messages.js';
 
 const purchase = { name: 'fox', quantity: 3, key: 'k1' };
 const buy: PurchaseEvent = { kind: 'buy', purchase };
-const notPlaced: PurchaseAnswer = { kind: 'not_placed', why: 'no_leader', retryAfterMs: 1000 };
-const unknown: PurchaseAnswer = { kind: 'unknown' };
+const notPlaced: PurchaseResult = { kind: 'not_placed', why: 'no_leader', retryAfterMs: 1000 };
+const unknown: PurchaseResult = { kind: 'unknown' };
 
 function after(...events: PurchaseEvent[]): PurchaseState {
   return events.reduce(nextPurchase, idle);
 }
 
-function answered(answer: PurchaseAnswer): PurchaseEvent {
-  return { kind: 'answered', answer };
+function responded(result: PurchaseResult): PurchaseEvent {
+  return { kind: 'responded', result };
 }
 
 describe('a purchase', () => {
@@ -35,7 +35,7 @@ describe('a purchase', () => {
   });
 
   it('is retried under the same key after a response that nothing was placed', () => {
-    const waiting = after(buy, answered(notPlaced));
+    const waiting = after(buy, responded(notPlaced));
     const sending = nextPurchase(waiting, { kind: 'retry_due' });
 
     expect(waiting).toMatchObject({ kind: 'waiting', retryAfterMs: 1000, mayBePlaced: false });
@@ -45,34 +45,34 @@ describe('a purchase', () => {
   it('stops retrying automatically and prompts the shopper, still under the same key', () => {
     let state = after(buy);
     for (let attempt = 1; attempt < attemptsMax; attempt++)
-      state = [answered(notPlaced), { kind: 'retry_due' } as const].reduce(nextPurchase, state);
-    state = nextPurchase(state, answered(notPlaced));
+      state = [responded(notPlaced), { kind: 'retry_due' } as const].reduce(nextPurchase, state);
+    state = nextPurchase(state, responded(notPlaced));
 
     expect(state).toEqual({ kind: 'unanswered', purchase, mayBePlaced: false });
     expect(nextPurchase(state, { kind: 'check_again' })).toMatchObject({ kind: 'sending', purchase: { key: 'k1' } });
   });
 
   it('stays in doubt when a later attempt reports that it placed nothing', () => {
-    const state = after(buy, answered(unknown), { kind: 'check_again' }, answered(notPlaced));
+    const state = after(buy, responded(unknown), { kind: 'check_again' }, responded(notPlaced));
 
     expect(state).toMatchObject({ kind: 'waiting', mayBePlaced: true });
-    expect(wordsFor(state)?.text).toContain('may or may not be placed');
+    expect(noticeFor(state)?.text).toContain('may or may not be placed');
   });
 
   it('from an earlier page view can be checked but not discarded', () => {
     const state = after({ kind: 'restored', purchase });
 
     expect(isOpen(state)).toBe(true);
-    expect(wordsFor(state)?.again).toBe('Check again');
+    expect(noticeFor(state)?.again).toBe('Check again');
   });
 
   it('ends once it is placed or rejected', () => {
-    const placed = after(buy, answered({ kind: 'placed', orderNumber: 7 }));
-    const refused = after(buy, answered({ kind: 'refused', reason: 'insufficient_stock', detail: '' }));
+    const placed = after(buy, responded({ kind: 'placed', orderNumber: 7 }));
+    const rejected = after(buy, responded({ kind: 'refused', reason: 'insufficient_stock', detail: '' }));
 
     expect(isOpen(placed)).toBe(false);
-    expect(wordsFor(placed)).toEqual({ tone: 'good', text: 'Order 7 is placed: 3 × fox.' });
-    expect(wordsFor(refused)).toEqual({ tone: 'bad', text: 'Not enough in stock for 3. Nothing was ordered.' });
+    expect(noticeFor(placed)).toEqual({ tone: 'good', text: 'Order 7 is placed: 3 × fox.' });
+    expect(noticeFor(rejected)).toEqual({ tone: 'bad', text: 'Not enough in stock for 3. Nothing was ordered.' });
     expect(nextPurchase(placed, { kind: 'buy', purchase: { ...purchase, key: 'k2' } })).toMatchObject({
       kind: 'sending',
       purchase: { key: 'k2' },
@@ -80,9 +80,9 @@ describe('a purchase', () => {
   });
 
   it('ignores stale responses and timers', () => {
-    const placed = after(buy, answered({ kind: 'placed', orderNumber: 7 }));
+    const placed = after(buy, responded({ kind: 'placed', orderNumber: 7 }));
 
-    expect(nextPurchase(placed, answered(unknown))).toBe(placed);
+    expect(nextPurchase(placed, responded(unknown))).toBe(placed);
     expect(nextPurchase(placed, { kind: 'retry_due' })).toBe(placed);
   });
 });

@@ -4,9 +4,9 @@ import type { OrderRequest } from '@toystore/contracts';
 export type Purchase = OrderRequest;
 
 /** The result of one attempt to place an order. */
-export type PurchaseAnswer =
+export type PurchaseResult =
   | { readonly kind: 'placed'; readonly orderNumber: number; readonly cost?: number | undefined }
-  | { readonly kind: 'refused'; readonly reason: RefusalReason; readonly detail: string }
+  | { readonly kind: 'refused'; readonly reason: RejectionReason; readonly detail: string }
   /** This attempt placed nothing. The order may be retried after `retryAfterMs`. */
   | { readonly kind: 'not_placed'; readonly why: NotPlacedReason; readonly retryAfterMs: number }
   /** The order may have been placed: no response arrived, or the response reports an unknown outcome. */
@@ -15,7 +15,7 @@ export type PurchaseAnswer =
 /** The temporary reasons for which the store does not accept an order. */
 export type NotPlacedReason = 'no_leader' | 'overloaded' | 'unavailable';
 
-export type RefusalReason = 'insufficient_stock' | 'unknown_product' | 'invalid' | 'other';
+export type RejectionReason = 'insufficient_stock' | 'unknown_product' | 'invalid' | 'other';
 
 export type PurchaseState =
   | { readonly kind: 'idle' }
@@ -35,13 +35,13 @@ export type PurchaseState =
       readonly orderNumber: number;
       readonly cost?: number | undefined;
     }
-  | { readonly kind: 'refused'; readonly purchase: Purchase; readonly reason: RefusalReason; readonly detail: string };
+  | { readonly kind: 'refused'; readonly purchase: Purchase; readonly reason: RejectionReason; readonly detail: string };
 
 export type PurchaseEvent =
   | { readonly kind: 'buy'; readonly purchase: Purchase }
   /** A purchase from an earlier page load whose outcome is still unknown. */
   | { readonly kind: 'restored'; readonly purchase: Purchase }
-  | { readonly kind: 'answered'; readonly answer: PurchaseAnswer }
+  | { readonly kind: 'responded'; readonly result: PurchaseResult }
   | { readonly kind: 'retry_due' }
   | { readonly kind: 'check_again' };
 
@@ -61,8 +61,8 @@ export function nextPurchase(state: PurchaseState, event: PurchaseEvent): Purcha
       return !mayBuy(state) ? state : { kind: 'sending', purchase: event.purchase, attempt: 1, mayBePlaced: false };
     case 'restored':
       return state.kind === 'idle' ? { kind: 'unanswered', purchase: event.purchase, mayBePlaced: true } : state;
-    case 'answered':
-      return state.kind === 'sending' ? afterAnswer(state, event.answer) : state;
+    case 'responded':
+      return state.kind === 'sending' ? afterResult(state, event.result) : state;
     case 'retry_due':
       return state.kind === 'waiting'
         ? { kind: 'sending', purchase: state.purchase, attempt: state.attempt + 1, mayBePlaced: state.mayBePlaced }
@@ -89,13 +89,13 @@ export function mayBuy(state: PurchaseState): boolean {
   return state.kind === 'unanswered' ? !state.mayBePlaced : !isOpen(state);
 }
 
-function afterAnswer(state: Extract<PurchaseState, { kind: 'sending' }>, answer: PurchaseAnswer): PurchaseState {
+function afterResult(state: Extract<PurchaseState, { kind: 'sending' }>, result: PurchaseResult): PurchaseState {
   const { purchase, attempt } = state;
-  switch (answer.kind) {
+  switch (result.kind) {
     case 'placed':
-      return { kind: 'placed', purchase, orderNumber: answer.orderNumber, cost: answer.cost };
+      return { kind: 'placed', purchase, orderNumber: result.orderNumber, cost: result.cost };
     case 'refused':
-      return { kind: 'refused', purchase, reason: answer.reason, detail: answer.detail };
+      return { kind: 'refused', purchase, reason: result.reason, detail: result.detail };
     case 'not_placed':
       return attempt < attemptsMax
         ? {
@@ -103,8 +103,8 @@ function afterAnswer(state: Extract<PurchaseState, { kind: 'sending' }>, answer:
             purchase,
             attempt,
             mayBePlaced: state.mayBePlaced,
-            why: answer.why,
-            retryAfterMs: answer.retryAfterMs,
+            why: result.why,
+            retryAfterMs: result.retryAfterMs,
           }
         : { kind: 'unanswered', purchase, mayBePlaced: state.mayBePlaced };
     case 'unknown':

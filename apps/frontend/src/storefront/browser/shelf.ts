@@ -20,7 +20,7 @@ interface ShelfElements {
 export class Shelf {
   private readonly cards = new Map<string, ToyCard>();
   private timer: ReturnType<typeof setTimeout> | undefined;
-  private latestAsk = 0;
+  private latestRequest = 0;
   private pages = 1;
   private readonly sight = new IntersectionObserver(
     (changes) => {
@@ -50,13 +50,13 @@ export class Shelf {
 
   async refresh(): Promise<void> {
     clearTimeout(this.timer);
-    const ask = ++this.latestAsk;
-    const answer = await fetchShelf(this.pages);
+    const request = ++this.latestRequest;
+    const response = await fetchShelf(this.pages);
     // A late response to an earlier request must not overwrite newer stock.
-    if (ask !== this.latestAsk) return;
-    if (answer.kind === 'products') this.show(answer);
-    this.showFreshness(answer.kind === 'products' ? 'live' : 'lost');
-    for (const card of this.cards.values()) card.showReach(answer.kind === 'products');
+    if (request !== this.latestRequest) return;
+    if (response.kind === 'products') this.show(response);
+    this.showFreshness(response.kind === 'products' ? 'live' : 'lost');
+    for (const card of this.cards.values()) card.showReach(response.kind === 'products');
     if (!document.hidden) this.timer = setTimeout(() => void this.refresh(), pollMs * this.pages);
   }
 

@@ -1,10 +1,10 @@
 import type { OrderPlacedAnswer, OrderView, ProblemDetails, ProductView } from '@toystore/contracts';
-import type { Purchase, PurchaseAnswer } from './purchase.js';
+import type { Purchase, PurchaseResult } from './purchase.js';
 
-export type ShelfAnswer =
+export type ShelfResult =
   | { readonly kind: 'products'; readonly products: readonly ProductView[]; readonly hasMore: boolean }
   | { readonly kind: 'unreachable' };
-export type LookupAnswer =
+export type LookupResult =
   | { readonly kind: 'found'; readonly order: OrderView }
   | { readonly kind: 'absent' }
   | { readonly kind: 'unreachable' };
@@ -22,7 +22,7 @@ export function randomKey(): string {
 }
 
 /** Fetches the first `pages` pages of the product list. */
-export async function fetchShelf(pages: number): Promise<ShelfAnswer> {
+export async function fetchShelf(pages: number): Promise<ShelfResult> {
   const products: ProductView[] = [];
   for (let page = 1; ; page++) {
     const response = await send(`products?page=${page}`, { cache: 'no-cache' }, readTimeoutMs);
@@ -34,7 +34,7 @@ export async function fetchShelf(pages: number): Promise<ShelfAnswer> {
   }
 }
 
-export async function findOrder(number: string): Promise<LookupAnswer> {
+export async function findOrder(number: string): Promise<LookupResult> {
   const response = await send(`orders/${encodeURIComponent(number)}?include=cost`, {}, orderTimeoutMs);
   if (response?.status === 404) return { kind: 'absent' };
   if (response?.status !== 200) return { kind: 'unreachable' };
@@ -42,7 +42,7 @@ export async function findOrder(number: string): Promise<LookupAnswer> {
   return body ? { kind: 'found', order: body.data } : { kind: 'unreachable' };
 }
 
-export async function placeOrder({ key, ...order }: Purchase): Promise<PurchaseAnswer> {
+export async function placeOrder({ key, ...order }: Purchase): Promise<PurchaseResult> {
   const response = await send(
     'orders?include=cost',
     {

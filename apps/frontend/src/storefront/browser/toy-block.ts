@@ -29,7 +29,7 @@ export function blockLookOf(name: string): BlockLook {
 }
 
 /** An SVG of the block. Colours come from the style sheet and the `--hue` property, so that it follows the colour scheme. */
-export function drawBlock(look: BlockLook): SVGSVGElement {
+export function renderBlock(look: BlockLook): SVGSVGElement {
   const svg = shape('svg', { viewBox: '0 0 160 150', focusable: 'false' }) as SVGSVGElement;
   svg.append(
     shape('ellipse', { class: 'block-shadow', cx: '80', cy: '137', rx: '62', ry: '10' }),

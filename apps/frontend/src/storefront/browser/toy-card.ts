@@ -3,8 +3,8 @@ import type { OpenPurchases } from './open-purchases.js';
 import { OrderForm } from './order-form.js';
 import { idle, isOpen, nextPurchase, type PurchaseEvent, type PurchaseState } from './purchase.js';
 import { placeOrder, randomKey } from './store-api.js';
-import { blockLookOf, drawBlock } from './toy-block.js';
-import { priceWords, stockWords, wordsFor } from './words.js';
+import { blockLookOf, renderBlock } from './toy-block.js';
+import { formatPrice, describeStock, noticeFor } from './messages.js';
 
 export interface CardOptions {
   readonly template: HTMLTemplateElement;
@@ -46,7 +46,7 @@ export class ToyCard {
       return;
     }
     const picture = part(this.element, '.toy-picture');
-    if (picture.childElementCount === 0) picture.append(drawBlock(blockLookOf(this.name)));
+    if (picture.childElementCount === 0) picture.append(renderBlock(blockLookOf(this.name)));
     this.form ??= new OrderForm(this.options.formTemplate, {
       name: this.name,
       stock: () => this.product?.quantity ?? 1,
@@ -60,9 +60,9 @@ export class ToyCard {
   show(product: ProductView): void {
     const before = this.product;
     this.product = product;
-    if (before?.price !== product.price) this.text('.toy-price', priceWords(product.price));
+    if (before?.price !== product.price) this.text('.toy-price', formatPrice(product.price));
     if (before?.quantity === product.quantity) return;
-    const stock = stockWords(product.quantity);
+    const stock = describeStock(product.quantity);
     this.element.dataset['stock'] = stock.level;
     const line = part<HTMLElement>(this.element, '.toy-stock');
     line.dataset['stock'] = stock.level;
@@ -94,11 +94,11 @@ export class ToyCard {
     this.state = state;
     if (isOpen(state)) this.options.open.keep(state.purchase);
     else this.options.open.settle(this.name);
-    this.notice(wordsFor(state));
+    this.notice(noticeFor(state));
     this.enable();
     switch (state.kind) {
       case 'sending':
-        void placeOrder(state.purchase).then((answer) => this.take({ kind: 'answered', answer }));
+        void placeOrder(state.purchase).then((result) => this.take({ kind: 'responded', result }));
         return;
       case 'waiting':
         setTimeout(() => this.take({ kind: 'retry_due' }), state.retryAfterMs);
@@ -118,7 +118,7 @@ export class ToyCard {
     this.form?.show({ purchase: this.state, isReached: this.isReached, soldOut: this.product?.quantity === 0 });
   }
 
-  private notice(notice: ReturnType<typeof wordsFor>): void {
+  private notice(notice: ReturnType<typeof noticeFor>): void {
     const box = part<HTMLElement>(this.element, '.toy-result');
     box.replaceChildren();
     box.dataset['tone'] = notice?.tone ?? 'plain';

@@ -17,23 +17,23 @@ function newCatalog() {
       return { index: index + 1, term: 1, result: apply(command), replayed: false };
     },
   } as unknown as ReplicatedLog<StockCommand, StockResult>;
-  const told: { readonly keys: readonly CacheKey[]; readonly sequence: number }[] = [];
+  const invalidated: { readonly keys: readonly CacheKey[]; readonly sequence: number }[] = [];
   const publisher = {
     mutate: async <T>(keys: (result: T) => readonly CacheKey[], fn: () => Promise<Committed<T>>) => {
       const committed = await fn();
-      told.push({ keys: keys(committed.result), sequence: committed.sequence });
+      invalidated.push({ keys: keys(committed.result), sequence: committed.sequence });
       return committed;
     },
   } as unknown as CachePublisher;
   apply({ kind: 'load', products: ['tux', 'fox'].map((name) => ({ name, quantity: 5, priceCents: 100 })) });
-  return { takeDebits: new TakeDebits(machine, log, publisher), proposals, told };
+  return { takeDebits: new TakeDebits(machine, log, publisher), proposals, invalidated };
 }
 
 const tux = { intent: 3, name: 'tux', quantity: 2 };
 
 describe('TakeDebits', () => {
   it('invalidates the products that were sold, each once, at the position of the sale', async () => {
-    const { takeDebits, told } = newCatalog();
+    const { takeDebits, invalidated } = newCatalog();
 
     const debits = [
       tux,
@@ -43,16 +43,16 @@ describe('TakeDebits', () => {
     ];
     await takeDebits.take({ term: 1, settledThrough: 0, debits });
 
-    expect(told).toEqual([{ keys: ['products/tux'], sequence: 2 }]);
+    expect(invalidated).toEqual([{ keys: ['products/tux'], sequence: 2 }]);
   });
 
   it('invalidates again on a retry, because the first attempt may have ended before the caches acknowledged', async () => {
-    const { takeDebits, told } = newCatalog();
+    const { takeDebits, invalidated } = newCatalog();
     await takeDebits.take({ term: 1, settledThrough: 0, debits: [tux] });
 
     await takeDebits.take({ term: 2, settledThrough: 0, debits: [tux] });
 
-    expect(told).toEqual([
+    expect(invalidated).toEqual([
       { keys: ['products/tux'], sequence: 2 },
       { keys: ['products/tux'], sequence: 3 },
     ]);

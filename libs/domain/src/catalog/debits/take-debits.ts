@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { type CacheKey, CachePublisher, type Version } from '@quorumkit/cache';
 import { InjectReplicatedLog, type ReplicatedLog } from '@quorumkit/leader';
 import { productKey } from '../../products/product-key.js';
-import type { DebitAnswer, StockCommand, StockDebit, StockResult } from '../stock/stock-command.js';
+import type { DebitReply, StockCommand, StockDebit, StockResult } from '../stock/stock-command.js';
 import { StockStateMachine } from '../stock/stock-state-machine.js';
 
 export interface DebitRequest {
@@ -13,7 +13,7 @@ export interface DebitRequest {
 
 export type TakenDebits =
   /** `version` is the catalog's version after the batch. */
-  | { readonly kind: 'answered'; readonly answers: readonly DebitAnswer[]; readonly version: Version }
+  | { readonly kind: 'answered'; readonly answers: readonly DebitReply[]; readonly version: Version }
   /** The catalog has already seen an order leader of the later term `term`. Nothing was changed. */
   | { readonly kind: 'fenced'; readonly term: number };
 

@@ -15,16 +15,16 @@ function catalog() {
       return { index: index + 1, term: 1, result: apply(command), replayed: false };
     },
   } as unknown as ReplicatedLog<StockCommand, StockResult>;
-  const told: { readonly key: CacheKey; readonly sequence: number }[] = [];
+  const invalidated: { readonly key: CacheKey; readonly sequence: number }[] = [];
   const publisher = {
     mutate: async <T>(key: CacheKey, fn: () => Promise<Committed<T>>) => {
       const committed = await fn();
-      told.push({ key, sequence: committed.sequence });
+      invalidated.push({ key, sequence: committed.sequence });
       return committed;
     },
   } as unknown as CachePublisher;
   apply({ kind: 'load', products: [{ name: 'tux', quantity: 5, priceCents: 100 }] });
-  return { importToys: new ImportToys(machine, log, publisher), machine, told };
+  return { importToys: new ImportToys(machine, log, publisher), machine, invalidated };
 }
 
 const list = [
@@ -34,25 +34,25 @@ const list = [
 
 describe('ImportToys', () => {
   it('invalidates all products in every cache, even for a repeated import that changes nothing', async () => {
-    const { importToys, told } = catalog();
+    const { importToys, invalidated } = catalog();
 
     const first = await importToys.import(list);
     const second = await importToys.import(list);
 
     expect(first).toMatchObject({ kind: 'imported', plan: { added: [list[1]], unchanged: 0 } });
     expect(second).toMatchObject({ kind: 'imported', plan: { added: [], unchanged: 2 } });
-    expect(told).toEqual([
+    expect(invalidated).toEqual([
       { key: 'products/', sequence: 2 },
       { key: 'products/', sequence: 3 },
     ]);
   });
 
   it('previews the same changes without applying them', () => {
-    const { importToys, machine, told } = catalog();
+    const { importToys, machine, invalidated } = catalog();
 
     const outcome = importToys.preview(list);
 
     expect(outcome).toMatchObject({ plan: { added: [list[1]], repriced: [{ name: 'tux' }] } });
-    expect([machine.ledger.sequence, told]).toEqual([1, []]);
+    expect([machine.ledger.sequence, invalidated]).toEqual([1, []]);
   });
 });

@@ -6,7 +6,7 @@ import { StockStateMachine } from '../stock/stock-state-machine.js';
 import { LoggedLeases } from './logged-leases.js';
 
 /** One run of the catalog. It applies its log from the beginning, and applies new proposals immediately. */
-function lifeOver(entries: StockCommand[]): LoggedLeases {
+function runOver(entries: StockCommand[]): LoggedLeases {
   const machine = new StockStateMachine();
   const apply = (index: number, command: StockCommand) => machine.apply({ index, term: 1, time: 0, command });
   entries.forEach((command, offset) => apply(offset + 1, command));
@@ -23,7 +23,7 @@ describeLeaseRecord(
   'the one in the log',
   async () => {
     const entries: StockCommand[] = [];
-    return { record: lifeOver(entries), restart: async () => lifeOver(entries) };
+    return { record: runOver(entries), restart: async () => runOver(entries) };
   },
   { describe, it },
 );

@@ -19,18 +19,18 @@ function newCatalog({ commands = 2 } = {}) {
       return { index: machine.ledger.sequence, term: 1, result, replayed: false };
     },
   } as unknown as ReplicatedLog<StockCommand, StockResult>;
-  const told: (readonly CacheKey[])[] = [];
+  const invalidated: (readonly CacheKey[])[] = [];
   const publisher = {
     mutate: async <T>(keys: (result: T) => readonly CacheKey[], fn: () => Promise<Committed<T>>) => {
       const committed = await fn();
-      told.push(keys(committed.result));
+      invalidated.push(keys(committed.result));
       return committed;
     },
   } as unknown as CachePublisher;
   apply({ kind: 'load', products: ['tux', 'fox'].map((name) => ({ name, quantity: 5, priceCents: 100 })) });
   const commandsOfOthers = async () => [{ id: 'catalog-2', commands }];
   const logVersion = new LogVersion({ log, commandsNeeded: 0, commandsOfOthers });
-  return { takeSales: new TakeSales(machine, log, publisher, logVersion), machine, proposals, told };
+  return { takeSales: new TakeSales(machine, log, publisher, logVersion), machine, proposals, invalidated };
 }
 
 const order = (key: string, name = 'tux', quantity = 2) => ({ key, fingerprint: '00000000000000aa', name, quantity });

@@ -1,4 +1,4 @@
-import type { DebitAnswer, RecordedOutcome, StockDebit } from './stock-command.js';
+import type { DebitReply, RecordedOutcome, StockDebit } from './stock-command.js';
 
 export interface DebitRecord extends StockDebit {
   readonly outcome: RecordedOutcome;
@@ -6,7 +6,7 @@ export interface DebitRecord extends StockDebit {
 }
 
 /** The decision for an incoming debit: execute it, or return the given result without executing it. */
-export type DebitRuling = { readonly kind: 'execute' } | { readonly kind: 'answer'; readonly answer: DebitAnswer };
+export type DebitRuling = { readonly kind: 'execute' } | { readonly kind: 'answer'; readonly answer: DebitReply };
 
 /**
  * Records which debits were executed, and their outcomes.
@@ -36,12 +36,12 @@ export class DebitMemory {
     if (record.name !== debit.name || record.quantity !== debit.quantity) {
       return { kind: 'answer', answer: settled(debit.intent) };
     }
-    return { kind: 'answer', answer: answerOf(record) };
+    return { kind: 'answer', answer: replyOf(record) };
   }
 
-  record(record: DebitRecord): DebitAnswer {
+  record(record: DebitRecord): DebitReply {
     this.records.set(record.intent, record);
-    return answerOf(record);
+    return replyOf(record);
   }
 
   /** Raises the watermark and deletes the records up to it. A delayed batch with an older watermark has no effect. */
@@ -62,10 +62,10 @@ export class DebitMemory {
   }
 }
 
-function answerOf({ intent, outcome, costCents }: DebitRecord): DebitAnswer {
+function replyOf({ intent, outcome, costCents }: DebitRecord): DebitReply {
   return { intent, outcome, costCents };
 }
 
-function settled(intent: number): DebitAnswer {
+function settled(intent: number): DebitReply {
   return { intent, outcome: 'settled', costCents: 0 };
 }

@@ -134,7 +134,7 @@ export interface LeaseCommand {
 
 export type RecordedOutcome = 'sold' | 'insufficient_stock' | 'unknown_product';
 
-export interface DebitAnswer {
+export interface DebitReply {
   readonly intent: number;
   /**
    * `settled` means that this request did not execute the debit, and that any earlier outcome for its id is no longer
@@ -146,7 +146,7 @@ export interface DebitAnswer {
 
 export type StockResult =
   | { readonly kind: 'loaded'; readonly first: boolean }
-  | { readonly kind: 'debited'; readonly answers: readonly DebitAnswer[] }
+  | { readonly kind: 'debited'; readonly answers: readonly DebitReply[] }
   /** `open` lists the sales that may be missing from the order log, numbered from `first`. */
   | { readonly kind: 'till'; readonly till: number; readonly first: number; readonly open: readonly OpenSale[] }
   /** `results` has the same outcomes, each with its cost. */

@@ -53,9 +53,9 @@ describe('any log', () => {
           const recorded = new Set(ledger.snapshot().debits.map((debit) => debit.intent));
           const result = ledger.apply({ index: offset + 1, command: each });
           if (each.kind !== 'debit' || result.kind !== 'debited') return;
-          result.answers.forEach((answer, position) => {
+          result.answers.forEach((response, position) => {
             const debit = each.debits[position];
-            if (answer.outcome !== 'sold' || debit === undefined || recorded.has(debit.intent)) return;
+            if (response.outcome !== 'sold' || debit === undefined || recorded.has(debit.intent)) return;
             recorded.add(debit.intent);
             expect(sold.has(debit.intent)).toBe(false);
             sold.set(debit.intent, debit);
@@ -74,18 +74,18 @@ describe('any log', () => {
 
   it('gives a catalog that was restored from a snapshot at any point the same state and results', () => {
     fc.assert(
-      fc.property(log, fc.nat(30), (commands, cut) => {
+      fc.property(log, fc.nat(30), (commands, snapshotAt) => {
         const whole = new StockLedger();
-        const answers = commands.map((each, offset) => whole.apply({ index: offset + 1, command: each }));
+        const results = commands.map((each, offset) => whole.apply({ index: offset + 1, command: each }));
 
         const before = new StockLedger();
-        commands.slice(0, cut).forEach((each, offset) => before.apply({ index: offset + 1, command: each }));
+        commands.slice(0, snapshotAt).forEach((each, offset) => before.apply({ index: offset + 1, command: each }));
         const after = new StockLedger();
         after.restore(JSON.parse(JSON.stringify(before.snapshot())));
-        const rest = commands.slice(cut).map((each, offset) => after.apply({ index: cut + offset + 1, command: each }));
+        const rest = commands.slice(snapshotAt).map((each, offset) => after.apply({ index: snapshotAt + offset + 1, command: each }));
 
         expect(after.snapshot()).toEqual(whole.snapshot());
-        expect(rest).toEqual(answers.slice(cut));
+        expect(rest).toEqual(results.slice(snapshotAt));
       }),
     );
   });

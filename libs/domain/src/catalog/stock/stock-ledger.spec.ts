@@ -21,7 +21,7 @@ function ledgerWithLog(ledger = new StockLedger()) {
 }
 
 const outcomesOf = (result: StockResult): readonly string[] =>
-  result.kind === 'debited' ? result.answers.map((answer) => answer.outcome) : [result.kind];
+  result.kind === 'debited' ? result.answers.map((response) => response.outcome) : [result.kind];
 
 describe('load', () => {
   it('loads the initial stock in the order of the file', () => {
@@ -87,14 +87,14 @@ describe('debit', () => {
   it.each([
     ['insufficient_stock', { intent: 4, name: 'fox', quantity: 6 }],
     ['unknown_product', { intent: 4, name: 'unicorn', quantity: 1 }],
-  ])('records %s, and returns it to a retry even if the debit could succeed by then', (outcome, refused) => {
+  ])('records %s, and returns it to a retry even if the debit could succeed by then', (outcome, rejected) => {
     const { ledger, load, debit, restock } = ledgerWithLog();
     load();
-    const first = debit([refused]);
+    const first = debit([rejected]);
     debit([{ intent: 5, name: 'fox', quantity: 5 }]);
     restock('fox');
 
-    const again = debit([refused]);
+    const again = debit([rejected]);
 
     expect([outcomesOf(first), outcomesOf(again)]).toEqual([[outcome], [outcome]]);
     expect(ledger.find('fox')?.current).toBe(100);

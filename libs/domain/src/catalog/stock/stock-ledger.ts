@@ -7,7 +7,7 @@ import { adjust, checked, type ProductFigures, reinstate, reprice, restock, sell
 import type {
   CorrectCommand,
   CorrectionVerdict,
-  DebitAnswer,
+  DebitReply,
   DebitCommand,
   ImportCommand,
   InitialProduct,
@@ -296,7 +296,7 @@ export class StockLedger {
     return { kind: 'sold', outcomes: results.map(({ outcome }) => outcome), results };
   }
 
-  private executeOnce(debit: StockDebit): DebitAnswer {
+  private executeOnce(debit: StockDebit): DebitReply {
     const ruling = this.debits.rule(debit);
     switch (ruling.kind) {
       case 'execute':

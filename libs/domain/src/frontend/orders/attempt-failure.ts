@@ -14,10 +14,10 @@ export class UnsettledAttemptError extends Error {
     readonly replica: string,
     /** Whether the attempt certainly had no effect. */
     readonly definite: boolean,
-    answer: string,
+    response: string,
   ) {
     super(
-      `Replica ${replica} responded with '${answer}'. ${definite ? 'Nothing was written' : 'The order may have been placed'}; retry with the same key.`,
+      `Replica ${replica} responded with '${response}'. ${definite ? 'Nothing was written' : 'The order may have been placed'}; retry with the same key.`,
     );
   }
 }

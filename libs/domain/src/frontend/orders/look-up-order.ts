@@ -31,36 +31,36 @@ export class LookUpOrder {
   async execute(number: OrderNumber): Promise<OrderSearch> {
     const deadline = performance.now() + this.deadlineMs;
     let attempts = 0;
-    let asked: Leader | undefined;
+    let target: Leader | undefined;
     try {
       const found = await this.group.call(
         (leader, attempt) => {
           attempts += 1;
-          asked = leader;
-          return this.ask(number, leader, attempt);
+          target = leader;
+          return this.query(number, leader, attempt);
         },
         { deadline, retryIndeterminate: true, classify: failureKindOf },
       );
-      return { found, attempts, leader: asked };
+      return { found, attempts, leader: target };
     } catch (error) {
-      return { found: notFoundOut(error), attempts, leader: asked };
+      return { found: notFoundOut(error), attempts, leader: target };
     }
   }
 
-  private async ask(number: OrderNumber, leader: Leader, { deadline, signal }: Attempt): Promise<FoundOrder> {
-    const answer = await this.group
+  private async query(number: OrderNumber, leader: Leader, { deadline, signal }: Attempt): Promise<FoundOrder> {
+    const response = await this.group
       .replica(leader)
       .getOrder(number, { deadlineMs: deadline - performance.now(), signal });
-    switch (answer.kind) {
+    switch (response.kind) {
       case 'order':
       case 'absent':
-        return answer;
+        return response;
       case 'not_leader':
-        throw notLeaderError(this.group, leader.id, answer);
+        throw notLeaderError(this.group, leader.id, response);
       case 'unavailable':
-        throw new UnsettledAttemptError(leader.id, true, answer.kind);
+        throw new UnsettledAttemptError(leader.id, true, response.kind);
       default:
-        return unreachable(answer);
+        return unreachable(response);
     }
   }
 }

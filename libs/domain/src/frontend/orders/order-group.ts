@@ -22,8 +22,8 @@ export interface OrderGroup {
 /**
  * Converts a replica's `not_leader` response to the error that the leader directory expects, including the leader hint.
  */
-export function notLeaderError(group: OrderGroup, replica: string, answer: NotLeader): NotLeaderError {
-  const url = answer.leader === undefined ? undefined : group.urlOf(answer.leader);
-  const hint = answer.leader === undefined || url === undefined ? undefined : { id: answer.leader, url };
-  return new NotLeaderError(replica, hint, answer.term);
+export function notLeaderError(group: OrderGroup, replica: string, response: NotLeader): NotLeaderError {
+  const url = response.leader === undefined ? undefined : group.urlOf(response.leader);
+  const hint = response.leader === undefined || url === undefined ? undefined : { id: response.leader, url };
+  return new NotLeaderError(replica, hint, response.term);
 }

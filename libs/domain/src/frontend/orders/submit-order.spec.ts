@@ -51,7 +51,7 @@ describe('placing an order', () => {
     const first = [submit.execute(request), submit.execute(request)];
 
     await expect(submit.execute(request)).resolves.toMatchObject({ outcome: { kind: 'overloaded' }, attempts: 0 });
-    held.forEach((answer) => answer());
+    held.forEach((response) => response());
     await expect(Promise.all(first)).resolves.toMatchObject([{ outcome: placed }, { outcome: placed }]);
     const next = submit.execute(request);
     held.at(-1)?.();

@@ -3,7 +3,7 @@ import type { Attempt, Leader } from '@quorumkit/leader/internal';
 import type { OrderOutcome, OrderRequest } from '@toystore/contracts';
 import { failureKindOf, UnsettledAttemptError } from './attempt-failure.js';
 import { notLeaderError, type OrderGroup } from './order-group.js';
-import { judgeAnswer } from './judge-answer.js';
+import { judgeResponse } from './judge-response.js';
 
 /** The outcome of a request, with the number of attempts and the last leader that was called, for the request log. */
 export interface SettledRequest {
@@ -64,19 +64,19 @@ export class SubmitOrder {
   private async submit(request: OrderRequest): Promise<SettledRequest> {
     const deadline = performance.now() + this.deadlineMs;
     let attempts = 0;
-    let asked: Leader | undefined;
+    let target: Leader | undefined;
     try {
       const outcome = await this.group.call(
         (leader, attempt) => {
           attempts += 1;
-          asked = leader;
+          target = leader;
           return this.attempt(request, leader, attempt);
         },
         { deadline, retryIndeterminate: true, classify: failureKindOf },
       );
-      return { outcome, attempts, leader: asked };
+      return { outcome, attempts, leader: target };
     } catch (error) {
-      return { outcome: this.outcomeOf(error), attempts, leader: asked };
+      return { outcome: this.outcomeOf(error), attempts, leader: target };
     }
   }
 
@@ -85,14 +85,14 @@ export class SubmitOrder {
     leader: Leader,
     { deadline, signal, indeterminateBefore }: Attempt,
   ): Promise<OrderOutcome> {
-    const answer = await this.group
+    const response = await this.group
       .replica(leader)
       .placeOrder({ deadlineMs: deadline - performance.now(), signal, ...request });
-    const verdict = judgeAnswer(answer, indeterminateBefore);
+    const verdict = judgeResponse(response, indeterminateBefore);
     if (verdict.kind === 'final') return verdict.outcome;
-    throw answer.kind === 'not_leader'
-      ? notLeaderError(this.group, leader.id, answer)
-      : new UnsettledAttemptError(leader.id, verdict.placedNothing, answer.kind);
+    throw response.kind === 'not_leader'
+      ? notLeaderError(this.group, leader.id, response)
+      : new UnsettledAttemptError(leader.id, verdict.placedNothing, response.kind);
   }
 
   /**

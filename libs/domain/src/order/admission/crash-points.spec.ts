@@ -24,7 +24,7 @@ const points: readonly { readonly point: Point; readonly isIntent: boolean }[] =
   { point: 'sales.committed', isIntent: false },
 ];
 
-const wish: OrderRequest = { key: 'k', name: 'tux', quantity: 3 };
+const orderOf: OrderRequest = { key: 'k', name: 'tux', quantity: 3 };
 
 let groups: ScriptedGroup[] = [];
 
@@ -62,25 +62,25 @@ function onceAt({ group, catalog }: Setup, point: Point, act: () => void | Catal
   catalog.at = (reached, batch) => ('debits' in batch || 'orders' in batch ? reach(reached) : 'go on');
 }
 
-async function expectExactlyOnce({ group, catalog, one, isIntent }: Setup, asked: OrderRequest = wish): Promise<void> {
+async function expectExactlyOnce({ group, catalog, one, isIntent }: Setup, request: OrderRequest = orderOf): Promise<void> {
   if (isIntent) {
-    group.leaveIntent(asked);
+    group.leaveIntent(request);
     await group.elect(one);
   }
-  const answer = await shop(group, asked);
+  const result = await shop(group, request);
   await until(() => {
     group.catchUp();
     return group.replicas.every(({ machine }) => machine.ledger.openCount === 0);
   }, 'all intents have ended');
 
-  expect(answer).toMatchObject({ kind: 'placed', orderNumber: 0 });
-  const again = await shop(group, asked);
+  expect(result).toMatchObject({ kind: 'placed', orderNumber: 0 });
+  const again = await shop(group, request);
   expect(again).toEqual({ kind: 'placed', orderNumber: 0, replayed: true });
   for (const { machine } of group.replicas) {
-    expect(machine.ledger.ordersFrom(0, 9)).toEqual([{ number: 0, name: asked.name, quantity: asked.quantity }]);
+    expect(machine.ledger.ordersFrom(0, 9)).toEqual([{ number: 0, name: request.name, quantity: request.quantity }]);
     expect(machine.ledger.soldDigest).toBe(catalog.soldDigest);
   }
-  expect(catalog.stock.get(asked.name)).toBe(10 - asked.quantity);
+  expect(catalog.stock.get(request.name)).toBe(10 - request.quantity);
   expect([...catalog.executions.values()]).toEqual([1]);
 }
 
@@ -140,7 +140,7 @@ describe.each(points)('at $point, of an intent: $isIntent', ({ point, isIntent }
     const setup = await groupOfThree({ isIntent });
     let second: ReturnType<typeof shop> | undefined;
     onceAt(setup, point, () => {
-      second = shop(setup.group, wish);
+      second = shop(setup.group, orderOf);
     });
 
     await expectExactlyOnce(setup);
@@ -174,9 +174,9 @@ describe('two leaders', () => {
       if (point === 'debit.arrived' && batch.term === 2) await held;
       return 'go on';
     };
-    group.leaveIntent(wish);
+    group.leaveIntent(orderOf);
     await group.elect(one);
-    const answer = one.service.placeOrder.place({ ...wish, deadline: performance.now() + 600_000 });
+    const result = one.service.placeOrder.place({ ...orderOf, deadline: performance.now() + 600_000 });
     await until(() => one.machine.ledger.openCount === 1, 'the intent is open');
 
     // This leader was replaced without noticing. It keeps serving, and its call is still in flight.
@@ -188,7 +188,7 @@ describe('two leaders', () => {
     release();
     one.catchUp();
 
-    expect(await answer).toEqual({ kind: 'placed', orderNumber: 0, replayed: false });
+    expect(await result).toEqual({ kind: 'placed', orderNumber: 0, replayed: false });
     await expectExactlyOnce(setup);
     expect(catalog.highestTerm).toBe(3);
   });
@@ -205,7 +205,7 @@ describe('a leader whose catalog has seen a later term', () => {
       deadlineMs: 1_000,
     });
 
-    void one.service.placeOrder.place({ ...wish, deadline: performance.now() + 600_000 });
+    void one.service.placeOrder.place({ ...orderOf, deadline: performance.now() + 600_000 });
     await until(() => group.leader === undefined, 'it has left');
 
     expect(one.service.leadership.isServing).toBe(false);

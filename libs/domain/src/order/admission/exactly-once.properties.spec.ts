@@ -25,7 +25,7 @@ const fate = fc.constantFrom<Fate>(
   'unavailable',
 );
 
-const wish = fc.record({
+const orderOf = fc.record({
   key: fc.nat(9).map((key) => `k${key}`),
   name: fc.constantFrom('tux', 'fox', 'unicorn'),
   quantity: fc.integer({ min: 1, max: 4 }),
@@ -72,9 +72,9 @@ class Faults {
 
 const ordersOf = (hasIntents: boolean) =>
   fc.asyncProperty(
-    fc.array(wish, { minLength: 1, maxLength: 12 }),
+    fc.array(orderOf, { minLength: 1, maxLength: 12 }),
     fc.array(fate, { maxLength: 40 }),
-    (wishes, fates) => placeAll(wishes, fates, hasIntents),
+    (orders, fates) => placeAll(orders, fates, hasIntents),
   );
 
 describe('orders under faults', () => {
@@ -91,7 +91,7 @@ describe('orders under faults', () => {
   }, 120_000);
 });
 
-async function placeAll(wishes: readonly OrderRequest[], fates: readonly Fate[], hasIntents: boolean): Promise<void> {
+async function placeAll(orders: readonly OrderRequest[], fates: readonly Fate[], hasIntents: boolean): Promise<void> {
   const catalog = new FakeCatalog({ tux: 9, fox: 9 });
   const group = new ScriptedGroup(catalog);
   const faults = new Faults(group, fates);
@@ -100,18 +100,18 @@ async function placeAll(wishes: readonly OrderRequest[], fates: readonly Fate[],
   const first = group.addReplica('order-a');
   group.addReplica('order-b');
   group.addReplica('order-c');
-  if (hasIntents) for (const each of wishes) group.leaveIntent(each);
+  if (hasIntents) for (const each of orders) group.leaveIntent(each);
   try {
     await group.elect(first);
-    const answers = await Promise.all([...wishes, ...wishes].map((each) => shop(group, each)));
+    const results = await Promise.all([...orders, ...orders].map((each) => shop(group, each)));
     await until(() => {
       group.catchUp();
       const isRecorded = group.leader?.service.leadership.unrecordedCount === 0;
       return isRecorded && group.replicas.every(({ machine }) => machine.ledger.openCount === 0);
     }, 'all orders have ended');
 
-    for (const [position, each] of wishes.entries()) {
-      const [one, two] = [answers[position], answers[position + wishes.length]];
+    for (const [position, each] of orders.entries()) {
+      const [one, two] = [results[position], results[position + orders.length]];
       expect({ ...one, replayed: true }).toEqual({ ...two, replayed: true });
       if (one?.kind === 'placed') {
         expect(group.leader?.machine.ledger.findOrder(one.orderNumber)).toEqual({
@@ -122,8 +122,8 @@ async function placeAll(wishes: readonly OrderRequest[], fates: readonly Fate[],
       }
     }
     const ledger = group.leader?.machine.ledger;
-    const keys = new Map(wishes.map((each, position) => [each.key, answers[position]]));
-    const numbers = new Set(answers.flatMap((answer) => (answer.kind === 'placed' ? [answer.orderNumber] : [])));
+    const keys = new Map(orders.map((each, position) => [each.key, results[position]]));
+    const numbers = new Set(results.flatMap((result) => (result.kind === 'placed' ? [result.orderNumber] : [])));
     expect([...numbers].sort((a, b) => a - b)).toEqual([...numbers].map((_, position) => position));
     expect(ledger?.orderCount).toBe(numbers.size);
     expect(numbers.size).toBeLessThanOrEqual(keys.size);

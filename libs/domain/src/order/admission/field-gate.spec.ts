@@ -16,15 +16,15 @@ beforeEach(() => {
 });
 afterEach(() => group.end());
 
-const wish = (key: string) => ({ key, name: 'tux', quantity: 1 });
-const noted = (key: string, note = 'for Ada') => ({ ...wish(key), note });
-const place = (order: ReturnType<typeof wish>) =>
+const orderOf = (key: string) => ({ key, name: 'tux', quantity: 1 });
+const noted = (key: string, note = 'for Ada') => ({ ...orderOf(key), note });
+const place = (order: ReturnType<typeof orderOf>) =>
   one.service.placeOrder.place({ ...order, deadline: performance.now() + 600_000 });
 
 describe('an order with a note', () => {
   it('raises the version of both logs once, which orders without one never do', async () => {
     await group.elect(one);
-    await Promise.all([place(wish('a')), place(noted('empty', ''))]);
+    await Promise.all([place(orderOf('a')), place(noted('empty', ''))]);
     expect([group.commandsNeeded, catalog.logVersion]).toEqual([2, 2]);
 
     await Promise.all([place(noted('b')), place(noted('c'))]);
@@ -50,12 +50,12 @@ describe('an order with a note', () => {
     expect(await place(noted('a'))).toMatchObject({ kind: 'unavailable', detail: expect.stringContaining(why) });
 
     expect([group.commandsNeeded, catalog.logVersion]).toEqual([2, 2]);
-    expect(await place(wish('a'))).toMatchObject({ kind: 'placed', orderNumber: 0 });
+    expect(await place(orderOf('a'))).toMatchObject({ kind: 'placed', orderNumber: 0 });
   });
 
   it('is rejected when a member that supported notes has been rolled back', async () => {
     await group.elect(one);
-    await place(wish('a'));
+    await place(orderOf('a'));
 
     two.knownVersion = 2;
 
@@ -65,7 +65,7 @@ describe('an order with a note', () => {
   it('is accepted by the successor of a crashed leader that supported notes', async () => {
     await group.elect(one);
     two.logVersion.onApplicationBootstrap();
-    await place(wish('a'));
+    await place(orderOf('a'));
 
     group.crash(one);
     await group.elect(two);
@@ -90,11 +90,11 @@ describe('an order with a note', () => {
 
   it('is replayed only for a request with the same note', async () => {
     await group.elect(one);
-    await Promise.all([place(noted('a')), place(wish('b'))]);
+    await Promise.all([place(noted('a')), place(orderOf('b'))]);
 
-    const answers = await Promise.all([noted('a'), noted('a', 'for Bo'), wish('a'), noted('b')].map(place));
+    const results = await Promise.all([noted('a'), noted('a', 'for Bo'), orderOf('a'), noted('b')].map(place));
 
-    expect(answers.map(({ kind }) => kind)).toEqual(['placed', 'key_reused', 'key_reused', 'key_reused']);
+    expect(results.map(({ kind }) => kind)).toEqual(['placed', 'key_reused', 'key_reused', 'key_reused']);
   });
 
   it('fits into the log among a thousand orders of the maximum size', async () => {

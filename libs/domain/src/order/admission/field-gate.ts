@@ -32,8 +32,8 @@ export class FieldGate {
   }
 
   private async raiseBoth(version: number): Promise<string | undefined> {
-    const obstacle = await this.logVersion.obstacleTo(version);
-    if (obstacle !== undefined) return obstacle;
+    const blocker = await this.logVersion.obstacleTo(version);
+    if (blocker !== undefined) return blocker;
     const reply = await this.catalog.raiseLogVersion(version).catch(() => undefined);
     if (reply?.kind !== 'raised') return reply?.detail ?? 'the catalog does not respond';
     try {

@@ -42,20 +42,20 @@ describe('a leader whose key memory is full', () => {
   it('rejects new orders with the reason, and places none of them', async () => {
     const { catalog, place } = await storeWithFullMemory();
 
-    const answers = await Promise.all(['a', 'b', 'c', 'd', 'e'].map(place));
+    const results = await Promise.all(['a', 'b', 'c', 'd', 'e'].map(place));
 
-    const refused = answers.filter(({ kind }) => kind === 'overloaded');
-    expect(refused.length).toBeGreaterThan(0);
-    expect(refused[0]).toMatchObject({ detail: expect.stringContaining('memory'), retryAfterMs: 60_000 });
-    expect(catalog.stock.get('tux')).toBe(100 - 1 - (answers.length - refused.length));
+    const rejected = results.filter(({ kind }) => kind === 'overloaded');
+    expect(rejected.length).toBeGreaterThan(0);
+    expect(rejected[0]).toMatchObject({ detail: expect.stringContaining('memory'), retryAfterMs: 60_000 });
+    expect(catalog.stock.get('tux')).toBe(100 - 1 - (results.length - rejected.length));
   });
 
   it('still responds to requests with stored keys', async () => {
     const { place } = await storeWithFullMemory();
 
-    const answers = await Promise.all(['a', 'b', 'first', 'first'].map(place));
+    const results = await Promise.all(['a', 'b', 'first', 'first'].map(place));
 
-    expect(answers.slice(2)).toMatchObject([
+    expect(results.slice(2)).toMatchObject([
       { kind: 'placed', orderNumber: 0, replayed: true },
       { kind: 'placed', orderNumber: 0, replayed: true },
     ]);

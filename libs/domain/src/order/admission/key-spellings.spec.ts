@@ -37,10 +37,10 @@ describe('an order', () => {
     group.entries.push(...commands.map((command, place) => ({ index: place + 1, term: 1, time: 1_000, command })));
     await group.elect(group.addReplica('order-a'));
 
-    const answer = await shop(group, { key, name: 'tux', quantity: 1 });
+    const result = await shop(group, { key, name: 'tux', quantity: 1 });
     group.end();
 
-    expect(answer).toMatchObject({ kind: 'placed', orderNumber, replayed: true });
+    expect(result).toMatchObject({ kind: 'placed', orderNumber, replayed: true });
   });
 
   it('is placed once for both spellings of its key, even when they arrive concurrently', async () => {
@@ -49,11 +49,11 @@ describe('an order', () => {
     await group.elect(replica);
     const order = (key: string) => shop(group, { key, name: 'tux', quantity: 1 });
 
-    const answers = await Promise.all([order('k'), order('"k"')]);
-    answers.push(await order('"k"'), await order('k'));
+    const results = await Promise.all([order('k'), order('"k"')]);
+    results.push(await order('"k"'), await order('k'));
     group.end();
 
-    expect(answers).toMatchObject(Array(4).fill({ kind: 'placed', orderNumber: 0 }));
+    expect(results).toMatchObject(Array(4).fill({ kind: 'placed', orderNumber: 0 }));
     expect(replica.machine.ledger.orderCount).toBe(1);
   });
 });

@@ -110,7 +110,7 @@ describe('the leader', () => {
     await shop(group, order('a'));
     await group.elect(one);
 
-    one.logVersion.askMembers = () => new Promise(() => undefined);
+    one.logVersion.queryMembers = () => new Promise(() => undefined);
 
     expect(await shop(group, order('b'))).toMatchObject({ kind: 'placed', orderNumber: 1 });
   });

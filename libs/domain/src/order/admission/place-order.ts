@@ -27,7 +27,7 @@ import {
   outcomeUnknown,
   overloaded,
   unavailable,
-} from './refusals.js';
+} from './rejections.js';
 
 /** An order request, with the deadline after which the caller no longer waits for the response. */
 export interface OrderWish extends OrderRequest {
@@ -59,7 +59,7 @@ export class PlaceOrder {
     this.keyBudget = new KeyBudget(ports.machine.ledger, keyBytesMax);
   }
 
-  async place(wish: OrderWish): Promise<PlaceOrderResult> {
+  async place(orderOf: OrderWish): Promise<PlaceOrderResult> {
     const { leadership } = this.ports;
     if (!leadership.isServing) return leadership.notLeader();
     if (this.inFlight >= this.options.requestsMax) {
@@ -67,14 +67,14 @@ export class PlaceOrder {
     }
     this.inFlight += 1;
     try {
-      return await this.placeAdmitted(keyedOrderOf({ fingerprint: fingerprintOf(wish), ...wish }), wish.deadline);
+      return await this.placeAdmitted(keyedOrderOf({ fingerprint: fingerprintOf(orderOf), ...orderOf }), orderOf.deadline);
     } finally {
       this.inFlight -= 1;
     }
   }
 
-  private async placeAdmitted(asked: KeyedOrder, deadline: number): Promise<PlaceOrderResult> {
-    const { order, known } = this.lookUp(asked);
+  private async placeAdmitted(request: KeyedOrder, deadline: number): Promise<PlaceOrderResult> {
+    const { order, known } = this.lookUp(request);
     switch (known.kind) {
       case 'finished':
         return this.resultOf(known.settlement, order, { replayed: true });
@@ -97,15 +97,15 @@ export class PlaceOrder {
    * release must apply those logs identically. A key that is known in the requested spelling therefore takes
    * precedence.
    */
-  private lookUp(asked: KeyedOrder): { readonly order: KeyedOrder; readonly known: KeyLookup } {
+  private lookUp(request: KeyedOrder): { readonly order: KeyedOrder; readonly known: KeyLookup } {
     const { machine, leadership } = this.ports;
-    for (const key of [asked.key, otherSpellingOf(asked.key)]) {
+    for (const key of [request.key, otherSpellingOf(request.key)]) {
       if (key === undefined) continue;
-      const known = machine.ledger.lookup(key, asked.fingerprint);
+      const known = machine.ledger.lookup(key, request.fingerprint);
       if (known.kind !== 'unknown' || leadership.sales?.isPending(key) === true)
-        return { order: { ...asked, key }, known };
+        return { order: { ...request, key }, known };
     }
-    return { order: asked, known: { kind: 'unknown' } };
+    return { order: request, known: { kind: 'unknown' } };
   }
 
   private async placeNew(order: KeyedOrder, deadline: number): Promise<PlaceOrderResult> {
@@ -119,8 +119,8 @@ export class PlaceOrder {
     if (sales.isOpen && fields.isOpenFor(version)) return this.sell(sales, order, deadline);
 
     if (sales.isOpen) {
-      const obstacle = await fields.openFor(version);
-      if (obstacle !== undefined && leadership.isServing) return fieldNotKnown(order, obstacle);
+      const blocker = await fields.openFor(version);
+      if (blocker !== undefined && leadership.isServing) return fieldNotKnown(order, blocker);
     } else await sales.untilOpen(deadline);
     // Look up the key again, because an earlier leader or another request may have sold the order during the wait.
     return leadership.isServing ? this.placeAdmitted(order, deadline) : leadership.notLeader();

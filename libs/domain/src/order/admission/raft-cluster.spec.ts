@@ -48,7 +48,7 @@ describe('three replicas', () => {
     const clock = new ManualClock();
     const { cluster, services } = clusterOf(catalog, clock);
     const numbers = new Map<string, number>();
-    let refusals = 0;
+    let rejections = 0;
     let isOver = false;
 
     const shop = async (key: string, name: string): Promise<void> => {
@@ -56,9 +56,9 @@ describe('three replicas', () => {
         const leader = cluster.leader;
         const service = leader && services.get(leader.id);
         const deadline = performance.now() + 500;
-        const answer = await service?.placeOrder.place({ key, name, quantity: 1, deadline });
-        if (answer?.kind === 'placed') return void numbers.set(key, answer.orderNumber);
-        if (answer?.kind === 'insufficient_stock') return void (refusals += 1);
+        const result = await service?.placeOrder.place({ key, name, quantity: 1, deadline });
+        if (result?.kind === 'placed') return void numbers.set(key, result.orderNumber);
+        if (result?.kind === 'insufficient_stock') return void (rejections += 1);
         await soon();
       }
     };
@@ -71,7 +71,7 @@ describe('three replicas', () => {
     const kill = async (): Promise<void> => {
       for (let kills = 0; kills < killsMax; kills++) {
         await until(
-          () => numbers.size + refusals >= (kills + 1) * (orderCount / (killsMax + 2)),
+          () => numbers.size + rejections >= (kills + 1) * (orderCount / (killsMax + 2)),
           'some orders are placed',
         );
         await until(() => cluster.leader !== undefined, 'there is a leader');

@@ -18,7 +18,7 @@ export class CostGate {
 
   constructor(
     private readonly ledger: Pick<OrderLedger, 'hasCosts' | 'orderCount'>,
-    private readonly logVersion: Pick<LogVersion, 'supportFor' | 'askMembers'>,
+    private readonly logVersion: Pick<LogVersion, 'supportFor' | 'queryMembers'>,
   ) {}
 
   get isOpen(): boolean {
@@ -34,7 +34,7 @@ export class CostGate {
     if (now - this.queriedAt < queryIntervalMs) return this.isOpen;
     this.queriedAt = now;
     const responded = new Condition();
-    void this.logVersion.askMembers().then(() => responded.notify());
+    void this.logVersion.queryMembers().then(() => responded.notify());
     await responded.wait(now + queryWaitMsMax);
     return this.isOpen;
   }

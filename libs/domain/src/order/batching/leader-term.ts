@@ -44,14 +44,14 @@ export class LeaderTerm {
   }
 
   /**
-   * Runs one catalog call and updates the catalog's reachability. Resolves to the result of `ask`, or to false if the
+   * Runs one catalog call and updates the catalog's reachability. Resolves to the result of `send`, or to false if the
    * call failed or its response is not usable.
    */
-  async call<T>(ask: (call: CatalogCall) => Promise<T | false>, deadlineMs: number): Promise<T | false> {
+  async call<T>(send: (call: CatalogCall) => Promise<T | false>, deadlineMs: number): Promise<T | false> {
     try {
-      const answer = await ask({ deadlineMs, signal: this.signal });
-      if (answer !== false) this.answered();
-      return answer;
+      const result = await send({ deadlineMs, signal: this.signal });
+      if (result !== false) this.onResponse();
+      return result;
     } catch (error) {
       if (!this.isOver) this.failed(error);
       return false;
@@ -62,9 +62,9 @@ export class LeaderTerm {
    * Handles a request that the catalog rejected without executing it. If the catalog has seen a later term, this method
    * calls `onFenced`. If the catalog is unavailable, it throws, so that the call counts as an ordinary failure.
    */
-  refused(answer: { readonly kind: 'stale_term'; readonly term: number } | Unavailable): false {
-    if (answer.kind === 'unavailable') throw new Error(`The catalog is unavailable: ${answer.detail}`);
-    this.ports.onFenced(answer.term);
+  rejected(result: { readonly kind: 'stale_term'; readonly term: number } | Unavailable): false {
+    if (result.kind === 'unavailable') throw new Error(`The catalog is unavailable: ${result.detail}`);
+    this.ports.onFenced(result.term);
     return false;
   }
 
@@ -94,7 +94,7 @@ export class LeaderTerm {
     return this.pauseAfter(Math.max(1, this.ports.reachability.consecutiveFailures));
   }
 
-  private answered(): void {
+  private onResponse(): void {
     const { reachability, logger } = this.ports;
     if (!reachability.isReachable) logger.log('The catalog is reachable again.');
     reachability.succeeded();
@@ -107,7 +107,7 @@ export class LeaderTerm {
     else reachability.failed();
     if (!wasReachable || reachability.isReachable) return;
     const reason = error instanceof Error ? error.message : String(error);
-    logger.warn(`The catalog cannot be reached, new orders are refused until it answers: ${reason}`);
+    logger.warn(`The catalog cannot be reached, so new orders are rejected until it responds: ${reason}`);
   }
 
   private pauseAfter(failures: number): Promise<void> {

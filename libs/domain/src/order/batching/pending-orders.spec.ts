@@ -16,12 +16,12 @@ describe('pending orders', () => {
   it('are sent in batches, and a batch without a response is resent with the same numbers', () => {
     const orders = pending('a', 'b', 'c');
 
-    const asked = orders.batch(2);
+    const sent = orders.batch(2);
     orders.add(order('d'));
     const again = orders.batch(9);
-    orders.answered([{ outcome: 'sold' }, { outcome: 'insufficient_stock' }]);
+    orders.responded([{ outcome: 'sold' }, { outcome: 'insufficient_stock' }]);
 
-    expect([asked.first, keysOf(asked)]).toEqual([1, ['a', 'b']]);
+    expect([sent.first, keysOf(sent)]).toEqual([1, ['a', 'b']]);
     expect([again.first, keysOf(again)]).toEqual([1, ['a', 'b']]);
     expect([orders.batch(9).first, keysOf(orders.batch(9))]).toEqual([3, ['c', 'd']]);
     expect(orders.unrecorded(9)).toMatchObject({ first: 1, items: [{ outcome: 'sold' }, { key: 'b' }] });
@@ -30,7 +30,7 @@ describe('pending orders', () => {
   it('remain in the sold stage until the log contains them', () => {
     const orders = pending('a', 'b', 'c');
     orders.batch(9);
-    orders.answered([{ outcome: 'sold' }, { outcome: 'sold' }, { outcome: 'sold' }]);
+    orders.responded([{ outcome: 'sold' }, { outcome: 'sold' }, { outcome: 'sold' }]);
 
     orders.recordedThrough(2);
     orders.recordedThrough(1);

@@ -4,10 +4,10 @@ import type { RecordedSale } from '../ledger/order-command.js';
 /** An order that has arrived at the leader and is not in the log yet. */
 export interface PendingOrder extends KeyedOrder {
   /**
-   * `waiting`: the catalog has certainly not sold the order. `asked`: it was sent, so the catalog may have sold it.
+   * `waiting`: the catalog has certainly not sold the order. `sent`: it was sent, so the catalog may have sold it.
    * `sold`: the catalog has returned its outcome.
    */
-  stage: 'waiting' | 'asked' | 'sold';
+  stage: 'waiting' | 'sent' | 'sold';
   /** The number of requests that are waiting for the order's outcome. */
   requests: number;
 }
@@ -28,8 +28,8 @@ export interface Numbered<T> {
 export class PendingOrders {
   private readonly byKey = new Map<string, PendingOrder>();
   private readonly waiting = new Map<string, PendingOrder>();
-  private asked: readonly PendingOrder[] = [];
-  private timesAsked = 0;
+  private sent: readonly PendingOrder[] = [];
+  private timesSent = 0;
   private sold: RecordedSale[] = [];
   /** The sale number of the first order of the batch in flight or, if there is none, of the next batch. */
   private next = 1;
@@ -39,7 +39,7 @@ export class PendingOrders {
   }
 
   get unsoldCount(): number {
-    return this.asked.length + this.waiting.size;
+    return this.sent.length + this.waiting.size;
   }
 
   get soldCount(): number {
@@ -47,13 +47,13 @@ export class PendingOrders {
   }
 
   /** Whether a batch has been sent to the catalog and has no response yet. */
-  get isAsking(): boolean {
-    return this.asked.length > 0;
+  get isSending(): boolean {
+    return this.sent.length > 0;
   }
 
   /** Whether the catalog may have made sales that are not in the log yet. */
   get isSelling(): boolean {
-    return this.isAsking || this.sold.length > 0;
+    return this.isSending || this.sold.length > 0;
   }
 
   /** The keys of the orders that the catalog has certainly not sold. */
@@ -99,7 +99,7 @@ export class PendingOrders {
    * was sold, and the orders return to the queue.
    */
   notDelivered(): void {
-    if (this.timesAsked === 1) this.waitAgain();
+    if (this.timesSent === 1) this.waitAgain();
   }
 
   /**
@@ -107,8 +107,8 @@ export class PendingOrders {
    * the meantime.
    */
   private waitAgain(): void {
-    const orders = [...this.asked, ...this.waiting.values()];
-    this.asked = [];
+    const orders = [...this.sent, ...this.waiting.values()];
+    this.sent = [];
     this.waiting.clear();
     for (const order of orders) {
       if (order.stage === 'sold' || this.byKey.get(order.key) !== order) continue;
@@ -122,7 +122,7 @@ export class PendingOrders {
    * Otherwise a new batch is formed from the oldest waiting orders.
    */
   batch(countMax: number): Numbered<PendingOrder> {
-    if (this.asked.length === 0) {
+    if (this.sent.length === 0) {
       const batch: PendingOrder[] = [];
       for (const order of this.waiting.values()) {
         if (batch.length === countMax) break;
@@ -130,26 +130,26 @@ export class PendingOrders {
       }
       for (const order of batch) {
         this.waiting.delete(order.key);
-        order.stage = 'asked';
+        order.stage = 'sent';
       }
-      this.asked = batch;
-      this.timesAsked = 0;
+      this.sent = batch;
+      this.timesSent = 0;
     }
-    this.timesAsked += 1;
-    return { first: this.next, items: this.asked };
+    this.timesSent += 1;
+    return { first: this.next, items: this.sent };
   }
 
   /** Stores the catalog's results for the batch in flight. */
-  answered(results: readonly SaleResult[]): void {
-    this.asked.forEach((order, offset) => {
+  responded(results: readonly SaleResult[]): void {
+    this.sent.forEach((order, offset) => {
       const result = results[offset];
       if (result === undefined) throw new RangeError(`the catalog gave no outcome for order ${offset} of a batch`);
       order.stage = 'sold';
       const { outcome, costCents } = result;
       this.sold.push({ ...keyedOrderOf(order), outcome, ...(costCents !== undefined && { costCents }) });
     });
-    this.next += this.asked.length;
-    this.asked = [];
+    this.next += this.sent.length;
+    this.sent = [];
   }
 
   /** Returns the next sales to record in the log. */

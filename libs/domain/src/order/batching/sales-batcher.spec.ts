@@ -21,7 +21,7 @@ async function groupOfTwo() {
 
 const untilOpen = ({ service }: ScriptedReplica) =>
   until(() => service.leadership.sales?.isOpen === true, 'the session is open');
-const wish = (key: string) => ({ key, name: 'tux', quantity: 1 });
+const orderOf = (key: string) => ({ key, name: 'tux', quantity: 1 });
 const soon = () => performance.now() + 600_000;
 
 describe('orders in a session', () => {
@@ -29,7 +29,7 @@ describe('orders in a session', () => {
     const { group, one } = await groupOfTwo();
     await untilOpen(one);
 
-    await shop(group, wish('a'));
+    await shop(group, orderOf('a'));
 
     expect(group.entries.map(({ command }) => command)).toMatchObject([
       { kind: 'sales', first: 1, sales: [] },
@@ -42,7 +42,7 @@ describe('orders in a session', () => {
     await untilOpen(one);
     const lookup = jest.spyOn(one.machine.ledger, 'lookup');
 
-    const placed = one.service.placeOrder.place({ ...wish('a'), deadline: soon() });
+    const placed = one.service.placeOrder.place({ ...orderOf('a'), deadline: soon() });
     const keys = lookup.mock.calls.map(([key]) => key);
 
     expect(await placed).toMatchObject({ kind: 'placed', replayed: false });
@@ -53,9 +53,9 @@ describe('orders in a session', () => {
     const { catalog, group, one, two } = await groupOfTwo();
     await untilOpen(one);
     group.at = () => new Promise(() => undefined);
-    void one.service.placeOrder.place({ ...wish('a'), deadline: soon() });
+    void one.service.placeOrder.place({ ...orderOf('a'), deadline: soon() });
     await until(() => catalog.executions.size === 1, 'the first is sold');
-    void one.service.placeOrder.place({ ...wish('b'), deadline: soon() });
+    void one.service.placeOrder.place({ ...orderOf('b'), deadline: soon() });
     await until(() => catalog.executions.size === 2, 'the second is sold');
 
     group.at = () => undefined;
@@ -63,7 +63,7 @@ describe('orders in a session', () => {
     await group.elect(two);
     await until(() => two.machine.ledger.orderCount === 2, 'both are placed');
 
-    expect(await shop(group, wish('b'))).toMatchObject({ kind: 'placed', orderNumber: 1, replayed: true });
+    expect(await shop(group, orderOf('b'))).toMatchObject({ kind: 'placed', orderNumber: 1, replayed: true });
     expect(two.machine.ledger.soldDigest).toBe(catalog.soldDigest);
   });
 
@@ -71,18 +71,18 @@ describe('orders in a session', () => {
     const { catalog, group, one, two } = await groupOfTwo();
     await untilOpen(one);
     const release = catalog.holdCalls();
-    const asked = one.service.placeOrder.place({ ...wish('a'), deadline: soon() });
+    const placing = one.service.placeOrder.place({ ...orderOf('a'), deadline: soon() });
     await until(() => one.service.leadership.unrecordedCount === 1, 'the first is pending');
-    const waiting = one.service.placeOrder.place({ ...wish('b'), deadline: soon() });
+    const waiting = one.service.placeOrder.place({ ...orderOf('b'), deadline: soon() });
 
     const elected = group.elect(two);
 
     expect(await waiting).toMatchObject({ kind: 'not_leader' });
     release();
     await elected;
-    expect(await asked).toMatchObject({ kind: 'outcome_unknown' });
-    expect(await shop(group, wish('a'))).toMatchObject({ kind: 'placed' });
-    expect(await shop(group, wish('b'))).toMatchObject({ kind: 'placed' });
+    expect(await placing).toMatchObject({ kind: 'outcome_unknown' });
+    expect(await shop(group, orderOf('a'))).toMatchObject({ kind: 'placed' });
+    expect(await shop(group, orderOf('b'))).toMatchObject({ kind: 'placed' });
     expect(catalog.stock.get('tux')).toBe(8);
   });
 
@@ -91,7 +91,7 @@ describe('orders in a session', () => {
     await untilOpen(one);
     let record = (): void => undefined;
     group.at = () => new Promise((resolve) => (record = resolve));
-    const order = (key: string) => one.service.placeOrder.place({ ...wish(key), deadline: soon() });
+    const order = (key: string) => one.service.placeOrder.place({ ...orderOf(key), deadline: soon() });
     const many = ['a', 'b', 'c', 'd', 'e'].map(order);
     await until(() => catalog.executions.size === 5, 'five are sold');
 
@@ -118,13 +118,13 @@ describe('orders in a session', () => {
     await untilOpen(one);
     catalog.isDown = true;
 
-    const answers = await Promise.all(
-      keys.map((key) => one.service.placeOrder.place({ ...wish(key), deadline: soon() })),
+    const results = await Promise.all(
+      keys.map((key) => one.service.placeOrder.place({ ...orderOf(key), deadline: soon() })),
     );
     catalog.isDown = false;
 
-    expect(answers.map(({ kind }) => kind)).toEqual(keys.map(() => 'unavailable'));
-    expect(await shop(group, wish('c'))).toMatchObject({ kind: 'placed', orderNumber: 0 });
+    expect(results.map(({ kind }) => kind)).toEqual(keys.map(() => 'unavailable'));
+    expect(await shop(group, orderOf('c'))).toMatchObject({ kind: 'placed', orderNumber: 0 });
     expect(catalog.stock.get('tux')).toBe(9);
   });
 
@@ -135,16 +135,16 @@ describe('orders in a session', () => {
       if (point === 'debit.recorded') catalog.isDown = true;
       return catalog.isDown ? 'break' : 'go on';
     };
-    const asked = one.service.placeOrder.place({ ...wish('a'), deadline: soon() });
+    const placing = one.service.placeOrder.place({ ...orderOf('a'), deadline: soon() });
     await until(() => !one.service.reachability.isReachable, 'the catalog is given up');
-    const late = await one.service.placeOrder.place({ ...wish('b'), deadline: soon() });
+    const late = await one.service.placeOrder.place({ ...orderOf('b'), deadline: soon() });
 
     catalog.at = () => 'go on';
     catalog.isDown = false;
 
     expect(late.kind).toBe('unavailable');
-    expect(await asked).toMatchObject({ kind: 'placed', orderNumber: 0 });
-    expect(await shop(group, wish('a'))).toMatchObject({ kind: 'placed', orderNumber: 0 });
+    expect(await placing).toMatchObject({ kind: 'placed', orderNumber: 0 });
+    expect(await shop(group, orderOf('a'))).toMatchObject({ kind: 'placed', orderNumber: 0 });
     expect(catalog.stock.get('tux')).toBe(9);
   });
 
@@ -152,9 +152,9 @@ describe('orders in a session', () => {
     const { catalog, one } = await groupOfTwo();
     await untilOpen(one);
     const release = catalog.holdCalls();
-    const first = one.service.placeOrder.place({ ...wish('a'), deadline: soon() });
+    const first = one.service.placeOrder.place({ ...orderOf('a'), deadline: soon() });
 
-    const other = await one.service.placeOrder.place({ ...wish('a'), quantity: 2, deadline: soon() });
+    const other = await one.service.placeOrder.place({ ...orderOf('a'), quantity: 2, deadline: soon() });
     release();
 
     expect(other.kind).toBe('key_reused');
@@ -167,16 +167,16 @@ describe('orders during a hold', () => {
     const { catalog, group, one } = await groupOfTwo();
     await untilOpen(one);
     const batcher = one.service.leadership.sales!;
-    const giveAnswers = catalog.holdCalls();
-    const asked = shop(group, wish('a'));
+    const releaseCalls = catalog.holdCalls();
+    const placing = shop(group, orderOf('a'));
     await until(() => one.service.leadership.unrecordedCount === 1, 'the first is pending');
 
     const held = batcher.hold(60_000);
-    const waiting = shop(group, wish('b'));
-    giveAnswers();
+    const waiting = shop(group, orderOf('b'));
+    releaseCalls();
 
     expect(await held).toBe(true);
-    expect(await asked).toMatchObject({ kind: 'placed' });
+    expect(await placing).toMatchObject({ kind: 'placed' });
     expect([one.machine.ledger.soldDigest, catalog.executions.size]).toEqual([catalog.soldDigest, 1]);
 
     expect(batcher.release()).toBe(true);
@@ -190,7 +190,7 @@ describe('orders during a hold', () => {
 
     await batcher.hold(1);
 
-    expect(await shop(group, wish('a'))).toMatchObject({ kind: 'placed' });
+    expect(await shop(group, orderOf('a'))).toMatchObject({ kind: 'placed' });
     expect(batcher.release()).toBe(false);
   });
 });

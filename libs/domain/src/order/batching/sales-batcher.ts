@@ -25,7 +25,7 @@ import { SalesHold } from './sales-hold.js';
 const unrecordedMax = 4 * salesPerBatchMax;
 
 /** The interval at which a process whose release is too old is checked again, in ms. */
-const askAgainMs = 1_000;
+const retryIntervalMs = 1_000;
 
 /** The interval at which `hold` checks whether all sales are recorded, in ms. */
 const holdPollMs = 2;
@@ -64,7 +64,7 @@ export class SalesBatcher {
   /** The catalog's version after the last sale. */
   private version: string | undefined;
   private isRecording = false;
-  private refusal: string | undefined;
+  private rejection: string | undefined;
 
   constructor(
     private readonly term: LeaderTerm,
@@ -95,7 +95,7 @@ export class SalesBatcher {
    * opening.
    */
   get tooOld(): string | undefined {
-    return this.refusal;
+    return this.rejection;
   }
 
   /**
@@ -184,17 +184,17 @@ export class SalesBatcher {
    */
   private get isWorthACall(): boolean {
     const { unsoldCount, soldCount } = this.pending;
-    if (this.salesHold.isOn && !this.pending.isAsking) return false;
+    if (this.salesHold.isOn && !this.pending.isSending) return false;
     return unsoldCount > 0 && unsoldCount >= soldCount / 2 && soldCount < unrecordedMax;
   }
 
   private async openSession(): Promise<void> {
     const tooOld = await this.ports.logVersion.findTooOld();
     if (this.term.isOver) return;
-    await (tooOld === undefined ? this.call((call) => this.askForSession(call)) : this.refuseOrders(tooOld));
+    await (tooOld === undefined ? this.call((call) => this.requestSession(call)) : this.rejectOrders(tooOld));
   }
 
-  private async askForSession(call: CatalogCall): Promise<boolean> {
+  private async requestSession(call: CatalogCall): Promise<boolean> {
     const reply = await this.term.ports.catalog.openSession(this.term.number, call);
     switch (reply.kind) {
       case 'till':
@@ -203,13 +203,13 @@ export class SalesBatcher {
         return true;
       case 'no_tills': {
         const tooOld = describeTooOld('a catalog');
-        if (tooOld !== this.refusal) this.term.ports.logger.error(`An upgrade cannot go on: ${tooOld}.`);
-        await this.refuseOrders(tooOld);
+        if (tooOld !== this.rejection) this.term.ports.logger.error(`An upgrade cannot go on: ${tooOld}.`);
+        await this.rejectOrders(tooOld);
         return true;
       }
       case 'stale_term':
       case 'unavailable':
-        return this.term.refused(reply);
+        return this.term.rejected(reply);
       default:
         return unreachable(reply);
     }
@@ -217,7 +217,7 @@ export class SalesBatcher {
 
   private async begin({ till, first, open }: SessionView): Promise<void> {
     const { ledger } = this.term.ports;
-    this.refusal = undefined;
+    this.rejection = undefined;
     // The first `sales` entry is empty, and records the number at which sales start. A member that is too old to
     // support sales stops at this entry.
     if (ledger.salesThrough === undefined)
@@ -233,12 +233,12 @@ export class SalesBatcher {
     const { options } = this.term.ports;
     const { first, items } = this.pending.batch(Math.min(options.batchMax, salesPerBatchMax));
     return this.call((call) =>
-      this.spans.around('sell', items, () => this.askForSales({ till: session, first }, items, call)),
+      this.spans.around('sell', items, () => this.requestSales({ till: session, first }, items, call)),
     );
   }
 
   /** Sends one batch to the catalog. Each retry uses the same sale numbers, until the catalog responds. */
-  private async askForSales(
+  private async requestSales(
     { till, first }: { readonly till: number; readonly first: number },
     items: readonly PendingOrder[],
     call: CatalogCall,
@@ -257,7 +257,7 @@ export class SalesBatcher {
     switch (reply.kind) {
       case 'results':
         this.version = reply.version;
-        this.pending.answered(reply.results);
+        this.pending.responded(reply.results);
         void this.record();
         return true;
       case 'till_closed':
@@ -265,16 +265,16 @@ export class SalesBatcher {
         return true;
       case 'stale_term':
       case 'unavailable':
-        return this.term.refused(reply);
+        return this.term.rejected(reply);
       default:
         return unreachable(reply);
     }
   }
 
   /** Makes one call to the catalog, and waits for the retry delay if it fails. */
-  private async call(ask: (call: CatalogCall) => Promise<boolean>): Promise<void> {
+  private async call(send: (call: CatalogCall) => Promise<boolean>): Promise<void> {
     const { options, reachability } = this.term.ports;
-    if (await this.term.call(ask, options.timeoutMs)) return;
+    if (await this.term.call(send, options.timeoutMs)) return;
     if (!reachability.isReachable) this.giveUp();
     await this.term.pause();
   }
@@ -290,10 +290,10 @@ export class SalesBatcher {
     this.ports.onGivenUp(this.pending.waitingKeys);
   }
 
-  private refuseOrders(why: string): Promise<void> {
-    this.refusal = why;
+  private rejectOrders(why: string): Promise<void> {
+    this.rejection = why;
     this.opening.notify();
-    return pause(askAgainMs, this.term.signal);
+    return pause(retryIntervalMs, this.term.signal);
   }
 
   /**

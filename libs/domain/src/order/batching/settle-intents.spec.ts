@@ -15,7 +15,7 @@ beforeEach(() => {
 });
 afterEach(() => group.end());
 
-const wish = (key: string) => ({ key, name: 'tux', quantity: 1 });
+const orderOf = (key: string) => ({ key, name: 'tux', quantity: 1 });
 
 /** Records the intent ids of each debit call, and injects the given faults into the first calls. */
 function watchDebits(...fates: 'break'[]) {
@@ -30,21 +30,21 @@ function watchDebits(...fates: 'break'[]) {
 
 describe('intents that an earlier release has left open', () => {
   it('are settled when the catalog is back, and their clients receive the order numbers', async () => {
-    group.leaveIntent(wish('old'));
+    group.leaveIntent(orderOf('old'));
     catalog.isDown = true;
     await group.elect(one);
     await until(() => !one.service.reachability.isReachable, 'the catalog is given up');
 
     catalog.isDown = false;
 
-    expect(await shop(group, wish('old'))).toMatchObject({ kind: 'placed', orderNumber: 0 });
-    expect(await shop(group, wish('new'))).toMatchObject({ kind: 'placed', orderNumber: 1 });
+    expect(await shop(group, orderOf('old'))).toMatchObject({ kind: 'placed', orderNumber: 0 });
+    expect(await shop(group, orderOf('new'))).toMatchObject({ kind: 'placed', orderNumber: 1 });
     expect(catalog.stock.get('tux')).toBe(4_998);
   });
 
   it('are sent in batches, oldest first, with retries and with the settled watermark', async () => {
     const ids = Array.from({ length: 300 }, (_, offset) => offset + 1);
-    for (const id of ids) group.leaveIntent(wish(`k${id}`));
+    for (const id of ids) group.leaveIntent(orderOf(`k${id}`));
     const calls = watchDebits('break');
 
     await group.elect(one);
@@ -55,13 +55,13 @@ describe('intents that an earlier release has left open', () => {
   });
 
   it('are not resent by the next leader once they are settled', async () => {
-    group.leaveIntent(wish('old'));
+    group.leaveIntent(orderOf('old'));
     const calls = watchDebits();
     await group.elect(one);
-    await shop(group, wish('old'));
+    await shop(group, orderOf('old'));
 
     await group.elect(two);
-    await shop(group, wish('new'));
+    await shop(group, orderOf('new'));
 
     expect(calls).toEqual([[1]]);
   });
@@ -69,12 +69,12 @@ describe('intents that an earlier release has left open', () => {
   it('stay open if the catalog reports them as settled, and block no other order', async () => {
     const body = JSON.stringify({ term: 0, settledThrough: 1, debits: [] });
     await catalog.transport.request({ method: 'POST', path: '/debits', body, deadlineMs: 60_000 });
-    for (const key of ['strange', 'old']) group.leaveIntent(wish(key));
+    for (const key of ['strange', 'old']) group.leaveIntent(orderOf(key));
 
     await group.elect(one);
 
-    expect(await shop(group, wish('old'))).toMatchObject({ kind: 'placed' });
-    expect(await shop(group, wish('new'))).toMatchObject({ kind: 'placed' });
+    expect(await shop(group, orderOf('old'))).toMatchObject({ kind: 'placed' });
+    expect(await shop(group, orderOf('new'))).toMatchObject({ kind: 'placed' });
     expect(one.machine.ledger.openIntents()).toMatchObject([{ key: 'strange' }]);
   });
 });
@@ -85,16 +85,16 @@ describe('a process that is too old', () => {
     old.knownVersion = 0;
     await group.elect(one);
 
-    const answer = await one.service.placeOrder.place({ ...wish('a'), deadline: performance.now() + 600_000 });
+    const result = await one.service.placeOrder.place({ ...orderOf('a'), deadline: performance.now() + 600_000 });
 
-    expect(answer).toMatchObject({
+    expect(result).toMatchObject({
       kind: 'unavailable',
       detail: expect.stringMatching(`${who} is too old.*or are stopped first`),
     });
     expect(group.entries).toEqual([]);
     old.knownVersion = 2;
     await until(() => one.service.leadership.sales?.isOpen === true, 'the session is open');
-    expect(await shop(group, wish('a'))).toMatchObject({ kind: 'placed' });
+    expect(await shop(group, orderOf('a'))).toMatchObject({ kind: 'placed' });
   });
 
   it('no longer blocks orders once it is stopped', async () => {
@@ -105,7 +105,7 @@ describe('a process that is too old', () => {
     group.crash(two);
     await group.elect(one);
 
-    expect(await shop(group, wish('a'))).toMatchObject({ kind: 'placed' });
+    expect(await shop(group, orderOf('a'))).toMatchObject({ kind: 'placed' });
     expect(one.logVersion.readiness.ready).toBe(true);
   });
 });

@@ -13,9 +13,9 @@ export async function settleIntents(term: LeaderTerm): Promise<void> {
   if (ledger.openCount > 0)
     logger.log(`Term ${term.number} begins with ${ledger.openCount} open intents; they are rolled forward.`);
   while (ledger.openCount > 0 && !term.isOver) {
-    const answer = await term.call((call) => debitOldest(term, call), options.timeoutMs);
-    if (answer === false) await term.pause();
-    else await term.commit(answer, `${answer.outcomes.length} outcomes`);
+    const command = await term.call((call) => debitOldest(term, call), options.timeoutMs);
+    if (command === false) await term.pause();
+    else await term.commit(command, `${command.outcomes.length} outcomes`);
   }
 }
 
@@ -26,7 +26,7 @@ async function debitOldest(term: LeaderTerm, call: CatalogCall): Promise<Outcome
     .slice(0, options.batchMax)
     .map(({ intent, name, quantity }) => ({ intent, name, quantity }));
   const reply = await catalog.debit({ term: term.number, settledThrough: ledger.settledThrough, debits }, call);
-  if (reply.kind !== 'results') return term.refused(reply);
+  if (reply.kind !== 'results') return term.rejected(reply);
 
   const outcomes: IntentOutcome[] = [];
   for (const { intent, outcome } of reply.results) {

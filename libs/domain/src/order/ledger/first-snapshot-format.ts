@@ -1,7 +1,7 @@
 import { invariant } from './invariant.js';
 import type { FinishedKey } from './key-memory.js';
 import type { OpenIntent } from './open-intents.js';
-import type { RefusalReason, Settlement } from './order-command.js';
+import type { RejectionReason, Settlement } from './order-command.js';
 import type { PlacedOrder } from './placed-orders.js';
 
 /** The ledger's contents as individual records, instead of packed blocks. */
@@ -37,7 +37,7 @@ export interface FirstFormat {
 type StoredKey = readonly [
   key: string,
   fingerprint: string,
-  ended: number | RefusalReason,
+  ended: number | RejectionReason,
   finishedAt: number,
   version?: string,
 ];
@@ -95,7 +95,7 @@ export function decodeFirstFormat(snapshot: FirstFormat): PlainContents {
   };
 }
 
-function settlementOf(ended: number | RefusalReason, version: string | undefined): Settlement {
+function settlementOf(ended: number | RejectionReason, version: string | undefined): Settlement {
   if (typeof ended !== 'number') return { kind: 'refused', reason: ended };
   return version === undefined ? { kind: 'placed', number: ended } : { kind: 'placed', number: ended, version };
 }

@@ -1,6 +1,6 @@
 import { invariant } from './invariant.js';
 import type { FinishedKey } from './key-memory.js';
-import type { RefusalReason, Settlement } from './order-command.js';
+import type { RejectionReason, Settlement } from './order-command.js';
 import { packedBytesMax, PackedFields } from './packed-fields.js';
 
 /** The first 8 bytes of a block hold the base time, to which the times of its records are relative. */
@@ -24,7 +24,7 @@ const full = { bytes: 1024 * 1024, slots: 2 ** 16 } as const;
  * The rejection reasons. A record encodes a rejection as its index in this list, and a placed order as the list's
  * length plus the order number.
  */
-const reasons: readonly RefusalReason[] = ['insufficient_stock', 'unknown_product'];
+const reasons: readonly RejectionReason[] = ['insufficient_stock', 'unknown_product'];
 const versionIs = { absent: 0, written: 1, likeAt: 2 } as const;
 
 /** A key that is prepared for lookup. It is packed and hashed only once, however many blocks are searched. */

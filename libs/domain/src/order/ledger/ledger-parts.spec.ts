@@ -40,14 +40,14 @@ describe('a large ledger', () => {
     const parts = new PartsInMemory();
     sell(ledger, 0, orderCount);
     const first = ledger.snapshot(parts);
-    const keptFirst = parts.kept.size;
+    const storedFirst = parts.kept.size;
     sell(ledger, orderCount, orderCount + 10);
     const second = JSON.parse(JSON.stringify(ledger.snapshot(parts)));
     const copy = new OrderLedger();
     copy.restore(second, parts);
 
-    expect(keptFirst).toBeGreaterThanOrEqual(2);
-    expect(parts.kept.size).toBe(keptFirst);
+    expect(storedFirst).toBeGreaterThanOrEqual(2);
+    expect(parts.kept.size).toBe(storedFirst);
     expect(JSON.stringify(first).length).toBeLessThan(2_000_000);
     for (const each of [ledger, copy]) sell(each, orderCount + 10, orderCount + 20);
     expect(copy.snapshot()).toEqual(ledger.snapshot());

@@ -47,9 +47,9 @@ export interface RecordedSale extends KeyedOrder {
   readonly costCents?: number;
 }
 
-export type RefusalReason = 'insufficient_stock' | 'unknown_product';
+export type RejectionReason = 'insufficient_stock' | 'unknown_product';
 
-export type DebitOutcome = 'sold' | RefusalReason;
+export type DebitOutcome = 'sold' | RejectionReason;
 
 /** The final outcome of an order. Only the first outcome that is applied for an order counts. */
 export type Settlement =
@@ -58,7 +58,7 @@ export type Settlement =
       readonly number: number;
       /** The catalog's version after the sale. */ readonly version?: string | undefined;
     }
-  | { readonly kind: 'refused'; readonly reason: RefusalReason };
+  | { readonly kind: 'refused'; readonly reason: RejectionReason };
 
 /** The result of applying a command, which is returned to the replica that proposed it. */
 export type OrderCommandResult =

@@ -63,14 +63,14 @@ describe('any log', () => {
 
   it('gives a replica that was restored from a snapshot at any point the same state', () => {
     fc.assert(
-      fc.property(log, fc.nat(40), fc.boolean(), (drawn, cut, hasTill) => {
-        const commands = hasTill ? [openSession, ...drawn] : drawn;
+      fc.property(log, fc.nat(40), fc.boolean(), (generated, snapshotAt, hasSession) => {
+        const commands = hasSession ? [openSession, ...generated] : generated;
         const whole = replay(commands);
 
-        const before = replay(commands.slice(0, cut));
+        const before = replay(commands.slice(0, snapshotAt));
         const after = new OrderLedger();
         after.restore(JSON.parse(JSON.stringify(before.snapshot())));
-        replay(commands.slice(cut), after, Math.min(cut, commands.length) + 1);
+        replay(commands.slice(snapshotAt), after, Math.min(snapshotAt, commands.length) + 1);
 
         expect(after.hash).toBe(whole.hash);
         expect(after.recomputeHash()).toBe(whole.hash);
@@ -103,7 +103,7 @@ describe('repetitions', () => {
         fc.array(fc.constantFrom(...results), { minLength: 1, maxLength: 8 }),
         fc.infiniteStream(fc.nat(100)),
         (outcomes, random) => {
-          const draw = (limit: number): number => (random.next().value as number) % limit;
+          const randomBelow = (limit: number): number => (random.next().value as number) % limit;
           const ledger = new OrderLedger();
           const intents = new Map<string, number>();
           const ended = new Set<string>();
@@ -115,7 +115,7 @@ describe('repetitions', () => {
           };
           const endAgain = (key: string): void => {
             const intent = intents.get(key) ?? 0;
-            const result = results[draw(3)] ?? 'sold';
+            const result = results[randomBelow(3)] ?? 'sold';
             apply({ kind: 'outcomes', outcomes: [{ intent, result: ended.has(key) ? result : wanted(key) }] });
             ended.add(key);
           };
@@ -124,12 +124,12 @@ describe('repetitions', () => {
           const keys = outcomes.map((_, position) => `k${position}`);
           for (const key of keys) {
             wantAgain(key);
-            if (draw(2) === 0) wantAgain(keys[draw(keys.length)] ?? key);
-            if (draw(2) === 0) endAgain(key);
+            if (randomBelow(2) === 0) wantAgain(keys[randomBelow(keys.length)] ?? key);
+            if (randomBelow(2) === 0) endAgain(key);
           }
-          for (let times = draw(20); times > 0; times--) {
-            const key = keys[draw(keys.length)] ?? 'k0';
-            if (draw(2) === 0) wantAgain(key);
+          for (let times = randomBelow(20); times > 0; times--) {
+            const key = keys[randomBelow(keys.length)] ?? 'k0';
+            if (randomBelow(2) === 0) wantAgain(key);
             else endAgain(key);
           }
           for (const key of keys) endAgain(key);

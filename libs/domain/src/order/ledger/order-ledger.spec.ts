@@ -260,13 +260,13 @@ describe('sales', () => {
     outcome(1);
     const before = { version: (ledger.snapshot() as { version: number }).version, hash: ledger.hash };
     apply({ kind: 'sales', first: 1, sales: [] });
-    const hashWithTill = ledger.hash;
+    const hashWithSession = ledger.hash;
     apply({ kind: 'sales', first: 1, sales: [sale('a')] });
 
     const copy = new OrderLedger();
     copy.restore(JSON.parse(JSON.stringify(ledger.snapshot())));
 
-    expect([before.version, hashWithTill]).toEqual([1, before.hash]);
+    expect([before.version, hashWithSession]).toEqual([1, before.hash]);
     expect(ledger.snapshot()).toMatchObject({ version: 3 });
     expect([copy.hash, copy.salesThrough]).toEqual([ledger.hash, 1]);
   });

@@ -43,7 +43,7 @@ export type KeyLookup =
   | { readonly kind: 'conflict' };
 
 /** The log time at which the catalog's response was applied, and the catalog's version in that response. */
-interface Answered {
+interface SettledAt {
   readonly time: number;
   readonly version: string | undefined;
 }
@@ -270,7 +270,7 @@ export class OrderLedger {
     }
   }
 
-  private settle(outcome: IntentOutcome, { time, version }: Answered): readonly SettledIntent[] {
+  private settle(outcome: IntentOutcome, { time, version }: SettledAt): readonly SettledIntent[] {
     const intent = this.intents.close(outcome.intent);
     if (intent === undefined) return [];
     this.stateHash.remove(factOfIntent(intent));
@@ -290,7 +290,7 @@ export class OrderLedger {
     return settled;
   }
 
-  private end(order: EndingOrder, outcome: DebitOutcome, { time, version }: Answered): SettledIntent {
+  private end(order: EndingOrder, outcome: DebitOutcome, { time, version }: SettledAt): SettledIntent {
     const { intent, key, fingerprint } = order;
     const settlement = this.settlementOf(order, outcome, version);
     const record = { key, fingerprint, settlement, finishedAt: time };

@@ -24,11 +24,11 @@ describe('SettlementWaiters', () => {
   it('resolves every request for a key as soon as its outcome is applied', async () => {
     const { open, sell } = replica();
     open('a');
-    const answers = [1, 2].map(() => waiters.wait({ key: 'a', fingerprint: 'f', deadline: never }));
+    const results = [1, 2].map(() => waiters.wait({ key: 'a', fingerprint: 'f', deadline: never }));
 
     sell(1);
 
-    expect(await Promise.all(answers)).toEqual([placed, placed]);
+    expect(await Promise.all(results)).toEqual([placed, placed]);
     expect(waiters.count).toBe(0);
   });
 
@@ -54,11 +54,11 @@ describe('SettlementWaiters', () => {
     ahead.sell(1);
     const { machine, open } = replica();
     open('a');
-    const answer = waiters.wait({ key: 'a', fingerprint: 'f', deadline: never });
+    const result = waiters.wait({ key: 'a', fingerprint: 'f', deadline: never });
 
     machine.restore(ahead.machine.snapshot());
 
-    expect(await answer).toEqual(placed);
+    expect(await result).toEqual(placed);
   });
 
   it('brings later deadlines forward and leaves earlier ones', async () => {

@@ -28,7 +28,7 @@ export class SettlementWaiters {
   constructor(private readonly machine: OrderStateMachine) {
     machine.changes$.subscribe((change) => {
       if (change.kind === 'settled') this.finish(change.key, change.settlement);
-      if (change.kind === 'restored') this.lookAgain();
+      if (change.kind === 'restored') this.recheck();
     });
   }
 
@@ -39,9 +39,9 @@ export class SettlementWaiters {
   }
 
   /** Resolves to the outcome as soon as it is applied, or to undefined if that has not happened by the deadline. */
-  wait(asked: SettlementWait): Promise<Settlement | undefined> {
-    const known = this.machine.ledger.lookup(asked.key, asked.fingerprint);
-    return known.kind === 'finished' ? Promise.resolve(known.settlement) : this.waitForNew(asked);
+  wait(request: SettlementWait): Promise<Settlement | undefined> {
+    const known = this.machine.ledger.lookup(request.key, request.fingerprint);
+    return known.kind === 'finished' ? Promise.resolve(known.settlement) : this.waitForNew(request);
   }
 
   /**
@@ -87,7 +87,7 @@ export class SettlementWaiters {
     for (const waiter of [...(this.byKey.get(key) ?? [])]) waiter.finish(settlement);
   }
 
-  private lookAgain(): void {
+  private recheck(): void {
     for (const waiter of [...this.byKey.values()].flatMap((waiters) => [...waiters])) {
       const known = this.machine.ledger.lookup(waiter.key, waiter.fingerprint);
       if (known.kind === 'finished') waiter.finish(known.settlement);

@@ -94,14 +94,14 @@ export class FakeCatalog {
   }
 
   private async serve<B extends Batch>(batch: B, execute: (batch: B) => MemoryAnswer): Promise<MemoryAnswer> {
-    const arrival = answerOf(await this.at('debit.arrived', batch));
+    const arrival = responseOf(await this.at('debit.arrived', batch));
     if (arrival !== undefined) return arrival;
     if (batch.term < this.term) {
       return { kind: 'answer', status: 412, json: { type: 'urn:toystore:problem:stale-fence', term: this.term } };
     }
     this.term = batch.term;
-    const answer = execute(batch);
-    return answerOf(await this.at('debit.recorded', batch)) ?? answer;
+    const response = execute(batch);
+    return responseOf(await this.at('debit.recorded', batch)) ?? response;
   }
 
   private openSession(): MemoryAnswer {
@@ -157,7 +157,7 @@ export class FakeCatalog {
   }
 }
 
-function answerOf(fate: CatalogFate): MemoryAnswer | undefined {
+function responseOf(fate: CatalogFate): MemoryAnswer | undefined {
   switch (fate) {
     case 'go on':
       return undefined;

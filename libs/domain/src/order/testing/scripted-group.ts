@@ -70,7 +70,7 @@ export class ScriptedGroup {
   /**
    * Returns the log version that each member other than `self` supports, or undefined for a member that has crashed.
    */
-  commandsBeside(self: ScriptedReplica): readonly { readonly id: string; readonly commands: number | undefined }[] {
+  commandsOfOthersThan(self: ScriptedReplica): readonly { readonly id: string; readonly commands: number | undefined }[] {
     const others = this.everyReplica.filter(({ id }) => id !== self.id);
     return others.map(({ id, isAlive, knownVersion }) => ({ id, commands: isAlive ? knownVersion : undefined }));
   }
@@ -153,7 +153,7 @@ export class ScriptedReplica {
     const log = new ScriptedLog(this);
     this.logVersion = new LogVersion({
       log,
-      commandsOfOthers: async () => group.commandsBeside(this),
+      commandsOfOthers: async () => group.commandsOfOthersThan(this),
       get commandsNeeded() {
         return group.commandsNeeded;
       },

@@ -5,7 +5,7 @@ import type { ScriptedGroup } from './scripted-group.js';
 const patienceMs = 30_000;
 
 /** The responses after which a shopper does not retry. */
-export type FinalAnswer = Extract<
+export type FinalResult = Extract<
   PlaceOrderResult,
   { kind: 'placed' | 'unknown_product' | 'insufficient_stock' | 'key_reused' }
 >;
@@ -15,24 +15,24 @@ export type FinalAnswer = Extract<
  * does for its shoppers. A leader that crashes during a request never responds, so the order is then sent to the next
  * leader.
  */
-export async function shop(group: ScriptedGroup, order: OrderRequest): Promise<FinalAnswer> {
+export async function shop(group: ScriptedGroup, order: OrderRequest): Promise<FinalResult> {
   for (let attempts = 0; attempts < 500; attempts++) {
-    const asked = group.leader;
-    if (asked === undefined) {
+    const target = group.leader;
+    if (target === undefined) {
       await soon();
       continue;
     }
     const deadline = performance.now() + 600_000;
-    const answer = await Promise.race([
-      asked.service.placeOrder.place({ ...order, deadline }),
-      untilGone(group, asked),
+    const result = await Promise.race([
+      target.service.placeOrder.place({ ...order, deadline }),
+      untilGone(group, target),
     ]);
-    switch (answer.kind) {
+    switch (result.kind) {
       case 'placed':
       case 'unknown_product':
       case 'insufficient_stock':
       case 'key_reused':
-        return answer;
+        return result;
       default:
         await soon();
     }
@@ -49,11 +49,11 @@ export async function until(condition: () => boolean, what: string): Promise<voi
   }
 }
 
-async function untilGone(group: ScriptedGroup, asked: NonNullable<ScriptedGroup['leader']>): Promise<{ kind: 'gone' }> {
+async function untilGone(group: ScriptedGroup, target: NonNullable<ScriptedGroup['leader']>): Promise<{ kind: 'gone' }> {
   const giveUpAt = performance.now() + patienceMs;
-  while (group.leader === asked && asked.isAlive) {
+  while (group.leader === target && target.isAlive) {
     // Throw, because a test that kept waiting would hide the defect and keep running after it has ended.
-    if (performance.now() > giveUpAt) throw new Error(`${asked.id} is the leader and has not responded for ${patienceMs} ms.`);
+    if (performance.now() > giveUpAt) throw new Error(`${target.id} is the leader and has not responded for ${patienceMs} ms.`);
     await soon();
   }
   // A deposed leader can still get a valid outcome from the log, so give it a moment to respond.

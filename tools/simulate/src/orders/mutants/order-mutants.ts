@@ -136,8 +136,8 @@ export const orderMutants = mutantsIn('libs', { source, breaks: 'Liveness' }, [
       ],
       [
         `${order}/batching/settle-intents.js`,
-        'await term.commit(answer,',
-        '(term.proposed = answer.outcomes.at(-1).intent), await term.commit(answer,',
+        'await term.commit(command,',
+        '(term.proposed = command.outcomes.at(-1).intent), await term.commit(command,',
       ],
       [
         `${order}/batching/settle-intents.js`,
@@ -223,8 +223,8 @@ export const orderMutants = mutantsIn('libs', { source, breaks: 'Liveness' }, [
     edits: [
       [
         `${catalog}/stock/debit-memory.js`,
-        "return { kind: 'answer', answer: answerOf(record) };",
-        "return { kind: 'answer', answer: { ...answerOf(record), repeated: true } };",
+        "return { kind: 'answer', answer: replyOf(record) };",
+        "return { kind: 'answer', answer: { ...replyOf(record), repeated: true } };",
       ],
       [
         `${catalog}/debits/take-debits.js`,

@@ -3,7 +3,7 @@ import { type Edit, mutantsIn } from '../../mutants/mutant.js';
 const order = 'domain/dist/order';
 const catalog = 'domain/dist/catalog';
 
-/** A new session would tell what became of the sale, and so hide these bugs. */
+/** A new session would reveal the outcome of the sale, and so hide these bugs. */
 const noNewSession: Edit = [
   `${order}/batching/sales-batcher.js`,
   'giveUp() {\n        this.session = undefined;',
@@ -13,7 +13,7 @@ const noNewSession: Edit = [
 const source = 'docs/decisions.md#an-order-is-sold-first-recorded-once-and-only-rolls-forward';
 const costSource = 'docs/decisions.md#costs-never-raise-the-log-version';
 
-/** Bugs in the way of an order in a session of the catalog, in one consensus round. */
+/** Bugs on the request path of an order that is sold in a sales session and recorded in one consensus round. */
 export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Key' }, [
   {
     name: 'session forgets what it sold',
@@ -113,7 +113,7 @@ export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Ke
       [
         `${order}/batching/sales-batcher.js`,
         'if (!reachability.isReachable)',
-        'this.pending.asked = []; if (!reachability.isReachable)',
+        'this.pending.sent = []; if (!reachability.isReachable)',
       ],
       noNewSession,
     ],
@@ -127,7 +127,7 @@ export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Ke
       [
         `${order}/batching/sales-batcher.js`,
         'if (!reachability.isReachable)',
-        'if (this.session !== undefined) this.pending.next += this.pending.asked.length; if (!reachability.isReachable)',
+        'if (this.session !== undefined) this.pending.next += this.pending.sent.length; if (!reachability.isReachable)',
       ],
       noNewSession,
       [
@@ -143,7 +143,7 @@ export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Ke
     rule: 'When the catalog is down, a leader rejects an order only if no request for it can have reached the catalog.',
     breaks: 'Nothing Placed',
     likelySeed: 57,
-    edits: [[`${order}/batching/pending-orders.js`, 'if (this.timesAsked === 1)', 'if (true)']],
+    edits: [[`${order}/batching/pending-orders.js`, 'if (this.timesSent === 1)', 'if (true)']],
   },
   {
     name: 'repeated sale sold again',
@@ -180,7 +180,7 @@ export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Ke
     source: 'docs/decisions.md#a-logs-version-rises-when-something-new-is-first-used',
     breaks: 'No Crash',
     likelySeed: 4,
-    edits: [[`${order}/admission/field-gate.js`, 'if (obstacle !== undefined)', 'if (false)']],
+    edits: [[`${order}/admission/field-gate.js`, 'if (blocker !== undefined)', 'if (false)']],
   },
   {
     name: 'new field sold before the catalog knows it',

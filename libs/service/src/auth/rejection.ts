@@ -10,7 +10,7 @@ export type RefusalReason =
   | 'replayed';
 
 /** The processes involved in a rejected call. */
-export interface RefusedCall {
+export interface RejectedCall {
   readonly sender: string;
   /** The process to which the call was addressed. */
   readonly receiver: string;
@@ -22,24 +22,24 @@ const brief: Readonly<Record<RefusalReason, string>> = {
   unsigned: 'it carries no signature',
   malformed: 'its signature has an unknown form',
   wrong_receiver: 'it was signed for another receiver',
-  unchallenged: 'it was not signed for the present challenge',
+  unchallenged: 'it was not signed for the current challenge',
   stale: 'it was signed too long ago, or by a clock that is ahead',
   before_start: 'it was signed before this process started',
   bad_signature: 'its signature does not match',
   replayed: 'it was received before',
 };
 
-export const isRefusalReason = (text: string): text is RefusalReason => Object.hasOwn(brief, text);
+export const isRejectionReason = (text: string): text is RefusalReason => Object.hasOwn(brief, text);
 
 /** Returns a message that explains a rejection and, where possible, how the operator can fix it. */
-export function explainRefusal(reason: RefusalReason, call?: RefusedCall): string {
+export function explainRejection(reason: RefusalReason, call?: RejectedCall): string {
   if (call !== undefined && reason === 'bad_signature')
     return `${call.reached} does not accept the signature of ${call.sender}: they have different secrets. Start both with the same CLUSTER_SECRET, or with the same CLUSTER_SECRET_FILE.`;
   if (call !== undefined && reason === 'wrong_receiver')
     return `A call of ${call.sender} for ${call.receiver} reached ${call.reached}: the address that ${call.sender} has for ${call.receiver} is wrong, or ${call.receiver} was started with another NODE_ID.`;
   if (call !== undefined && reason === 'stale')
-    return `${call.reached} refuses a call of ${call.sender}: their clocks disagree, or it was under way for too long. Set the clocks, or bring both to the same release.`;
+    return `${call.reached} rejected a call from ${call.sender}: their clocks disagree, or the call was in flight for too long. Synchronize the clocks, or upgrade both to the same release.`;
   if (reason === 'unsigned')
-    return 'The call is refused: it carries no signature. This port is for the processes of the store, which sign with its secret.';
-  return `The call is refused: ${brief[reason]}.`;
+    return 'The call was rejected: it carries no signature. This port is for the processes of the store, which sign with its secret.';
+  return `The call was rejected: ${brief[reason]}.`;
 }

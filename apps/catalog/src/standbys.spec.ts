@@ -41,10 +41,10 @@ afterEach(async () => {
   await rm(folder, { recursive: true });
 }, patienceMs);
 
-async function until<T>(what: string, look: () => T | undefined): Promise<T> {
+async function until<T>(what: string, probe: () => T | undefined): Promise<T> {
   const deadline = performance.now() + patienceMs;
   while (performance.now() < deadline) {
-    const found = look();
+    const found = probe();
     if (found !== undefined) return found;
     await sleep(5);
   }
@@ -55,9 +55,9 @@ const electionOf = ({ app }: CatalogApp): Election => app.get<Election>(election
 const epochOf = ({ app }: CatalogApp): number | undefined => app.get(CatalogEpoch).current;
 
 /** Returns the serving leader among these catalogs. While there is none, the first of them starts an election. */
-function inOffice(among: readonly string[] = ids): Promise<{ id: string; catalog: CatalogApp }> {
+function servingLeader(among: readonly string[] = ids): Promise<{ id: string; catalog: CatalogApp }> {
   return until('a catalog is serving as leader', () => {
-    const found = [...catalogs].find(([id, each]) => among.includes(id) && electionOf(each).state().inOffice);
+    const found = [...catalogs].find(([id, each]) => among.includes(id) && electionOf(each).state().servingLeader);
     if (found === undefined) electionOf(catalogs.get(among[0] ?? '') as CatalogApp).nominate();
     return found && { id: found[0], catalog: found[1] };
   });
@@ -67,7 +67,7 @@ const others = (id: string): readonly string[] => ids.filter((other) => other !=
 
 describe('several catalogs', () => {
   it('serve sales and reads at the leader, and the followers respond with the leader’s address', async () => {
-    const leader = await inOffice();
+    const leader = await servingLeader();
     const standBy = catalogs.get(others(leader.id)[0] ?? '') as CatalogApp;
 
     const sold = await leader.catalog.debit([sale]);
@@ -75,25 +75,25 @@ describe('several catalogs', () => {
 
     expect(sold.status).toBe(200);
     expect(await leader.catalog.quantityOf('tux')).toBe(7);
-    const refusal = { status: 421, body: { type: 'urn:toystore:problem:not-leader', leader: leader.id } };
-    expect(await standBy.get('/products/tux')).toMatchObject(refusal);
-    expect(await standBy.get('/products')).toMatchObject(refusal);
-    expect(await standBy.get('/audit')).toMatchObject(refusal);
-    expect(await standBy.debit([sale])).toMatchObject(refusal);
-    expect(await standBy.sendToys('name,quantity,price\nowl,1,1\n', 'apply=true')).toMatchObject(refusal);
-    expect(await standBy.subscriber('PUT', '/subscribers/x/heartbeat', {})).toMatchObject(refusal);
+    const rejection = { status: 421, body: { type: 'urn:toystore:problem:not-leader', leader: leader.id } };
+    expect(await standBy.get('/products/tux')).toMatchObject(rejection);
+    expect(await standBy.get('/products')).toMatchObject(rejection);
+    expect(await standBy.get('/audit')).toMatchObject(rejection);
+    expect(await standBy.debit([sale])).toMatchObject(rejection);
+    expect(await standBy.sendToys('name,quantity,price\nowl,1,1\n', 'apply=true')).toMatchObject(rejection);
+    expect(await standBy.subscriber('PUT', '/subscribers/x/heartbeat', {})).toMatchObject(rejection);
     await until('the stand-by has the sale', () => standBy.app.get(StockStateMachine).ledger.soldDebits || undefined);
     expect((await standBy.get('/audit/copy')).body).toMatchObject({ epoch: 0, soldDebits: 1 });
   });
 
   it('begin a new epoch at each leader change, and acknowledge no sale before the previous epoch’s leases have expired', async () => {
-    const first = await inOffice();
+    const first = await servingLeader();
     await first.catalog.debit([sale]);
     const epoch = epochOf(first.catalog) as number;
 
     network.announceGone(first.id);
     network.isolate(first.id, ids);
-    const second = await inOffice(others(first.id));
+    const second = await servingLeader(others(first.id));
     const openedAt = performance.now();
     const again = await second.catalog.debit([sale]);
 
@@ -108,7 +108,7 @@ describe('several catalogs', () => {
     const payload = JSON.stringify({ key: 'a', action: 'set', name: 'tux', quantity: 50 });
     const headers = { 'content-type': 'application/json' };
     const request = { method: 'POST', url: '/toys/corrections', headers, payload } as const;
-    const first = await inOffice();
+    const first = await servingLeader();
     // The in-memory transport carries only Raft messages, so the members cannot report their versions.
     jest.spyOn(first.catalog.app.get(LogVersion), 'obstacleTo').mockResolvedValue(undefined);
     await first.catalog.call(request);
@@ -116,7 +116,7 @@ describe('several catalogs', () => {
 
     network.announceGone(first.id);
     network.isolate(first.id, ids);
-    const second = await inOffice(others(first.id));
+    const second = await servingLeader(others(first.id));
     const retry = await second.catalog.call(request);
 
     expect(retry.json()).toMatchObject({ after: { quantity: 50 }, replayed: true });
@@ -125,7 +125,7 @@ describe('several catalogs', () => {
   });
 
   it('serve no stock and renew no lease once partitioned, although they still consider themselves the leader', async () => {
-    const { id, catalog } = await inOffice();
+    const { id, catalog } = await servingLeader();
     const callbackUrl = 'http://127.0.0.1:9';
     const capability = 'c'.repeat(64);
     const registered = await catalog.subscriber('POST', '/subscribers', { id: 'x', session, callbackUrl, capability });
@@ -134,7 +134,7 @@ describe('several catalogs', () => {
 
     network.isolate(id, ids);
     const believes = electionOf(catalog).isLeader();
-    const answers = await Promise.all([
+    const responses = await Promise.all([
       catalog.get('/products/tux'),
       catalog.get('/products'),
       catalog.subscriber('PUT', '/subscribers/x/heartbeat', beat),
@@ -142,6 +142,6 @@ describe('several catalogs', () => {
 
     expect(renewed).toMatchObject({ status: 200, body: { leaseMs } });
     expect(believes).toBe(true);
-    expect(answers.map(({ status }) => status)).toEqual([421, 421, 421]);
+    expect(responses.map(({ status }) => status)).toEqual([421, 421, 421]);
   });
 });

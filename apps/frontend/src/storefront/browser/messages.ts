@@ -8,14 +8,14 @@ export interface Notice {
   readonly again?: string;
 }
 
-const obstacles: Readonly<Record<NotPlacedReason, string>> = {
+const notPlacedMessages: Readonly<Record<NotPlacedReason, string>> = {
   no_leader: 'The store has no leader right now.',
   overloaded: 'The store is too busy right now.',
   unavailable: 'The store cannot take orders right now.',
 };
 
 /** Returns the notice that the page shows for a purchase, or undefined if there is no purchase. */
-export function wordsFor(state: PurchaseState): Notice | undefined {
+export function noticeFor(state: PurchaseState): Notice | undefined {
   switch (state.kind) {
     case 'idle':
       return undefined;
@@ -26,7 +26,7 @@ export function wordsFor(state: PurchaseState): Notice | undefined {
     case 'waiting':
       return {
         tone: 'warn',
-        text: `${obstacles[state.why]} ${state.mayBePlaced ? 'Your order may or may not be placed' : 'Nothing was placed yet'}; trying the same order again in ${seconds(state.retryAfterMs)}.`,
+        text: `${notPlacedMessages[state.why]} ${state.mayBePlaced ? 'Your order may or may not be placed' : 'Nothing was placed yet'}; trying the same order again in ${seconds(state.retryAfterMs)}.`,
       };
     case 'unanswered':
       return state.mayBePlaced
@@ -43,14 +43,14 @@ export function wordsFor(state: PurchaseState): Notice | undefined {
     case 'placed':
       return {
         tone: 'good',
-        text: `Order ${state.orderNumber} is placed: ${orderWords(state.purchase, state.cost)}.`,
+        text: `Order ${state.orderNumber} is placed: ${describeOrder(state.purchase, state.cost)}.`,
       };
     case 'refused':
-      return { tone: 'bad', text: refusal(state) };
+      return { tone: 'bad', text: rejection(state) };
   }
 }
 
-function refusal(state: Extract<PurchaseState, { kind: 'refused' }>): string {
+function rejection(state: Extract<PurchaseState, { kind: 'refused' }>): string {
   switch (state.reason) {
     case 'insufficient_stock':
       return `Not enough in stock for ${state.purchase.quantity}. Nothing was ordered.`;
@@ -58,17 +58,17 @@ function refusal(state: Extract<PurchaseState, { kind: 'refused' }>): string {
       return 'The store no longer has this toy. Nothing was ordered.';
     case 'invalid':
     case 'other':
-      return `The order was refused: ${state.detail}`;
+      return `The order was rejected: ${state.detail}`;
   }
 }
 
 /** `cost` is undefined for an order whose cost the store did not record. */
-export function orderWords({ name, quantity, note }: OrderContent, cost: number | undefined): string {
-  const item = cost === undefined ? `${quantity} × ${name}` : `${quantity} × ${name} for ${priceWords(cost)}`;
+export function describeOrder({ name, quantity, note }: OrderContent, cost: number | undefined): string {
+  const item = cost === undefined ? `${quantity} × ${name}` : `${quantity} × ${name} for ${formatPrice(cost)}`;
   return note === undefined ? item : `${item}, “${note}”`;
 }
 
-export function stockWords(quantity: number): { readonly level: 'none' | 'few' | 'plenty'; readonly text: string } {
+export function describeStock(quantity: number): { readonly level: 'none' | 'few' | 'plenty'; readonly text: string } {
   if (quantity <= 0) return { level: 'none', text: 'Out of stock' };
   if (quantity <= 10) return { level: 'few', text: `Only ${quantity} left` };
   return { level: 'plenty', text: `${quantity} in stock` };
@@ -81,7 +81,7 @@ const priceFormats = new Map<string, Intl.NumberFormat>();
  * Formats an amount with the usual decimals of its currency, but never rounds it. The store keeps hundredths in every
  * currency, so a price in yen can have a fraction.
  */
-export function priceWords(price: number, currency: string = pageCurrency()): string {
+export function formatPrice(price: number, currency: string = pageCurrency()): string {
   const usual = priceFormat(currency);
   const isExact = Number.isInteger(price) || (usual.resolvedOptions().maximumFractionDigits ?? 0) >= 2;
   return (isExact ? usual : priceFormat(currency, 2)).format(price);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { keyReused, notSold, outcomeUnknown, overloaded, unavailable } from './refusals.js';
+import { keyReused, notSold, outcomeUnknown, overloaded, unavailable } from './rejections.js';
 
 /** Clients display these messages and other programs compare them, so they must not change without a reason. */
 describe('the message for a rejected order', () => {
@@ -12,7 +12,7 @@ describe('the message for a rejected order', () => {
     [unavailable('the catalog does not answer'), 'The order was not placed: the catalog does not answer.'],
     [overloaded('4096 orders wait'), 'The order was not placed: 4096 orders wait.'],
     [outcomeUnknown('it was late'), 'The outcome is unknown: it was late. Retry with the same Idempotency-Key.'],
-  ])('%j', ({ detail }, sentence) => {
-    expect(detail).toBe(sentence);
+  ])('%j', ({ detail }, message) => {
+    expect(detail).toBe(message);
   });
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { nextPurchase, type PurchaseState } from './purchase.js';
-import { priceWords, stockWords, wordsFor } from './words.js';
+import { formatPrice, describeStock, noticeFor } from './messages.js';
 
 const purchase = { key: 'k', name: 'tux', quantity: 3 };
 const sending: PurchaseState = { kind: 'sending', purchase, attempt: 1, mayBePlaced: false };
@@ -11,9 +11,9 @@ describe('the confirmation of an order', () => {
     [0, 'Order 7 is placed: 3 × tux for $0.00.'],
     [undefined, 'Order 7 is placed: 3 × tux.'],
   ])('with the cost %s reads "%s"', (cost, text) => {
-    const placed = nextPurchase(sending, { kind: 'answered', answer: { kind: 'placed', orderNumber: 7, cost } });
+    const placed = nextPurchase(sending, { kind: 'responded', result: { kind: 'placed', orderNumber: 7, cost } });
 
-    expect(wordsFor(placed)?.text).toBe(text);
+    expect(noticeFor(placed)?.text).toBe(text);
   });
 });
 
@@ -26,12 +26,12 @@ describe('a price', () => {
     [25.99, 'KWD', 'KWD\u00a025.990'],
     [9_999_899_999_000.01, 'KWD', 'KWD\u00a09,999,899,999,000.010'],
   ])('of %d %s is shown as %s, without rounding', (price, currency, text) => {
-    expect(priceWords(price, currency)).toBe(text);
+    expect(formatPrice(price, currency)).toBe(text);
   });
 });
 
 describe('a sold-out toy', () => {
   it('is shown without announcing a restock, which may be switched off', () => {
-    expect(stockWords(0).text).toBe('Out of stock');
+    expect(describeStock(0).text).toBe('Out of stock');
   });
 });

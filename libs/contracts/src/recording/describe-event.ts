@@ -1,7 +1,7 @@
 import type { Happening } from './recording.js';
 
-const processWords = { running: 'runs again', paused: 'is paused', dead: 'dies' } as const;
-const valueWords = { cache: 'caches', stock: 'has in stock', order: 'records' } as const;
+const processDescriptions = { running: 'runs again', paused: 'is paused', dead: 'dies' } as const;
+const valueDescriptions = { cache: 'caches', stock: 'has in stock', order: 'records' } as const;
 
 /** Returns the nodes that an event involves. For a message, the sender comes first. */
 export function nodesOf(event: Happening): readonly string[] {
@@ -27,13 +27,13 @@ export function describeEvent(event: Happening): string {
     case 'commit':
       return `${event.node} commits up to entry ${event.index}`;
     case 'process':
-      return `${event.node} ${processWords[event.state]}`;
+      return `${event.node} ${processDescriptions[event.state]}`;
     case 'cut':
     case 'mend':
       return `The link ${event.from} ${event.oneWay ? '→' : '↔'} ${event.to} is ${event.kind === 'cut' ? 'cut' : 'restored'}`;
     case 'value':
       if (event.value === null) return `${event.node} drops ${event.key}`;
-      return `${event.node} ${valueWords[event.topic]} ${event.key}: ${event.value}`;
+      return `${event.node} ${valueDescriptions[event.topic]} ${event.key}: ${event.value}`;
     case 'broken':
       return `Broken: ${event.promise}. ${event.text}`;
     case 'note':

@@ -14,7 +14,7 @@ export interface Unavailable {
 }
 
 /** The parts of an error response that a client uses. Members with an unexpected type are ignored. */
-export interface ProblemAnswer {
+export interface ProblemResponse {
   readonly status: number;
   readonly code: ProblemCode | undefined;
   readonly detail: string;
@@ -26,28 +26,28 @@ export interface ProblemAnswer {
 const wholeSeconds = /^[0-9]{1,6}$/;
 
 /** Parses the body of a successful response and drops unknown fields. Throws `UnexpectedAnswerError` if it is invalid. */
-export function readMessage<T extends object>(type: MessageClass<T>, answer: TransportAnswer, target: CallTarget): T {
-  const parsed = parseResponse(type, parseBody(answer, target));
+export function readMessage<T extends object>(type: MessageClass<T>, response: TransportAnswer, target: CallTarget): T {
+  const parsed = parseResponse(type, parseBody(response, target));
   if (parsed.ok) return parsed.value;
   const reason = parsed.problems.map(({ pointer, detail }) => `${pointer || 'the body'} ${detail}`).join('; ');
-  throw new UnexpectedAnswerError(target, { status: answer.status, reason, definite: false });
+  throw new UnexpectedAnswerError(target, { status: response.status, reason, definite: false });
 }
 
 /** Parses an error response. If the body is not a problem document, the result still has the status. */
-export function readProblem(answer: TransportAnswer): ProblemAnswer {
-  const members = problemMembers(answer);
+export function readProblem(response: TransportAnswer): ProblemResponse {
+  const members = problemMembers(response);
   const detail = members['detail'];
   return {
-    status: answer.status,
+    status: response.status,
     code: problemCodeOf(members['type']),
-    detail: typeof detail === 'string' ? detail : `status ${answer.status}`,
-    retryAfterMs: retryAfterMsOf(answer),
+    detail: typeof detail === 'string' ? detail : `status ${response.status}`,
+    retryAfterMs: retryAfterMsOf(response),
     members,
   };
 }
 
 /** Creates the error for a response that the contract does not allow for this call. */
-export function unexpected(problem: ProblemAnswer, target: CallTarget): UnexpectedAnswerError {
+export function unexpected(problem: ProblemResponse, target: CallTarget): UnexpectedAnswerError {
   const { status, detail: reason } = problem;
   // An intermediary sent the call twice. The duplicate was rejected, but the original may have been executed.
   const isSecond = status === 401 && problem.members['reason'] === 'replayed';
@@ -55,28 +55,28 @@ export function unexpected(problem: ProblemAnswer, target: CallTarget): Unexpect
 }
 
 /** Converts a 503 response to an `Unavailable` result. */
-export function unavailable(problem: ProblemAnswer): Unavailable {
+export function unavailable(problem: ProblemResponse): Unavailable {
   return { kind: 'unavailable', detail: problem.detail, retryAfterMs: problem.retryAfterMs };
 }
 
 /** Returns a member of a problem document if it is a non-negative integer, and `fallback` otherwise. */
-export function integerMember(problem: ProblemAnswer, name: string, fallback: number): number {
+export function integerMember(problem: ProblemResponse, name: string, fallback: number): number {
   const value = problem.members[name];
   return Number.isSafeInteger(value) && (value as number) >= 0 ? (value as number) : fallback;
 }
 
 /** Returns a member of a problem document if it is a non-empty string. */
-export function textMember(problem: ProblemAnswer, name: string): string | undefined {
+export function textMember(problem: ProblemResponse, name: string): string | undefined {
   const value = problem.members[name];
   return typeof value === 'string' && value !== '' ? value : undefined;
 }
 
-function parseBody(answer: TransportAnswer, target: CallTarget): unknown {
+function parseBody(response: TransportAnswer, target: CallTarget): unknown {
   try {
-    return JSON.parse(answer.body.toString('utf8'));
+    return JSON.parse(response.body.toString('utf8'));
   } catch (cause) {
     throw new UnexpectedAnswerError(target, {
-      status: answer.status,
+      status: response.status,
       reason: 'its body is not JSON',
       definite: false,
       cause,
@@ -84,11 +84,11 @@ function parseBody(answer: TransportAnswer, target: CallTarget): unknown {
   }
 }
 
-function problemMembers(answer: TransportAnswer): Record<string, unknown> {
-  const type = answer.headers['content-type'];
+function problemMembers(response: TransportAnswer): Record<string, unknown> {
+  const type = response.headers['content-type'];
   if (typeof type !== 'string' || !/^application\/(?:problem\+)?json\b/.test(type)) return {};
   try {
-    const value: unknown = JSON.parse(answer.body.toString('utf8'));
+    const value: unknown = JSON.parse(response.body.toString('utf8'));
     return typeof value === 'object' && value !== null ? (value as Record<string, unknown>) : {};
   } catch (error) {
     // An error response with a malformed body is still an error response. It is classified by its status alone.
@@ -96,7 +96,7 @@ function problemMembers(answer: TransportAnswer): Record<string, unknown> {
   }
 }
 
-function retryAfterMsOf(answer: TransportAnswer): number | undefined {
-  const value = answer.headers['retry-after'];
+function retryAfterMsOf(response: TransportAnswer): number | undefined {
+  const value = response.headers['retry-after'];
   return typeof value === 'string' && wholeSeconds.test(value) ? Number(value) * 1000 : undefined;
 }

@@ -21,23 +21,23 @@ export type AttemptVerdict =
  * A response about the order itself, such as "placed" or "insufficient stock", is stored in the log under the key and
  * is always final.
  */
-export function judgeAnswer(answer: PlaceOrderResult, inDoubt: boolean): AttemptVerdict {
-  switch (answer.kind) {
+export function judgeResponse(response: PlaceOrderResult, inDoubt: boolean): AttemptVerdict {
+  switch (response.kind) {
     case 'placed':
     case 'unknown_product':
     case 'insufficient_stock':
     case 'invalid':
     case 'key_reused':
-      return { kind: 'final', outcome: answer };
+      return { kind: 'final', outcome: response };
     case 'overloaded':
     case 'unavailable':
-      return inDoubt ? { kind: 'again', placedNothing: true } : { kind: 'final', outcome: answer };
+      return inDoubt ? { kind: 'again', placedNothing: true } : { kind: 'final', outcome: response };
     case 'not_leader':
     case 'no_leader':
       return { kind: 'again', placedNothing: true };
     case 'outcome_unknown':
       return { kind: 'again', placedNothing: false };
     default:
-      return unreachable(answer);
+      return unreachable(response);
   }
 }

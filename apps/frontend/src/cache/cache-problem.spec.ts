@@ -3,13 +3,13 @@ import { GatewayTimeoutException, NotFoundException, ServiceUnavailableException
 import { CacheOverloadedError } from '@quorumkit/cache';
 import { CatalogReader } from '../catalog/catalog-reader.js';
 import { publicApp } from '../testing/public-app.js';
-import { cacheRefusal } from './cache-refusal.js';
+import { cacheProblem } from './cache-problem.js';
 
 describe('an error of the cache', () => {
   it('becomes a 503 with a retry delay when too many loads are in flight', () => {
-    const refusal = new ServiceUnavailableException('x', { cause: new CacheOverloadedError('tux' as never, 1) });
+    const rejection = new ServiceUnavailableException('x', { cause: new CacheOverloadedError('tux' as never, 1) });
 
-    expect(cacheRefusal(refusal)).toMatchObject({ code: 'unavailable', status: 503, extra: { retryAfterMs: 1000 } });
+    expect(cacheProblem(rejection)).toMatchObject({ code: 'unavailable', status: 503, extra: { retryAfterMs: 1000 } });
   });
 
   it('becomes a 503 with a retry delay when a load times out', async () => {
@@ -24,7 +24,7 @@ describe('an error of the cache', () => {
   it.each([new NotFoundException(), new ServiceUnavailableException(), new GatewayTimeoutException(), new TypeError()])(
     'is not an error of the application: %s',
     (error) => {
-      expect(cacheRefusal(error)).toBeUndefined();
+      expect(cacheProblem(error)).toBeUndefined();
     },
   );
 });

@@ -1,13 +1,13 @@
 import { optionalContentOf, type OrderContent, type PlaceOrderRefusal } from '@toystore/contracts';
-import type { RefusalReason } from '../ledger/order-command.js';
+import type { RejectionReason } from '../ledger/order-command.js';
 
-type RefusalOf<K extends PlaceOrderRefusal['kind']> = Extract<PlaceOrderRefusal, { kind: K }>;
+type RejectionOf<K extends PlaceOrderRefusal['kind']> = Extract<PlaceOrderRefusal, { kind: K }>;
 
 /**
  * The rejection for an order that the catalog did not sell, because the product is unknown or the stock is
  * insufficient.
  */
-export function notSold(reason: RefusalReason, { name, quantity }: OrderContent): PlaceOrderRefusal {
+export function notSold(reason: RejectionReason, { name, quantity }: OrderContent): PlaceOrderRefusal {
   const detail =
     reason === 'unknown_product'
       ? `There is no product '${name}'.`
@@ -15,33 +15,33 @@ export function notSold(reason: RefusalReason, { name, quantity }: OrderContent)
   return { kind: reason, detail };
 }
 
-export const keyReused: RefusalOf<'key_reused'> = {
+export const keyReused: RejectionOf<'key_reused'> = {
   kind: 'key_reused',
   detail: 'The Idempotency-Key was used for another order. Use a new key for a new order.',
 };
 
 /** The rejection for an order that needs something that is unavailable, such as the catalog. Nothing was written. */
-export const unavailable = (why: string): RefusalOf<'unavailable'> => ({
+export const unavailable = (why: string): RejectionOf<'unavailable'> => ({
   kind: 'unavailable',
   detail: `The order was not placed: ${why}.`,
 });
 
 /** The rejection for an order with an optional field that some process may not support. Nothing was written. */
-export function fieldNotKnown(order: OrderContent, obstacle: string): RefusalOf<'unavailable'> {
+export function fieldNotKnown(order: OrderContent, blocker: string): RejectionOf<'unavailable'> {
   const fields = Object.keys(optionalContentOf(order) ?? {}).join(', ');
   return unavailable(
-    `'${fields}' is accepted only when every order replica and catalog supports it, but ${obstacle}. Send the order without it, or retry later`,
+    `'${fields}' is accepted only when every order replica and catalog supports it, but ${blocker}. Send the order without it, or retry later`,
   );
 }
 
 /** The rejection for an order that exceeds a load limit. Nothing was written. */
-export const overloaded = (why: string): RefusalOf<'overloaded'> => ({
+export const overloaded = (why: string): RejectionOf<'overloaded'> => ({
   kind: 'overloaded',
   detail: `The order was not placed: ${why}.`,
 });
 
 /** The rejection for an order whose key cannot be stored for the guaranteed retention period. Nothing was written. */
-export const keyMemoryFull: RefusalOf<'overloaded'> = {
+export const keyMemoryFull: RejectionOf<'overloaded'> = {
   kind: 'overloaded',
   detail:
     'The order was not placed: the store retains every idempotency key for a day, and its memory for them is full. Send the order again later. The operator can raise the limit (KEY_MEMORY_MB).',
@@ -52,7 +52,7 @@ export const keyMemoryFull: RefusalOf<'overloaded'> = {
  * The response for an order that is or may be in progress. It will be either placed or rejected, and a retry with the
  * same key returns the outcome.
  */
-export const outcomeUnknown = (why: string): RefusalOf<'outcome_unknown'> => ({
+export const outcomeUnknown = (why: string): RejectionOf<'outcome_unknown'> => ({
   kind: 'outcome_unknown',
   detail: `The outcome is unknown: ${why}. Retry with the same Idempotency-Key.`,
 });

@@ -31,10 +31,10 @@ async function query(name: string) {
     else searches[catalog.questions === questionsBefore ? 'lookUps' : 'whenStoring'] += 1;
     return peek(key);
   });
-  const answer = await fetch(`${await application.getUrl()}/products/${name}`);
-  await answer.text();
+  const response = await fetch(`${await application.getUrl()}/products/${name}`);
+  await response.text();
   counting.mockRestore();
-  return { ...searches, cacheStatus: answer.headers.get('cache-status') };
+  return { ...searches, cacheStatus: response.headers.get('cache-status') };
 }
 
 describe('a product request', () => {

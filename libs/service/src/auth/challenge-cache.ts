@@ -1,4 +1,4 @@
-import { explainRefusal } from './refusal.js';
+import { explainRejection } from './rejection.js';
 import { readChallenge } from './www-authenticate.js';
 
 /** How to sign the retry of a call that was rejected with 401. */
@@ -12,18 +12,18 @@ export type SecondTry =
 
 /** The maximum number of receivers whose challenges are stored. A store has only a few. */
 const receiversMax = 1024;
-const tellAgainMs = 60_000;
+const reportIntervalMs = 60_000;
 
 /** Stores the challenges that the receivers of this process's calls have issued. */
-export class AskedChallenges {
+export class ChallengeCache {
   private readonly challenges = new Map<string, string>();
   /** When each message was last reported, in ms on the monotonic clock. */
-  private readonly told = new Map<string, number>();
+  private readonly reportedAt = new Map<string, number>();
 
   constructor(
     private readonly self: string,
     /** Called with the reason why calls are permanently rejected, at most once a minute for each reason. */
-    private readonly tell: (sentence: string) => void,
+    private readonly report: (message: string) => void,
   ) {}
 
   of(receiver: string): string | undefined {
@@ -36,31 +36,31 @@ export class AskedChallenges {
    * @param header - The response's `WWW-Authenticate` header.
    */
   learn(receiver: string, header: string): SecondTry {
-    const asked = readChallenge(header);
-    if (asked === undefined) {
+    const parsed = readChallenge(header);
+    if (parsed === undefined) {
       // If a challenge was stored, a version 1 process may have replaced the one that issued it. Otherwise, the
       // receiver has rejected a version 1 signature without a reason, which is reported.
-      if (!this.challenges.delete(receiver)) this.tellOnce(silentRefusal(this.self, receiver));
+      if (!this.challenges.delete(receiver)) this.reportOnce(unexplainedRejection(this.self, receiver));
       return 'by_time';
     }
-    const { reason, realm, challenge } = asked;
+    const { reason, realm, challenge } = parsed;
     if (reason === 'unchallenged' || reason === 'stale' || reason === 'before_start') {
       if (this.challenges.size >= receiversMax) this.challenges.clear();
       this.challenges.set(receiver, challenge);
       return 'for_challenge';
     }
-    this.tellOnce(explainRefusal(reason, { sender: this.self, receiver, reached: realm }));
+    this.reportOnce(explainRejection(reason, { sender: this.self, receiver, reached: realm }));
     return 'none';
   }
 
-  private tellOnce(sentence: string): void {
+  private reportOnce(message: string): void {
     const now = performance.now();
-    if (now - (this.told.get(sentence) ?? -Infinity) < tellAgainMs) return;
-    if (this.told.size >= receiversMax) this.told.clear();
-    this.told.set(sentence, now);
-    this.tell(sentence);
+    if (now - (this.reportedAt.get(message) ?? -Infinity) < reportIntervalMs) return;
+    if (this.reportedAt.size >= receiversMax) this.reportedAt.clear();
+    this.reportedAt.set(message, now);
+    this.report(message);
   }
 }
 
-const silentRefusal = (self: string, receiver: string): string =>
+const unexplainedRejection = (self: string, receiver: string): string =>
   `${receiver} rejected a call from ${self} without giving a reason. If this continues, check that both use the same cluster secret and that their clocks agree.`;

@@ -6,7 +6,7 @@ import { ProblemError } from '@toystore/service';
  * The cache throws an HTTP exception when it has too many loads in flight (503) or a load times out (504). A failed read
  * has no unknown outcome, so the store responds with 503 in both cases.
  */
-export function cacheRefusal(error: unknown): ProblemError | undefined {
+export function cacheProblem(error: unknown): ProblemError | undefined {
   const cause = error instanceof HttpException ? error.cause : undefined;
   if (!(cause instanceof CacheOverloadedError || cause instanceof FillTimeoutError)) return undefined;
   return new ProblemError('unavailable', 'The stock cannot be read at the moment. Try again shortly.', {
