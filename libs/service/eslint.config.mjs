@@ -8,7 +8,7 @@ export default [
     ['module'], // the Nest modules that an application imports
     ['http', 'faults', 'metrics'], // the hardened server; injected faults; Prometheus
     ['pages'], // files for browsers
-    ['problem', 'health'], // error answers; readiness
+    ['problem', 'health'], // error responses; readiness
     ['auth', 'config'], // signed calls; flags and environment
     ['log', 'launch'], // log lines; running a program from its bundle
   ]),

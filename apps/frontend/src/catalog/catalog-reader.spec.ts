@@ -21,10 +21,10 @@ const stock: StockResult = {
 };
 
 function readerOver(...reactions: (StockResult | Error)[]) {
-  let questions = 0;
+  let requestCount = 0;
   const catalog = {
     getProduct: async (): Promise<StockResult> => {
-      const reaction = reactions[questions++];
+      const reaction = reactions[requestCount++];
       if (reaction === undefined || reaction instanceof Error)
         throw reaction ?? new Error('The script has no reaction left.');
       return reaction;
@@ -37,7 +37,7 @@ function readerOver(...reactions: (StockResult | Error)[]) {
   };
   return {
     answer: new CatalogReader(catalog, { deadlineMs: 900 }).product('fox' as ProductName),
-    questions: () => questions,
+    requestCount: () => requestCount,
   };
 }
 
@@ -51,14 +51,14 @@ describe('reading the catalog', () => {
   });
 
   it.each([
-    { circumstance: 'refuses connections', reactions: [refused], questions: 1 },
-    { circumstance: 'breaks every connection', reactions: [broken, broken], questions: 2 },
-    { circumstance: 'does not respond in time', reactions: [timedOut], questions: 1 },
-  ])('is unavailable when the catalog $circumstance', async ({ reactions, questions }) => {
+    { circumstance: 'refuses connections', reactions: [refused], requestCount: 1 },
+    { circumstance: 'breaks every connection', reactions: [broken, broken], requestCount: 2 },
+    { circumstance: 'does not respond in time', reactions: [timedOut], requestCount: 1 },
+  ])('is unavailable when the catalog $circumstance', async ({ reactions, requestCount }) => {
     const reader = readerOver(...reactions);
 
     await expect(reader.answer).resolves.toMatchObject({ kind: 'unavailable' });
-    expect(reader.questions()).toBe(questions);
+    expect(reader.requestCount()).toBe(requestCount);
   });
 
   it('does not report an internal error as an unavailable catalog', async () => {

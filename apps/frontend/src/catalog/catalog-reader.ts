@@ -67,13 +67,13 @@ export class CatalogReader {
     return flights.run();
   }
 
-  private async query<T>(question: (remainingMs: number) => Promise<T>): Promise<T | Unavailable> {
+  private async query<T>(request: (remainingMs: number) => Promise<T>): Promise<T | Unavailable> {
     const deadline = performance.now() + this.deadlineMs;
     try {
-      return await question(this.deadlineMs).catch((error: unknown) => {
+      return await request(this.deadlineMs).catch((error: unknown) => {
         // A keep-alive connection that was closed by a restart of the catalog only fails when it is next used, so the
         // request is retried once. A refused connection is a definite failure and is not retried.
-        if (error instanceof ConnectionFailedError && !error.definite) return question(deadline - performance.now());
+        if (error instanceof ConnectionFailedError && !error.definite) return request(deadline - performance.now());
         throw error;
       });
     } catch (error) {

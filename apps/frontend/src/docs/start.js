@@ -1,7 +1,7 @@
 /* global SwaggerUIBundle, URL, fetch, location */
 const description = await (await fetch('docs/openapi.json')).json();
 SwaggerUIBundle({
-  // Requests go to where this page is from: a proxy may serve the shop under a path.
+  // Requests are relative to this page, because a proxy may serve the shop under a path.
   spec: { ...description, servers: [{ url: new URL('.', location.href).pathname }] },
   dom_id: '#api',
   deepLinking: true,

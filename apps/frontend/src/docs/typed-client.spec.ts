@@ -26,7 +26,7 @@ const bad = [
 ] as const;
 
 /** Compiles each program against a client that is typed from the API document, and returns the compiler's errors. */
-async function complaintsAbout(programs: readonly string[]): Promise<readonly string[]> {
+async function compilerErrorsOf(programs: readonly string[]): Promise<readonly string[]> {
   const folder = await mkdtemp(join(tmpdir(), 'typed-client-'));
   try {
     const application = await publicApp();
@@ -72,7 +72,7 @@ async function complaintsAbout(programs: readonly string[]): Promise<readonly st
 describe('a client that is typed from the API document', () => {
   let complaints: readonly string[];
   beforeAll(async () => {
-    complaints = await complaintsAbout([good, ...bad.map(([, program]) => program)]);
+    complaints = await compilerErrorsOf([good, ...bad.map(([, program]) => program)]);
   }, 120_000);
 
   it('looks up an order by the number that the store returned', () => {

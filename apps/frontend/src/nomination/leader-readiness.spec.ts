@@ -6,10 +6,10 @@ const lacksLeader = { ready: true, lacks: expect.stringContaining('no order can 
 
 describe('the readiness of a frontend', () => {
   it.each([
-    ['knows the leader', { leader, hasFoundLeader: true, hasBeaten: true }, { ready: true }],
-    ['has just started', { hasFoundLeader: false, hasBeaten: false }, { ready: false }],
-    ['found no leader within its first heartbeat', { hasFoundLeader: false, hasBeaten: true }, lacksLeader],
-    ['has lost the leader', { hasFoundLeader: true, hasBeaten: false }, lacksLeader],
+    ['knows the leader', { leader, hasFoundLeader: true, hasHeartbeatStarted: true }, { ready: true }],
+    ['has just started', { hasFoundLeader: false, hasHeartbeatStarted: false }, { ready: false }],
+    ['found no leader within its first heartbeat', { hasFoundLeader: false, hasHeartbeatStarted: true }, lacksLeader],
+    ['has lost the leader', { hasFoundLeader: true, hasHeartbeatStarted: false }, lacksLeader],
   ])('when it %s', (_, found, expected) => {
     expect(leaderReadiness({ leader: undefined, ...found })).toMatchObject(expected);
   });

@@ -5,7 +5,7 @@ import type { ReadinessResult } from '@toystore/service';
 interface LeaderKnowledge {
   readonly leader: Leader | undefined;
   readonly hasFoundLeader: boolean;
-  readonly hasBeaten: boolean;
+  readonly hasHeartbeatStarted: boolean;
 }
 
 /**
@@ -13,9 +13,9 @@ interface LeaderKnowledge {
  * leader or its first heartbeat is due. After that it is ready even without a leader, because no other frontend could
  * place orders either, and all of them can still serve products.
  */
-export function leaderReadiness({ leader, hasFoundLeader, hasBeaten }: LeaderKnowledge): ReadinessResult {
+export function leaderReadiness({ leader, hasFoundLeader, hasHeartbeatStarted }: LeaderKnowledge): ReadinessResult {
   if (leader !== undefined) return { ready: true };
-  if (!hasFoundLeader && !hasBeaten) return { ready: false, reason: 'no leader of the order group was found yet' };
+  if (!hasFoundLeader && !hasHeartbeatStarted) return { ready: false, reason: 'no leader of the order group was found yet' };
   return {
     ready: true,
     lacks:

@@ -47,7 +47,7 @@ export class LeaderWatch implements OnApplicationBootstrap, OnApplicationShutdow
    * Whether the first heartbeat has started. Before that, a missing leader may only mean that discovery has not
    * finished.
    */
-  get hasBeaten(): boolean {
+  get hasHeartbeatStarted(): boolean {
     return this.hasBegun;
   }
 

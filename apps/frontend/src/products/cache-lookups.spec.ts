@@ -24,11 +24,11 @@ afterAll(() => application.close());
 async function query(name: string) {
   const slots = application.get(CoherentCache).runtime.state.values;
   const peek = slots.peek.bind(slots);
-  const questionsBefore = catalog.questions;
+  const requestsBefore = catalog.requestCount;
   const searches = { lookUps: 0, whenStoring: 0, suggestions: 0 };
   const counting = jest.spyOn(slots, 'peek').mockImplementation((key) => {
     if (key.endsWith('suggestion')) searches.suggestions += 1;
-    else searches[catalog.questions === questionsBefore ? 'lookUps' : 'whenStoring'] += 1;
+    else searches[catalog.requestCount === requestsBefore ? 'lookUps' : 'whenStoring'] += 1;
     return peek(key);
   });
   const response = await fetch(`${await application.getUrl()}/products/${name}`);

@@ -177,7 +177,7 @@ describe('GET /products/:name while the cache’s lease is valid', () => {
       'content-type': 'application/json; charset=utf-8',
     });
     expect(second.json()).toEqual({ data: { name: 'tux', price: 25.99, quantity: 100 } });
-    expect(catalog.questions).toBe(1);
+    expect(catalog.requestCount).toBe(1);
   });
 
   it('responds with 304 to a matching If-None-Match, and to HEAD without a body', async () => {
@@ -187,14 +187,14 @@ describe('GET /products/:name while the cache’s lease is valid', () => {
 
     expect([notModified.statusCode, notModified.body]).toEqual([304, '']);
     expect([head.statusCode, head.body, head.headers.etag]).toEqual([200, '', headers.etag]);
-    expect(catalog.questions).toBe(1);
+    expect(catalog.requestCount).toBe(1);
   });
 
   it('calls the catalog once for 100 concurrent requests', async () => {
     const responses = await Promise.all(Array.from({ length: 100 }, () => get('fox')));
 
     expect(new Set(responses.map(({ statusCode }) => statusCode))).toEqual(new Set([200]));
-    expect(catalog.questions).toBe(1);
+    expect(catalog.requestCount).toBe(1);
   });
 
   it('uses one cache entry for every spelling of the name and every query string', async () => {
@@ -236,12 +236,12 @@ describe('GET /products/:name while the cache’s lease is valid', () => {
     for (const name of names) catalog.set(name, { priceCents: 100, quantity: 1 });
     for (const name of names) await get(name);
     const set = jest.spyOn(application.get<Cache>(CACHE_MANAGER), 'set');
-    const questionsBefore = catalog.questions;
+    const requestsBefore = catalog.requestCount;
 
     const details = [(await get('TUX')).json().detail, (await get('TUX')).json().detail];
 
     expect(details).toEqual(Array(2).fill("There is no 'TUX'; did you mean 'tux'?"));
-    expect([catalog.questions - questionsBefore, set.mock.calls.length]).toEqual([1, 1]);
+    expect([catalog.requestCount - requestsBefore, set.mock.calls.length]).toEqual([1, 1]);
     expect(cache.stats().keys).toEqual(names.map((name) => `products/${name}`));
 
     catalog.set('TUX', { priceCents: 100, quantity: 1 });

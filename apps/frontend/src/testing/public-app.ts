@@ -30,7 +30,7 @@ export class MemoryCatalog {
   /** If set, every request fails with this error. */
   failure: Error | undefined;
   /** The number of requests received so far. */
-  questions = 0;
+  requestCount = 0;
 
   set(name: string, stock: { priceCents: number; quantity: number }): this {
     this.products.set(name, stock);
@@ -39,7 +39,7 @@ export class MemoryCatalog {
   }
 
   async getProduct(name: string): Promise<StockResult> {
-    this.questions += 1;
+    this.requestCount += 1;
     if (this.failure) throw this.failure;
     const { epoch, sequence } = this;
     const stock = this.products.get(name);
@@ -49,7 +49,7 @@ export class MemoryCatalog {
   }
 
   async listProducts({ page }: ListCallOptions = {}): Promise<StockListResult> {
-    this.questions += 1;
+    this.requestCount += 1;
     if (this.failure) throw this.failure;
     const { epoch, sequence } = this;
     const all = [...this.products].map(([name, stock]) => ({ name, ...stock }));

@@ -50,15 +50,15 @@ function send(
   from: HmacAuthenticator,
   to: CallVerifier,
   { receiver, body = 'x' }: { receiver: string; body?: string },
-): { isLetIn: boolean; sent: IncomingCall[] } {
+): { isAccepted: boolean; sent: IncomingCall[] } {
   const call = { method: 'POST', path: '/debits', receiver, body: Buffer.from(body), isRepeatable: true };
   const first = { ...call, headers: from.sign(call) };
   const rejection = rejectionBy(to, first);
-  if (rejection === undefined) return { isLetIn: true, sent: [first] };
+  if (rejection === undefined) return { isAccepted: true, sent: [first] };
   const headers = from.sign({ ...call, refusedWith: rejection.wwwAuthenticate ?? '' });
-  if (Object.keys(headers).length === 0) return { isLetIn: false, sent: [first] };
+  if (Object.keys(headers).length === 0) return { isAccepted: false, sent: [first] };
   const second = { ...call, headers };
-  return { isLetIn: rejectionBy(to, second) === undefined, sent: [first, second] };
+  return { isAccepted: rejectionBy(to, second) === undefined, sent: [first, second] };
 }
 
 describe('calls between processes', () => {
@@ -73,7 +73,7 @@ describe('calls between processes', () => {
 
     const tries = [1, 2, 3].map(() => send(order.auth, catalog.auth, { receiver: 'catalog' }));
 
-    expect(tries.map(({ isLetIn, sent }) => [isLetIn, sent.length])).toEqual([
+    expect(tries.map(({ isAccepted, sent }) => [isAccepted, sent.length])).toEqual([
       [true, 2],
       [true, 1],
       [true, 1],
@@ -88,7 +88,7 @@ describe('calls between processes', () => {
     order.wallMs += stepMs;
     catalog.wallMs += stepMs;
 
-    expect(send(order.auth, catalog.auth, { receiver: 'catalog' })).toMatchObject({ isLetIn: true, sent: [{}] });
+    expect(send(order.auth, catalog.auth, { receiver: 'catalog' })).toMatchObject({ isAccepted: true, sent: [{}] });
   });
 
   it('are rejected when they are replayed, even after a restart with a clock that was set back', () => {
@@ -127,8 +127,8 @@ describe('calls between processes', () => {
     );
 
     // The sender that exceeded the limit received a challenge that had just been replaced.
-    expect(all.filter(({ isLetIn }) => !isLetIn)).toHaveLength(1);
-    expect(send(new HmacAuthenticator({ self: 'lab', secret }), catalog.auth, { receiver: 'catalog' }).isLetIn).toBe(
+    expect(all.filter(({ isAccepted }) => !isAccepted)).toHaveLength(1);
+    expect(send(new HmacAuthenticator({ self: 'lab', secret }), catalog.auth, { receiver: 'catalog' }).isAccepted).toBe(
       true,
     );
     for (const { sent } of all)
@@ -159,11 +159,11 @@ describe('calls between processes', () => {
           if (event.kind === 'restart') machines[event.who]?.restart();
           else if (event.kind === 'step') (machines[event.who] as Machine).wallMs += event.ms;
           else if (event.kind === 'call') {
-            const { isLetIn, sent } = send((machines[event.from] as Machine).auth, catalog.auth, {
+            const { isAccepted, sent } = send((machines[event.from] as Machine).auth, catalog.auth, {
               receiver: 'catalog',
             });
             wire.push(...sent);
-            expect(isLetIn).toBe(true);
+            expect(isAccepted).toBe(true);
           } else {
             const call = wire[event.which % wire.length];
             if (call !== undefined) expect(rejectionBy(catalog.auth, call)).toBeDefined();
@@ -184,7 +184,7 @@ describe('a permanently rejected call', () => {
 
     const message =
       'order-2 does not accept the signature of catalog: they have different secrets. Start both with the same CLUSTER_SECRET, or with the same CLUSTER_SECRET_FILE.';
-    expect(rejected).toMatchObject({ isLetIn: false, sent: [{}] });
+    expect(rejected).toMatchObject({ isAccepted: false, sent: [{}] });
     expect(rejectionBy(order.auth, rejected.sent[0] as IncomingCall)?.message).toBe(`${message} Nothing was done.`);
     expect(catalog.reported).toEqual([message]);
   });
@@ -193,7 +193,7 @@ describe('a permanently rejected call', () => {
     const order = new Machine('order-2');
     const catalog = new Machine('catalog');
 
-    expect(send(catalog.auth, order.auth, { receiver: 'order-3' }).isLetIn).toBe(false);
+    expect(send(catalog.auth, order.auth, { receiver: 'order-3' }).isAccepted).toBe(false);
     expect(catalog.reported).toEqual([
       'A call of catalog for order-3 reached order-2: the address that catalog has for order-3 is wrong, or order-3 was started with another NODE_ID.',
     ]);
@@ -266,8 +266,8 @@ describe('a process that supports only signature version 1', () => {
     const upgraded = new Machine('catalog');
     const triesWith = (catalog: CallVerifier): [boolean, number][] =>
       [1, 2].map(() => {
-        const { isLetIn, sent } = send(order.auth, catalog, { receiver: 'catalog' });
-        return [isLetIn, sent.length];
+        const { isAccepted, sent } = send(order.auth, catalog, { receiver: 'catalog' });
+        return [isAccepted, sent.length];
       });
 
     expect(triesWith(old)).toEqual([

@@ -43,7 +43,7 @@ export function readCodePage(bytes: Uint8Array): string {
   if (first !== undefined) return first[0];
   const macintosh = new TextDecoder('macintosh').decode(bytes);
   if (!misreadings.some((sign) => sign.test(macintosh))) return macintosh;
-  throw new ToyListError({ where: lineThatIsNoUtf8(bytes), wanted });
+  throw new ToyListError({ where: firstInvalidUtf8Line(bytes), wanted });
 }
 
 function ambiguous(first: readonly [string, string], second: readonly [string, string]): ToyListError {
@@ -53,7 +53,7 @@ function ambiguous(first: readonly [string, string], second: readonly [string, s
   return new ToyListError({ where, wanted });
 }
 
-function lineThatIsNoUtf8(bytes: Uint8Array): string {
+function firstInvalidUtf8Line(bytes: Uint8Array): string {
   const lines = new TextDecoder('utf-8').decode(bytes).split(/\r\n?|\n/);
   const offset = lines.findIndex((line) => line.includes('\ufffd'));
   return `line ${offset + 1}: the text ${quoted(lines[offset] ?? '')}`;
