@@ -57,7 +57,7 @@ const epochOf = ({ app }: CatalogApp): number | undefined => app.get(CatalogEpoc
 /** Returns the serving leader among these catalogs. While there is none, the first of them starts an election. */
 function servingLeader(among: readonly string[] = ids): Promise<{ id: string; catalog: CatalogApp }> {
   return until('a catalog is serving as leader', () => {
-    const found = [...catalogs].find(([id, each]) => among.includes(id) && electionOf(each).state().servingLeader);
+    const found = [...catalogs].find(([id, each]) => among.includes(id) && electionOf(each).state().serving);
     if (found === undefined) electionOf(catalogs.get(among[0] ?? '') as CatalogApp).nominate();
     return found && { id: found[0], catalog: found[1] };
   });

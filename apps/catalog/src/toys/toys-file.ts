@@ -3,7 +3,14 @@ import { join } from 'node:path';
 import { Logger } from '@nestjs/common';
 import type { InitialStock } from '@toystore/domain/catalog';
 import { type FirstImport, firstImportFile, toyListBytesMax, toyListReadingLines } from '@toystore/contracts';
-import { comparedWithStore, optionsInSetting, type ParsedList, parseToys, type Toy, ToyListError } from '@toystore/toy-list';
+import {
+  comparedWithStore,
+  optionsInSetting,
+  type ParsedList,
+  parseToys,
+  type Toy,
+  ToyListError,
+} from '@toystore/toy-list';
 import type { CatalogConfig } from '../config/catalog.config.js';
 import { ToysFileError } from './toys-file-error.js';
 

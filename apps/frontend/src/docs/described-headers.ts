@@ -82,6 +82,7 @@ function describeIn({ responses }: Operation, operation: string): void {
     const headers = Object.entries(responseHeaders).flatMap(([name, { description, type, isIn }]) =>
       isIn(operation, Number(status)) ? [[name, { description, schema: { type } }]] : [],
     );
-    if (headers.length > 0) (response as ApiResponse).headers = Object.fromEntries(headers) as NonNullable<ApiResponse['headers']>;
+    if (headers.length > 0)
+      (response as ApiResponse).headers = Object.fromEntries(headers) as NonNullable<ApiResponse['headers']>;
   }
 }

@@ -15,7 +15,8 @@ interface LeaderKnowledge {
  */
 export function leaderReadiness({ leader, hasFoundLeader, hasHeartbeatStarted }: LeaderKnowledge): ReadinessResult {
   if (leader !== undefined) return { ready: true };
-  if (!hasFoundLeader && !hasHeartbeatStarted) return { ready: false, reason: 'no leader of the order group was found yet' };
+  if (!hasFoundLeader && !hasHeartbeatStarted)
+    return { ready: false, reason: 'no leader of the order group was found yet' };
   return {
     ready: true,
     lacks:

@@ -13,7 +13,8 @@ export function withDebitKillPoints(real: HttpTransport, board: FaultBoard): Htt
       if (!isSale(call)) return real.request(call);
       board.pass('after-intent-commit', 'no request was sent to the catalog');
       const response = await real.request(call);
-      if (response.status === 200) board.pass('after-debit-answer', `${response.body.length} bytes of results are lost`);
+      if (response.status === 200)
+        board.pass('after-debit-answer', `${response.body.length} bytes of results are lost`);
       return response;
     },
   });

@@ -2,7 +2,13 @@ import { OrderAudit } from '../audit/order-audit.js';
 import { contentOf, type OrderRequest } from '../orders/order-content.js';
 import { OrdersPage, OrderView } from '../orders/order-view.js';
 import { OrderPlacedView } from '../orders/place-order.js';
-import { type NotLeader, type PlaceOrderResult, readNotLeader, readPlaced, readRejection } from './place-order-result.js';
+import {
+  type NotLeader,
+  type PlaceOrderResult,
+  readNotLeader,
+  readPlaced,
+  readRejection,
+} from './place-order-result.js';
 import { headerNames, orderPath, orderRoutes, ordersAfterPath } from '../routes.js';
 import type { HttpTransport } from '../transport/http-transport.js';
 

@@ -40,10 +40,13 @@ describe('parseIdempotencyKey', () => {
 });
 
 describe('an empty key, as a client with an unset variable sends it', () => {
-  it.each(['', '""', '"', "''", ' ', '"   "', `"''"`, '"\\"\\""'])('is rejected with a message about empty keys: %j', (key) => {
-    expect(parseIdempotencyKey(key)).toBeUndefined();
-    expect(describeKeyProblem(key)).toMatch(/is empty, so all clients that send it would share one order/);
-  });
+  it.each(['', '""', '"', "''", ' ', '"   "', `"''"`, '"\\"\\""'])(
+    'is rejected with a message about empty keys: %j',
+    (key) => {
+      expect(parseIdempotencyKey(key)).toBeUndefined();
+      expect(describeKeyProblem(key)).toMatch(/is empty, so all clients that send it would share one order/);
+    },
+  );
 
   it.each(['a b', 'x'.repeat(256), '"", ""', '"a", "a"', undefined])('is not the reported problem for %j', (key) => {
     expect(describeKeyProblem(key)).toMatch(/must be sent once, as/);

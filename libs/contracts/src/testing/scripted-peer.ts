@@ -38,7 +38,8 @@ export function renderResponse(response: Extract<PeerAnswer, { kind: 'answer' }>
   headers: Record<string, string>;
   body: Buffer;
 } {
-  const body = response.json === undefined ? Buffer.from(response.body ?? []) : Buffer.from(JSON.stringify(response.json));
+  const body =
+    response.json === undefined ? Buffer.from(response.body ?? []) : Buffer.from(JSON.stringify(response.json));
   const type = response.status >= 400 ? 'application/problem+json' : 'application/json';
   const typed: Record<string, string> = response.json === undefined ? {} : { 'content-type': type };
   return { status: response.status, headers: { ...typed, ...response.headers }, body };

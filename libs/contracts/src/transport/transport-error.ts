@@ -81,7 +81,9 @@ export class UnexpectedAnswerError extends Error {
   }
 }
 
-const rejectionStatuses: ReadonlySet<number> = new Set([400, 401, 403, 404, 405, 408, 413, 414, 415, 417, 421, 429, 431, 505]);
+const rejectionStatuses: ReadonlySet<number> = new Set([
+  400, 401, 403, 404, 405, 408, 413, 414, 415, 417, 421, 429, 431, 505,
+]);
 
 /** The errors with which a transport or a typed client rejects. */
 export type TransportError = ConnectionFailedError | DeadlineExceededError | CallAbortedError | UnexpectedAnswerError;

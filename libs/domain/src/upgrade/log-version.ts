@@ -127,7 +127,8 @@ export class LogVersion implements OnApplicationBootstrap, OnModuleDestroy {
     this.hasQueried = true;
     const old = responses.filter(({ commands = Infinity }) => commands < logVersionMin).map(({ id }) => id);
     const rejection = old.length === 0 ? undefined : describeTooOld(old.join(' and '));
-    if (rejection !== undefined && rejection !== this.rejection) this.logger.error(`An upgrade cannot go on: ${rejection}.`);
+    if (rejection !== undefined && rejection !== this.rejection)
+      this.logger.error(`An upgrade cannot go on: ${rejection}.`);
     this.rejection = rejection;
   }
 }

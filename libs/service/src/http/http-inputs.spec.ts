@@ -270,7 +270,9 @@ describe('a public app', () => {
   });
 
   it('keeps the connection open after a rejected order', async () => {
-    const { responses, isEnded } = await exchangeRaw(port, Buffer.concat([postQuantity('0'), post(order)]), { count: 2 });
+    const { responses, isEnded } = await exchangeRaw(port, Buffer.concat([postQuantity('0'), post(order)]), {
+      count: 2,
+    });
 
     expect(responses.map(({ status }) => status)).toEqual([400, 200]);
     expect(isEnded).toBe(false);

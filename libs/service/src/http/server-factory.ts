@@ -91,7 +91,10 @@ export function createHardenedServer(handler: RequestHandler, { kind, limits, fa
   // Node silently drops headers beyond this count. Allowing one extra lets the gate detect that the limit is exceeded.
   server.maxHeadersCount = limits.headersMax + 1;
   server.on('checkExpectation', (_request: IncomingMessage, response: ServerResponse) => {
-    respondWithProblem(response, { code: 'expectation-failed', detail: 'The Expect header supports only 100-continue.' });
+    respondWithProblem(response, {
+      code: 'expectation-failed',
+      detail: 'The Expect header supports only 100-continue.',
+    });
   });
   server.on('connect', (_request: IncomingMessage, socket: Socket) => {
     endWith(

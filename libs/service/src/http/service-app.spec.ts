@@ -139,9 +139,13 @@ describe('createServiceApp', () => {
   });
 
   it('lets a fast path respond before Nest', async () => {
-    const { responses, isEnded } = await exchangeRaw(port, 'GET /fast HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n', {
-      count: 9,
-    });
+    const { responses, isEnded } = await exchangeRaw(
+      port,
+      'GET /fast HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n',
+      {
+        count: 9,
+      },
+    );
 
     expect(responses.map(({ status }) => status)).toEqual([200]);
     expect(isEnded).toBe(true);

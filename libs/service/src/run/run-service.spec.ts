@@ -193,7 +193,9 @@ describe('runService', () => {
     handover.open();
 
     expect(responses[0]?.status).toBe(503);
-    expect(JSON.parse(responses[0]?.body ?? '')).toMatchObject({ checks: { shutdown: 'the process is shutting down' } });
+    expect(JSON.parse(responses[0]?.body ?? '')).toMatchObject({
+      checks: { shutdown: 'the process is shutting down' },
+    });
     expect(live.responses[0]).toMatchObject({ status: 200, headers: { connection: 'close' } });
     expect(await process.exited).toBe(0);
   });

@@ -72,7 +72,9 @@ function shortened({ product, suffix }: ToyName, tag: string): string {
   if (!isTooLong(product + suffix)) return product + suffix;
   const room = productNameLengthMax - tag.length;
   const keepsSuffix = lengthOf(suffix) <= room / 2;
-  return keepsSuffix ? truncate(product, room - lengthOf(suffix)) + suffix + tag : truncate(product + suffix, room) + tag;
+  return keepsSuffix
+    ? truncate(product, room - lengthOf(suffix)) + suffix + tag
+    : truncate(product + suffix, room) + tag;
 }
 
 /** Cuts a text to `room` code points including an ellipsis, at a space if there is one in the second half. */

@@ -35,7 +35,12 @@ export type PurchaseState =
       readonly orderNumber: number;
       readonly cost?: number | undefined;
     }
-  | { readonly kind: 'refused'; readonly purchase: Purchase; readonly reason: RejectionReason; readonly detail: string };
+  | {
+      readonly kind: 'refused';
+      readonly purchase: Purchase;
+      readonly reason: RejectionReason;
+      readonly detail: string;
+    };
 
 export type PurchaseEvent =
   | { readonly kind: 'buy'; readonly purchase: Purchase }

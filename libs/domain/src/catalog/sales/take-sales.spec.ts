@@ -78,7 +78,7 @@ describe('a session', () => {
       ],
     });
     expect(late).toEqual({ kind: 'fenced', term: 2 });
-    expect(catalog.told).toEqual([[], ['products/tux', 'products/fox'], [], ['products/fox']]);
+    expect(catalog.invalidated).toEqual([[], ['products/tux', 'products/fox'], [], ['products/fox']]);
   });
 
   it('is closed by the next one of the same leader', async () => {

@@ -82,7 +82,9 @@ describe('any log', () => {
         commands.slice(0, snapshotAt).forEach((each, offset) => before.apply({ index: offset + 1, command: each }));
         const after = new StockLedger();
         after.restore(JSON.parse(JSON.stringify(before.snapshot())));
-        const rest = commands.slice(snapshotAt).map((each, offset) => after.apply({ index: snapshotAt + offset + 1, command: each }));
+        const rest = commands
+          .slice(snapshotAt)
+          .map((each, offset) => after.apply({ index: snapshotAt + offset + 1, command: each }));
 
         expect(after.snapshot()).toEqual(whole.snapshot());
         expect(rest).toEqual(results.slice(snapshotAt));

@@ -62,7 +62,10 @@ function onceAt({ group, catalog }: Setup, point: Point, act: () => void | Catal
   catalog.at = (reached, batch) => ('debits' in batch || 'orders' in batch ? reach(reached) : 'go on');
 }
 
-async function expectExactlyOnce({ group, catalog, one, isIntent }: Setup, request: OrderRequest = orderOf): Promise<void> {
+async function expectExactlyOnce(
+  { group, catalog, one, isIntent }: Setup,
+  request: OrderRequest = orderOf,
+): Promise<void> {
   if (isIntent) {
     group.leaveIntent(request);
     await group.elect(one);

@@ -26,22 +26,25 @@ describe('an order', () => {
   it.each([
     ['k', 0],
     ['"k"', 1],
-  ])('is found under the exact spelling %s if an old log has both spellings as two orders', async (key, orderNumber) => {
-    const group = new ScriptedGroup(new FakeCatalog({ tux: 9 }));
-    const order = { fingerprint: hash64('1 tux'), name: 'tux', quantity: 1 };
-    const commands: OrderCommand[] = [
-      { kind: 'intent', key: 'k', ...order },
-      { kind: 'intent', key: '"k"', ...order },
-      { kind: 'outcomes', outcomes: [1, 2].map((intent) => ({ intent, result: 'sold' })) },
-    ];
-    group.entries.push(...commands.map((command, place) => ({ index: place + 1, term: 1, time: 1_000, command })));
-    await group.elect(group.addReplica('order-a'));
+  ])(
+    'is found under the exact spelling %s if an old log has both spellings as two orders',
+    async (key, orderNumber) => {
+      const group = new ScriptedGroup(new FakeCatalog({ tux: 9 }));
+      const order = { fingerprint: hash64('1 tux'), name: 'tux', quantity: 1 };
+      const commands: OrderCommand[] = [
+        { kind: 'intent', key: 'k', ...order },
+        { kind: 'intent', key: '"k"', ...order },
+        { kind: 'outcomes', outcomes: [1, 2].map((intent) => ({ intent, result: 'sold' })) },
+      ];
+      group.entries.push(...commands.map((command, place) => ({ index: place + 1, term: 1, time: 1_000, command })));
+      await group.elect(group.addReplica('order-a'));
 
-    const result = await shop(group, { key, name: 'tux', quantity: 1 });
-    group.end();
+      const result = await shop(group, { key, name: 'tux', quantity: 1 });
+      group.end();
 
-    expect(result).toMatchObject({ kind: 'placed', orderNumber, replayed: true });
-  });
+      expect(result).toMatchObject({ kind: 'placed', orderNumber, replayed: true });
+    },
+  );
 
   it('is placed once for both spellings of its key, even when they arrive concurrently', async () => {
     const group = new ScriptedGroup(new FakeCatalog({ tux: 9 }));

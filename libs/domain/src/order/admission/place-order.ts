@@ -67,7 +67,10 @@ export class PlaceOrder {
     }
     this.inFlight += 1;
     try {
-      return await this.placeAdmitted(keyedOrderOf({ fingerprint: fingerprintOf(orderOf), ...orderOf }), orderOf.deadline);
+      return await this.placeAdmitted(
+        keyedOrderOf({ fingerprint: fingerprintOf(orderOf), ...orderOf }),
+        orderOf.deadline,
+      );
     } finally {
       this.inFlight -= 1;
     }

@@ -70,7 +70,9 @@ export class ScriptedGroup {
   /**
    * Returns the log version that each member other than `self` supports, or undefined for a member that has crashed.
    */
-  commandsOfOthersThan(self: ScriptedReplica): readonly { readonly id: string; readonly commands: number | undefined }[] {
+  commandsOfOthersThan(
+    self: ScriptedReplica,
+  ): readonly { readonly id: string; readonly commands: number | undefined }[] {
     const others = this.everyReplica.filter(({ id }) => id !== self.id);
     return others.map(({ id, isAlive, knownVersion }) => ({ id, commands: isAlive ? knownVersion : undefined }));
   }

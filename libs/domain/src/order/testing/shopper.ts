@@ -49,11 +49,15 @@ export async function until(condition: () => boolean, what: string): Promise<voi
   }
 }
 
-async function untilGone(group: ScriptedGroup, target: NonNullable<ScriptedGroup['leader']>): Promise<{ kind: 'gone' }> {
+async function untilGone(
+  group: ScriptedGroup,
+  target: NonNullable<ScriptedGroup['leader']>,
+): Promise<{ kind: 'gone' }> {
   const giveUpAt = performance.now() + patienceMs;
   while (group.leader === target && target.isAlive) {
     // Throw, because a test that kept waiting would hide the defect and keep running after it has ended.
-    if (performance.now() > giveUpAt) throw new Error(`${target.id} is the leader and has not responded for ${patienceMs} ms.`);
+    if (performance.now() > giveUpAt)
+      throw new Error(`${target.id} is the leader and has not responded for ${patienceMs} ms.`);
     await soon();
   }
   // A deposed leader can still get a valid outcome from the log, so give it a moment to respond.
