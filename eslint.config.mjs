@@ -15,6 +15,7 @@ const boundaries = [
   { sourceTag: 'layer:contracts', onlyDependOnLibsWithTags: [] },
   { sourceTag: 'layer:report', onlyDependOnLibsWithTags: [] },
   { sourceTag: 'layer:service', onlyDependOnLibsWithTags: ['layer:contracts'] },
+  { sourceTag: 'layer:toy-list', onlyDependOnLibsWithTags: ['layer:contracts'] },
   { sourceTag: 'layer:domain', onlyDependOnLibsWithTags: ['layer:contracts', 'layer:nest'] },
   {
     sourceTag: 'layer:cluster',
@@ -125,6 +126,22 @@ export default tseslint.config(
         {
           selector: 'Literal.source[value=/^@toystore.demo/]',
           message: 'A service does not know the demonstration. Tell its Observer a ServiceEvent instead.',
+        },
+      ],
+    },
+  },
+  {
+    // Architecture invariant: the services use only the supported API of the published packages.
+    basePath: import.meta.dirname,
+    files: ['apps/{catalog,frontend,order}/src/**/*.ts'],
+    ignores: ['**/*.spec.ts', '**/testing/**'],
+    rules: {
+      '@typescript-eslint/no-restricted-imports': [
+        'error',
+        {
+          patterns: [
+            { regex: '^@quorumkit/.*/internal', message: 'Use a supported name, or export it from @toystore/cluster.' },
+          ],
         },
       ],
     },

@@ -8,15 +8,12 @@ import {
   StockStateMachine,
 } from '@toystore/domain/catalog';
 import { ProblemError } from '@toystore/service';
+import { comparedWithStore, optionsInQuery, type ParsedList, parseToys, problemLines } from '@toystore/toy-list';
 import { type CatalogConfig, catalogConfig } from '../config/catalog.config.js';
 import { openEpoch } from '../stock/open-epoch.js';
 import { operatorDeadline } from '../stock/operator-deadline.js';
 import { catalogCsv } from '../projection/catalog-csv.js';
 import { repeatLater } from '../stock/repeat-later.js';
-import { comparedWithStore } from './list-currency.js';
-import { optionsInQuery } from './list-options.js';
-import { problemLines } from './problem-lines.js';
-import { parseToys, type ToysFile } from './toys-csv.js';
 
 /** `/toys` exports the products as a toy list, and imports new toys and prices from one. */
 @Controller(catalogRoutes.toys)
@@ -52,7 +49,7 @@ export class ToysController {
         })
       : this.importToys.preview(toys);
     if (outcome.kind === 'too_many')
-      throw refused(`with it there would be ${outcome.count} toys, more than the catalog may have`);
+      throw invalidList(`with it there would be ${outcome.count} toys, more than the catalog may have`);
     const { added, repriced, unchanged, unlisted } = outcome.plan;
     return {
       applied,
@@ -65,16 +62,16 @@ export class ToysController {
   }
 }
 
-function toysIn(list: unknown, query: Record<string, unknown>): Extract<ToysFile, { kind: 'valid' }> {
+function toysIn(list: unknown, query: Record<string, unknown>): Extract<ParsedList, { kind: 'valid' }> {
   if (!Buffer.isBuffer(list))
     throw new ProblemError('unsupported-media-type', 'A toy list is sent as application/octet-stream.');
   const encoding = typeof query['encoding'] === 'string' ? query['encoding'] : undefined;
   const file = parseToys(list, { encoding, options: optionsInQuery(query) });
   if (file.kind === 'valid') return file;
   const lines = problemLines(file, 'Choose an option for each problem and add it to the command.');
-  throw refused(`\n${lines.join('\n')}`);
+  throw invalidList(`\n${lines.join('\n')}`);
 }
 
-function refused(why: string): ProblemError {
+function invalidList(why: string): ProblemError {
   return new ProblemError('validation-failed', `The toy list cannot be used; nothing was changed: ${why}`);
 }

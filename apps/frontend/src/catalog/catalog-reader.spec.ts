@@ -21,10 +21,10 @@ const stock: StockResult = {
 };
 
 function readerOver(...reactions: (StockResult | Error)[]) {
-  let questions = 0;
+  let requestCount = 0;
   const catalog = {
     getProduct: async (): Promise<StockResult> => {
-      const reaction = reactions[questions++];
+      const reaction = reactions[requestCount++];
       if (reaction === undefined || reaction instanceof Error)
         throw reaction ?? new Error('The script has no reaction left.');
       return reaction;
@@ -37,31 +37,31 @@ function readerOver(...reactions: (StockResult | Error)[]) {
   };
   return {
     answer: new CatalogReader(catalog, { deadlineMs: 900 }).product('fox' as ProductName),
-    questions: () => questions,
+    requestCount: () => requestCount,
   };
 }
 
 describe('reading the catalog', () => {
-  it('passes its answer on', async () => {
+  it('returns the catalog’s response', async () => {
     await expect(readerOver(stock).answer).resolves.toEqual(stock);
   });
 
-  it('asks once more when a kept-alive connection turns out to be dead', async () => {
+  it('retries once when a keep-alive connection turns out to be closed', async () => {
     await expect(readerOver(broken, stock).answer).resolves.toEqual(stock);
   });
 
   it.each([
-    { circumstance: 'refuses connections', reactions: [refused], questions: 1 },
-    { circumstance: 'breaks every connection', reactions: [broken, broken], questions: 2 },
-    { circumstance: 'does not answer in time', reactions: [timedOut], questions: 1 },
-  ])('is unavailable when the catalog $circumstance', async ({ reactions, questions }) => {
+    { circumstance: 'refuses connections', reactions: [refused], requestCount: 1 },
+    { circumstance: 'breaks every connection', reactions: [broken, broken], requestCount: 2 },
+    { circumstance: 'does not respond in time', reactions: [timedOut], requestCount: 1 },
+  ])('is unavailable when the catalog $circumstance', async ({ reactions, requestCount }) => {
     const reader = readerOver(...reactions);
 
     await expect(reader.answer).resolves.toMatchObject({ kind: 'unavailable' });
-    expect(reader.questions()).toBe(questions);
+    expect(reader.requestCount()).toBe(requestCount);
   });
 
-  it('does not disguise a fault of the store as an absent catalog', async () => {
+  it('does not report an internal error as an unavailable catalog', async () => {
     await expect(readerOver(serverError).answer).rejects.toBe(serverError);
   });
 });

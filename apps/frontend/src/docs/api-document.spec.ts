@@ -27,7 +27,7 @@ let document: OpenAPIObject;
 let api: DescribedApi;
 
 beforeAll(async () => {
-  // Every price of two decimals below 30: what a number of cents becomes in binary differs from one to the next.
+  // Every price with two decimals below 30, because each one has a different binary rounding error.
   for (let cents = 0; cents < 3_000; cents++) catalog.set(`toy ${cents}`, { priceCents: cents, quantity: 1 });
   application = await publicApp({
     catalog,
@@ -48,7 +48,7 @@ interface Exchange {
   readonly url?: string;
   readonly body?: string;
   readonly headers?: Record<string, string>;
-  /** What the order group does. */
+  /** The scripted responses of the order group. */
   readonly script?: Script;
   readonly isFull?: boolean;
   readonly catalogFailure?: Error;
@@ -113,12 +113,12 @@ const exchanges: Exchange[] = [
   { answer: 'GET /metrics 200' },
 ];
 
-describe('the description of the API', () => {
+describe('the API document', () => {
   it('is an OpenAPI document', async () => {
     expect(await new Validator().validate(structuredClone(document) as never)).toEqual({ valid: true });
   });
 
-  it.each(exchanges)('says what $answer looks like', async (exchange) => {
+  it.each(exchanges)('describes the response $answer', async (exchange) => {
     const [method = '', path = '', status] = exchange.answer.split(' ');
     group.play(exchange.script ?? {});
     group.isFull = exchange.isFull ?? false;
@@ -129,19 +129,19 @@ describe('the description of the API', () => {
       .get(Readiness, { strict: false })
       .register('catalog', () => (notReady === undefined ? { ready: true } : { ready: false, reason: notReady }));
 
-    const answer = await application.inject({
+    const reply = await application.inject({
       method: method as 'GET',
       url: exchange.url ?? path,
       headers: exchange.headers ?? {},
       ...(exchange.body !== undefined && { payload: exchange.body }),
     });
 
-    expect(String(answer.statusCode)).toBe(status);
-    const { statusCode, headers, body } = answer;
+    expect(String(reply.statusCode)).toBe(status);
+    const { statusCode, headers, body } = reply;
     expect(api.problemsOf(`${method} ${path}`, { status: statusCode, headers, body })).toEqual([]);
   });
 
-  it('has no answer that is not among these', () => {
+  it('documents no response that these tests do not cover', () => {
     expect(new Set(exchanges.map(({ answer }) => answer))).toEqual(new Set(api.answers()));
   });
 
@@ -153,18 +153,18 @@ describe('the description of the API', () => {
     expect(api.facts()).toEqual(expect.arrayContaining(released));
   });
 
-  describe('allows the requests that the store takes, and no others', () => {
+  describe('allows the requests that the store accepts, and no others', () => {
     const send = async (url: string, request: { body?: unknown; headers?: Record<string, string> } = {}) => {
       group.play({ placements: [placed], lookups: [{ kind: 'absent' }] });
       group.isFull = false;
       const { body, headers = {} } = request;
-      const answer = await application.inject({
+      const reply = await application.inject({
         method: body === undefined ? 'GET' : 'POST',
         url,
         headers: { ...(body !== undefined && { 'content-type': 'application/json' }), ...headers },
         ...(body !== undefined && { payload: JSON.stringify(body) }),
       });
-      return group.placements.length + group.lookups.length > 0 ? 'taken' : answer.statusCode;
+      return group.placements.length + group.lookups.length > 0 ? 'taken' : reply.statusCode;
     };
     const placed = { kind: 'placed', orderNumber: 0, replayed: false } as const;
 

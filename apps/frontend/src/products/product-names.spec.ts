@@ -30,7 +30,7 @@ afterAll(async () => {
   await internal.close();
 });
 
-describe('a toy with a name as toys have them', () => {
+describe('a toy with a realistic name', () => {
   it.each([
     'Lego® car (red), 3+',
     'AT&T phone',
@@ -44,11 +44,11 @@ describe('a toy with a name as toys have them', () => {
     '👨‍👩‍👧 ❤️',
     '=1+1',
     '人'.repeat(64),
-  ])('is found, kept and forgotten under %j', async (name) => {
-    const ask = () => application.inject(productPath(name));
+  ])('is found, cached and invalidated under %j', async (name) => {
+    const get = () => application.inject(productPath(name));
     catalog.set(name, { priceCents: 100, quantity: 2 });
-    const first = await ask();
-    const second = await ask();
+    const first = await get();
+    const second = await get();
     catalog.set(name, { priceCents: 100, quantity: 1 });
     const { statusCode } = await injectSigned(internal, {
       method: 'DELETE',
@@ -60,38 +60,38 @@ describe('a toy with a name as toys have them', () => {
     expect(second.headers['cache-status']).toContain('; hit;');
     expect(second.headers.etag).toBe(first.headers.etag);
     expect(statusCode).toBe(204);
-    expect((await ask()).json()).toEqual({ data: { name, price: 1, quantity: 1 } });
+    expect((await get()).json()).toEqual({ data: { name, price: 1, quantity: 1 } });
   });
 });
 
-describe('a name that is nearly that of a toy', () => {
+describe('a name that is similar to a toy’s name', () => {
   const didYouMean = {
     type: 'urn:toystore:problem:unknown-product',
     detail: "There is no 'Tux'; did you mean 'tux'?",
   };
 
-  it('is answered with the toy that there is', async () => {
-    const answer = await application.inject('/products/Tux');
+  it('gets a response that suggests the existing toy', async () => {
+    const response = await application.inject('/products/Tux');
 
-    expect(answer.statusCode).toBe(404);
-    expect(answer.json()).toMatchObject(didYouMean);
+    expect(response.statusCode).toBe(404);
+    expect(response.json()).toMatchObject(didYouMean);
   });
 
-  it('is answered so to an order, too', async () => {
+  it('gets the same suggestion in an order', async () => {
     group.play({ placements: [{ kind: 'unknown_product', detail: "There is no product 'Tux'." }] });
 
-    const answer = await application.inject({
+    const response = await application.inject({
       method: 'POST',
       url: '/orders',
       payload: { name: 'Tux', quantity: 1 },
     });
 
-    expect(answer.statusCode).toBe(404);
-    expect(answer.json()).toMatchObject(didYouMean);
-    expect(answer.headers['idempotency-key']).toBeDefined();
+    expect(response.statusCode).toBe(404);
+    expect(response.json()).toMatchObject(didYouMean);
+    expect(response.headers['idempotency-key']).toBeDefined();
   });
 
-  it('does not hide the answer to an order while the catalog does not say what was meant', async () => {
+  it('still gets the order’s response when the catalog fails to provide a suggestion', async () => {
     group.play({ placements: [{ kind: 'unknown_product', detail: "There is no product 'Tux'." }] });
     application.get(CoherentCache).clear();
     catalog.failure = new UnexpectedAnswerError(
@@ -100,8 +100,8 @@ describe('a name that is nearly that of a toy', () => {
     );
     const order = { method: 'POST', url: '/orders', payload: { name: 'Tux', quantity: 1 } } as const;
 
-    const answer = await application.inject(order).finally(() => (catalog.failure = undefined));
+    const response = await application.inject(order).finally(() => (catalog.failure = undefined));
 
-    expect(answer.json()).toMatchObject({ detail: "There is no product 'Tux'." });
+    expect(response.json()).toMatchObject({ detail: "There is no product 'Tux'." });
   });
 });

@@ -10,25 +10,25 @@ beforeAll(async () => {
 
 afterAll(() => application.close());
 
-describe('the shop window', () => {
-  it('is served under a policy that lets nothing in from elsewhere', async () => {
-    const answer = await application.inject('/');
+describe('the storefront page', () => {
+  it('is served with a content security policy that allows no other origin', async () => {
+    const response = await application.inject('/');
 
-    expect(answer.statusCode).toBe(200);
-    expect(answer.headers['content-type']).toBe('text/html; charset=utf-8');
-    expect(answer.headers['content-security-policy']).toContain("default-src 'none'; script-src 'self'");
-    expect(answer.body).toContain('Toy Store');
+    expect(response.statusCode).toBe(200);
+    expect(response.headers['content-type']).toBe('text/html; charset=utf-8');
+    expect(response.headers['content-security-policy']).toContain("default-src 'none'; script-src 'self'");
+    expect(response.body).toContain('Toy Store');
   });
 
-  it('is not sent again to who holds it', async () => {
+  it('is not sent again for a matching If-None-Match', async () => {
     const { headers } = await application.inject('/storefront/main.js');
-    const answer = await application.inject({
+    const response = await application.inject({
       url: '/storefront/main.js',
       headers: { 'if-none-match': String(headers.etag) },
     });
 
-    expect(answer.statusCode).toBe(304);
-    expect(answer.body).toBe('');
+    expect(response.statusCode).toBe(304);
+    expect(response.body).toBe('');
   });
 
   it.each(['/storefront/other.js', '/storefront/..%2f..%2fpackage.json', '/storefront/__proto__'])(
@@ -40,7 +40,7 @@ describe('the shop window', () => {
 });
 
 describe('the API page', () => {
-  it('describes every public route with its error answers', async () => {
+  it('describes every public route with its error responses', async () => {
     const document = (await application.inject('/docs/openapi.json')).json<{
       paths: Record<string, Record<string, { responses: object }>>;
       components: { schemas: Record<string, { properties: object }> };
@@ -87,7 +87,7 @@ describe('the public port', () => {
     ['POST', '/raft/orders/messages'],
     ['GET', '/audit'],
     ['GET', '/cache/explain/products/fox'],
-  ] as const)('has nothing internal: %s %s', async (method, url) => {
+  ] as const)('serves no internal route: %s %s', async (method, url) => {
     expect((await application.inject({ method, url })).statusCode).toBe(404);
   });
 });

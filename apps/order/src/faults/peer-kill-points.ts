@@ -1,8 +1,9 @@
 import type { LogStore, PeerTransport } from '@quorumkit/leader';
-import type { PeerReceiver, PortDecorators } from '@quorumkit/leader/internal';
+import type { PortDecorators } from '@toystore/cluster';
 import type { FaultBoard } from '@toystore/service';
 import { withMethods } from '../replication/with-methods.js';
 
+type PeerReceiver = Parameters<PeerTransport['open']>[0];
 type Envelope = Parameters<PeerTransport['send']>[0];
 type Message = Envelope['message'];
 type Batch = Parameters<LogStore['append']>[0];
@@ -41,7 +42,7 @@ export class PeerKillPoints {
   private receiver(real: PeerReceiver): PeerReceiver {
     return withMethods(real, {
       message: (from, message) => {
-        this.answered(message);
+        this.onResponse(message);
         real.message(from, message);
       },
     });
@@ -84,7 +85,7 @@ export class PeerKillPoints {
     this.board.pass('before-send', what);
   }
 
-  private answered(message: Message): void {
+  private onResponse(message: Message): void {
     if (message.kind !== 'appendResponse' || message.matchIndex === undefined) return;
     const { matchIndex } = message;
     // Only the first follower to acknowledge the entry triggers the kill point. In a group of three, the leader would

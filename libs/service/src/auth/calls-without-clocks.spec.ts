@@ -10,11 +10,11 @@ import { UnauthenticatedCallError } from './unauthenticated-call-error.js';
 const secret = 'correct horse battery staple, many times over';
 const dayMs = 24 * 60 * 60 * 1000;
 
-/** A process with a wall clock of its own, which starts again when it is told to. */
+/** A process with its own wall clock, which the test can restart. */
 class Machine {
   wallMs: number;
   auth: HmacAuthenticator;
-  readonly told: string[] = [];
+  readonly reported: string[] = [];
 
   constructor(
     readonly id: string,
@@ -22,7 +22,7 @@ class Machine {
   ) {
     this.wallMs = wallMs;
     this.restart = () => {
-      const onRefused = (sentence: string): unknown => this.told.push(sentence);
+      const onRefused = (message: string): unknown => this.reported.push(message);
       this.auth = new HmacAuthenticator({ self: id, secret: key, clockMs: () => this.wallMs, onRefused });
     };
     this.auth = new HmacAuthenticator({ self: id, secret: key });
@@ -32,7 +32,7 @@ class Machine {
   readonly restart: () => void;
 }
 
-const refusalBy = (receiver: CallVerifier, call: IncomingCall): UnauthenticatedCallError | undefined => {
+const rejectionBy = (receiver: CallVerifier, call: IncomingCall): UnauthenticatedCallError | undefined => {
   try {
     receiver.verify(call);
     return undefined;
@@ -42,20 +42,23 @@ const refusalBy = (receiver: CallVerifier, call: IncomingCall): UnauthenticatedC
   }
 };
 
-/** Sends a call as the transports do: once more, signed anew, after a 401. Returns all that went over the wire. */
+/**
+ * Sends a call as the transports do: after a 401, it signs the call again and retries once. Returns everything that was
+ * sent.
+ */
 function send(
   from: HmacAuthenticator,
   to: CallVerifier,
   { receiver, body = 'x' }: { receiver: string; body?: string },
-): { isLetIn: boolean; sent: IncomingCall[] } {
+): { isAccepted: boolean; sent: IncomingCall[] } {
   const call = { method: 'POST', path: '/debits', receiver, body: Buffer.from(body), isRepeatable: true };
   const first = { ...call, headers: from.sign(call) };
-  const refusal = refusalBy(to, first);
-  if (refusal === undefined) return { isLetIn: true, sent: [first] };
-  const headers = from.sign({ ...call, refusedWith: refusal.wwwAuthenticate ?? '' });
-  if (Object.keys(headers).length === 0) return { isLetIn: false, sent: [first] };
+  const rejection = rejectionBy(to, first);
+  if (rejection === undefined) return { isAccepted: true, sent: [first] };
+  const headers = from.sign({ ...call, refusedWith: rejection.wwwAuthenticate ?? '' });
+  if (Object.keys(headers).length === 0) return { isAccepted: false, sent: [first] };
   const second = { ...call, headers };
-  return { isLetIn: refusalBy(to, second) === undefined, sent: [first, second] };
+  return { isAccepted: rejectionBy(to, second) === undefined, sent: [first, second] };
 }
 
 describe('calls between processes', () => {
@@ -64,20 +67,20 @@ describe('calls between processes', () => {
     ['differ by a minute', -60_000],
     ['differ by a day', dayMs],
     ['differ by years', -3000 * dayMs],
-  ])('are let in when the clocks %s, with one refusal at first', (_label, aheadMs) => {
+  ])('are accepted when the clocks %s, after one initial rejection', (_label, aheadMs) => {
     const order = new Machine('order-1');
     const catalog = new Machine('catalog', { wallMs: order.wallMs + aheadMs });
 
     const tries = [1, 2, 3].map(() => send(order.auth, catalog.auth, { receiver: 'catalog' }));
 
-    expect(tries.map(({ isLetIn, sent }) => [isLetIn, sent.length])).toEqual([
+    expect(tries.map(({ isAccepted, sent }) => [isAccepted, sent.length])).toEqual([
       [true, 2],
       [true, 1],
       [true, 1],
     ]);
   });
 
-  it.each([[-60_000], [-dayMs], [dayMs]])('go on when all clocks are set by %d ms', (stepMs) => {
+  it.each([[-60_000], [-dayMs], [dayMs]])('are still accepted when all clocks jump by %d ms', (stepMs) => {
     const order = new Machine('order-1');
     const catalog = new Machine('catalog');
     send(order.auth, catalog.auth, { receiver: 'catalog' });
@@ -85,24 +88,24 @@ describe('calls between processes', () => {
     order.wallMs += stepMs;
     catalog.wallMs += stepMs;
 
-    expect(send(order.auth, catalog.auth, { receiver: 'catalog' })).toMatchObject({ isLetIn: true, sent: [{}] });
+    expect(send(order.auth, catalog.auth, { receiver: 'catalog' })).toMatchObject({ isAccepted: true, sent: [{}] });
   });
 
-  it('are refused when they come again, also after a restart with a clock that was set back', () => {
+  it('are rejected when they are replayed, even after a restart with a clock that was set back', () => {
     const order = new Machine('order-1');
     const catalog = new Machine('catalog');
     const { sent } = send(order.auth, catalog.auth, { receiver: 'catalog' });
 
-    const again = sent.map((call) => refusalBy(catalog.auth, call)?.reason);
+    const again = sent.map((call) => rejectionBy(catalog.auth, call)?.reason);
     catalog.wallMs -= 3000;
     catalog.restart();
-    const later = sent.map((call) => refusalBy(catalog.auth, call)?.reason);
+    const later = sent.map((call) => rejectionBy(catalog.auth, call)?.reason);
 
     expect(again).toEqual(['unchallenged', 'replayed']);
     expect(later).toEqual(['unchallenged', 'unchallenged']);
   });
 
-  it('are refused when they were changed or sent elsewhere', () => {
+  it('are rejected when they were modified or sent to another receiver', () => {
     const [order, catalog, other] = [new Machine('order-1'), new Machine('catalog'), new Machine('order-2')];
     send(order.auth, catalog.auth, { receiver: 'catalog' });
     const call = { method: 'POST', path: '/debits', receiver: 'catalog', body: Buffer.from('x'), isRepeatable: true };
@@ -110,29 +113,29 @@ describe('calls between processes', () => {
 
     const changes: Partial<IncomingCall>[] = [{ method: 'PUT' }, { path: '/debits?' }, { body: Buffer.from('y') }];
 
-    expect(changes.map((change) => refusalBy(catalog.auth, { ...signed, ...change })?.reason)).toEqual(
+    expect(changes.map((change) => rejectionBy(catalog.auth, { ...signed, ...change })?.reason)).toEqual(
       changes.map(() => 'bad_signature'),
     );
-    expect(refusalBy(other.auth, signed)?.reason).toBe('wrong_receiver');
-    expect(refusalBy(catalog.auth, signed)).toBeUndefined();
+    expect(rejectionBy(other.auth, signed)?.reason).toBe('wrong_receiver');
+    expect(rejectionBy(catalog.auth, signed)).toBeUndefined();
   });
 
-  it('are let in from more processes than can be remembered, each once', () => {
+  it('are accepted once each from more senders than the receiver can track', () => {
     const catalog = new Machine('catalog');
     const all = Array.from({ length: sessionsMax + 1 }, () =>
       send(new HmacAuthenticator({ self: 'lab', secret }), catalog.auth, { receiver: 'catalog' }),
     );
 
-    // The one that was too many got a challenge that had just been replaced.
-    expect(all.filter(({ isLetIn }) => !isLetIn)).toHaveLength(1);
-    expect(send(new HmacAuthenticator({ self: 'lab', secret }), catalog.auth, { receiver: 'catalog' }).isLetIn).toBe(
+    // The sender that exceeded the limit received a challenge that had just been replaced.
+    expect(all.filter(({ isAccepted }) => !isAccepted)).toHaveLength(1);
+    expect(send(new HmacAuthenticator({ self: 'lab', secret }), catalog.auth, { receiver: 'catalog' }).isAccepted).toBe(
       true,
     );
     for (const { sent } of all)
-      for (const call of sent) expect(refusalBy(catalog.auth, call)).toBeInstanceOf(UnauthenticatedCallError);
+      for (const call of sent) expect(rejectionBy(catalog.auth, call)).toBeInstanceOf(UnauthenticatedCallError);
   });
 
-  it('are let in once each, whatever is restarted, set and sent again', () => {
+  it('are accepted once each under any restarts, clock changes and replays', () => {
     const events = fc.array(
       fc.oneof(
         { weight: 5, arbitrary: fc.record({ kind: fc.constant('call' as const), from: fc.nat(1) }) },
@@ -156,14 +159,14 @@ describe('calls between processes', () => {
           if (event.kind === 'restart') machines[event.who]?.restart();
           else if (event.kind === 'step') (machines[event.who] as Machine).wallMs += event.ms;
           else if (event.kind === 'call') {
-            const { isLetIn, sent } = send((machines[event.from] as Machine).auth, catalog.auth, {
+            const { isAccepted, sent } = send((machines[event.from] as Machine).auth, catalog.auth, {
               receiver: 'catalog',
             });
             wire.push(...sent);
-            expect(isLetIn).toBe(true);
+            expect(isAccepted).toBe(true);
           } else {
             const call = wire[event.which % wire.length];
-            if (call !== undefined) expect(refusalBy(catalog.auth, call)).toBeDefined();
+            if (call !== undefined) expect(rejectionBy(catalog.auth, call)).toBeDefined();
           }
         }
       }),
@@ -171,33 +174,33 @@ describe('calls between processes', () => {
   });
 });
 
-describe('a call that is refused for good', () => {
-  it('names a different secret to who asks and in the log of the caller, once', () => {
+describe('a permanently rejected call', () => {
+  it('reports a secret mismatch in the response, and once in the caller’s log', () => {
     const catalog = new Machine('catalog', { key: secret.toUpperCase() });
     const order = new Machine('order-2');
 
-    const refused = send(catalog.auth, order.auth, { receiver: 'order-2' });
+    const rejected = send(catalog.auth, order.auth, { receiver: 'order-2' });
     send(catalog.auth, order.auth, { receiver: 'order-2' });
 
-    const sentence =
+    const message =
       'order-2 does not accept the signature of catalog: they have different secrets. Start both with the same CLUSTER_SECRET, or with the same CLUSTER_SECRET_FILE.';
-    expect(refused).toMatchObject({ isLetIn: false, sent: [{}] });
-    expect(refusalBy(order.auth, refused.sent[0] as IncomingCall)?.message).toBe(`${sentence} Nothing was done.`);
-    expect(catalog.told).toEqual([sentence]);
+    expect(rejected).toMatchObject({ isAccepted: false, sent: [{}] });
+    expect(rejectionBy(order.auth, rejected.sent[0] as IncomingCall)?.message).toBe(`${message} Nothing was done.`);
+    expect(catalog.reported).toEqual([message]);
   });
 
-  it('names a wrong address', () => {
+  it('reports a wrong address', () => {
     const order = new Machine('order-2');
     const catalog = new Machine('catalog');
 
-    expect(send(catalog.auth, order.auth, { receiver: 'order-3' }).isLetIn).toBe(false);
-    expect(catalog.told).toEqual([
+    expect(send(catalog.auth, order.auth, { receiver: 'order-3' }).isAccepted).toBe(false);
+    expect(catalog.reported).toEqual([
       'A call of catalog for order-3 reached order-2: the address that catalog has for order-3 is wrong, or order-3 was started with another NODE_ID.',
     ]);
   });
 });
 
-/** What processes of version 1 do, as far as calls are concerned. */
+/** Signs and verifies calls as a process that supports only signature version 1. */
 class Release1 implements CallVerifier {
   private serial = 0;
   private readonly seen = new Set<string>();
@@ -231,17 +234,17 @@ class Release1 implements CallVerifier {
   }
 }
 
-describe('a process of version 1', () => {
-  it('is let in by a new one, once', () => {
+describe('a process that supports only signature version 1', () => {
+  it('is accepted by a current process, once per call', () => {
     const catalog = new Machine('catalog');
     const old = new Release1('order-1', () => catalog.wallMs);
     const call = old.sign('catalog', 'x');
 
-    expect(refusalBy(catalog.auth, call)).toBeUndefined();
-    expect(refusalBy(catalog.auth, call)?.reason).toBe('replayed');
+    expect(rejectionBy(catalog.auth, call)).toBeUndefined();
+    expect(rejectionBy(catalog.auth, call)?.reason).toBe('replayed');
   });
 
-  it('is let in with a header that a process of that release has written', () => {
+  it('is accepted with a header that was recorded from that release', () => {
     const catalog = new Machine('catalog', { wallMs: 1_700_000_000_000 });
 
     const sender = catalog.auth.verify({
@@ -257,14 +260,14 @@ describe('a process of version 1', () => {
     expect(sender).toBe('order-1');
   });
 
-  it('lets a new one in at once, and again after it was replaced by a new one and came back', () => {
+  it('accepts a current process at the first attempt, and again after an upgrade and a rollback', () => {
     const order = new Machine('order-1');
     const old = new Release1('catalog', () => order.wallMs);
     const upgraded = new Machine('catalog');
     const triesWith = (catalog: CallVerifier): [boolean, number][] =>
       [1, 2].map(() => {
-        const { isLetIn, sent } = send(order.auth, catalog, { receiver: 'catalog' });
-        return [isLetIn, sent.length];
+        const { isAccepted, sent } = send(order.auth, catalog, { receiver: 'catalog' });
+        return [isAccepted, sent.length];
       });
 
     expect(triesWith(old)).toEqual([
@@ -279,6 +282,6 @@ describe('a process of version 1', () => {
       [true, 2],
       [true, 1],
     ]);
-    expect(order.told).toEqual([]);
+    expect(order.reported).toEqual([]);
   });
 });

@@ -2,11 +2,11 @@ import { describe, expect, it } from '@jest/globals';
 
 import { type FolderOps, openDataFolder } from './data-folder.js';
 
-/** Files by path; one operation can be refused. */
+/** An in-memory file system in which one operation can be made to fail. */
 class Folder implements FolderOps {
   readonly files = new Set<string>();
 
-  constructor(private readonly refused?: { readonly operation: keyof FolderOps | 'write'; readonly code: string }) {}
+  constructor(private readonly failing?: { readonly operation: keyof FolderOps | 'write'; readonly code: string }) {}
 
   makeFolder(): Promise<void> {
     return this.try('makeFolder', () => undefined);
@@ -25,8 +25,8 @@ class Folder implements FolderOps {
   }
 
   private try<T>(operation: string, act: () => T): Promise<T> {
-    if (this.refused?.operation !== operation) return Promise.resolve(act());
-    return Promise.reject(Object.assign(new Error(`${this.refused.code}: refused`), { code: this.refused.code }));
+    if (this.failing?.operation !== operation) return Promise.resolve(act());
+    return Promise.reject(Object.assign(new Error(`${this.failing.code}: refused`), { code: this.failing.code }));
   }
 }
 
@@ -39,7 +39,7 @@ describe('openDataFolder', () => {
     ['write', 'ENOSPC', /no space left on its disk\. Free some space, then start the process again/],
     ['create', 'EIO', /EIO: refused\. Set DATA_DIR to another folder/],
   ] as const)(
-    'says in one sentence what is wrong and what to do when %s fails with %s',
+    'reports the problem and the fix in one sentence when %s fails with %s',
     async (operation, code, text) => {
       const folder = new Folder({ operation, code });
 
@@ -48,7 +48,7 @@ describe('openDataFolder', () => {
     },
   );
 
-  it('leaves nothing in a folder that can be used', async () => {
+  it('leaves no file behind in a usable folder', async () => {
     const folder = new Folder();
 
     await openDataFolder('/data', folder);

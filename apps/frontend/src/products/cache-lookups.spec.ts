@@ -1,0 +1,60 @@
+import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import type { NestFastifyApplication } from '@nestjs/platform-fastify';
+import { CoherentCache } from '@quorumkit/cache';
+import { holdLease } from '@quorumkit/cache/testing';
+import { MemoryCatalog, publicApp } from '../testing/public-app.js';
+
+const catalog = new MemoryCatalog()
+  .set('tux', { priceCents: 2599, quantity: 100 })
+  .set('fox', { priceCents: 100, quantity: 1 });
+let application: NestFastifyApplication;
+
+beforeAll(async () => {
+  application = await publicApp({ catalog });
+  holdLease(application.get(CoherentCache), { epoch: catalog.epoch });
+  await application.listen(0, '127.0.0.1');
+});
+
+afterAll(() => application.close());
+
+/**
+ * Counts lookups in the cache's slots. The lookup after the catalog's response is part of storing, which must not
+ * replace a newer entry.
+ */
+async function query(name: string) {
+  const slots = application.get(CoherentCache).runtime.state.values;
+  const peek = slots.peek.bind(slots);
+  const requestsBefore = catalog.requestCount;
+  const searches = { lookUps: 0, whenStoring: 0, suggestions: 0 };
+  const counting = jest.spyOn(slots, 'peek').mockImplementation((key) => {
+    if (key.endsWith('suggestion')) searches.suggestions += 1;
+    else searches[catalog.requestCount === requestsBefore ? 'lookUps' : 'whenStoring'] += 1;
+    return peek(key);
+  });
+  const response = await fetch(`${await application.getUrl()}/products/${name}`);
+  await response.text();
+  counting.mockRestore();
+  return { ...searches, cacheStatus: response.headers.get('cache-status') };
+}
+
+describe('a product request', () => {
+  it('makes one cache lookup for an uncached product, and one for a suggestion', async () => {
+    expect(await query('tux')).toEqual({
+      lookUps: 1,
+      whenStoring: 1,
+      suggestions: 1,
+      cacheStatus: 'frontend; fwd=uri-miss; stored',
+    });
+  });
+
+  it('makes one cache lookup for a cached product', async () => {
+    await query('fox');
+
+    expect(await query('fox')).toEqual({
+      lookUps: 1,
+      whenStoring: 0,
+      suggestions: 0,
+      cacheStatus: expect.stringContaining('; hit;'),
+    });
+  });
+});

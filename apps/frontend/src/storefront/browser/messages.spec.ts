@@ -1,0 +1,37 @@
+import { describe, expect, it } from '@jest/globals';
+import { nextPurchase, type PurchaseState } from './purchase.js';
+import { formatPrice, describeStock, noticeFor } from './messages.js';
+
+const purchase = { key: 'k', name: 'tux', quantity: 3 };
+const sending: PurchaseState = { kind: 'sending', purchase, attempt: 1, mayBePlaced: false };
+
+describe('the confirmation of an order', () => {
+  it.each([
+    [1_077.9, 'Order 7 is placed: 3 × tux for $1,077.90.'],
+    [0, 'Order 7 is placed: 3 × tux for $0.00.'],
+    [undefined, 'Order 7 is placed: 3 × tux.'],
+  ])('with the cost %s reads "%s"', (cost, text) => {
+    const placed = nextPurchase(sending, { kind: 'responded', result: { kind: 'placed', orderNumber: 7, cost } });
+
+    expect(noticeFor(placed)?.text).toBe(text);
+  });
+});
+
+describe('a price', () => {
+  it.each([
+    [25.9, 'EUR', '€25.90'],
+    [25, 'EUR', '€25.00'],
+    [1_500, 'JPY', '¥1,500'],
+    [25.9, 'JPY', '¥25.90'],
+    [25.99, 'KWD', 'KWD\u00a025.990'],
+    [9_999_899_999_000.01, 'KWD', 'KWD\u00a09,999,899,999,000.010'],
+  ])('of %d %s is shown as %s, without rounding', (price, currency, text) => {
+    expect(formatPrice(price, currency)).toBe(text);
+  });
+});
+
+describe('a sold-out toy', () => {
+  it('is shown without announcing a restock, which may be switched off', () => {
+    expect(describeStock(0).text).toBe('Out of stock');
+  });
+});

@@ -1,0 +1,18 @@
+import { SystemClock, type Timer } from '@quorumkit/leader/internal';
+import { Deadlines } from './deadlines.js';
+
+/** Delays below this value use exact timers. They belong to leader discovery, during which no order can be placed. */
+const coarseFromMs = 500;
+
+/**
+ * A clock whose long timers share a single Node.js timer and fire at most 20 ms late. Every order sets two timeouts in
+ * case its response does not arrive, and they are nearly always cancelled, so they should be cheap.
+ */
+export class CoarseClock extends SystemClock {
+  private readonly deadlines = new Deadlines();
+
+  override setTimer(at: number, fire: () => void): Timer {
+    const delayMs = at - performance.now();
+    return delayMs < coarseFromMs ? super.setTimer(at, fire) : { cancel: this.deadlines.after(delayMs, fire) };
+  }
+}

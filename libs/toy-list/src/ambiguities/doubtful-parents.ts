@@ -1,0 +1,135 @@
+import { identifierHeader, optionHeader, optionLikeHeader, variantNameHeader } from '../table/column-words.js';
+import { addToGroup, groupBy } from '../group-by.js';
+import { describingOptions, linesOf, stockOf } from '../rows/inferred-parents.js';
+import { keyIn, keyIndexes, referencesIn } from '../table/parent-references.js';
+import { inheritedCell, type ProductRow, type Row } from '../table/product-rows.js';
+import type { RowSelection } from '../rows/rows-for-sale.js';
+import { cellOf, type ToyColumns } from '../table/toy-columns.js';
+import { toyNameOf } from '../rows/toy-name.js';
+import { quoted, type ToyProblem } from '../toys-problem.js';
+
+/** Only this many characters of a name or an identifier are searched for the name of a parent. */
+const prefixLengthMax = 100;
+
+/** Returns a problem for each inferred parent whose stock is not that of its variants, because it may be a toy too. */
+export function parentsWithOwnStock(columns: ToyColumns, { all, sold, replaced }: RowSelection): readonly ToyProblem[] {
+  const variantsOf = new Map<Row, Row[]>();
+  for (const { row, ancestors } of all.filter(({ kind }) => kind !== 'parent' && kind !== 'inferred-parent'))
+    for (const parent of ancestors) addToGroup(variantsOf, parent, row);
+  const withSoldVariants = new Set(sold.flatMap(({ ancestors }) => ancestors));
+  return replaced.flatMap(({ row, kind }) => {
+    const variants = variantsOf.get(row) ?? [];
+    const [stock, total] = [stockOf(row, columns), totalOf(variants, columns)];
+    if (kind !== 'inferred-parent' || !withSoldVariants.has(row) || !stock || stock === total) return [];
+    return {
+      where: `${describe(row, columns)} has a stock of ${stock}, but its variants on ${linesOf(variants)} have ${total}`,
+      wanted: 'a parent with their total or no stock, or else be listed as one more variant',
+    };
+  });
+}
+
+/** Returns a problem for each sign of a parent that is too weak to act on, and too strong to sell the rows. */
+export function suspectedParents(columns: ToyColumns, selection: RowSelection): readonly ToyProblem[] {
+  const references = unusedReferences(columns, selection);
+  return references.length > 0 ? references : totalsOfSimilarRows(columns, selection.sold);
+}
+
+/** Finds the unused columns whose values all identify rows that have no stock of their own or are not for sale. */
+function unusedReferences(columns: ToyColumns, { all, sold }: RowSelection): readonly ToyProblem[] {
+  const { header, roles, dismissed, empty } = columns;
+  if (roles.has('parent')) return [];
+  const rows = all.map(({ row }) => row);
+  const isSold = new Set(sold.map(({ row }) => row));
+  const keys = keyIndexes(header, rows, roles.get('name')?.[0] ?? -1);
+  const decided = new Set([...[...roles.values()].flat(), ...dismissed, ...empty]);
+  return [...header.cells.keys()].flatMap((offset) => {
+    const resolves = (key: string): boolean =>
+      key === '' || keys.some((index) => index.offset !== offset && index.rows.has(key));
+    if (decided.has(offset) || !rows.every((row) => resolves(keyIn(row, offset)))) return [];
+    const references = referencesIn(rows, offset, keys);
+    const families = [...groupBy(references.keys(), (row) => references.get(row) as Row)];
+    const suspects = families.filter(([parent, variants]) => {
+      const stock = stockOf(parent, columns);
+      const isParent = !isSold.has(parent) || !stock || stock === totalOf(variants, columns);
+      return isParent && !references.has(parent) && variants.some((row) => isSold.has(row));
+    });
+    const [first] = suspects;
+    // Small numbers, such as an age, often equal an id by chance.
+    const isNumeric = [...references.keys()].every((row) => /^\d+$/.test(keyIn(row, offset)));
+    if (first === undefined || (isNumeric && suspects.length < families.length)) return [];
+    return {
+      where: `${describe(first[0], columns)} looks like the parent of ${linesOf(first[1])}, because the column ${header.quoted(offset)} refers to it`,
+      wanted: 'decided with --column "product=COLUMN" if that column names the parent, or else with --ignore "COLUMN"',
+    };
+  });
+}
+
+/** Finds the rows whose name or identifier starts those of other rows, and that look like a summary of them. */
+function totalsOfSimilarRows(columns: ToyColumns, sold: readonly ProductRow[]): readonly ToyProblem[] {
+  const { header, roles } = columns;
+  const knownOptions = [optionHeader, variantNameHeader].flatMap((known) => header.matching(known));
+  const candidates = sold.filter(
+    ({ row, kind }) =>
+      kind === 'product' &&
+      cellOf(row, columns, 'name') !== '' &&
+      // A shop system gives a real variant such an option, whatever its stock is.
+      knownOptions.every((offset) => !row.cells[offset]) &&
+      // The store's own export has three columns and no parents, and must always be accepted.
+      (header.cells.length > 3 || stockOf(row, columns) === undefined),
+  );
+  const toyName = (each: ProductRow): string => Object.values(toyNameOf(each, columns)).join('');
+  const summaryAmong = summaryFinder(columns);
+  const problems = new Map<Row, ToyProblem>();
+  for (const offset of [...(roles.get('name') ?? []), ...header.matching(identifierHeader).slice(0, 3)]) {
+    const keyOf = (each: ProductRow): string => inheritedCell(each, offset).slice(0, prefixLengthMax).toLowerCase();
+    const byKey = groupBy(candidates, keyOf);
+    const similar = new Map<string, ProductRow[]>();
+    for (const each of sold) {
+      const key = keyOf(each);
+      for (const { index } of key.matchAll(/(?<=[\p{L}\p{N}])(?![\p{L}\p{N}])/gu))
+        if (byKey.has(key.slice(0, index))) addToGroup(similar, key.slice(0, index), each);
+    }
+    for (const [key, family] of similar) {
+      if (family.length < 2) continue;
+      const rows = family.map(({ row }) => row);
+      const parent = summaryAmong(rows, byKey.get(key) ?? []);
+      // Rows with the same name are reported as duplicates, with the option that distinguishes them.
+      if (parent === undefined || new Set(family.map(toyName)).size < family.length) continue;
+      const stock = stockOf(parent, columns) ? 'their total stock' : 'no stock';
+      problems.set(parent, {
+        where: `${describe(parent, columns)} looks like the parent of ${linesOf(rows.filter((row) => row !== parent))}, and has ${stock}`,
+        wanted: 'left out of the list, unless it is a toy of its own (docs/toy-lists.md#variants)',
+      });
+    }
+  }
+  return [...problems.values()];
+}
+
+/** Returns a function that finds the candidate that has the total stock of the other rows, or none. */
+function summaryFinder(
+  columns: ToyColumns,
+): (rows: readonly Row[], candidates: readonly ProductRow[]) => Row | undefined {
+  const options = describingOptions(columns);
+  const optionLike = columns.header.matching(optionLikeHeader);
+  return (rows, candidates) => {
+    const total = totalOf(rows, columns);
+    const stockedCount = rows.filter((row) => (stockOf(row, columns) ?? 0) > 0).length;
+    const hasOneName = rows.filter((row) => cellOf(row, columns, 'name') !== '').length === 1;
+    const emptyOnce = optionLike.filter((offset) => rows.filter(({ cells }) => !cells[offset]).length === 1);
+    return candidates.find(({ row }) => {
+      const stock = stockOf(row, columns);
+      // A row that alone lacks a colour or a size needs less evidence from its stock.
+      if (emptyOnce.some((offset) => !row.cells[offset])) return !stock || stock * 2 === total;
+      if (!hasOneName && options.some((offset) => row.cells[offset])) return false;
+      return stock === undefined ? stockedCount >= 2 : stockedCount >= 3 && stock * 2 === total;
+    })?.row;
+  };
+}
+
+function describe(row: Row, columns: ToyColumns): string {
+  return `line ${row.line}: ${quoted(cellOf(row, columns, 'name'))}`;
+}
+
+function totalOf(rows: readonly Row[], columns: ToyColumns): number {
+  return rows.reduce((sum, row) => sum + (stockOf(row, columns) ?? 0), 0);
+}

@@ -1,0 +1,91 @@
+import { productsMax, type ToyListOptions, type ToyListReading } from '@toystore/contracts';
+import { parentsWithOwnStock, suspectedParents } from '../ambiguities/doubtful-parents.js';
+import { type ListOptions, readListOptions } from '../table/list-options.js';
+import { listReading } from './list-reading.js';
+import { decodeList } from '../encoding/list-text.js';
+import { selectRows } from '../rows/rows-for-sale.js';
+import { assignColumns } from '../table/toy-columns.js';
+import { ToyFigures } from '../rows/toy-figures.js';
+import { readToyRows, type Toy } from '../rows/toy-rows.js';
+import { findToyTable } from '../table/toy-table.js';
+import { clipped, ToyListError, type ToyProblem } from '../toys-problem.js';
+import { undecidedColumns } from '../ambiguities/undecided-columns.js';
+
+export type { Toy } from '../rows/toy-rows.js';
+
+/** A list that cannot be used. It has a `reading` if its columns could be assigned. */
+export interface InvalidList {
+  readonly kind: 'invalid';
+  readonly problems: readonly ToyProblem[];
+  readonly reading?: ToyListReading;
+}
+
+export type ParsedList =
+  { readonly kind: 'valid'; readonly toys: readonly Toy[]; readonly reading: ToyListReading } | InvalidList;
+
+interface ParseOptions {
+  /** The encoding of the bytes. By default it is detected. */
+  readonly encoding?: string | undefined;
+  readonly options?: ToyListOptions;
+}
+
+/** The maximum number of problems that are listed. */
+const problemsMax = 25;
+/** The row limit exceeds the product limit, because an export also has rows for images, drafts and parent products. */
+const rowsMax = 5 * productsMax;
+
+/**
+ * Reads a toy list from the bytes or the text of a CSV file. The list is invalid as a whole if a row cannot be read, or
+ * if an unused column could change what is sold and no option decides about it.
+ */
+export function parseToys(list: Uint8Array | string, { encoding, options = {} }: ParseOptions = {}): ParsedList {
+  try {
+    const text = typeof list === 'string' ? list.replace(/^\ufeff/, '') : decodeList(list, encoding);
+    return readToys(text.replace(/\r\n?/g, '\n'), readListOptions(options));
+  } catch (error) {
+    if (error instanceof ToyListError) return { kind: 'invalid', problems: error.problems };
+    throw error;
+  }
+}
+
+function readToys(text: string, options: ListOptions): ParsedList {
+  const { header, rows, above } = findToyTable(text, rowsMax, options);
+  const columns = assignColumns(header, rows, options);
+  const selection = selectRows(rows, columns);
+  if (selection.sold.length > productsMax)
+    throw new ToyListError({
+      where: `more than ${productsMax} products`,
+      wanted: `a list of 1 to ${productsMax} products`,
+    });
+  const titles = above.map(({ line, cells }) => ({
+    line,
+    name: clipped(cells.find((cell) => cell !== '') ?? ''),
+    reason: 'it is above the header',
+  }));
+  const skipped = [...titles, ...selection.skipped];
+  const suspected = options.ignoreOthers ? [] : suspectedParents(columns, selection);
+  const undecided = [
+    ...parentsWithOwnStock(columns, selection),
+    ...(options.ignoreOthers || suspected.length > 0 ? suspected : undecidedColumns(columns, selection)),
+  ];
+  if (undecided.length > 0)
+    return { kind: 'invalid', problems: shortened(undecided), reading: listReading(columns, { skipped }) };
+
+  const figures = new ToyFigures(selection.sold, columns, options);
+  const { toys, problems, ...read } = readToyRows(selection.sold, { columns, figures, options });
+  const findings = { skipped: [...skipped, ...read.skipped], adjusted: read.adjusted, currency: figures.currency };
+  const reading = listReading(columns, findings);
+  if (problems.length > 0) return { kind: 'invalid', problems: shortened(problems), reading };
+  if (toys.length > 0) return { kind: 'valid', toys, reading };
+  const problem = { where: 'every row is skipped', wanted: 'a list with at least one toy for sale' };
+  return { kind: 'invalid', problems: [problem], reading };
+}
+
+/** The summary of the omitted problems keeps their choices, because they may be the only ones of their kind. */
+function shortened(problems: readonly ToyProblem[]): readonly ToyProblem[] {
+  if (problems.length <= problemsMax) return problems;
+  const rest = problems.slice(problemsMax);
+  const choices = new Map(rest.flatMap((problem) => problem.choices ?? []).map((choice) => [choice.options, choice]));
+  const summary = { where: `${rest.length} more like these`, wanted: 'fixed as well' };
+  return [...problems.slice(0, problemsMax), { ...summary, choices: [...choices.values()].slice(0, problemsMax) }];
+}

@@ -1,0 +1,127 @@
+import { parseProductName, productNameLengthMax, productNameRule, type RowRemark } from '@toystore/contracts';
+import { identifierHeader, optionLikeHeader } from '../table/column-words.js';
+import { groupBy } from '../group-by.js';
+import type { ListOptions } from '../table/list-options.js';
+import type { ProductRow } from '../table/product-rows.js';
+import { isTotalRow } from './total-row.js';
+import { cellOf, type ToyColumns } from '../table/toy-columns.js';
+import type { ToyFigures } from './toy-figures.js';
+import { isTooLong, shortenedNames, toyNameOf } from './toy-name.js';
+import { type Choice, clipped, quoted, type ToyProblem } from '../toys-problem.js';
+
+/** One toy of a list. */
+export interface Toy {
+  readonly name: string;
+  readonly quantity: number;
+  readonly priceCents: number;
+}
+
+export interface ToyRows {
+  readonly toys: Toy[];
+  readonly problems: ToyProblem[];
+  readonly skipped: RowRemark[];
+  /** The rows whose toy differs from what their cells say. */
+  readonly adjusted: RowRemark[];
+}
+
+const shorten: Choice = {
+  options: '--long-names shorten',
+  effect: `shorten names to ${productNameLengthMax} characters`,
+};
+
+/** Turns the rows that are for sale into toys, and collects the problems of all rows. */
+export function readToyRows(
+  rows: readonly ProductRow[],
+  { columns, figures, options }: { columns: ToyColumns; figures: ToyFigures; options: ListOptions },
+): ToyRows {
+  const result: ToyRows = { toys: [], problems: [], skipped: [], adjusted: [] };
+  const parts = rows.map((row) => toyNameOf(row, columns));
+  const fullNames = parts.map(({ product, suffix }) => product + suffix);
+  const names = options.longNames === 'shorten' ? shortenedNames(parts) : fullNames;
+  const lineOfName = new Map<string, number>();
+  const distinguishing = distinguishingChoices(rows, fullNames, columns);
+
+  for (const [offset, each] of rows.entries()) {
+    const { line } = each.row;
+    const text = names[offset] ?? '';
+    const remark = (reason: string): RowRemark => ({ line, name: clipped(text), reason });
+    if (options.longNames === 'skip' && isTooLong(text)) {
+      result.skipped.push(remark(`its name is longer than ${productNameLengthMax} characters (--long-names)`));
+      continue;
+    }
+    const name = parseProductName(text);
+    const quantity = figures.quantityOf(each);
+    const price = figures.priceOf(each);
+    const cells = {
+      name: cellOf(each.row, columns, 'name'),
+      quantity: cellOf(each.row, columns, 'quantity'),
+      price: cellOf(each.row, columns, 'price'),
+    };
+    const problems: ToyProblem[] = [];
+    const sums = { quantity: quantity.value, priceCents: price.value };
+    // A row without a name or options of its own may be a total, although it inherits the name above it.
+    const ownName = parts[offset]?.suffix === '' ? cells.name : text;
+    if (offset === rows.length - 1 && isTotalRow({ ...cells, name: ownName }, sums, result.toys)) {
+      const where = `line ${line}: ${quoted(Object.values(cells).join(','))} looks like the total of the list`;
+      problems.push({ where, wanted: 'left out; if it is a toy, give it another name or move it up' });
+    } else if (cells.quantity === '' && cells.price === '' && price.problem !== undefined) {
+      const where = `line ${line}: ${quoted(text)} without quantity and price`;
+      problems.push({ where, wanted: 'a toy with both, or left out' });
+    } else {
+      const where = `line ${line}: name ${quoted(columns.isPlain ? cells.name : text)}`;
+      const earlier = name === undefined ? undefined : lineOfName.get(name);
+      if (name === undefined) {
+        const choices = text === '' ? distinguishing : isTooLong(text) ? [shorten] : [];
+        problems.push({ where, wanted: productNameRule, choices });
+      }
+      if (earlier !== undefined)
+        problems.push({ where, wanted: `different from that of line ${earlier}`, choices: distinguishing });
+      problems.push(...[quantity.problem, price.problem].filter((problem) => problem !== undefined));
+    }
+
+    const [problem] = problems;
+    if (problem !== undefined && options.skipInvalid) {
+      result.skipped.push(remark(`${problem.where.replace(/^line \d+: /, '')} must be ${problem.wanted}`));
+      continue;
+    }
+    if (name !== undefined && !lineOfName.has(name)) lineOfName.set(name, line);
+    result.problems.push(...problems);
+    if (problem !== undefined || name === undefined || quantity.value === undefined || price.value === undefined)
+      continue;
+    result.toys.push({ name, quantity: quantity.value, priceCents: price.value });
+    if (text !== fullNames[offset]) result.adjusted.push(remark('its name is shortened'));
+    if (each.kind === 'variant' && each.ancestors.length === 0)
+      result.adjusted.push(
+        remark('its product is not in the list, so it is sold whatever the status of that product is'),
+      );
+    if (quantity.note !== undefined) result.adjusted.push(remark(quantity.note));
+  }
+  return result;
+}
+
+/** Suggests the columns, such as the colour, in which rows with the same name or without a name differ. */
+function distinguishingChoices(
+  rows: readonly ProductRow[],
+  names: readonly string[],
+  { header, roles }: ToyColumns,
+): readonly Choice[] {
+  const excluded = [...[...roles.values()].flat(), ...header.matching(identifierHeader)];
+  const groups = [...groupBy(rows.entries(), ([index]) => names[index])];
+  const differs = (offset: number): boolean =>
+    groups.some(([name, group]) => {
+      const cells = group.map(([, { row }]) => row.cells[offset] ?? '');
+      return cells.some((cell) => cell !== (name === '' ? '' : cells[0]));
+    });
+  const offsets = header
+    .matching(optionLikeHeader)
+    .filter((offset) => !excluded.includes(offset))
+    .slice(0, 4)
+    .filter(differs);
+  if (offsets.length === 0) return [];
+  return [
+    {
+      options: offsets.map((offset) => header.option('column', offset, { role: 'option' })).join(' '),
+      effect: `append ${offsets.map((offset) => header.quoted(offset)).join(' and ')} to each name`,
+    },
+  ];
+}
