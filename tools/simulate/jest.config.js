@@ -1,6 +1,6 @@
 export default {
   displayName: 'simulate',
   preset: '../../jest.preset.js',
-  // Hundreds of schedules take a while on a busy machine; none waits for time to pass.
+  // Hundreds of schedules take a while on a busy machine. No test sleeps.
   testTimeout: 600_000,
 };

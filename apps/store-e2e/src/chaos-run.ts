@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type ChaosOptions, type ChaosReport, runChaos, type Victim } from '@toystore/simulate';
+import { type ChaosOptions, type ChaosReport, runChaos, type Victim } from '@toystore/chaos';
 
 export interface ChaosCase {
   readonly title: string;

@@ -3,7 +3,7 @@ import { afterEach, describe, expect, it } from '@jest/globals';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { runCoherence } from '@toystore/simulate';
+import { runCoherence } from '@toystore/chaos';
 import { findFreeBasePort, portBlock } from '@toystore/lab';
 import { CatalogGate } from './catalog-gate.js';
 import { startStoreUnderTest, until, type StoreUnderTest } from './store-under-test.js';

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { hasEtcd, hasPostgres, startEtcd, startPostgres, type TestServer } from '@quorumkit/leader/internal/testing';
-import { runCoherence } from '@toystore/simulate';
+import { runCoherence } from '@toystore/chaos';
 import { type ChaosCase, chaosRun } from './chaos-run.js';
 import { Shoppers } from './shoppers.js';
 import { startStoreUnderTest, type StoreUnderTest, toys, until } from './store-under-test.js';

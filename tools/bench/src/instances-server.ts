@@ -1,6 +1,6 @@
 import { createKeyv } from '@keyv/redis';
 import { Controller, Get, Param, Put } from '@nestjs/common';
-import { PriceTable, servePrices } from '@toystore/simulate/instances';
+import { PriceTable, servePrices } from '@toystore/chaos/instances';
 import { createCache } from 'cache-manager';
 
 @Controller('uncached')

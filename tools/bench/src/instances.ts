@@ -1,5 +1,5 @@
 import { hasPostgres } from '@quorumkit/leader/internal/testing';
-import { PriceFleet } from '@toystore/simulate/instances';
+import { PriceFleet } from '@toystore/chaos/instances';
 import { median, round, spread } from './figures.js';
 import type { Measurement } from './measurement.js';
 import { hitMicros, timePhase, warmUp, warmUpChanges, type Phase } from './price-phases.js';

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { PriceTraffic, type PriceFleet, type TrafficOptions } from '@toystore/simulate/instances';
+import { PriceTraffic, type PriceFleet, type TrafficOptions } from '@toystore/chaos/instances';
 import { cpuMicrosOf } from './cpu-time.js';
 import { median } from './figures.js';
 

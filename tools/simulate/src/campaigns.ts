@@ -11,13 +11,9 @@ import { requestMutants } from './jobs/request-mutants.js';
 import { knownLeaderBugs, knownOrderBugs, knownRaftBugs } from './known-bugs/subjects.js';
 import { leaderMutants } from './leader/mutants/leader-mutants.js';
 import { leaderPromises } from './leader/promises.js';
-import { coherenceMutants } from './live/coherence/coherence-mutants.js';
-import { livePromises, storedPromises } from './live/promises.js';
 import { orderRules } from './orders/checks/order-rule.js';
 import { orderMutants } from './orders/mutants/order-mutants.js';
 import { raftMutants } from './raft/mutants/raft-mutants.js';
-import { maelstromPromises } from './maelstrom/promises.js';
-import { ownRaftPromises } from './own-raft/promises.js';
 import { raftPromises } from './raft/promises.js';
 
 /** Every way in which the code is put under faults. A new campaign is a new entry: see docs/testing.md. */
@@ -107,68 +103,6 @@ export const campaigns: readonly Campaign[] = [
     promises: instancePromises,
     mutants: instanceMutants,
     simulation: async () => (await import('./instances/simulation.js')).simulation,
-  },
-  {
-    name: 'instances-live',
-    sentence: 'Checks every response of five instances on one PostgreSQL database for a stale price.',
-    world: 'live',
-    faults: 'crashes, pauses and partitions of leaders and followers',
-    shoppers: 'four writers, and readers at every instance',
-    promises: { Acknowledged: instancePromises.Acknowledged },
-    mutants: [],
-    command: async (command) => (await import('./instances/live/live-command.js')).define(command),
-  },
-  {
-    name: 'chaos',
-    sentence: 'Shoppers order from a store whose processes are killed.',
-    world: 'live',
-    faults: 'crashes; optionally pauses, partitions and faulty disks',
-    shoppers: 'read, order, and retry with the same idempotency key',
-    promises: livePromises,
-    mutants: [],
-    command: async (command) => (await import('./live/live-commands.js')).defineChaos(command),
-  },
-  {
-    name: 'coherence',
-    sentence: 'Checks every response of every frontend for stale stock.',
-    world: 'live',
-    faults: 'crashes, pauses and partitions of the catalog and the frontends',
-    shoppers: 'one buyer per product, and readers at every frontend',
-    promises: livePromises,
-    mutants: coherenceMutants,
-    command: async (command) => (await import('./live/live-commands.js')).defineCoherence(command),
-    hunt: async (mutant) => (await import('./live/live-actions.js')).huntWithReaders(mutant),
-  },
-  {
-    name: 'evaluate',
-    sentence:
-      'Measures latency with and without the cache and while replicas are killed. Writes an HTML report and JSON.',
-    world: 'live',
-    faults: 'crashes of order replicas',
-    shoppers: 'the same as in `npm run client`',
-    promises: storedPromises,
-    mutants: [],
-    command: async (command) => (await import('./evaluation/cli/evaluate-command.js')).defineEvaluate(command),
-  },
-  {
-    name: 'own-raft',
-    sentence: 'Your own Raft in TypeScript; the verdict names the rule that broke.',
-    world: 'virtual',
-    faults: 'directed scenarios for figure 2 of the paper, and the faults of `raft` that it has to survive',
-    shoppers: 'the same as in `raft`, without reads',
-    promises: ownRaftPromises,
-    mutants: [],
-    command: async (command) => (await import('./own-raft/own-raft-command.js')).define(command),
-  },
-  {
-    name: 'maelstrom',
-    sentence: "Your own program in any language that speaks Maelstrom's protocol (lin-kv).",
-    world: 'live',
-    faults: 'partitions, pauses, lost and delayed messages; optionally duplicates and crashes',
-    shoppers: 'three clients per node that read, write and compare-and-set',
-    promises: maelstromPromises,
-    mutants: [],
-    command: async (command) => (await import('./maelstrom/maelstrom-command.js')).define(command),
   },
 ];
 

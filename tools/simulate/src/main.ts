@@ -1,11 +1,12 @@
 import { CommanderError } from 'commander';
-import { programFor } from './command-line/program.js';
+import { pluginsFor, programFor } from './command-line/program.js';
 import { UsageError } from './command-line/usage-error.js';
 import { StaleAnchorError } from './mutants/plant.js';
 
 // 1 means that something was found; a wrong command line ends with 2.
 try {
-  await (await programFor(process.argv.slice(2))).parseAsync();
+  const args = process.argv.slice(2);
+  await (await programFor(args, await pluginsFor(args))).parseAsync();
 } catch (error) {
   if (error instanceof CommanderError) process.exitCode = error.exitCode === 0 ? 0 : 2;
   else if (error instanceof UsageError || error instanceof StaleAnchorError) {

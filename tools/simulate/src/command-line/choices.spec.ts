@@ -9,7 +9,7 @@ describe('a choice on the command line', () => {
   const mutants = campaigns.flatMap((campaign) => campaign.mutants);
 
   it.each([
-    ['a name that is also a part of others', 'lease', ['lease']],
+    ['a name that is also a part of others', 'sent-before-durable', ['sent-before-durable']],
     ['several names', 'quorum-of-half,no-pre-vote', ['quorum-of-half', 'no-pre-vote']],
     ['a part of names', 'watermark', ['no settled watermark', 'watermark passes open intents']],
     ['an earlier name', 'till forgets keys', ['session forgets keys']],

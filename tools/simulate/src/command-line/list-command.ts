@@ -1,13 +1,13 @@
 import { Command } from 'commander';
 import type { Campaign } from '../campaign/campaign.js';
-import { campaignCalled, campaigns } from '../campaigns.js';
+import { campaignCalled } from '../campaigns.js';
 
-export function listCommand(): Command {
+export function listCommand(campaigns: readonly Campaign[]): Command {
   return new Command('list')
     .description('Lists the campaigns.')
     .argument('[campaign]', 'show only this campaign, with its guarantees and planted bugs')
     .action((name: string | undefined) => {
-      console.log((name === undefined ? campaigns.flatMap(summaryOf) : detailsOf(campaignCalled(name))).join('\n'));
+      console.log((name === undefined ? campaigns.flatMap(summaryOf) : detailsOf(campaignCalled(name, campaigns))).join('\n'));
     });
 }
 

@@ -1,18 +1,27 @@
 import { Command } from 'commander';
 import { replayCommand } from '../campaign/replay.js';
 import { defineSchedules } from '../campaign/schedules-command.js';
-import { campaigns } from '../campaigns.js';
+import { campaigns as ownCampaigns } from '../campaigns.js';
 import { knownBugsCommand } from '../known-bugs/known-bugs-command.js';
 import { mutantsCommands } from '../mutants/mutants-command.js';
-import { playCommand } from '../recording/play-command.js';
-import { rulesCommand } from '../rules/rules-command.js';
+import { loadPlugin, type Plugin } from '../plugins.js';
 import { unknown } from './choices.js';
 import { listCommand } from './list-command.js';
 
-/** A command for each campaign, and those that work on all. When the arguments name one, no other is loaded. */
-export async function programFor(args: readonly string[]): Promise<Command> {
-  const asked = args[0] === 'help' ? args[1] : args[0];
-  const isAsked = (command: Command): boolean => [command.name(), ...command.aliases()].some((name) => name === asked);
+/** Loads the plugins, unless the arguments name a command that works without them. */
+export async function pluginsFor([name = '']: readonly string[]): Promise<readonly Plugin[]> {
+  const standalone = [
+    ...ownCampaigns.flatMap(({ name, aliases = [] }) => [name, ...aliases]),
+    ...['replay', 'known-bugs', 'leader-mutants', 'cache-mutants'],
+  ];
+  return standalone.includes(name) ? [] : [await loadPlugin('chaos'), await loadPlugin('teach')];
+}
+
+/** Builds the command line. If the arguments name a campaign, the code of the other campaigns is not loaded. */
+export async function programFor(args: readonly string[], plugins: readonly Plugin[] = []): Promise<Command> {
+  const campaigns = [...ownCampaigns, ...plugins.flatMap((plugin) => plugin.campaigns)];
+  const requested = args[0] === 'help' ? args[1] : args[0];
+  const isRequested = (command: Command): boolean => [command.name(), ...command.aliases()].some((name) => name === requested);
   const program = new Command('simulate')
     .description(
       'Runs the code under injected faults. Exit code 1 if a guarantee was violated, 2 for an invalid command line.',
@@ -26,24 +35,23 @@ export async function programFor(args: readonly string[]): Promise<Command> {
       .command(campaign.name)
       .aliases(campaign.aliases ?? [])
       .description(campaign.sentence);
-    if (asked !== undefined && !isAsked(command)) continue;
+    if (requested !== undefined && !isRequested(command)) continue;
     await (campaign.command === undefined ? defineSchedules(command, campaign) : campaign.command(command));
   }
 
   program.commandsGroup('Commands:');
   const tools = [
-    listCommand(),
-    rulesCommand(),
-    playCommand(),
+    listCommand(campaigns),
+    ...plugins.flatMap((plugin) => plugin.commands?.() ?? []),
     replayCommand(),
-    ...mutantsCommands(),
+    ...mutantsCommands(campaigns),
     knownBugsCommand(),
   ];
   for (const tool of tools) program.addCommand(tool.copyInheritedSettings(program));
 
-  if (asked !== undefined && !asked.startsWith('-') && !program.commands.some(isAsked)) {
+  if (requested !== undefined && !requested.startsWith('-') && !program.commands.some(isRequested)) {
     const names = program.commands.map((command) => command.name());
-    throw unknown('campaign or command', asked, names);
+    throw unknown('campaign or command', requested, names);
   }
   return program;
 }

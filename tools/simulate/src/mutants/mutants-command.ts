@@ -1,7 +1,7 @@
 import { Command } from 'commander';
 import type { Campaign, Catch } from '../campaign/campaign.js';
 import { runCampaign } from '../campaign/run-campaign.js';
-import { campaignCalled, campaigns } from '../campaigns.js';
+import { campaignCalled } from '../campaigns.js';
 import { seedNumber, wholeNumber } from '../command-line/numbers.js';
 import { UsageError } from '../command-line/usage-error.js';
 import { chooseMutants } from './choose.js';
@@ -21,30 +21,32 @@ interface Quarry {
 }
 
 /** `mutants`, and its short forms for single campaigns. */
-export function mutantsCommands(): readonly Command[] {
+export function mutantsCommands(campaigns: readonly Campaign[]): readonly Command[] {
+  const test = (names: readonly string[], options: MutantsOptions): Promise<void> =>
+    huntAll(quarriesOf(campaigns, names, options.only ?? ''), options);
   return [
     withOptions('mutants', 300)
       .alias('zoo')
       .description('Plants bugs one at a time and lists what catches each. Exit code 1 if a bug is not caught.')
       .argument('[campaigns...]', 'names of campaigns, or "all"', ['raft'])
-      .action(huntAll),
+      .action(test),
     withOptions('leader-mutants', 300)
       .alias('leader-zoo')
       .description('Short for: mutants leader')
-      .action((options: MutantsOptions) => huntAll(['leader'], options)),
+      .action((options: MutantsOptions) => test(['leader'], options)),
     withOptions('order-mutants', 200)
       .alias('order-zoo')
       .description('Short for: mutants orders')
-      .action((options: MutantsOptions) => huntAll(['orders'], options)),
+      .action((options: MutantsOptions) => test(['orders'], options)),
     withOptions('cache-mutants', 400)
       .description('Short for: mutants cache, or mutants cache-modules')
       .argument('[what]', 'a number of schedules, or "modules"')
       .argument('[text]', 'as --only')
       .action((what: string | undefined, text: string | undefined, options: MutantsOptions) => {
         const only = text ?? options.only;
-        if (what === 'modules') return huntAll(['cache-modules'], { ...options, only });
+        if (what === 'modules') return test(['cache-modules'], { ...options, only });
         const schedules = Number(what ?? options.schedules);
-        if (Number.isSafeInteger(schedules) && schedules > 0) return huntInCache({ ...options, only, schedules });
+        if (Number.isSafeInteger(schedules) && schedules > 0) return test(['cache'], { ...options, only, schedules }).then(() => checkUnchangedCache({ ...options, schedules }));
         throw new UsageError(`"modules" or a number of schedules from 1 is needed, got ${what}. Nothing was run.`);
       }),
   ];
@@ -65,8 +67,7 @@ function withOptions(name: string, schedules: number): Command {
     .option('--markdown', 'print a Markdown table');
 }
 
-async function huntAll(names: readonly string[], options: MutantsOptions): Promise<void> {
-  const quarries = quarriesOf(names, options.only ?? '');
+async function huntAll(quarries: readonly Quarry[], options: MutantsOptions): Promise<void> {
   process.exitCode = 1;
   for (const campaign of new Set(options.control ? quarries.map((each) => each.campaign) : [])) {
     const mutants = quarries.filter((each) => each.campaign === campaign).map(({ mutant }) => mutant);
@@ -93,8 +94,7 @@ async function huntAll(names: readonly string[], options: MutantsOptions): Promi
 }
 
 /** The unchanged cache must pass the same schedules, in both of its models. */
-async function huntInCache(options: MutantsOptions): Promise<void> {
-  await huntAll(['cache'], options);
+async function checkUnchangedCache(options: MutantsOptions): Promise<void> {
   for (const variant of options.control ? ['store', 'ledger'] : []) {
     const range = { first: options.seed, count: options.schedules, repeatEvery: Infinity, variant };
     const [failure] = (await runCampaign('cache', range, options)).failures;
@@ -104,7 +104,7 @@ async function huntInCache(options: MutantsOptions): Promise<void> {
   }
 }
 
-function quarriesOf(names: readonly string[], only: string): readonly Quarry[] {
+function quarriesOf(campaigns: readonly Campaign[], names: readonly string[], only: string): readonly Quarry[] {
   const hunting = campaigns.filter(({ mutants }) => mutants.length > 0);
   const chosen = new Set(
     names.flatMap((name) => (name === 'all' ? hunting : campaignCalled(name, hunting, 'campaign with planted bugs'))),

@@ -3,7 +3,6 @@ import { readFileSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { describe, expect, it } from '@jest/globals';
-import { runTool } from '../testing/run-tool.js';
 import { inWorkspace } from '../workspace.js';
 import { plant, withMutant } from './plant.js';
 
@@ -38,17 +37,5 @@ describe('a planted bug', () => {
 
     expect(stdout).toBe('bug\n'.repeat(3));
     expect(readFileSync(path, 'utf8')).toBe(before);
-  });
-
-  it('that nothing catches is said to survive', async () => {
-    const hunted = await runTool(['mutants', '--schedules', '0', '--only', 'session-table-not-in-snapshot']);
-
-    expect(hunted).toMatchObject({ exitCode: 1, output: expect.stringContaining('SURVIVES') });
-  });
-
-  it('is run by --without, which succeeds when a promise breaks', async () => {
-    const run = await runTool(['cache', '--replay', '2', '--without', 'serves entries without a lease']);
-
-    expect(run).toMatchObject({ exitCode: 0, output: expect.stringContaining('BROKEN: Fresh Reads') });
   });
 });

@@ -3,7 +3,7 @@ import { drawOrderPlan } from './schedule/draw-order-plan.js';
 import { runOrderPlan } from './schedule/run-order-plan.js';
 import { runTool } from '../testing/run-tool.js';
 
-// `orders.prove.spec.ts` runs hundreds of schedules of every variant, and the faults at named points.
+// apps/simulate-e2e runs hundreds of schedules of every variant, and the faults at named points.
 describe('random schedules', () => {
   it('keep every promise for the first 20 seeds', async () => {
     const { exitCode, complaints } = await runTool(['orders', '--schedules', '20']);

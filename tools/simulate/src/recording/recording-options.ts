@@ -4,8 +4,8 @@ import { dirname, resolve } from 'node:path';
 import { type Recording, writeRecording } from '@toystore/contracts/recording';
 import { type Command, InvalidArgumentError } from 'commander';
 import { UsageError } from '../command-line/usage-error.js';
+import { loadPlugin } from '../plugins.js';
 import { Recorder } from './recorder.js';
-import { watch } from './watch.js';
 
 export interface RecordingOptions {
   readonly record?: string | undefined;
@@ -34,7 +34,7 @@ export function recorderFor(options: RecordingOptions): Recorder | undefined {
 export async function deliverRecording(recording: Recording, options: RecordingOptions): Promise<void> {
   const text = writeRecording(recording);
   if (options.record !== undefined) await saveRecording(options.record, text);
-  if (options.watch === true) await watch({ recording: text });
+  if (options.watch === true) await (await loadPlugin('teach')).watch({ recording: text });
 }
 
 /** @throws UsageError */

@@ -1,0 +1,6 @@
+export default {
+  displayName: 'simulate-e2e',
+  preset: '../../jest.preset.js',
+  // Hundreds of schedules take a while on a busy machine. No test sleeps.
+  testTimeout: 600_000,
+};

@@ -1,0 +1,14 @@
+import { expect, it } from '@jest/globals';
+import { runTool } from '@toystore/simulate/testing/run-tool';
+
+it('keeps every promise about jobs in 2,000 random schedules, which bring about every outcome', async () => {
+  const { exitCode, text } = await runTool(['jobs', '--schedules', '2000', '--seed', '1']);
+
+  expect({ exitCode, text }).toMatchObject({ exitCode: 0 });
+  for (const outcome of ['done', 'interrupted', 'no leader', 'too late', 'still running', 'paused', 'another release'])
+    expect(text).toContain(outcome);
+}, 300_000);
+
+it('runs a job without catch-up after the clock of its leader was set back by hours', async () => {
+  expect(await runTool(['jobs', '--schedules', '1', '--seed', '44333'])).toMatchObject({ exitCode: 0 });
+});

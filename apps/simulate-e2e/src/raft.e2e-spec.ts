@@ -1,0 +1,28 @@
+import { describe, expect, it } from '@jest/globals';
+import { runTool } from '@toystore/simulate/testing/run-tool';
+
+type Totals = Record<'schedules' | 'repeated' | 'operations', number> &
+  Record<'faults' | 'events', Record<string, number>>;
+
+// SIMULATE_SCHEDULES and SIMULATE_SEED select other schedules.
+const schedules = Number(process.env['SIMULATE_SCHEDULES'] ?? 10_000);
+const seed = process.env['SIMULATE_SEED'] ?? '1';
+
+describe('a campaign', () => {
+  it(`of ${schedules} schedules breaks nothing, and each of them is full of faults and work`, async () => {
+    const { exitCode, output } = await runTool(['run', '--schedules', String(schedules), '--seed', seed, '--workers', '2', '--json']);
+    const { totals, failures } = JSON.parse(output.split('\n')[0] ?? '') as { totals: Totals; failures: unknown };
+    const faults = Object.values(totals.faults).reduce((sum, count) => sum + count, 0);
+
+    expect(failures).toEqual([]);
+    expect(exitCode).toBe(0);
+    expect(totals.schedules).toBe(schedules);
+    expect(totals.repeated).toBeGreaterThanOrEqual(Math.floor(schedules / 100));
+    // A fast schedule in which nothing happens is worth nothing.
+    expect(faults / schedules).toBeGreaterThan(30);
+    expect(totals.operations / schedules).toBeGreaterThan(60);
+    expect((totals.events['becameLeader'] ?? 0) / schedules).toBeGreaterThan(2);
+    expect(totals.events['snapshotInstalled']).toBeGreaterThan(0);
+    expect(totals.events['logTruncated']).toBeGreaterThan(0);
+  }, 3_600_000);
+});

@@ -1,0 +1,80 @@
+import { mutantCalled } from '@toystore/simulate/mutants/choose';
+import { plant } from '@toystore/simulate/mutants/plant';
+import { products } from '../chaos-store.js';
+import { type LiveCampaign, type LiveOptions, type LiveVerdict, runLive } from '../live-run.js';
+import { shop } from '../shopping/shopper.js';
+import { ChangeClock } from './change-clock.js';
+import { coherenceMutants } from './coherence-mutants.js';
+import { readProducts } from './product-reader.js';
+import { type FrontendReads, ReadTally } from './read-tally.js';
+import { watchRestocks } from './restock-watch.js';
+
+export interface CoherenceOptions extends LiveOptions {
+  /** Connections that read, spread over the frontends. */
+  readonly readers: number;
+  /** The run ends when so many answers have been checked. It fails when that takes longer than `secondsMax`. */
+  readonly reads: number;
+  readonly secondsMax: number;
+  /** Mean time from recovery to the next fault, ms. */
+  readonly meanGapMs: number;
+  /** The name of a bug that is planted in the store. */
+  readonly without?: string | undefined;
+  /** Called a few times a second with the numbers of answers that were checked, and wrong. */
+  readonly onProgress?: (checked: number, stale: number) => void;
+}
+
+export interface CoherenceReport extends LiveVerdict {
+  readonly seconds: number;
+  readonly checked: number;
+  readonly stale: number;
+  readonly byFrontend: Readonly<Record<string, FrontendReads>>;
+  readonly sales: number;
+  /** Restockings that were seen to be acknowledged. */
+  readonly restocks: number;
+}
+
+const readsUnderWay = 8;
+/** Sold out after a few seconds, and more than is usually sold while one read is under way. */
+const stock = 12;
+
+/**
+ * Readers at every frontend and one buyer a product, while catalog and frontends are killed, paused and cut off; every
+ * answer is held against the sales and restockings that were acknowledged before it was asked for.
+ * Rejects, and has started nothing, when `without` cannot be planted.
+ */
+export async function runCoherence(options: CoherenceOptions): Promise<CoherenceReport> {
+  const { readers, reads, secondsMax, meanGapMs, without } = options;
+  const tally = new ReadTally((wrong) => options.recorder?.broken('Fresh Reads', wrong));
+  const changeClock = new ChangeClock();
+  let restocks = 0;
+  const campaign: LiveCampaign = {
+    faults: { victims: ['catalog', 'frontend', 'frontend'], pauseShare: 0.33, cutShare: 0.42, meanGapMs },
+    shoppers(shopping, random) {
+      const shared = { ...shopping, products, tally, changeClock };
+      const buying = products.map((product, id) => {
+        const onSale = (): void => changeClock.noteChange(product, performance.now());
+        return shop({ ...shopping, id, random: random.split(), habit: { kind: 'buys', product, onSale } });
+      });
+      const reading = Array.from({ length: readers }, (_, id) => {
+        const frontend = shopping.frontends[id % shopping.frontends.length];
+        if (frontend === undefined) throw new RangeError('There is no frontend to read from.');
+        return readProducts({ ...shared, random: random.split(), frontend, depth: readsUnderWay });
+      });
+      return [...buying, ...reading, watchRestocks(shared).then((seen) => (restocks = seen))];
+    },
+    isDone(seconds) {
+      options.onProgress?.(tally.checked, tally.wrongCount);
+      return tally.checked >= reads || seconds > secondsMax;
+    },
+    violations() {
+      const tooFew = `Only ${tally.checked} of ${reads} reads were checked in ${secondsMax} s: too few for a verdict.`;
+      return tally.checked < reads ? [...tally.wrong, tooFew] : tally.wrong;
+    },
+  };
+  const planted = without === undefined ? {} : plant(mutantCalled(coherenceMutants, without));
+  // A line in the log for each read would be the largest part of the work.
+  const env = { ...options.env, LOG_LEVEL: 'warn', RESTOCK_INTERVAL_MS: '250', ...planted };
+  const { verdict, journal, seconds } = await runLive(campaign, { ...options, stock, env });
+  const { checked, wrongCount: stale } = tally;
+  return { ...verdict, seconds, checked, stale, byFrontend: tally.byFrontend(), sales: journal.sales.length, restocks };
+}

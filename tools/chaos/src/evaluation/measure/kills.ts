@@ -1,0 +1,61 @@
+import { lengthOf, type RunReport } from '@toystore/report';
+import { drawFaults, type Fault } from '../../faults/fault-plan.js';
+import type { Outage } from '../../faults/outage.js';
+import { Prng } from '@toystore/simulate/world/prng';
+import type { Kill, Sighting } from '../evaluation.js';
+
+/** Deaths of single replicas at random. The first one is the leader's: without it nobody would notice anything. */
+export function* drawKills(seed: number, meanGapMs: number): Generator<Fault, never> {
+  const faults = drawFaults(Prng.fromState(seed), {
+    meanGapMs,
+    victims: ['leader', 'follower'],
+    pauseShare: 0,
+    cutShare: 0,
+  });
+  yield { ...faults.next().value, victim: 'leader' };
+  return yield* faults;
+}
+
+/** What came of a death, as the shoppers and the frontend saw it. */
+export function describeKill(
+  { fault, names, fromMs, untilMs }: Outage,
+  { runs, sightings }: { readonly runs: readonly RunReport[]; readonly sightings: readonly Sighting[] },
+): Kill {
+  const [name = ''] = names;
+  const killedAtMs = Math.round(performance.timeOrigin + fromMs);
+  const backAtMs = Math.round(performance.timeOrigin + untilMs);
+  const isMeanwhile = (from: number, to: number): boolean => from < backAtMs && to > killedAtMs;
+  const pauses = runs.flatMap(({ course }) => course.pauses).filter(({ fromMs, toMs }) => isMeanwhile(fromMs, toMs));
+  const slices = runs
+    .flatMap(({ course: { startedAtMs, sliceMs, slices } }) =>
+      slices.map((slice, at) => ({ ...slice, fromMs: startedAtMs + at * sliceMs, sliceMs })),
+    )
+    .filter(({ fromMs, sliceMs, orders }) => orders > 0 && isMeanwhile(fromMs, fromMs + sliceMs));
+  return {
+    name,
+    wasLeader: fault.victim === 'leader',
+    killedAtMs,
+    startedAtMs: Math.min(killedAtMs + fault.downMs, backAtMs),
+    backAtMs,
+    withoutOrdersMs: pauses.length === 0 ? null : Math.max(...pauses.map(lengthOf)),
+    slowestOrderMs: slices.length === 0 ? null : Math.max(...slices.map(({ slowestOrderMs }) => slowestOrderMs)),
+    missedEntries: missedEntries(name, { sightings, killedAtMs, backAtMs }),
+  };
+}
+
+/** How far the others had come when it was back, beyond what it had when it died. */
+function missedEntries(
+  name: string,
+  {
+    sightings,
+    killedAtMs,
+    backAtMs,
+  }: { readonly sightings: readonly Sighting[]; readonly killedAtMs: number; readonly backAtMs: number },
+): number | null {
+  const before = sightings.findLast(({ atMs, appliedIndexes }) => atMs <= killedAtMs && name in appliedIndexes);
+  const after = sightings.findLast(({ atMs }) => atMs <= backAtMs);
+  if (before === undefined || after === undefined) return null;
+  const others = Object.entries(after.appliedIndexes).filter(([id]) => id !== name);
+  if (others.length === 0) return null;
+  return Math.max(0, Math.max(...others.map(([, index]) => index)) - (before.appliedIndexes[name] ?? 0));
+}

@@ -1,0 +1,123 @@
+import { setMaxListeners } from 'node:events';
+import type { VerifyReport } from '@toystore/lab';
+import { recordLiveStore } from './record-live-store.js';
+import type { Recorder } from '@toystore/simulate/recording/recorder';
+import { Prng } from '@toystore/simulate/world/prng';
+import { type ChaosStore, type ChaosStoreOptions, leaseTimes, withChaosStore } from './chaos-store.js';
+import { type EngineName, startEngineServer } from './faults/engine-server.js';
+import { drawFaults, type FaultMix, withoutPauses } from './faults/fault-plan.js';
+import { harass } from './faults/nemesis.js';
+import { describeOutage, type Outage } from './faults/outage.js';
+import { ShoppingJournal } from './shopping/shopping-journal.js';
+import { type CacheWaitVerdict, judgeCacheWaits } from './verdict/cache-waits.js';
+import { fetchOrders } from './verdict/fetch-orders.js';
+import { judgeOrders } from './verdict/judge-orders.js';
+import { judgeSaleDelay, type SaleDelay } from './verdict/sale-delay.js';
+import { watchingCacheWaits } from './verdict/watch-cache-waits.js';
+
+export interface LiveOptions extends ChaosStoreOptions {
+  readonly seed: number;
+  /** What keeps the store's log. With a server, which the run starts and ends, `server` may be a victim. Default `raft`. */
+  readonly engine?: EngineName;
+  /** What a whole order may take beyond a lease when a cache is out of reach, ms. Default 1000. */
+  readonly saleSlackMs?: number;
+  /** Ends the shopping early; the verdict follows all the same. */
+  readonly signal?: AbortSignal;
+  readonly recorder?: Recorder | undefined;
+}
+
+/** What the shoppers of a run share. */
+export interface Shopping extends Pick<ChaosStore, 'frontends' | 'bound'> {
+  readonly journal: ShoppingJournal;
+  readonly stop: AbortSignal;
+}
+
+/** What sets one live campaign apart from another. */
+export interface LiveCampaign {
+  readonly faults: FaultMix;
+  /** Each ends after `stop`. */
+  shoppers(shopping: Shopping, random: Prng): readonly Promise<unknown>[];
+  /** Asked a few times a second. */
+  isDone(seconds: number, journal: ShoppingJournal): boolean;
+  /** What the campaign has found by itself. */
+  violations?(): readonly string[];
+}
+
+export interface LiveVerdict {
+  readonly ok: boolean;
+  readonly seed: number;
+  readonly saleDelay: SaleDelay;
+  readonly cacheWaits: CacheWaitVerdict;
+  readonly faults: readonly Outage[];
+  /** The faults in words, with the second at which each began. */
+  readonly history: readonly string[];
+  readonly verify: VerifyReport;
+  readonly violations: readonly string[];
+}
+
+const lookEveryMs = 250;
+/** For replicas on a busy machine to catch up. */
+const restWaitMs = 600_000;
+
+/** One store, shoppers, faults; then healing, and the verdict. Everything it started has ended when it returns. */
+export async function runLive(
+  campaign: LiveCampaign,
+  options: LiveOptions,
+): Promise<{ readonly verdict: LiveVerdict; readonly journal: ShoppingJournal; readonly seconds: number }> {
+  const { seed, signal, recorder, engine = 'raft' } = options;
+  const server = await startEngineServer(engine);
+  const env = { ...options.env, ...(server && { ENGINE: server.url }) };
+  return withChaosStore({ ...options, env }, async ({ store, frontends, bound }) => {
+    const endRecording = recorder && recordLiveStore(store, recorder);
+    const startMs = performance.now();
+    const secondsSoFar = (): number => (performance.now() - startMs) / 1000;
+    const random = Prng.fromState(seed);
+    const skipsPauses = !store.canPause && campaign.faults.pauseShare > 0;
+    if (skipsPauses) console.error('Windows cannot pause a process, so this run omits the pauses.');
+    const plan = drawFaults(random.split(), skipsPauses ? withoutPauses(campaign.faults) : campaign.faults);
+    const journal = new ShoppingJournal((wrong) => recorder?.broken('Fresh Reads', wrong));
+    const stop = new AbortController();
+    setMaxListeners(0, stop.signal);
+    const shopping = Promise.all(campaign.shoppers({ frontends, bound, journal, stop: stop.signal }, random));
+    // A shopper that fails ends the run; its failure is thrown below.
+    shopping.catch(() => stop.abort());
+    const looking = setInterval(() => {
+      if (signal?.aborted === true || campaign.isDone(secondsSoFar(), journal)) stop.abort();
+    }, lookEveryMs);
+    stop.signal.addEventListener('abort', () => clearInterval(looking));
+    const { result: faults, readings } = await watchingCacheWaits(store, async () => {
+      const outages = await harass(store, plan, { stop: stop.signal, server }).finally(() => stop.abort());
+      await shopping;
+      return outages;
+    }).finally(endRecording);
+    const seconds = Math.round(secondsSoFar());
+
+    const { verify, wrong } = await checkOrders(store, journal);
+    const saleDelay = judgeSaleDelay(journal.sales, faults, { ...leaseTimes, slackMs: options.saleSlackMs });
+    const cacheWaits = judgeCacheWaits(readings, leaseTimes);
+    const own = campaign.violations?.() ?? [];
+    const violations = [own, wrong, journal.staleReads, cacheWaits.violations, saleDelay.violations].flat();
+    for (const text of wrong) recorder?.broken('Adds Up', `Found when the store was idle: ${text}`);
+    for (const text of [...cacheWaits.violations, ...saleDelay.violations]) recorder?.broken('Bounded Wait', text);
+    const history = faults.map((fault) => describeOutage(fault, startMs));
+    const ok = violations.length === 0 && verify.ok;
+    return { verdict: { ok, seed, saleDelay, cacheWaits, faults, history, verify, violations }, journal, seconds };
+  }).finally(() => server?.dispose());
+}
+
+async function checkOrders(
+  store: ChaosStore['store'],
+  { records }: ShoppingJournal,
+): Promise<{ readonly verify: VerifyReport; readonly wrong: readonly string[] }> {
+  const acknowledged = records.flatMap((record) =>
+    record.kind === 'acknowledged' ? [{ ...record, source: 'a shopper' }] : [],
+  );
+  const verify = await store.verify({ acknowledged, restWaitMs });
+  // What every replica holds is known by now; a store that does not answer afterwards is one finding more, not the end.
+  const readBack = await fetchOrders(store.url, { records, count: verify.orders }).then(
+    (stored) => judgeOrders(records, stored),
+    (error: unknown) => [`The orders cannot be read back: ${String(error)}`],
+  );
+  const broken = verify.violations.map(({ invariant, subject, detail }) => `${invariant}, ${subject}: ${detail}`);
+  return { verify, wrong: [...broken, ...readBack] };
+}

@@ -1,0 +1,50 @@
+import type { Campaign } from '@toystore/simulate/campaign/campaign';
+import { instancePromises } from '@toystore/simulate/instances/promises';
+import { coherenceMutants } from './coherence/coherence-mutants.js';
+import { livePromises, storedPromises } from './promises.js';
+
+/** The campaigns with real processes, which `npm run simulate` offers after its own. */
+export const campaigns: readonly Campaign[] = [
+  {
+    name: 'instances-live',
+    sentence: 'Checks every response of five instances on one PostgreSQL database for a stale price.',
+    world: 'live',
+    faults: 'crashes, pauses and partitions of leaders and followers',
+    shoppers: 'four writers, and readers at every instance',
+    promises: { Acknowledged: instancePromises.Acknowledged },
+    mutants: [],
+    command: async (command) => (await import('./instances/live-command.js')).define(command),
+  },
+  {
+    name: 'chaos',
+    sentence: 'Shoppers order from a store whose processes are killed.',
+    world: 'live',
+    faults: 'crashes; optionally pauses, partitions and faulty disks',
+    shoppers: 'read, order, and retry with the same idempotency key',
+    promises: livePromises,
+    mutants: [],
+    command: async (command) => (await import('./live-commands.js')).defineChaos(command),
+  },
+  {
+    name: 'coherence',
+    sentence: 'Checks every response of every frontend for stale stock.',
+    world: 'live',
+    faults: 'crashes, pauses and partitions of the catalog and the frontends',
+    shoppers: 'one buyer per product, and readers at every frontend',
+    promises: livePromises,
+    mutants: coherenceMutants,
+    command: async (command) => (await import('./live-commands.js')).defineCoherence(command),
+    hunt: async (mutant) => (await import('./live-actions.js')).huntWithReaders(mutant),
+  },
+  {
+    name: 'evaluate',
+    sentence:
+      'Measures latency with and without the cache and while replicas are killed. Writes an HTML report and JSON.',
+    world: 'live',
+    faults: 'crashes of order replicas',
+    shoppers: 'the same as in `npm run client`',
+    promises: storedPromises,
+    mutants: [],
+    command: async (command) => (await import('./evaluation/cli/evaluate-command.js')).defineEvaluate(command),
+  },
+];

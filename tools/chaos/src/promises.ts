@@ -1,0 +1,13 @@
+import { orderRules } from '@toystore/simulate/orders/checks/order-rule';
+
+/** What is checked when a live store has come to rest. */
+export const storedPromises = {
+  'Acknowledged Stays': orderRules['Acknowledged Stays'],
+  'Adds Up': orderRules['Adds Up'],
+};
+
+export const livePromises = {
+  ...storedPromises,
+  'Fresh Reads': orderRules['Fresh Reads'],
+  'Bounded Wait': 'a sale waits for a cache no longer than one lease plus its renewal guard',
+};

@@ -1,2 +1,0 @@
-process.env['CACHE_INTERLEAVING_RUNS'] ??= '300';
-await import('./modules.spec.js');

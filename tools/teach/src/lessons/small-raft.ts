@@ -1,0 +1,85 @@
+import { InvariantViolation } from '@quorumkit/raft';
+import type { Recorder } from '@toystore/simulate/recording/recorder';
+import { type Action, actions, restMs, type Turn } from './raft-actions.js';
+import { clientName, RaftClient } from './raft-client.js';
+import { recordReplicas } from './record-replicas.js';
+import type { Detail, Played, SmallWorld } from './small-world.js';
+import { replicaNames, ThreeReplicas } from './three-replicas.js';
+
+/** Longer than any election timeout, so that every move finds all timers due. */
+const moveMs = 2_000;
+
+export interface RaftMove {
+  readonly kind: keyof typeof actions;
+  readonly actor: string;
+  /** Partitioned from both others during the move. */
+  readonly away?: string | undefined;
+}
+
+/** Moves with a replica away come first: they have half the messages to read. */
+export const smallRaft: SmallWorld<RaftMove> = {
+  moves: (Object.keys(actions) as RaftMove['kind'][]).flatMap((kind) =>
+    replicaNames.flatMap((actor) =>
+      ['r3', 'r2', 'r1', undefined]
+        .filter((away) => away !== actor || actions[kind].byLeader)
+        .map((away) => ({ kind, actor, away })),
+    ),
+  ),
+  movesMax: 5,
+  play(moves, recorder, detail) {
+    if (recorder !== undefined) return record(moves, recorder, detail);
+    try {
+      return play(new ThreeReplicas(), moves);
+    } catch (error) {
+      // The core has stopped itself before harm was done.
+      if (error instanceof InvariantViolation) return { kind: 'impossible' };
+      throw error;
+    }
+  },
+};
+
+function record(moves: readonly RaftMove[], recorder: Recorder, detail: Detail | undefined): Played {
+  const group = new ThreeReplicas();
+  if (moves.some(({ kind }) => 'request' in actions[kind])) recorder.declare('client', [clientName]);
+  recordReplicas(group, recorder, ({ kind }) => kind === 'command' || detail === 'no-op entries');
+  return play(group, moves, recorder);
+}
+
+function play(group: ThreeReplicas, moves: readonly RaftMove[], recorder?: Recorder): Played {
+  const { clock, network, replicas } = group;
+  const client = new RaftClient(group, recorder);
+  let isPossible = true;
+  let writeCount = 0;
+  for (const [offset, { kind, actor: name, away }] of moves.entries()) {
+    const startMs = (offset + 1) * moveMs;
+    const endMs = startMs + 2 * restMs;
+    clock.runUntil(startMs);
+    const { byLeader, request, tell, act }: Action = actions[kind];
+    if (request === 'write') writeCount += 1;
+    const peers = replicas.filter(({ id }) => id !== name && id !== away);
+    const turn: Turn = { group, client, actor: group.replica(name), peers, command: `x=${writeCount}` };
+    recorder?.note(
+      `Move ${offset + 1}: ${away === undefined ? '' : `while ${away} is partitioned, `}${tell(turn)}.`,
+      name,
+    );
+    network.heal();
+    network.dropIf = () => false;
+    if (away !== undefined) network.partition([away], replicaNames);
+    recorder?.look();
+    isPossible = byLeader === (turn.actor.role === 'leader');
+    if (isPossible) act(turn);
+    else
+      recorder?.note(
+        `The move has no effect: ${name} ${byLeader ? 'is not the leader' : 'is already the leader'}.`,
+        name,
+      );
+    while (group.harm === undefined && clock.step(endMs));
+    if (group.harm !== undefined) {
+      recorder?.broken(group.harm.promise, group.harm.text);
+      // The move is played to its end in both runs, so that their last pictures can be compared.
+      while (recorder !== undefined && clock.step(endMs));
+      return { kind: 'broken' };
+    }
+  }
+  return isPossible ? { kind: 'kept', state: group.state } : { kind: 'impossible' };
+}

@@ -1,0 +1,63 @@
+import type { FailedSeed } from '@toystore/simulate/campaign/campaign';
+import { isConsequence } from './findings.js';
+import type { Job, JobResult } from './sandbox/run-job.js';
+import type { Sandbox } from './sandbox/sandbox.js';
+import { drawStage, type Stage } from './stages.js';
+
+export interface StageVerdict {
+  readonly stage: Stage;
+  /** How many were run. */
+  readonly schedules: number;
+  readonly committed: number;
+  readonly failures: readonly FailedSeed[];
+  /** Why fewer were run than were asked for. */
+  readonly cutShort: string | undefined;
+}
+
+const failuresMax = 10;
+/** Failures that name no rule count for less, because a later seed may name one. */
+const consequencesMax = 20;
+/** Each costs seconds. */
+const sandboxesLostMax = 2;
+
+/** Runs the schedules of one stage. @param endAt by `performance.now()`; the first schedule runs in any case. */
+export async function runStage(
+  sandbox: Sandbox,
+  stage: Stage,
+  { seed: first, schedules: wanted, endAt }: { seed: number; schedules: number; endAt: number },
+): Promise<StageVerdict> {
+  const failures: FailedSeed[] = [];
+  let committed = 0;
+  let sandboxesLost = 0;
+  for (let schedules = 1; ; schedules += 1) {
+    const seed = first + schedules - 1;
+    const job = { stage, plan: drawStage(stage, seed) };
+    const answer = await sandbox.run(job);
+    if ('call' in answer) {
+      sandboxesLost += 1;
+      failures.push({ seed, promise: answer.promise, detail: answer.detail });
+    } else {
+      committed += answer.committed;
+      if (answer.breach !== undefined) failures.push({ seed, ...answer.breach });
+    }
+    const end = (cutShort?: string): StageVerdict => ({ stage, schedules, committed, failures, cutShort });
+    if (schedules === wanted) return end();
+    if (failures.at(-1)?.promise === 'Loads') return end('the file does not load');
+    const limit = failures.every(({ promise }) => isConsequence(promise)) ? consequencesMax : failuresMax;
+    if (failures.length >= limit || sandboxesLost >= sandboxesLostMax) return end('enough failures');
+    if (performance.now() >= endAt) return end('the time is up');
+  }
+}
+
+/** Runs a job again and records it. A schedule that fails is reduced to as few faults as break the same rule. */
+export async function explain(sandbox: Sandbox, given: Job): Promise<JobResult | undefined> {
+  const job: Job = { ...given, record: true };
+  const whole = await sandbox.run(job);
+  if ('call' in whole) {
+    const before = whole.call === 0 ? whole : await sandbox.run({ ...job, stopAt: whole });
+    return 'call' in before ? undefined : before;
+  }
+  if (whole.breach === undefined || 'scenario' in job || job.plan.faults.length === 0) return whole;
+  const shrunk = await sandbox.run({ ...job, shrink: true });
+  return 'call' in shrunk ? whole : shrunk;
+}

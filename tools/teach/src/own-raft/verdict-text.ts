@@ -1,0 +1,25 @@
+import { stripVTControlCharacters } from 'node:util';
+import type { FailedSeed } from '@toystore/simulate/campaign/campaign';
+import { printable } from '../player/event-lines.js';
+
+/** What broke in somebody's own program, with its values and its rule. */
+export function breachText(who: string, failure: FailedSeed, promises: Readonly<Record<string, string>>): string {
+  const { promise, detail, seed, atMs } = failure;
+  const when = atMs === undefined ? '' : `, at ${atMs.toFixed(1)} ms`;
+  const rule = promises[promise] === undefined ? '' : `The rule: ${promises[promise]}`;
+  return section(`${who} broke "${promise}" (seed ${seed}${when})`, detail.split('\n')) + rule;
+}
+
+/** Empty without lines. The lines may be a program's output, which must not steer the terminal. */
+export function section(heading: string, lines: readonly string[]): string {
+  if (lines.length === 0) return '';
+  return `\n${heading}:\n${lines.map((line) => `  ${printable(stripVTControlCharacters(line))}\n`).join('')}`;
+}
+
+/** To be pasted into a shell. */
+export function commandLine(words: readonly (string | number)[]): string {
+  const quoted = words
+    .map(String)
+    .map((word) => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`));
+  return `npm run simulate -- ${quoted.join(' ')}`;
+}

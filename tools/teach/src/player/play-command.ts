@@ -1,0 +1,44 @@
+import { createReadStream } from 'node:fs';
+import { text as textOf } from 'node:stream/consumers';
+import { readRecording, type Recording, recordingLimits } from '@toystore/contracts/recording';
+import { Command } from 'commander';
+import { UsageError } from '@toystore/simulate/command-line/usage-error';
+import { isHeartbeat, printable, timeOf, wordsOf } from './event-lines.js';
+import { watch } from './watch.js';
+
+interface PlayOptions {
+  readonly watch?: boolean;
+  readonly heartbeats?: boolean;
+}
+
+/** No character takes more bytes, so the reader sees when a file is beyond its limit. */
+const bytesMax = 3 * recordingLimits.lengthMax;
+
+export function playCommand(): Command {
+  return new Command('play')
+    .description('Plays a recording. Exit code 1 if a guarantee was violated in it, 2 if the file is invalid.')
+    .argument('<file>', 'a file written by --record')
+    .option('--watch', 'play it in a browser, until Ctrl-C')
+    .option('--heartbeats', 'also print heartbeats')
+    .action(play);
+}
+
+async function play(file: string, options: PlayOptions): Promise<void> {
+  const text = await textOf(createReadStream(file, { end: bytesMax })).catch((cause: unknown) => {
+    throw new UsageError(`${file} cannot be read (${String(cause)}). Name a file that --record has written.`, {
+      cause,
+    });
+  });
+  const { recording, problems } = readRecording(text);
+  if (recording !== undefined && options.watch !== true) console.log(linesOf(recording, options).join('\n'));
+  for (const problem of problems) console.error(printable(`${file}: ${problem}`));
+  const isBroken = recording?.events.some(({ kind }) => kind === 'broken') === true;
+  process.exitCode = problems.length > 0 ? 2 : Number(isBroken);
+  if (recording !== undefined && options.watch === true) await watch({ recording: text });
+}
+
+function linesOf({ title, command, events }: Recording, { heartbeats = false }: PlayOptions): readonly string[] {
+  const shown = events.filter((event) => heartbeats || !isHeartbeat(event));
+  const heading = command === undefined ? title : `${title} (${command})`;
+  return [printable(heading), ...shown.map((event) => `${timeOf(event)}  ${wordsOf(event)}`)];
+}

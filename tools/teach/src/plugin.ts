@@ -1,0 +1,34 @@
+import type { Campaign } from '@toystore/simulate/campaign/campaign';
+import type { Command } from 'commander';
+import { rulesCommand } from './lessons/rules-command.js';
+import { maelstromPromises } from './maelstrom/promises.js';
+import { ownRaftPromises } from './own-raft/promises.js';
+import { playCommand } from './player/play-command.js';
+
+export { watch } from './player/watch.js';
+
+export const commands = (): readonly Command[] => [rulesCommand(), playCommand()];
+
+/** The campaigns that test a student's program, which `npm run simulate` offers after its own. */
+export const campaigns: readonly Campaign[] = [
+  {
+    name: 'own-raft',
+    sentence: 'Your own Raft in TypeScript; the verdict names the rule that broke.',
+    world: 'virtual',
+    faults: 'directed scenarios for figure 2 of the paper, and the faults of `raft` that it has to survive',
+    shoppers: 'the same as in `raft`, without reads',
+    promises: ownRaftPromises,
+    mutants: [],
+    command: async (command) => (await import('./own-raft/own-raft-command.js')).define(command),
+  },
+  {
+    name: 'maelstrom',
+    sentence: "Your own program in any language that speaks Maelstrom's protocol (lin-kv).",
+    world: 'live',
+    faults: 'partitions, pauses, lost and delayed messages; optionally duplicates and crashes',
+    shoppers: 'three clients per node that read, write and compare-and-set',
+    promises: maelstromPromises,
+    mutants: [],
+    command: async (command) => (await import('./maelstrom/maelstrom-command.js')).define(command),
+  },
+];
