@@ -8,7 +8,6 @@ import { instancePromises } from './instances/promises.js';
 import { jobMutants } from './jobs/job-mutants.js';
 import { jobPromises } from './jobs/promises.js';
 import { requestMutants } from './jobs/request-mutants.js';
-import { knownLeaderBugs, knownOrderBugs, knownRaftBugs } from './known-bugs/subjects.js';
 import { leaderMutants } from './leader/mutants/leader-mutants.js';
 import { leaderPromises } from './leader/promises.js';
 import { orderRules } from './orders/checks/order-rule.js';
@@ -27,7 +26,6 @@ export const campaigns: readonly Campaign[] = [
     shoppers: 'clients that append and read',
     promises: raftPromises,
     mutants: raftMutants,
-    knownBugs: knownRaftBugs,
     simulation: async () => (await import('./raft/simulation.js')).simulation,
   },
   {
@@ -38,7 +36,6 @@ export const campaigns: readonly Campaign[] = [
     shoppers: 'the callers in each spec',
     promises: leaderPromises,
     mutants: leaderMutants,
-    knownBugs: knownLeaderBugs,
     command: async (command) => (await import('./leader/run-specs.js')).defineLeader(command),
     hunt: async (mutant) => (await import('./leader/run-specs.js')).huntWithSpecs(mutant),
     control: async (mutants) => (await import('./leader/run-specs.js')).passesUnchanged(mutants),
@@ -61,7 +58,6 @@ export const campaigns: readonly Campaign[] = [
     shoppers: 'read, order, and retry with the same idempotency key',
     promises: orderRules,
     mutants: orderMutants,
-    knownBugs: knownOrderBugs,
     simulation: async () => (await import('./orders/simulation.js')).simulation,
   },
   {

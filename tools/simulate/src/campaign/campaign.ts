@@ -1,6 +1,5 @@
 import type { Command } from 'commander';
 import type { Recorder } from '../recording/recorder.js';
-import type { KnownBug } from '../known-bugs/known-bug.js';
 import type { Mutant } from '../mutants/mutant.js';
 
 /** An entry of the table. Reading the table loads no code under test: the functions import it when they are called. */
@@ -16,8 +15,6 @@ export interface Campaign {
   /** What must hold, by the name that a verdict gives it. */
   readonly promises: Readonly<Record<string, string>>;
   readonly mutants: readonly Mutant[];
-  /** Failures of other systems that are tested here, by subject. */
-  readonly knownBugs?: Readonly<Record<string, readonly KnownBug[]>>;
   /** With a simulation come the command, threads, replay, shrinking and the hunt for mutants. */
   readonly simulation?: () => Promise<Simulation>;
   /** For a campaign that is no series of schedules: adds options and an action to its command. */

@@ -1,6 +1,7 @@
 import { Command } from 'commander';
 import type { Campaign } from '../campaign/campaign.js';
 import { campaignCalled } from '../campaigns.js';
+import { knownBugsOf } from '../known-bugs/known-bug.js';
 
 export function listCommand(campaigns: readonly Campaign[]): Command {
   return new Command('list')
@@ -11,8 +12,8 @@ export function listCommand(campaigns: readonly Campaign[]): Command {
     });
 }
 
-function summaryOf({ name, sentence, world, faults, shoppers, promises, mutants, knownBugs = {} }: Campaign): string[] {
-  const known = Object.values(knownBugs).flat().length;
+function summaryOf({ name, sentence, world, faults, shoppers, promises, mutants }: Campaign): string[] {
+  const known = Object.values(knownBugsOf(name)).flat().length;
   return [
     `${name}: ${sentence}`,
     `  world       ${world}`,

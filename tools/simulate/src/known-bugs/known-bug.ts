@@ -1,19 +1,23 @@
-/** A way in which other systems have failed, and what would see it here. */
+import { existsSync, readFileSync } from 'node:fs';
+import { inWorkspace } from '../workspace.js';
+
+/** A failure of another system, and the tests that would detect the same failure here. */
 export interface KnownBug {
   readonly situation: string;
-  /** `project#number` is an issue or a change there; § is a section of the Raft paper or of Ongaro's dissertation. */
+  /** `project#number` is an issue or a pull request. § is a section of the Raft paper or of Ongaro's dissertation. */
   readonly source: string;
-  /** What would go wrong. */
   readonly consequence: string;
   readonly evidence: readonly Evidence[];
 }
 
 export type Evidence =
-  /** A test by its title; in `libs/raft/src/testing/scenarios` a directed scenario by its name. */
-  | { readonly kind: 'test'; readonly file: string; readonly title: string }
-  /** The bug itself, put into a copy of the code, which a test must catch. */
-  | { readonly kind: 'mutant'; readonly command: 'mutants' | 'order-mutants'; readonly name: string };
+  /** A test and its title. In `libs/raft/src/testing/scenarios`, the title is the name of a directed scenario. */
+  | { readonly file: string; readonly title: string }
+  /** A mutant that reproduces the failure. */
+  | { readonly campaign: 'raft' | 'orders'; readonly mutant: string };
 
-export const test = (file: string, title: string): Evidence => ({ kind: 'test', file, title });
-export const coreMutant = (name: string): Evidence => ({ kind: 'mutant', command: 'mutants', name });
-export const orderMutant = (name: string): Evidence => ({ kind: 'mutant', command: 'order-mutants', name });
+/** Reads the known failures that a campaign tests for, grouped by subject. */
+export function knownBugsOf(campaign: string): Readonly<Record<string, readonly KnownBug[]>> {
+  const file = inWorkspace(`tools/simulate/known-bugs/${campaign}.json`);
+  return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as Record<string, KnownBug[]>) : {};
+}

@@ -1,6 +1,6 @@
 import { Command } from 'commander';
 import { campaigns } from '../campaigns.js';
-import type { KnownBug } from './known-bug.js';
+import { type KnownBug, knownBugsOf } from './known-bug.js';
 import { rerunCommand } from './rerun-command.js';
 
 export function knownBugsCommand(): Command {
@@ -8,8 +8,8 @@ export function knownBugsCommand(): Command {
     .description('Lists known failures of other systems, with the commands that test for the same failures here.')
     .argument('[words...]', 'only failures that mention all of these words, such as a project or "snapshot"')
     .action((words: readonly string[]) => {
-      const subjects = campaigns.flatMap(({ name, knownBugs = {} }) =>
-        Object.entries(knownBugs).map(([subject, bugs]) => ({ name, subject, bugs })),
+      const subjects = campaigns.flatMap(({ name }) =>
+        Object.entries(knownBugsOf(name)).map(([subject, bugs]) => ({ name, subject, bugs })),
       );
       const found = subjects.flatMap(({ name, subject, bugs }) => {
         const shown = bugs.filter((bug) => mentions(`${subject} ${textOf(bug)}`, words));

@@ -1,18 +1,16 @@
-import { readdirSync, readFileSync } from 'node:fs';
-import { sep } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { readFileSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
 import { scenarios } from '@quorumkit/raft/testing';
-import { orderMutants } from '../orders/mutants/order-mutants.js';
-import { raftMutants } from '../raft/mutants/raft-mutants.js';
-import { campaigns } from '../campaigns.js';
+import { campaignCalled, campaigns } from '../campaigns.js';
 import { runTool } from '../testing/run-tool.js';
-import { pathInProject, rerunCommand, scenarioFolder, titlePattern } from './rerun-command.js';
+import { inWorkspace } from '../workspace.js';
+import { knownBugsOf } from './known-bug.js';
+import { rerunCommand, scenarioFolder, titlePattern } from './rerun-command.js';
 
-const bugs = campaigns.flatMap(({ knownBugs = {} }) => Object.values(knownBugs).flat());
+const bugs = campaigns.flatMap(({ name }) => Object.values(knownBugsOf(name)).flat());
 const evidence = bugs.flatMap((bug) => bug.evidence);
-const tests = evidence.filter((each) => each.kind === 'test');
-const mutants = evidence.filter((each) => each.kind === 'mutant');
+const tests = evidence.filter((each) => 'file' in each);
+const mutants = evidence.filter((each) => 'mutant' in each);
 
 describe('the known bugs of other systems', () => {
   it('have something that would see each of them here', () => {
@@ -23,7 +21,11 @@ describe('the known bugs of other systems', () => {
     const { output } = await runTool(['known-bugs']);
 
     expect(output.match(/^ {2}\S.*/gm)).toEqual(bugs.map(({ situation, source }) => `  ${situation} (${source})`));
-    expect(readFileSync(absolute('docs/guarantees.md'), 'utf8')).toContain(`${bugs.length} situations`);
+    expect(readFileSync(inWorkspace('docs/guarantees.md'), 'utf8')).toContain(`${bugs.length} situations`);
+  });
+
+  it('have no evidence that is neither a test nor a mutant', () => {
+    expect(tests.length + mutants.length).toBe(evidence.length);
   });
 
   it('have at least 60 directed tests, besides mutants', () => {
@@ -32,49 +34,34 @@ describe('the known bugs of other systems', () => {
 
   it.each(tests)('$title: is in $file, and its command runs nothing else', ({ file, title }) => {
     const pattern = new RegExp(titlePattern(title), 'i');
+    const titles = file.startsWith(scenarioFolder) ? scenarios.map(({ name }) => name) : titlesIn(file);
 
     expect(titlesIn(file)).toContain(title);
-    expect(titlesBeside(file).filter((each) => pattern.test(each))).toEqual([title]);
+    expect(titles.filter((each) => pattern.test(each))).toEqual([title]);
   });
 
-  it.each(mutants)('mutant $name: is in its list', ({ command, name }) => {
-    const names = (command === 'mutants' ? raftMutants : orderMutants).map((mutant) => mutant.name);
-
-    expect(names).toContain(name);
+  it.each(mutants)('mutant $mutant: exists in the campaign $campaign', ({ campaign, mutant }) => {
+    expect(campaignCalled(campaign).mutants.map(({ name }) => name)).toContain(mutant);
   });
 
   it('are told with commands that work when pasted', () => {
     const spec = 'apps/store-e2e/src/pages.e2e-spec.ts';
 
-    expect(rerunCommand({ kind: 'test', file: spec, title: "$who's order (once)" })).toBe(
-      "npx nx e2e store-e2e src/pages.e2e-spec.ts --testNamePattern='.s order \\(once\\)$'",
+    expect(rerunCommand({ file: spec, title: "$who's order (once)" })).toBe(
+      "npx jest apps/store-e2e/src/pages.e2e-spec.ts --testNamePattern='.s order \\(once\\)$'",
     );
-    expect(rerunCommand({ kind: 'mutant', command: 'mutants', name: 'no-pre-vote' })).toBe(
+    expect(rerunCommand({ campaign: 'raft', mutant: 'no-pre-vote' })).toBe(
       "npm run simulate -- mutants --no-random --only 'no-pre-vote'",
     );
   });
 });
-
-function absolute(file: string): string {
-  return fileURLToPath(new URL(`../../../../${file}`, import.meta.url));
-}
 
 /** Titles of tests and of what surrounds them: each string that a function follows; names of scenarios. */
 function titlesIn(file: string): readonly string[] {
   const title = file.startsWith(scenarioFolder)
     ? /name: (['"])((?:\\.|(?!\1).)*)\1/g
     : /(?<!skip|todo)\(\s*(['"`])((?:\\.|(?!\1).)*)\1,\s*(?:async\s*)?(?:\(|\w+ =>)/g;
-  return [...readFileSync(absolute(file), 'utf8').matchAll(title)].map(([, , text = '']) =>
+  return [...readFileSync(inWorkspace(file), 'utf8').matchAll(title)].map(([, , text = '']) =>
     text.replaceAll("\\'", "'"),
   );
-}
-
-/** All titles that a command for this file could match. */
-function titlesBeside(file: string): readonly string[] {
-  if (file.startsWith(scenarioFolder)) return scenarios.map(({ name }) => name);
-  const folder = file.split('/').slice(0, 2).join('/');
-  return readdirSync(absolute(`${folder}/src`), { recursive: true, encoding: 'utf8' })
-    .map((path) => `${folder}/src/${path.replaceAll(sep, '/')}`)
-    .filter((path) => path.endsWith('spec.ts') && path.includes(pathInProject(file)))
-    .flatMap(titlesIn);
 }

@@ -4,13 +4,13 @@ export const scenarioFolder = 'libs/raft/src/testing/scenarios/';
 
 /** The command that runs this test or mutant and nothing else. */
 export function rerunCommand(evidence: Evidence): string {
-  if (evidence.kind === 'mutant') {
-    const options = evidence.command === 'mutants' ? '--no-random ' : '';
-    return `npm run simulate -- ${evidence.command} ${options}--only '${evidence.name}'`;
+  if ('mutant' in evidence) {
+    const command = evidence.campaign === 'raft' ? 'mutants --no-random' : 'order-mutants';
+    return `npm run simulate -- ${command} --only '${evidence.mutant}'`;
   }
   const { file, title } = evidence;
-  const target = file.endsWith('.prove.spec.ts') ? 'prove' : file.endsWith('.e2e-spec.ts') ? 'e2e' : 'test';
-  return `npx nx ${target} ${projectOf(file)} ${pathInProject(file)} --testNamePattern='${titlePattern(title)}'`;
+  const spec = file.startsWith(scenarioFolder) ? `${scenarioFolder}scenarios.spec.ts` : file;
+  return `npx jest ${spec} --testNamePattern='${titlePattern(title)}'`;
 }
 
 /** What jest has to match: the longest part of a title that no row of a test table fills in. */
@@ -24,12 +24,3 @@ export function titlePattern(title: string): string {
   // Another title may begin with this one.
   return title.endsWith(longest) ? `${pattern}$` : pattern;
 }
-
-/** Jest runs each file whose path contains what it is given. */
-export function pathInProject(file: string): string {
-  if (file.startsWith(scenarioFolder)) return 'src/testing/scenarios';
-  return file.split('/').slice(2).join('/');
-}
-
-/** Projects are named by their folders. */
-export const projectOf = (file: string): string => file.split('/')[1] ?? '';

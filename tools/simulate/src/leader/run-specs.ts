@@ -84,8 +84,8 @@ async function runSpecs(files: readonly string[], flags: readonly string[] = [],
     ...['--runInBand', '--forceExit', '--silent', '--json', `--outputFile=${output}`, '--reporters=default'],
     ...['--runTestsByPath', ...files],
   ];
-  // The specs run as under `npm test`, whatever this process itself was started for.
-  const { JEST_WORKER_ID: _worker, NX_TASK_TARGET_TARGET: _target, ...env } = process.env;
+  // This process may itself be a Jest worker, and the child must not inherit that.
+  const { JEST_WORKER_ID: _worker, ...env } = process.env;
   const timeout = specMsMax * files.length;
   const said: { readonly killed?: boolean; readonly stderr: string } = await promisify(execFile)(
     process.execPath,
