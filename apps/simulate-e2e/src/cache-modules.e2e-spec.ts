@@ -4,8 +4,8 @@ import { runTool } from '@toystore/simulate/testing/run-tool';
 const seed = process.env['CACHE_INTERLEAVING_SEED'] ?? '1';
 const runs = process.env['CACHE_INTERLEAVING_RUNS'] ?? '300';
 
-describe(`the real modules, one message at a time, from seed ${seed} on`, () => {
-  it(`keep every promise in ${runs} histories`, async () => {
+describe(`the cache’s real modules, one message at a time, starting at seed ${seed}`, () => {
+  it(`uphold every guarantee in ${runs} schedules`, async () => {
     const { exitCode, complaints } = await runTool(['cache-modules', '--seed', seed, '--schedules', runs]);
 
     expect({ exitCode, complaints }).toEqual({ exitCode: 0, complaints: '' });

@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { runTool } from '@toystore/simulate/testing/run-tool';
 
-it('keeps every promise about jobs in 2,000 random schedules, which bring about every outcome', async () => {
+it('upholds every job guarantee in 2,000 random schedules, and reaches every outcome', async () => {
   const { exitCode, text } = await runTool(['jobs', '--schedules', '2000', '--seed', '1']);
 
   expect({ exitCode, text }).toMatchObject({ exitCode: 0 });

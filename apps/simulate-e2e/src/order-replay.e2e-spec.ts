@@ -13,7 +13,7 @@ import { type Finished, runTool } from '@toystore/simulate/testing/run-tool';
 
 describe('a schedule of orders that fails', () => {
   const mutant = plant(mutantCalled(orderMutants, 'debit not idempotent'));
-  /** It happens where a process is of an earlier release for a while. */
+  /** In this schedule, one process runs an earlier release for a while. */
   const seed = 29;
   let folder: string;
   let campaign: Finished;
@@ -30,14 +30,14 @@ describe('a schedule of orders that fails', () => {
 
   afterAll(() => rm(folder, { recursive: true, force: true }));
 
-  it('is told with its rule, its messages and one command that replays it', () => {
+  it('is reported with the violated rule, its messages and a command that replays it', () => {
     expect(campaign.exitCode).toBe(1);
     expect(campaign.text).toContain(`npm run simulate -- orders --replay ${path}`);
     expect(campaign.text).toMatch(/→ catalog POST \/debits/);
     expect(file.failure.rule).toBe('Sold Once');
   });
 
-  it('is shrunk to the few faults and orders that suffice', () => {
+  it('is shrunk to the few faults and orders that cause the failure', () => {
     const drawn = drawOrderPlan(file.plan.seed);
     const orders = (plan: typeof drawn): number => plan.shoppers.wishes.flat().length;
 
@@ -46,7 +46,7 @@ describe('a schedule of orders that fails', () => {
     expect(orders(file.plan)).toBeLessThan(orders(drawn));
   });
 
-  it('fails in the same way when its file is replayed, to the letter', async () => {
+  it('fails with the same message and trace digest when its file is replayed', async () => {
     const { exitCode, text } = await runTool(['orders', '--replay', path], mutant);
 
     expect(exitCode).toBe(1);
@@ -54,7 +54,7 @@ describe('a schedule of orders that fails', () => {
     expect(text).toContain(`trace ${file.traceDigest};`);
   });
 
-  it('fails no more when the bug is gone', async () => {
+  it('passes when it is replayed without the bug', async () => {
     const { exitCode, text } = await runTool(['orders', '--replay', path]);
 
     expect({ exitCode, isGood: text.includes('Every guarantee held.') }).toEqual({ exitCode: 0, isGood: true });
@@ -62,7 +62,7 @@ describe('a schedule of orders that fails', () => {
 });
 
 describe('a replay file', () => {
-  it('of another kind is refused', async () => {
+  it('is rejected if it belongs to another campaign', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'orders-'));
     const path = join(folder, 'other.json');
     await writeFile(path, '{"version":1,"plan":{}}');
@@ -73,7 +73,7 @@ describe('a replay file', () => {
 });
 
 describe('a run at a named point', () => {
-  it('that never strikes is a failure', async () => {
+  it('fails if its fault is never injected', async () => {
     const never = ['--point', 'restock logged', '--fault', 'kill it', '--visits', '3'];
 
     const { exitCode, text } = await runTool(['order-points', ...never]);
@@ -88,7 +88,7 @@ describe('a run at a named point', () => {
     [['--point', 'debit logged'], '--point and --fault must be used together'],
     [['--visits', '0,1'], 'Whole numbers from 1 are needed'],
     [['--point', 'debit logged', '--fault', 'kill it', '--visits', '1,2'], 'one seed and one visit'],
-  ])('cannot be asked for with %j', async (options, problem) => {
+  ])('rejects the invalid options %j', async (options, problem) => {
     const { exitCode, text } = await runTool(['order-points', ...options]);
 
     expect(exitCode).toBe(2);

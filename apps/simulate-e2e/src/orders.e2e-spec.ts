@@ -4,19 +4,20 @@ import { firstSeedWithStandBys } from '@toystore/simulate/orders/schedule/draw-s
 import { runTool } from '@toystore/simulate/testing/run-tool';
 
 /**
- * Goal: an acknowledged order exists exactly once, its stock was taken exactly once, and nobody sees the stock from
- * before it, whatever dies, stops, is cut off or comes late, wherever.
- * Method: schedules and directed runs in virtual time; each failure is told with the command that replays it. They run
- * as compiled code in processes of their own: inside a test environment the same takes twice the time.
+ * These tests check that an acknowledged order exists exactly once, that its stock is debited exactly once, and that no
+ * later read shows the earlier stock, under crashes, pauses, partitions and delays.
+ *
+ * The schedules run on virtual time in child processes, because they take twice as long inside Jest. Each failure is
+ * reported with a command that replays it.
  */
 const schedules = Number(process.env['SIMULATE_ORDER_SCHEDULES'] ?? 400);
 const moduleSchedules = Math.ceil(schedules / 2);
 const refusingSchedules = Math.ceil(schedules / 6);
-/** Points whose name contains it. */
+/** Selects the protocol points whose names contain this text. */
 const points = process.env['SIMULATE_ORDER_POINTS'] ?? '';
 
 describe('random schedules', () => {
-  it('keep every promise with the groups as the package runs them', async () => {
+  it('uphold every guarantee with the groups hosted without Nest', async () => {
     const { exitCode, output, complaints } = await runTool(['orders', '--schedules', String(schedules)]);
 
     expect({ exitCode, complaints }).toEqual({ exitCode: 0, complaints: '' });
@@ -24,11 +25,11 @@ describe('random schedules', () => {
       'faults' | 'points' | 'happened',
       Readonly<Record<string, number>>
     >;
-    // What never happened was not tested.
+    // A count of 0 means that the schedules never tested that fault, point or event.
     expect(Object.entries({ ...faults, ...points, ...happened }).filter(([, count]) => count === 0)).toEqual([]);
   });
 
-  it('keep every promise while connections are refused, too', async () => {
+  it('uphold every guarantee while connections are refused', async () => {
     const { exitCode, output, complaints } = await runTool([
       ...['orders', '--seed', String(firstSeedWithRefusals), '--schedules', String(refusingSchedules)],
     ]);
@@ -38,7 +39,7 @@ describe('random schedules', () => {
     expect(faults['refuse']).toBeGreaterThan(refusingSchedules);
   });
 
-  it('keep every promise while three catalogs take turns, too', async () => {
+  it('uphold every guarantee while leadership moves among three catalogs', async () => {
     const { exitCode, output, complaints } = await runTool([
       ...['orders', '--seed', String(firstSeedWithStandBys), '--schedules', String(refusingSchedules)],
     ]);
@@ -48,13 +49,13 @@ describe('random schedules', () => {
     expect(faults['hand the catalog over']).toBeGreaterThan(refusingSchedules);
   });
 
-  it('keep every promise while prices change, too', async () => {
+  it('uphold every guarantee while prices change', async () => {
     const { exitCode, complaints } = await runTool(['orders', '--prices', '--schedules', String(refusingSchedules)]);
 
     expect({ exitCode, complaints }).toEqual({ exitCode: 0, complaints: '' });
   });
 
-  it('keep every promise with the groups inside the whole LeaderModule', async () => {
+  it('uphold every guarantee with the groups hosted by LeaderModule', async () => {
     const { exitCode, output, complaints } = await runTool([
       ...['orders', '--module', '--schedules', String(moduleSchedules)],
     ]);
@@ -65,8 +66,8 @@ describe('random schedules', () => {
   });
 });
 
-describe('faults at the named points of an order’s way', () => {
-  it('break no promise, and every point is reached', async () => {
+describe('faults at the named points of an order’s request path', () => {
+  it('violate no guarantee, and every point is reached', async () => {
     const { exitCode, complaints } = await runTool(['order-points', '--only', points]);
 
     expect({ exitCode, complaints }).toEqual({ exitCode: 0, complaints: '' });

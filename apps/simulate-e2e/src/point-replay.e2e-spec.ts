@@ -8,7 +8,7 @@ describe('a run at a named point', () => {
   const mutant = plant(mutantCalled(orderMutants, 'debit not idempotent'));
 
   it.each([['bare'], ['module', '--module']])(
-    'that fails is told with the command that replays it (%s)',
+    'prints a command that replays its failure (%s)',
     async (...host) => {
       const options = host.slice(1);
       const points = ['order-points', '--only', 'debit logged', '--seed', '40', '--visits', '1,3', ...options];

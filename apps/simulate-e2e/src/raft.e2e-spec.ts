@@ -8,8 +8,8 @@ type Totals = Record<'schedules' | 'repeated' | 'operations', number> &
 const schedules = Number(process.env['SIMULATE_SCHEDULES'] ?? 10_000);
 const seed = process.env['SIMULATE_SEED'] ?? '1';
 
-describe('a campaign', () => {
-  it(`of ${schedules} schedules breaks nothing, and each of them is full of faults and work`, async () => {
+describe('the raft campaign', () => {
+  it(`finds no violation in ${schedules} schedules that have many faults and operations`, async () => {
     const { exitCode, output } = await runTool(['run', '--schedules', String(schedules), '--seed', seed, '--workers', '2', '--json']);
     const { totals, failures } = JSON.parse(output.split('\n')[0] ?? '') as { totals: Totals; failures: unknown };
     const faults = Object.values(totals.faults).reduce((sum, count) => sum + count, 0);
@@ -18,7 +18,7 @@ describe('a campaign', () => {
     expect(exitCode).toBe(0);
     expect(totals.schedules).toBe(schedules);
     expect(totals.repeated).toBeGreaterThanOrEqual(Math.floor(schedules / 100));
-    // A fast schedule in which nothing happens is worth nothing.
+    // Passing proves little unless the schedules contain faults, operations and elections.
     expect(faults / schedules).toBeGreaterThan(30);
     expect(totals.operations / schedules).toBeGreaterThan(60);
     expect((totals.events['becameLeader'] ?? 0) / schedules).toBeGreaterThan(2);

@@ -6,7 +6,7 @@ import { shop } from './shopping/shopper.js';
 export interface ChaosOptions extends LiveOptions, Omit<FaultMix, 'cutShare'>, Partial<Pick<FaultMix, 'cutShare'>> {
   readonly seconds: number;
   readonly shoppers: number;
-  /** Called a few times a second while shoppers shop. */
+  /** Called a few times per second while the shoppers run. */
   readonly onProgress?: (soFar: { readonly seconds: number; readonly acknowledged: number }) => void;
 }
 
@@ -20,7 +20,7 @@ export interface ChaosReport extends LiveVerdict {
   readonly longestGapMs: number;
 }
 
-/** Shoppers who look at any product and order it, for a fixed time. */
+/** Runs shoppers that read and order random products for a fixed time, under faults. */
 export async function runChaos(options: ChaosOptions): Promise<ChaosReport> {
   const campaign: LiveCampaign = {
     faults: { ...options, cutShare: options.cutShare ?? 0 },

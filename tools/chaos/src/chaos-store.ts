@@ -18,25 +18,25 @@ export const products = [
   'frisbee',
   'bicycle',
 ];
-/** More than a run can sell: nothing is restocked. */
+/** More stock than a run can sell, so nothing is restocked. */
 const endlessStock = 10_000_000;
-/** The catalog's limit. */
+/** The highest restock level that the catalog accepts. */
 const restockLevelMax = 1_000_000;
-/** Said to the catalog, so that the verdict knows them; its `renewGuardMs` is fixed. */
+/** Passed to the catalog explicitly, so that the checks use the same values. The catalog's `renewGuardMs` is fixed. */
 export const leaseTimes: LeaseTimes = { leaseMs: 2_000, renewGuardMs: 250 };
 
 export interface ChaosStore {
   readonly store: LocalStore;
   readonly frontends: readonly FrontendAddress[];
-  /** Knows the stock of every product at the start. */
+  /** Initialized with the starting stock of every product. */
   readonly bound: StockBound;
 }
 
 export interface ChaosStoreOptions {
   readonly dataDir: string;
-  /** Shoppers take turns at them. Default 1. */
+  /** The number of frontends, over which the shoppers are spread. Default 1. */
   readonly frontends?: number;
-  /** The one that leads is the victim called `catalog`. Default 1. */
+  /** The number of catalogs. The victim `catalog` is their leader. Default 1. */
   readonly catalogs?: number | undefined;
   /** Units of each product at the start, and after each restocking. */
   readonly stock?: number;
@@ -44,7 +44,10 @@ export interface ChaosStoreOptions {
   readonly env?: Readonly<Record<string, string>>;
 }
 
-/** A store of real processes on free ports whose network can be cut. Everything it started has ended when this returns. */
+/**
+ * Starts a store of real processes on free ports, with a network that can be partitioned. All of its processes have
+ * ended when this returns.
+ */
 export async function withChaosStore<T>(
   { dataDir, frontends = 1, catalogs = 1, stock = endlessStock, env = {} }: ChaosStoreOptions,
   run: (running: ChaosStore) => Promise<T>,

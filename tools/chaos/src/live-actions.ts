@@ -37,7 +37,7 @@ export interface CoherenceArguments extends RecordingOptions {
   readonly secondsMax: number;
   readonly seed: number;
   readonly gapMs: number;
-  /** The name of a rule. */
+  /** The name of a bug to plant. */
   readonly without?: string;
   readonly keep?: boolean;
   readonly json?: boolean;
@@ -94,7 +94,7 @@ export async function coherence(options: CoherenceArguments): Promise<void> {
     print(report, coherenceLines(report), options);
     const again = `npm run chaos -- coherence --seed ${seed} --readers ${readers} --frontends ${frontends} --catalogs ${catalogs} --reads ${reads} --gap-ms ${gapMs}`;
     if (without === undefined) return { ok: report.ok, again };
-    // What is broken besides is no proof: it is the readers who have to see it.
+    // Only a stale read counts as catching the bug. Other violations do not.
     const found = report.stale > 0;
     const say = options.json === true ? console.error : console.log;
     say(`  without ${without}: ${found ? 'found' : 'NOT FOUND'}, ${report.stale} of ${report.checked} reads wrong`);
@@ -104,7 +104,7 @@ export async function coherence(options: CoherenceArguments): Promise<void> {
   if (recorder !== undefined) await deliverRecording(recorder.finish({ title, world: 'live' }), options);
 }
 
-/** Reads from a store with the bug in it until an answer is wrong. */
+/** Reads from a store with the planted bug until a response is stale. */
 export async function huntWithReaders({ name: without, breaks }: Mutant): Promise<Catch | undefined> {
   const dataDir = await mkdtemp(join(tmpdir(), 'toystore-mutant-'));
   const found = new AbortController();
@@ -131,7 +131,7 @@ function print(report: unknown, lines: readonly string[], { json }: { readonly j
   console.log(json === true ? JSON.stringify(report) : lines.join('\n'));
 }
 
-/** The folder of a run that found something stays, and the command that repeats it is said. */
+/** If the run finds a violation, keeps its data folder and prints the command that repeats it. */
 async function inDataDir(
   { seed, keep, json }: { readonly seed: number; readonly keep?: boolean; readonly json?: boolean },
   run: (dataDir: string) => Promise<{ ok: boolean; again: string }>,

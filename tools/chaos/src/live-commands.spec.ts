@@ -17,7 +17,7 @@ async function parse(...args: string[]): Promise<unknown[]> {
 }
 
 describe('chaos command line', () => {
-  it('lets shoppers loose on a store with one frontend by default', async () => {
+  it('runs shoppers against a store with one frontend by default', async () => {
     expect(await parse()).toEqual([
       {
         what: 'shopping',
@@ -37,7 +37,7 @@ describe('chaos command line', () => {
     ]);
   });
 
-  it('reads the mix of faults', async () => {
+  it('parses the mix of faults', async () => {
     const args = '--frontends 3 --victims frontend,leader --pause-percent 30 --cut-percent 40'.split(' ');
 
     expect(await parse(...args)).toMatchObject([
@@ -45,19 +45,19 @@ describe('chaos command line', () => {
     ]);
   });
 
-  it('crashes the server that keeps the log when it is asked to', async () => {
+  it('accepts the log’s server as a victim', async () => {
     expect(await parse('--engine', 'etcd', '--victims', 'leader,server')).toMatchObject([
       { engine: 'etcd', victims: ['leader', 'server'] },
     ]);
   });
 
-  it('checks a million reads at three frontends when it is asked for coherence', async () => {
+  it('checks a million reads at three frontends with the coherence command', async () => {
     expect(await parse('coherence', '--seed', '7', '--json')).toMatchObject([
       { what: 'coherence', reads: 1_000_000, frontends: 3, readers: 12, seed: 7, json: true },
     ]);
   });
 
-  it('takes a rule out when it is asked for one, and lists them in its help', async () => {
+  it('plants the bug named by --without, and lists the bugs in its help', async () => {
     expect(await parse('coherence', '--without', 'restock-delete')).toMatchObject([{ without: 'restock-delete' }]);
 
     let help = '';
@@ -67,7 +67,7 @@ describe('chaos command line', () => {
     for (const { name, sentence } of coherenceMutants) expect(help).toMatch(new RegExp(`\\n  ${name} +${sentence}\\n`));
   });
 
-  it('refuses a rule that there is not, and names those that there are', async () => {
+  it('rejects an unknown bug and lists the valid names', async () => {
     await expect(parse('coherence', '--without', 'leash')).rejects.toThrow(/apply-delete.*Did you mean 'lease'/s);
   });
 
@@ -81,7 +81,7 @@ describe('chaos command line', () => {
     ['--seconds', 'ten'],
     ['coherence', '--readers', '0'],
     ['coherence', '--victims', 'leader'],
-  ])('refuses %j', async (...args) => {
+  ])('rejects %j', async (...args) => {
     await expect(parse(...args)).rejects.toMatchObject({ name: 'CommanderError' });
   });
 });

@@ -15,7 +15,7 @@ const actions = {
 const frontendsMax = 5;
 const percent = wholeNumberFrom(0, 100);
 
-/** The `chaos` command line: shoppers by default, `coherence` for the caches. */
+/** Defines the `chaos` command, which runs shoppers, and its `coherence` subcommand, which checks the caches. */
 export function defineChaos(command: Command, run = actions): Command {
   defineCoherence(command.command('coherence').description('Checks every response for stale stock.'), run);
   return withRecordingOptions(command)

@@ -17,29 +17,32 @@ import { watchingCacheWaits } from './verdict/watch-cache-waits.js';
 
 export interface LiveOptions extends ChaosStoreOptions {
   readonly seed: number;
-  /** What keeps the store's log. With a server, which the run starts and ends, `server` may be a victim. Default `raft`. */
+  /**
+   * Where the store's log lives. Default `raft`. For other engines, the run starts and stops a server, which can be the
+   * victim `server`.
+   */
   readonly engine?: EngineName;
-  /** What a whole order may take beyond a lease when a cache is out of reach, ms. Default 1000. */
+  /** How much longer than a lease an order may take while a cache is unreachable, ms. Default 1000. */
   readonly saleSlackMs?: number;
-  /** Ends the shopping early; the verdict follows all the same. */
+  /** Stops the shoppers early. The checks still run. */
   readonly signal?: AbortSignal;
   readonly recorder?: Recorder | undefined;
 }
 
-/** What the shoppers of a run share. */
+/** The state that the shoppers of a run share. */
 export interface Shopping extends Pick<ChaosStore, 'frontends' | 'bound'> {
   readonly journal: ShoppingJournal;
   readonly stop: AbortSignal;
 }
 
-/** What sets one live campaign apart from another. */
+/** The workload and the checks that are specific to one live campaign. */
 export interface LiveCampaign {
   readonly faults: FaultMix;
-  /** Each ends after `stop`. */
+  /** Starts the shoppers. Each promise settles after `stop` fires. */
   shoppers(shopping: Shopping, random: Prng): readonly Promise<unknown>[];
-  /** Asked a few times a second. */
+  /** Polled a few times per second. */
   isDone(seconds: number, journal: ShoppingJournal): boolean;
-  /** What the campaign has found by itself. */
+  /** The violations that the campaign's own checks found. */
   violations?(): readonly string[];
 }
 
@@ -49,17 +52,20 @@ export interface LiveVerdict {
   readonly saleDelay: SaleDelay;
   readonly cacheWaits: CacheWaitVerdict;
   readonly faults: readonly Outage[];
-  /** The faults in words, with the second at which each began. */
+  /** A description of each fault, with the second at which it began. */
   readonly history: readonly string[];
   readonly verify: VerifyReport;
   readonly violations: readonly string[];
 }
 
 const lookEveryMs = 250;
-/** For replicas on a busy machine to catch up. */
+/** How long replicas may take to catch up on a busy machine. */
 const restWaitMs = 600_000;
 
-/** One store, shoppers, faults; then healing, and the verdict. Everything it started has ended when it returns. */
+/**
+ * Starts a store, runs shoppers under faults, heals the store and checks it. All processes have ended when this
+ * returns.
+ */
 export async function runLive(
   campaign: LiveCampaign,
   options: LiveOptions,
@@ -79,7 +85,7 @@ export async function runLive(
     const stop = new AbortController();
     setMaxListeners(0, stop.signal);
     const shopping = Promise.all(campaign.shoppers({ frontends, bound, journal, stop: stop.signal }, random));
-    // A shopper that fails ends the run; its failure is thrown below.
+    // A failing shopper ends the run. Its error is thrown below.
     shopping.catch(() => stop.abort());
     const looking = setInterval(() => {
       if (signal?.aborted === true || campaign.isDone(secondsSoFar(), journal)) stop.abort();
@@ -113,7 +119,8 @@ async function checkOrders(
     record.kind === 'acknowledged' ? [{ ...record, source: 'a shopper' }] : [],
   );
   const verify = await store.verify({ acknowledged, restWaitMs });
-  // What every replica holds is known by now; a store that does not answer afterwards is one finding more, not the end.
+  // The replicas have already been checked. If the store does not respond now, report that as one more violation
+  // instead of throwing.
   const readBack = await fetchOrders(store.url, { records, count: verify.orders }).then(
     (stored) => judgeOrders(records, stored),
     (error: unknown) => [`The orders cannot be read back: ${String(error)}`],

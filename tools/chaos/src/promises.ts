@@ -1,6 +1,6 @@
 import { orderRules } from '@toystore/simulate/orders/checks/order-rule';
 
-/** What is checked when a live store has come to rest. */
+/** The guarantees that are checked once a live store is idle. */
 export const storedPromises = {
   'Acknowledged Stays': orderRules['Acknowledged Stays'],
   'Adds Up': orderRules['Adds Up'],

@@ -3,19 +3,19 @@ import type { MessageTrace, TracedMessage } from '@toystore/contracts';
 import type { LocalStore } from '@toystore/lab';
 import type { Recorder } from '@toystore/simulate/recording/recorder';
 
-/** Between two questions to the replicas, which keep only their latest messages. */
+/** The poll interval for message traces. Replicas retain only their latest messages. */
 const traceEveryMs = 100;
 const statusEveryMs = 250;
-/** Deaths and cuts are known without asking anybody. */
+/** Crashes and partitions are known locally, so polling them is cheap. */
 const faultsEveryMs = 5;
-/** A message that one end has told of waits so long for the word of the other. */
+/** How long a message that one end has reported waits for the other end's report. */
 const pairingMs = 15_000;
 
 /**
- * Records a store of real processes from what the lab page asks them too. Messages have their own times; roles, logs and
- * commits have the time at which they were seen.
+ * Records a store of real processes by polling the same endpoints as the lab page. Messages have their own timestamps.
+ * Roles, logs and commits have the time at which they were observed.
  *
- * @returns what ends the recording; to be awaited before the store is stopped
+ * @returns a function that ends the recording. Await it before stopping the store.
  */
 export function recordLiveStore(store: LocalStore, recorder: Recorder): () => Promise<void> {
   const startMs = machineMs();
@@ -65,7 +65,7 @@ function lookAtFaults({ services, cuts }: LocalStore, recorder: Recorder): void 
   );
 }
 
-/** Makes one message of what its sender and its receiver have noted. */
+/** Merges the sender's and the receiver's trace entries into one message. */
 class MessagePairs {
   sinceMs: number;
   private readonly toldUntilMs = new Map<string, number>();
@@ -91,7 +91,7 @@ class MessagePairs {
 
   private pair({ from, to, kind: topic, isAnswer, request, isSent, text, ...note }: TracedMessage): void {
     const atMs = note.atMs - this.startMs;
-    // A trace tells of votes only in the words of their messages.
+    // A trace has no vote events, so votes are parsed from the message text.
     const term = Number(/vote for term (\d+)/.exec(text)?.[1] ?? 0);
     if (isSent && term > 0 && this.recorder.hasChanged(from, 'term of its vote', term)) {
       this.recorder.add({ kind: 'vote', node: from, candidate: isAnswer ? to : from, term }, atMs);
@@ -104,7 +104,7 @@ class MessagePairs {
       return;
     }
     this.halves.delete(key);
-    // The clocks of two processes differ a little.
+    // The clocks of the two processes may differ slightly.
     half.heardMs = Math.max(half.atMs, atMs);
     half.atMs = Math.min(half.atMs, atMs);
   }

@@ -6,7 +6,7 @@ import { describeMutants } from './testing/describe-mutants.js';
 
 describeMutants(campaigns);
 
-it('the mutants of leader name specs that there are', () => {
+it('every spec file that a leader mutant names exists', () => {
   const files = campaignCalled('leader').mutants.flatMap((mutant) => specsOf(mutant).files);
 
   expect(files.filter((file) => !existsSync(file))).toEqual([]);

@@ -15,7 +15,7 @@ import { orderMutants } from './orders/mutants/order-mutants.js';
 import { raftMutants } from './raft/mutants/raft-mutants.js';
 import { raftPromises } from './raft/promises.js';
 
-/** Every way in which the code is put under faults. A new campaign is a new entry: see docs/testing.md. */
+/** The campaigns of this project. docs/testing.md explains how to add one. */
 export const campaigns: readonly Campaign[] = [
   {
     name: 'raft',

@@ -3,7 +3,7 @@ import { pluginsFor, programFor } from './command-line/program.js';
 import { UsageError } from './command-line/usage-error.js';
 import { StaleAnchorError } from './mutants/plant.js';
 
-// 1 means that something was found; a wrong command line ends with 2.
+// Exit code 1 means that a check failed, and 2 that the command line is invalid.
 try {
   const args = process.argv.slice(2);
   await (await programFor(args, await pluginsFor(args))).parseAsync();

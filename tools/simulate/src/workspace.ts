@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 
-/** A path from the root of the repository, which is equally far from `src` and from `dist`. */
+/** Resolves a path relative to the repository root. This works from both `src` and `dist`. */
 export function inWorkspace(path: string): string {
   return join(import.meta.dirname, '../../..', path);
 }

@@ -5,7 +5,7 @@ import { leaderMutants } from '@toystore/simulate/leader/mutants/leader-mutants'
 import { huntWithSpecs } from '@toystore/simulate/leader/run-specs';
 
 describe('the mutants of libs/leader', () => {
-  it('catches one, and says by which test', async () => {
+  it('are reported with the test that caught them', async () => {
     const { output } = await runTool(['leader-mutants', '--only', 'older-fence-admitted']);
 
     expect(output).toContain('tests pass on the unchanged sources');
@@ -15,7 +15,7 @@ describe('the mutants of libs/leader', () => {
     expect(output).toContain('1 of 1 mutants caught.');
   });
 
-  it('lets one survive that breaks nothing, and takes none for caught that does not load, or fits no more', async () => {
+  it('survive if they are harmless, and do not count as caught if they fail to load or to apply', async () => {
     const mutant = mutantCalled(leaderMutants, 'older-fence-admitted');
     const [file = '', rule = ''] = mutant.edits[0] ?? [];
     const hunted = (find: string, replace: string) => huntWithSpecs({ ...mutant, edits: [[file, find, replace]] });
@@ -28,7 +28,7 @@ describe('the mutants of libs/leader', () => {
     );
   });
 
-  it('reach the processes that a spec starts', async () => {
+  it('also apply in the child processes of a spec', async () => {
     await expect(huntWithSpecs(mutantCalled(leaderMutants, 'failed-disk-lives-on'))).resolves.toBeDefined();
   });
 });

@@ -4,7 +4,7 @@ import { lecture } from '@toystore/teach/lessons/lecture';
 import { findLesson } from '@toystore/teach/lessons/lessons';
 
 const limitMs = 300_000;
-/** What a student can follow. */
+/** The longest recording that a student can be expected to follow. */
 const eventsMax = 130;
 
 /** Messages that are recorded as lost in a run without faults, because the recording ended before they arrived. */
@@ -15,7 +15,7 @@ function unexplainedLosses(events: readonly RecordedEvent[]): readonly RecordedE
 
 describe('a lesson', () => {
   it.each(lecture.flatMap(({ chapters }) => chapters))(
-    '$bug breaks $harm in a short schedule, which does no harm with the rule',
+    '$bug violates $harm in a short schedule, and the same schedule passes with the rule',
     async ({ bug, harm, detail }) => {
       const { withoutRule, withRule } = await findLesson(bug);
 
@@ -37,7 +37,7 @@ describe('a lesson', () => {
   );
 
   it(
-    'outside the lecture comes from the schedules of its campaign',
+    'for a bug outside the lecture is found among the random schedules of its campaign',
     async () => {
       const { output, exitCode } = await runTool(['rules', 'vote-asked-before-durable']);
 

@@ -16,7 +16,7 @@ function judge(flags: string, ...rest: string[]): Promise<Finished> {
   return runTool(['maelstrom', ...words, ...rest], { TMPDIR: folder });
 }
 
-/** A node that answers init, and runs this code for every other message. */
+/** Returns the command for a node that responds to `init` and runs `code` for every other message. */
 function nodeThat(code: string, onInit = "reply({ type: 'init_ok' })"): string[] {
   const script = `readline.createInterface({ input: process.stdin }).on('line', (line) => {
     const { src, dest, body } = JSON.parse(line);
@@ -29,7 +29,7 @@ function nodeThat(code: string, onInit = "reply({ type: 'init_ok' })"): string[]
 }
 
 describe("a program that speaks Maelstrom's protocol", () => {
-  it('is linearizable as the Raft in Python, and its messages and faults are recorded', async () => {
+  it('passes if it is the example Raft in Python, and its messages and faults are recorded', async () => {
     const file = join(folder, 'run.jsonl');
 
     const { exitCode, output } = await judge(
@@ -58,7 +58,7 @@ describe("a program that speaks Maelstrom's protocol", () => {
     expect(output).toContain('Every history was linearizable.');
   });
 
-  it('is not said to have met a fault that a single node cannot meet', async () => {
+  it('is not reported as tested with faults that need more than one node', async () => {
     const node = nodeThat("send({ src, dest: 'lin-kv', body })");
 
     const [text, json] = await Promise.all([
@@ -88,7 +88,7 @@ describe("a program that speaks Maelstrom's protocol", () => {
     expect(readFileSync(join(logs, 'seed-1/history.jsonl'), 'utf8')).toContain('"response":{"type":"cas_ok"');
   });
 
-  it('breaks Liveness when it rejects every cas', async () => {
+  it('violates Liveness when it rejects every cas', async () => {
     const code = "body.type === 'cas' ? reply({ type: 'error', code: 11 }) : send({ src, dest: 'lin-kv', body })";
 
     const { exitCode, output } = await judge('--nodes 1 --hang-seconds 8', ...nodeThat(code));
@@ -108,7 +108,7 @@ describe("a program that speaks Maelstrom's protocol", () => {
     ['Protocol', /neither \w+_ok nor an error/, "reply({ type: 'ok' })", ''],
     ['Protocol', /with the src ""/, "send({ src: '', dest: src, body })", ''],
     ['Protocol', /sent to "n9"/, "send({ src, dest: 'n9', body })", ''],
-  ])('breaks %s (%s), and the next schedule runs', async (promise, detail, code, flags) => {
+  ])('violates %s (%s), and the next schedule still runs', async (promise, detail, code, flags) => {
     const { exitCode, output } = await judge(`--nodes 1 --faults none --schedules 2 ${flags}`, ...nodeThat(code));
 
     expect(output).toContain(`seed 2  FAILED: ${promise}`);
@@ -119,7 +119,7 @@ describe("a program that speaks Maelstrom's protocol", () => {
   it.each([
     ['', /cannot be started .*ENOENT/],
     ['--faults kil', /kill/],
-  ])('is not run from a wrong command line %s', async (flags, complaint) => {
+  ])('is not started if the command line is invalid: %s', async (flags, complaint) => {
     const { exitCode, text } = await judge(flags, join(folder, 'gone'));
 
     expect([exitCode, text]).toEqual([2, expect.stringMatching(complaint)]);

@@ -5,13 +5,13 @@ import { runTool } from '@toystore/simulate/testing/run-tool';
 import { inWorkspace } from '@toystore/simulate/workspace';
 
 describe('a planted bug', () => {
-  it('that nothing catches is said to survive', async () => {
+  it('is reported as surviving if no test catches it', async () => {
     const hunted = await runTool(['mutants', '--schedules', '0', '--only', 'session-table-not-in-snapshot']);
 
     expect(hunted).toMatchObject({ exitCode: 1, output: expect.stringContaining('SURVIVES') });
   });
 
-  it('is run by --without, which succeeds when a promise breaks', async () => {
+  it('can be run with --without, which exits with 0 when a guarantee is violated', async () => {
     const run = await runTool(['cache', '--replay', '2', '--without', 'serves entries without a lease']);
 
     expect(run).toMatchObject({ exitCode: 0, output: expect.stringContaining('BROKEN: Fresh Reads') });

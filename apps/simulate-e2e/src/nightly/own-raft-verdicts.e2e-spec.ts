@@ -13,10 +13,10 @@ import { drawStage, type Stage } from '@toystore/teach/own-raft/stages';
 const folder = mkdtempSync(join(tmpdir(), 'own-raft-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** Tried first, to save time: the rarest mistakes show in these. */
+/** These seeds are tried first to save time, because they expose the rarest mistakes. */
 const likelySeeds = { calm: [1], elections: [1, 2, 29, 34], replication: [1, 2, 6, 7, 8, 138] };
 
-/** Of the mended starter after these changes. */
+/** Applies the changes to the solved exercise and returns the first violation that the stage finds. */
 function firstBreach(changes: readonly Change[], stage: Stage, schedules = 200): Breach | undefined {
   const file = join(folder, 'raft.ts');
   writeFileSync(file, starterWith([...mends, ...changes]));
@@ -57,7 +57,7 @@ describe('the verdict on a typical mistake', () => {
     ['takes a reply for a copy of its whole log', 'Durable Majority', 'replication', 'follower.matchIndex = Math.max(follower.matchIndex, reply.matchIndex)', 'follower.matchIndex = this.log.length'],
     ['compares logs by length alone', 'Leader Completeness', 'replication', 'request.lastLogTerm === lastTerm', 'true'],
     ['never lowers nextIndex', 'Liveness', 'replication', 'follower.nextIndex =', 'if (reply.success) follower.nextIndex ='],
-  ])('a node that %s breaks %s', (_mistake, promise, stage, find, replace) => {
+  ])('a node that %s violates %s', (_mistake, promise, stage, find, replace) => {
     expect(firstBreach([[find, replace]], stage)).toMatchObject({ promise, detail: expect.stringMatching(/\d/) });
   });
 
@@ -82,12 +82,12 @@ describe('the verdict on a typical mistake', () => {
     ['Interface', /has role 'Candidate'/, ["this.role = 'candidate'", "this.role = 'Candidate'"]],
     ['Interface', /RequestVote of r\d has lastLogTerm undefined/, ['?.term ?? 0', '?.term']],
     ['Interface', /log of length 1; host.saved has term 0 and length 0/, ['[...host.saved.log]', '[{ term: 0 }]']],
-  ])('says %s: %s', (promise, detail, change) => {
+  ])('reports %s: %s', (promise, detail, change) => {
     expect(firstBreach([change], 'calm', 1)).toMatchObject({ promise, detail: expect.stringMatching(detail) });
   });
 });
 
-describe('a Raft that is right passes', () => {
+describe('a correct Raft passes', () => {
   it.each(Object.entries(correctVariants))('when it %s', (_habit, changes) => {
     expect(firstBreach(changes, 'replication', 10)).toBeUndefined();
   });

@@ -30,7 +30,7 @@ describe('the exercise', () => {
     );
   });
 
-  it.each([1, 2])('names the next rule after %i of its mends', async (done) => {
+  it.each([1, 2])('names the next missing rule after %i of the fixes', async (done) => {
     const directed = await judge(mends.slice(0, done), '--stage', 'scenarios');
     const random = await judge(mends.slice(0, done), '--stage', 'replication', '--schedules', '20');
 
@@ -38,7 +38,7 @@ describe('the exercise', () => {
     for (const { output } of [directed, random]) expect(output).toMatch(/r\d → r\d: \w+ \{ term: \d+, \w+: /);
   });
 
-  it('ends with a Raft that keeps every promise, also when it is spread over files', async () => {
+  it('ends with a Raft that upholds every guarantee, even if it is split into several files', async () => {
     writeFileSync(join(folder, 'limits.ts'), 'export enum Limit { Entries = 32 }');
 
     const { exitCode, output } = await judge(
@@ -54,7 +54,7 @@ describe('the exercise', () => {
 });
 
 describe('the results for a teacher', () => {
-  it('have a score and each scenario, as JSON and as JUnit XML in which a thrown text stays text', async () => {
+  it('include a score and every scenario, as JSON and as JUnit XML with error messages escaped', async () => {
     const file = join(folder, 'results.xml');
     const thrower: Change = [
       'if (voteGranted) {',
@@ -88,7 +88,7 @@ describe('the results for a teacher', () => {
   });
 });
 
-describe('a program that takes its process with it', () => {
+describe('a program that hangs or crashes its process', () => {
   // prettier-ignore
   it.each([
     ['hangs', 'for (;;);', /"No Hang"[^]*hung for 2 s in /, ['--hang-seconds', '2']],
@@ -96,7 +96,7 @@ describe('a program that takes its process with it', () => {
     ['fills buffers', 'const all = []; for (;;) if (all.length < 400) all.push(Buffer.alloc(1e6, 1));', /more than 300 MB/, ['--memory-mb', '300']],
     ['exits', 'process.exit(7);', /exit code 7 in r\d\.receive/, []],
     ['is killed', "process.kill(process.pid, 'SIGKILL');", /process died \(SIGKILL\)/, []],
-  ])('is told that it %s, and the next schedule runs', async (_harm, code, verdict, flags) => {
+  ])('gets the verdict that it %s, and the next schedule still runs', async (_harm, code, verdict, flags) => {
     const place = 'const isFree';
 
     const { exitCode, output } = await judge([[place, `${code} ${place}`]], '--stage', 'calm', ...flags);
@@ -107,7 +107,7 @@ describe('a program that takes its process with it', () => {
   });
 });
 
-it('refuses a file that is not there', async () => {
+it('rejects a file that does not exist', async () => {
   const { exitCode, text } = await runTool(['own-raft', join(folder, 'gone.ts')]);
 
   expect([exitCode, text]).toEqual([2, expect.stringContaining('There is no file')]);

@@ -24,7 +24,7 @@ async function recorded(...args: readonly string[]): Promise<readonly RecordedEv
 
 describe('a simulation that is recorded', () => {
   it.each(campaigns.flatMap(({ name, simulation }) => (simulation ? [{ name, load: simulation }] : [])))(
-    '$name runs as it does unrecorded, and shows its messages',
+    '$name has the same outcome as without a recorder, and the recording has its messages',
     async ({ load }) => {
       const simulation = await load();
       const plan = simulation.draw(3);
@@ -41,7 +41,7 @@ describe('a simulation that is recorded', () => {
 
 describe('the command', () => {
   it(
-    'records the schedule that fails, and plays it whole or cut short',
+    'records the failing schedule, and plays both the complete and a truncated file',
     async () => {
       await recorded('raft', '--without', 'vote-sent-before-durable', '--schedules', '3', '--failures', folder);
 
@@ -80,7 +80,7 @@ describe('the command', () => {
   );
 
   it(
-    'refuses a place that cannot take the file before it runs anything',
+    'rejects an unwritable --record path before it runs anything',
     async () => {
       expect(await runTool(['raft', '--record', folder])).toMatchObject({
         exitCode: 2,

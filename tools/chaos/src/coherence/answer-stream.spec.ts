@@ -13,7 +13,7 @@ const expected: ReadAnswer[] = [
 ];
 
 describe('AnswerStream', () => {
-  it('takes pipelined answers apart wherever they are cut', () => {
+  it('parses pipelined responses wherever the chunks are split', () => {
     const bytes = Buffer.from(hit + miss + down);
 
     for (let first = 0; first <= bytes.length; first += 1) {
@@ -22,7 +22,7 @@ describe('AnswerStream', () => {
     }
   });
 
-  it('takes them one byte at a time', () => {
+  it('parses responses that arrive one byte at a time', () => {
     const stream = new AnswerStream();
 
     expect([...Buffer.from(hit + miss + down)].flatMap((byte) => stream.push(Buffer.of(byte)))).toEqual(expected);
@@ -44,7 +44,7 @@ describe('AnswerStream', () => {
     ['a chunked body', 'HTTP/1.1 200 OK\r\ntransfer-encoding: chunked\r\n\r\n0\r\n\r\n'],
     ['an interim answer', 'HTTP/1.1 100 Continue\r\ncontent-length: 0\r\n\r\n'],
     ['an endless head', 'x'.repeat(100_000)],
-  ])('refuses %s', (_, bytes) => {
+  ])('rejects %s', (_, bytes) => {
     expect(() => new AnswerStream().push(Buffer.from(bytes))).toThrow(
       expect.objectContaining({ name: 'UnreadableAnswerError' }),
     );

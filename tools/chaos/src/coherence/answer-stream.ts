@@ -1,16 +1,16 @@
 import { type CatalogVersion, parseVersion } from '../verdict/catalog-version.js';
 
-/** One HTTP answer, as far as a reader of products needs it. */
+/** The parts of an HTTP response that a product reader needs. */
 export interface ReadAnswer {
   readonly status: number;
-  /** Whether `Cache-Status` says that it came from the frontend's cache. */
+  /** Whether `Cache-Status` reports a hit in the frontend's cache. */
   readonly hit: boolean;
   /** The catalog version in the entity tag; undefined when there is none. */
   readonly version: CatalogVersion | undefined;
   readonly body: string;
 }
 
-/** The bytes are not the HTTP/1.1 that a frontend speaks; nothing that follows them can be understood. */
+/** The bytes are not an HTTP/1.1 response as a frontend sends it, so the rest of the stream cannot be parsed. */
 export class UnreadableAnswerError extends Error {
   override readonly name = 'UnreadableAnswerError';
   readonly code = 'unreadable-answer';
@@ -22,11 +22,11 @@ const headBytesMax = 16 * 1024;
 const bodyBytesMax = 64 * 1024;
 
 /**
- * Takes the answers on one connection apart, however they are cut into chunks. Made for a million of them: knows only answers
- * with a `Content-Length`, which is what frontends send, and looks at no header that nobody asks about.
+ * Parses the responses on one connection, however they are split into chunks. To handle a million responses quickly, it
+ * requires `Content-Length`, which frontends always send, and ignores the headers that the checks do not use.
  */
 export class AnswerStream {
-  // Latin-1: one character a byte, so that lengths in bytes are positions.
+  // Decoded as Latin-1, so that byte lengths can be used as string offsets.
   private pending = '';
 
   /** @throws UnreadableAnswerError */
@@ -53,7 +53,7 @@ export class AnswerStream {
 }
 
 function statusOf(head: string): number {
-  // `HTTP/1.1 200 OK`
+  // The status line has the form `HTTP/1.1 200 OK`.
   const status = Number(head.slice(9, 12));
   if (!head.startsWith('HTTP/1.1 ') || !(status >= 200 && status <= 599)) {
     throw new UnreadableAnswerError(`'${head.slice(0, 40)}' is not the start of an HTTP/1.1 response.`);

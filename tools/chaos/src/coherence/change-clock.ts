@@ -1,7 +1,10 @@
-/** A stale answer is likeliest right behind the change that it does not know. */
+/** A stale response is most likely within this time after a write. */
 export const freshChangeMs = 20;
 
-/** Knows which products have just been sold or restocked: their reads find most. Times are `performance.now()`. */
+/**
+ * Tracks which product was just sold or restocked, because reading it is most likely to expose stale data. Times are
+ * `performance.now()`.
+ */
 export class ChangeClock {
   private readonly changedAtMs = new Map<string, number>();
   private last: { readonly product: string; readonly atMs: number } | undefined;
@@ -15,7 +18,7 @@ export class ChangeClock {
     return nowMs - (this.changedAtMs.get(product) ?? -Infinity) < freshChangeMs;
   }
 
-  /** The product that changed last, if that was a moment ago. */
+  /** Returns the product that changed last, if it changed within `freshChangeMs`. */
   justChanged(nowMs: number): string | undefined {
     return this.last !== undefined && nowMs - this.last.atMs < freshChangeMs ? this.last.product : undefined;
   }

@@ -10,16 +10,16 @@ import { type FrontendReads, ReadTally } from './read-tally.js';
 import { watchRestocks } from './restock-watch.js';
 
 export interface CoherenceOptions extends LiveOptions {
-  /** Connections that read, spread over the frontends. */
+  /** The number of reading connections, spread over the frontends. */
   readonly readers: number;
-  /** The run ends when so many answers have been checked. It fails when that takes longer than `secondsMax`. */
+  /** The run ends after this many responses have been checked. It fails if that takes longer than `secondsMax`. */
   readonly reads: number;
   readonly secondsMax: number;
   /** Mean time from recovery to the next fault, ms. */
   readonly meanGapMs: number;
   /** The name of a bug that is planted in the store. */
   readonly without?: string | undefined;
-  /** Called a few times a second with the numbers of answers that were checked, and wrong. */
+  /** Called a few times per second with the number of checked responses and of stale ones. */
   readonly onProgress?: (checked: number, stale: number) => void;
 }
 
@@ -29,18 +29,19 @@ export interface CoherenceReport extends LiveVerdict {
   readonly stale: number;
   readonly byFrontend: Readonly<Record<string, FrontendReads>>;
   readonly sales: number;
-  /** Restockings that were seen to be acknowledged. */
+  /** The number of restocks that are known to have been acknowledged. */
   readonly restocks: number;
 }
 
 const readsUnderWay = 8;
-/** Sold out after a few seconds, and more than is usually sold while one read is under way. */
+/** Small enough to sell out in a few seconds, and larger than what is usually sold while one read is in flight. */
 const stock = 12;
 
 /**
- * Readers at every frontend and one buyer a product, while catalog and frontends are killed, paused and cut off; every
- * answer is held against the sales and restockings that were acknowledged before it was asked for.
- * Rejects, and has started nothing, when `without` cannot be planted.
+ * Runs readers at every frontend and one buyer per product while the catalog and the frontends are killed, paused and
+ * partitioned. Each response is checked against the sales and restocks that were acknowledged before its request.
+ *
+ * Rejects before starting anything if the bug `without` cannot be planted.
  */
 export async function runCoherence(options: CoherenceOptions): Promise<CoherenceReport> {
   const { readers, reads, secondsMax, meanGapMs, without } = options;
@@ -72,7 +73,7 @@ export async function runCoherence(options: CoherenceOptions): Promise<Coherence
     },
   };
   const planted = without === undefined ? {} : plant(mutantCalled(coherenceMutants, without));
-  // A line in the log for each read would be the largest part of the work.
+  // Logging every read would take most of the CPU time.
   const env = { ...options.env, LOG_LEVEL: 'warn', RESTOCK_INTERVAL_MS: '250', ...planted };
   const { verdict, journal, seconds } = await runLive(campaign, { ...options, stock, env });
   const { checked, wrongCount: stale } = tally;

@@ -15,7 +15,7 @@ let reading: Promise<void>;
 let tally: ReadTally;
 let bound: StockBound;
 
-/** A frontend that sells `tux`, and one reader at it. */
+/** Starts a fake frontend that sells `tux`, and one reader that is connected to it. */
 async function readFrom(answer: (response: ServerResponse, request: number) => void): Promise<void> {
   let requests = 0;
   server = createServer((_request, response) => answer(response, (requests += 1)));
@@ -57,7 +57,7 @@ afterEach(async () => {
 });
 
 describe('readProducts', () => {
-  it('accepts what a frontend shows that knows every acknowledged sale', async () => {
+  it('accepts responses that reflect every acknowledged sale', async () => {
     await readFrom((response, request) => show(response, 97, request % 2 === 0 ? undefined : 'frontend; fwd=uri-miss'));
     bound.attempted('tux', 3);
     bound.sold('tux', 3);
@@ -70,7 +70,7 @@ describe('readProducts', () => {
     expect(Math.abs(reads.checked - 2 * reads.hits)).toBeLessThanOrEqual(1);
   });
 
-  it('finds every answer from before a sale that was acknowledged when it was asked for', async () => {
+  it('reports every response that misses a sale acknowledged before its request', async () => {
     await readFrom((response) => show(response, 100));
     await until(() => tally.checked > 20);
     expect(tally.wrong).toEqual([]);
@@ -80,12 +80,12 @@ describe('readProducts', () => {
     const before = tally.checked;
     await until(() => tally.checked > before + 3 * depth);
 
-    // Those under way when the sale was acknowledged may show either.
+    // Reads that were in flight when the sale was acknowledged may show the old or the new stock.
     expect(tally.wrongCount).toBeGreaterThanOrEqual(tally.checked - before - depth);
     expect(tally.wrong[0]).toMatch(/^frontend-2, from its cache, .* shown 100 × tux; .* had left 97/);
   });
 
-  it('asks a frontend on that stands still, and wants the sales of meanwhile in those answers', async () => {
+  it('keeps sending requests to a stalled frontend, and requires their responses to reflect the sales made meanwhile', async () => {
     const held: ServerResponse[] = [];
     let still = true;
     await readFrom((response) => (still ? held.push(response) : show(response, 97)));
@@ -93,7 +93,7 @@ describe('readProducts', () => {
     bound.attempted('tux', 3);
     bound.sold('tux', 3);
     const before = held.length;
-    // Of these two one at most was on its way already.
+    // At most one of these two requests was already in flight.
     await until(() => held.length >= before + 2);
 
     still = false;
@@ -104,7 +104,7 @@ describe('readProducts', () => {
     expect(tally.wrongCount).toBeLessThanOrEqual(held.length - before);
   });
 
-  it('counts what a frontend leaves unanswered that dies, and comes back', async () => {
+  it('counts the requests that a crashed frontend never responds to, and reconnects', async () => {
     await readFrom((response, request) => (request === 10 ? response.req.socket.destroy() : show(response, 100)));
 
     await until(() => tally.at('frontend-2').unanswered > 0 && tally.checked > 50);
@@ -113,7 +113,7 @@ describe('readProducts', () => {
     expect(tally.wrong).toEqual([]);
   });
 
-  it('counts refusals and does not judge them', async () => {
+  it('counts error responses without checking their stock', async () => {
     const body = '{"status":503}';
     await readFrom((response, request) =>
       request <= 6 ? response.writeHead(503, { 'content-length': body.length }).end(body) : show(response, 100),
@@ -124,7 +124,7 @@ describe('readProducts', () => {
     expect(tally.at('frontend-2').refused).toBe(6);
   });
 
-  it('fails when what arrives is no answer', async () => {
+  it('fails if the bytes are not an HTTP response', async () => {
     await readFrom((response) => response.end('a body without a length, in chunks'.repeat(2000)));
 
     await expect(reading).rejects.toMatchObject({ name: 'UnreadableAnswerError' });

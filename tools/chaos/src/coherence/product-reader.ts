@@ -10,13 +10,13 @@ import type { ChangeClock } from './change-clock.js';
 
 export interface ProductReaderOptions {
   readonly frontend: FrontendAddress;
-  /** The most popular one first. */
+  /** Sorted by popularity, highest first. */
   readonly products: readonly string[];
   readonly random: Prng;
   readonly bound: StockBound;
   readonly changeClock: ChangeClock;
   readonly tally: ReadTally;
-  /** Reads under way on the connection. */
+  /** The number of reads in flight on the connection. */
   readonly depth: number;
   readonly stop: AbortSignal;
 }
@@ -28,22 +28,24 @@ interface ReadUnderWay {
   readonly afterChange: boolean;
 }
 
-/** Reads under way on one connection at most, also to a frontend that stands still. */
+/** The most reads in flight on one connection, even if the frontend has stalled. */
 const underWayMax = 64;
 const stallMs = 150;
 const stallCheckMs = 100;
 const refusedPauseMs = 25;
 const reconnectDelayMs = 50;
 const connectLimitMs = 1_000;
-/** Most reads go to the first few of ten products, so that a cache of seven is in use. */
+/** Skews reads towards the first few of ten products, so that a cache with seven entries gets hits. */
 const popularity = 2.2;
-/** Share of the reads that look at what was just sold or restocked. */
+/** The share of reads that request the product that was just sold or restocked. */
 const justChangedShare = 0.5;
 
 /**
- * Reads products of one frontend over one kept-alive connection, pipelined, until told to stop, and judges each answer by the
- * changes that were acknowledged before it was asked for. A frontend that stands still is asked on, slowly: what it answers
- * when it goes on must know the changes of meanwhile. Rejects when a frontend's bytes are no answers.
+ * Sends pipelined product reads to one frontend over a keep-alive connection until it is stopped. Each response is
+ * checked against the writes that were acknowledged before its request.
+ *
+ * A stalled frontend keeps receiving requests at a low rate, because its responses after it resumes must reflect the
+ * writes made meanwhile. Rejects if the frontend sends bytes that are not HTTP responses.
  */
 export async function readProducts(options: ProductReaderOptions): Promise<void> {
   const requests = new Map(
@@ -81,7 +83,7 @@ class ReaderConnection {
     const onStop = (): void => void this.socket.destroy();
     options.stop.addEventListener('abort', onStop);
     this.done = new Promise((resolve, reject) => {
-      // A dead frontend is one of the faults of the run: what it leaves unanswered is counted.
+      // Killing a frontend is one of the injected faults. The requests that get no response are counted.
       this.socket.on('error', () => undefined);
       this.socket.once('close', () => {
         clearInterval(this.stallCheck);
@@ -94,7 +96,7 @@ class ReaderConnection {
     });
   }
 
-  /** What cannot be understood must not pass for a frontend that was killed. */
+  /** A parse error must fail the run instead of looking like a killed frontend. */
   private takeOrFail(chunk: Buffer): void {
     try {
       this.take(chunk);
@@ -119,7 +121,7 @@ class ReaderConnection {
     }
     if (this.options.stop.aborted) return;
     if (!refused) this.fill();
-    // A store that refuses is left in peace for a moment: it has something to recover from.
+    // Back off after an error response, so that the store can recover.
     else this.resting ??= setTimeout(() => this.rested(), refusedPauseMs);
   }
 

@@ -1,27 +1,27 @@
-/** What became of the reads at one frontend. */
+/** The outcomes of the reads at one frontend. */
 export interface FrontendReads {
-  /** Answers with stock that were held against the changes. */
+  /** Responses whose stock was checked against the acknowledged writes. */
   checked: number;
-  /** Reads that the cache answered. */
+  /** Reads served from the cache. */
   hits: number;
-  /** Reads sent right after a sale or a restocking of the product was acknowledged. */
+  /** Reads sent immediately after a sale or restock of the product was acknowledged. */
   afterChange: number;
-  /** Reads that waited for their answer longer than {@link lateMs}. */
+  /** Reads whose response took longer than {@link lateMs}. */
   late: number;
-  /** Answered with something else than a product: 503 while the catalog is out of reach. */
+  /** Reads that got an error response, such as 503 while the catalog is unreachable. */
   refused: number;
-  /** Sent on a connection that ended before the answer. */
+  /** Reads whose connection closed before the response arrived. */
   unanswered: number;
 }
 
-/** Longer than a lease: what was asked for before the frontend stood still, or while it did. */
+/** As long as a lease. A slower read was sent before or while the frontend stalled. */
 export const lateMs = 2_000;
 const wrongShownMax = 50;
 
-/** Counts every read of a run and keeps the wrong ones. */
+/** Counts every read of a run and stores descriptions of the incorrect ones. */
 export class ReadTally {
   private readonly frontends = new Map<string, FrontendReads>();
-  /** The first ones, in words. */
+  /** Descriptions of the first incorrect reads. */
   readonly wrong: string[] = [];
   wrongCount = 0;
   checked = 0;

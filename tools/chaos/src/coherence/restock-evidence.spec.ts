@@ -2,7 +2,10 @@ import { describe, expect, it } from '@jest/globals';
 import { StockBound } from '../verdict/stock-bound.js';
 import { RestockEvidence } from './restock-evidence.js';
 
-/** Of two products with a level of 3: positions 0 to 3 are before the first restocking, which leads to 4. */
+/**
+ * Evidence for two products with restock level 3. Positions 0 to 3 precede the first restock, which leads to position
+ * 4.
+ */
 function evidence() {
   const bound = new StockBound();
   bound.learn('tux', 3);
@@ -15,7 +18,7 @@ function evidence() {
 }
 
 describe('RestockEvidence', () => {
-  it('knows that a restocking was acknowledged when another one came after it', () => {
+  it('infers that a restock was acknowledged when a later one is observed', () => {
     const note = evidence();
 
     expect(note(10, { tux: 3, fox: 2 })).toEqual([]);
@@ -25,7 +28,7 @@ describe('RestockEvidence', () => {
     expect(note(20, { tux: 4, fox: 5 })).toEqual([]);
   });
 
-  it('takes two that may be of one round for no evidence of each other', () => {
+  it('infers nothing from two restocks that may belong to the same round', () => {
     const note = evidence();
 
     note(10, { tux: 3, fox: 3 });
@@ -33,17 +36,17 @@ describe('RestockEvidence', () => {
     expect(note(14, { tux: 4, fox: 4 })).toEqual([]);
   });
 
-  it('takes one that may have come before for no evidence', () => {
+  it('infers nothing from a restock that may have happened earlier', () => {
     const note = evidence();
 
     note(10, { tux: 3, fox: 3 });
     note(14, { tux: 4 });
 
-    // Where fox was at 14 is not known: it may have been restocked in the same round.
+    // The position of fox at sequence 14 is unknown, so it may have been restocked in the same round.
     expect(note(15, { tux: 4, fox: 4 })).toEqual([]);
   });
 
-  it('sees the restocking of a product that was sold again meanwhile', () => {
+  it('detects the restock of a product that has since been sold again', () => {
     const note = evidence();
     note(10, { tux: 2, fox: 3 });
     note(15, { tux: 6, fox: 3 });
@@ -51,7 +54,7 @@ describe('RestockEvidence', () => {
     expect(note(18, { tux: 7, fox: 4 })).toEqual(['tux to 4, from 11 on']);
   });
 
-  it('knows nothing of one that the catalog may have died over', () => {
+  it('infers nothing about a restock during which the catalog may have crashed', () => {
     const note = evidence();
     note(10, { tux: 3, fox: 3 });
     note(14, { tux: 4, fox: 3 });
@@ -60,7 +63,7 @@ describe('RestockEvidence', () => {
     expect(note(16, { tux: 4, fox: 4 }, 2)).toEqual([]);
   });
 
-  it('does not listen to a list that is older than the last one', () => {
+  it('ignores a product list that is older than the previous one', () => {
     const note = evidence();
     note(10, { tux: 3, fox: 3 });
     note(14, { tux: 4, fox: 3 });

@@ -1,10 +1,10 @@
 import { type CatalogVersion, isOlder } from '../verdict/catalog-version.js';
 import type { KnownStock, StockBound } from '../verdict/stock-bound.js';
 
-/** All products as they were at one moment of the catalog. */
+/** The state of all products at one catalog version. */
 export interface SeenList {
   readonly version: CatalogVersion;
-  /** The position of each product in its history; products without a clear one are left out. */
+  /** The position of each product in its history. Products whose position is ambiguous are omitted. */
   readonly positions: ReadonlyMap<string, number>;
 }
 
@@ -14,17 +14,17 @@ export interface AcknowledgedRestocking {
 }
 
 interface SeenRestocking extends AcknowledgedRestocking {
-  /** The catalog's sequence by which the restocking had been applied. */
+  /** The catalog sequence number by which the restock had been applied. */
   readonly appliedBy: number;
 }
 
 /**
- * Tells from lists of all products which restockings have been acknowledged. Nobody is told so by the catalog, but its
- * rounds of restocking do not overlap: when something was restocked in a later round, the caches have acknowledged
- * what was restocked in the one before, or their leases have ended. Knows of each a little late, and never too early.
+ * Infers from product lists which restocks have been acknowledged. The catalog does not report this, but its restock
+ * rounds never overlap. Once a later round is visible, the caches have acknowledged the previous round or their leases
+ * have expired. The inference may be late, but is never early.
  *
- * Only within one life of the catalog: one that was killed while it waited has acknowledged nothing. Assumes that no round
- * fails after its commit, as one may while the catalog shuts down.
+ * This holds only within one run of the catalog, because a catalog that was killed while waiting has acknowledged
+ * nothing. It assumes that no round fails after its commit, which can happen during a shutdown.
  */
 export class RestockEvidence {
   private last: CatalogVersion | undefined;
@@ -33,9 +33,9 @@ export class RestockEvidence {
 
   constructor(private readonly bound: Pick<StockBound, 'restockingBefore'>) {}
 
-  /** What is known to be acknowledged now and was not before. */
+  /** Returns the restocks that this list newly proves to be acknowledged. */
   note({ version, positions }: SeenList): readonly AcknowledgedRestocking[] {
-    // An answer that was overtaken by another one says nothing new.
+    // A response that arrives out of order has no new information.
     if (this.last !== undefined && isOlder(version, this.last)) return [];
     if (this.last?.epoch !== version.epoch) this.forget();
     this.last = version;
@@ -47,7 +47,8 @@ export class RestockEvidence {
       if (before === undefined) continue;
       const restockedTo = this.bound.restockingBefore(name, position);
       if (restockedTo <= before.position) continue;
-      // This restocking was applied after `before`. Its round began when all rounds applied until then were over.
+      // This restock was applied after `before`, so its round began after all rounds applied up to `before` had
+      // finished.
       roundsOverThrough = Math.max(roundsOverThrough, before.sequence);
       const known = { position: restockedTo, version: { epoch: version.epoch, sequence: before.sequence + 1 } };
       found.push({ name, known, appliedBy: version.sequence });

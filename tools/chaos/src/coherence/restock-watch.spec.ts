@@ -5,7 +5,10 @@ import { StockBound } from '../verdict/stock-bound.js';
 import { ChangeClock } from './change-clock.js';
 import { watchRestocks } from './restock-watch.js';
 
-/** What a frontend answers to one look: the list at a sequence of the catalog, a refusal, or a connection that is cut. */
+/**
+ * A frontend's reaction to one poll: the product list at a catalog sequence number, an error response, or a dropped
+ * connection.
+ */
 type Look = { readonly sequence: number; readonly stock: Readonly<Record<string, number>> } | 'refused' | 'cut';
 
 const servers: Server[] = [];
@@ -13,7 +16,7 @@ afterEach(async () => {
   for (const server of servers.splice(0)) await new Promise((resolve) => server.close(resolve));
 });
 
-/** A frontend with these answers, one after the other; with the last one the watch is told to stop. */
+/** Starts a fake frontend that gives these responses in order, and stops the watcher at the last one. */
 async function frontend(looks: readonly Look[], told: AbortController): Promise<string> {
   let asked = 0;
   const server = createServer((request, response) => {
@@ -31,7 +34,7 @@ async function frontend(looks: readonly Look[], told: AbortController): Promise<
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
-/** Three toys of each, all sold. */
+/** Three units of each product, all of them sold. */
 function soldOut(): StockBound {
   const bound = new StockBound();
   for (const name of ['tux', 'fox']) {
@@ -60,7 +63,7 @@ describe('watchRestocks', () => {
   const oneRound: Look = { sequence: 12, stock: { tux: 3, fox: 0 } };
   const twoRounds: Look = { sequence: 14, stock: { tux: 3, fox: 3 } };
 
-  it('lets the bound know of a restocking when one of a later round is seen', async () => {
+  it('reports a restock to the stock bound once a later round is observed', async () => {
     const bound = soldOut();
 
     const { restocks, isFresh } = await watch([before, oneRound, twoRounds], bound);
@@ -71,7 +74,7 @@ describe('watchRestocks', () => {
     expect([isFresh('tux'), isFresh('fox')]).toEqual([true, false]);
   });
 
-  it('claims nothing of one that may be of the same round as the last', async () => {
+  it('does not report a restock that may belong to the latest round', async () => {
     const bound = soldOut();
 
     const { restocks } = await watch([before, twoRounds], bound);
@@ -80,7 +83,7 @@ describe('watchRestocks', () => {
     expect([bound.known('tux').position, bound.known('fox').position]).toEqual([3, 3]);
   });
 
-  it('goes on beside frontends that refuse or do not answer', async () => {
+  it('continues when a frontend returns an error or does not respond', async () => {
     const bound = soldOut();
 
     const { restocks } = await watch([before, 'refused', oneRound, 'cut', twoRounds], bound);

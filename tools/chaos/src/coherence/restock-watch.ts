@@ -18,8 +18,8 @@ const lookEveryMs = 40;
 const deadlineMs = 500;
 
 /**
- * Looks at the list of all products, which no frontend caches, at one frontend after the other until told to stop, and lets
- * the bound know of restockings that were acknowledged. Resolves to how many.
+ * Polls the product list, which frontends never cache, at each frontend in turn until it is stopped. Reports
+ * acknowledged restocks to the stock bound, and resolves to their number.
  */
 export async function watchRestocks(options: RestockWatchOptions): Promise<number> {
   const { frontends, bound, changeClock, stop } = options;
@@ -44,7 +44,7 @@ export async function watchRestocks(options: RestockWatchOptions): Promise<numbe
   return restocks;
 }
 
-/** Undefined when the frontend or the catalog behind it is one of those that suffer. */
+/** Returns undefined if the request fails, as it does while the frontend or the catalog has a fault. */
 async function lookAt(
   transport: UndiciTransport,
   { bound, products }: RestockWatchOptions,

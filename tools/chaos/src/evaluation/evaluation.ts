@@ -1,10 +1,10 @@
 import type { VerifyReport } from '@toystore/lab';
 import type { RunReport } from '@toystore/report';
 
-/** Everything that an evaluation found; its page shows nothing else. Times are milliseconds since 1970. */
+/** The results of an evaluation, from which its page is rendered. Times are milliseconds since 1970. */
 export interface Evaluation {
   readonly format: 1;
-  /** Every order was found again as its shopper had written it down, and every invariant held in both stores. */
+  /** Every order was read back as its shopper had recorded it, and every invariant held in both stores. */
   readonly ok: boolean;
   readonly verdict: string;
   readonly exitCode: number;
@@ -12,19 +12,19 @@ export interface Evaluation {
   readonly startedAtMs: number;
   readonly tookMs: number;
   readonly seed: number;
-  /** The command that repeats it. */
+  /** The command that repeats the evaluation. */
   readonly again: string;
   readonly clients: number;
   readonly machine: Machine;
-  /** Nothing is the matter; the same shopping with and without a cache. */
+  /** The same workload with and without a cache, with no faults. */
   readonly calm: readonly CalmPair[];
-  /** The same shopping while replicas are killed. */
+  /** The same workload while replicas are killed. */
   readonly disturbed: {
     readonly runs: readonly RunReport[];
     readonly kills: readonly Kill[];
     readonly sightings: readonly Sighting[];
   };
-  /** The data folders of both stores, kept when something was broken. */
+  /** The data folders of both stores, which are kept if a check failed. */
   readonly evidence?: string;
   readonly stores: readonly { readonly name: string; readonly verify: VerifyReport }[];
 }
@@ -36,18 +36,18 @@ export interface Machine {
   readonly system: string;
   readonly node: string;
   readonly store: string;
-  /** Processes that wanted to run when it began, on average of a minute: above the number of cores the figures say little. */
+  /** The one-minute load average at the start. The results are unreliable if it exceeds the number of cores. */
   readonly loadBefore: number;
   /** CPU usage just before the run, 0 to 1. The load average lags by a minute, and is always 0 on Windows. */
   readonly cpuShareBefore: number;
 }
 
-/** One share of orders, with the cache and without it. */
+/** The measurements for one order probability, with and without the cache. */
 export interface CalmPair {
   readonly prob: number;
   readonly withCache: RunReport;
   readonly withoutCache: RunReport;
-  /** Share of the queries that the cache answered, 0 to 1; null when there was none. */
+  /** The cache hit ratio, 0 to 1. Null if there were no queries. */
   readonly hitShare: number | null;
   /** The number of queries from which `hitShare` is computed. */
   readonly lookUps: number;
@@ -58,21 +58,21 @@ export interface Kill {
   readonly wasLeader: boolean;
   readonly killedAtMs: number;
   readonly startedAtMs: number;
-  /** Everything that it had missed was there again, and it took part. */
+  /** When the replica had caught up and rejoined the group. */
   readonly backAtMs: number;
-  /** The longest time without an acknowledged order while it was away; null when nobody ordered then. */
+  /** The longest time without an acknowledged order while the replica was down. Null if there were no orders. */
   readonly withoutOrdersMs: number | null;
-  /** The slowest order that was acknowledged while it was away; null when there was none. */
+  /** The latency of the slowest order acknowledged while the replica was down. Null if there was none. */
   readonly slowestOrderMs: number | null;
-  /** Log entries that were committed while it was away; null when nobody could be asked. */
+  /** The number of log entries committed while the replica was down. Null if unknown. */
   readonly missedEntries: number | null;
 }
 
-/** What the frontend said of the store at one moment. */
+/** The state of the store as the frontend reported it at one moment. */
 export interface Sighting {
   readonly atMs: number;
   readonly leader: string | null;
-  /** The products in the cache; the one that leaves first comes first. */
+  /** The cached products, in eviction order. */
   readonly held: readonly string[];
   readonly hits: number;
   readonly lookUps: number;

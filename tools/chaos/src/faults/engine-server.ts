@@ -1,10 +1,10 @@
 import type { TestServer } from '@quorumkit/leader/internal/testing';
 
 export const engineNames = ['raft', 'postgres', 'etcd'] as const;
-/** What keeps the log of the store: its own processes, or a server that the run starts, crashes and ends. */
+/** Where the store's log lives: in its own processes, or on a server that the run starts, crashes and stops. */
 export type EngineName = (typeof engineNames)[number];
 
-/** Starts the server on a free port of this machine; undefined where the store needs none. */
+/** Starts the server on a free local port. Returns undefined if the engine needs no server. */
 export async function startEngineServer(engine: EngineName): Promise<TestServer | undefined> {
   if (engine === 'raft') return undefined;
   const { hasEtcd, hasPostgres, startEtcd, startPostgres } = await import('@quorumkit/leader/internal/testing');

@@ -23,12 +23,12 @@ describe('withoutPauses', () => {
 });
 
 describe('drawFaults', () => {
-  it('draws the same faults from the same seed, and others from another', () => {
+  it('generates the same faults for the same seed, and different faults for another seed', () => {
     expect(first(50, 7)).toEqual(first(50, 7));
     expect(first(50, 7)).not.toEqual(first(50, 8));
   });
 
-  it('keeps to its mix', () => {
+  it('generates faults in the configured proportions', () => {
     const faults = first(4000, 1);
     const shareOf = (wanted: Fault['kind']): number =>
       faults.filter(({ kind }) => kind === wanted).length / faults.length;
@@ -41,14 +41,14 @@ describe('drawFaults', () => {
     expect(shareOf('cut')).toBeCloseTo(0.25, 1);
   });
 
-  it('takes a victim down for at most 2 s when it is killed, for 0.5 to 10 s when it is paused or cut off', () => {
+  it('keeps a killed victim down for at most 2 s, and a paused or partitioned one for 0.5 to 10 s', () => {
     for (const { kind, downMs } of first(4000, 2)) {
       expect(downMs).toBeGreaterThanOrEqual(kind === 'kill' ? 300 : 500);
       expect(downMs).toBeLessThanOrEqual(kind === 'kill' ? 2_000 : 10_000);
     }
   });
 
-  it('makes everybody but frontends and the server suffer, each only what it can', () => {
+  it('injects only applicable in-process faults, and none into frontends or the server', () => {
     const faults = first(4000, 4, { victims, pauseShare: 0, cutShare: 0, sufferShare: 1 });
     const ailments = faults.flatMap((fault) => (fault.kind === 'suffer' ? [fault] : []));
 
@@ -65,7 +65,7 @@ describe('drawFaults', () => {
     expect(pointsOf(false)).toEqual(new Set(['before-sync']));
   });
 
-  it('cuts a victim off only from those it talks to, in every direction, and refuses only both ways', () => {
+  it('partitions a victim only from processes that it communicates with, in any direction, and refuses connections only in both', () => {
     const cuts = first(4000, 3, { victims, cutShare: 0.75 }).flatMap((fault) => (fault.kind === 'cut' ? [fault] : []));
 
     expect(cuts.filter(({ victim, from }) => victim === 'catalog' && from === 'catalog')).toEqual([]);

@@ -1,31 +1,37 @@
 import type { Prng } from '@toystore/simulate/world/prng';
 import { type ProcessFaults, drawProcessFaults } from './process-faults.js';
 
-/** `server`: the one that keeps the log of a store on PostgreSQL or etcd. */
+/** `server` is the PostgreSQL or etcd server that stores the log. */
 export const victims = ['leader', 'follower', 'catalog', 'frontend', 'all-orders', 'server'] as const;
 export type Victim = (typeof victims)[number];
 
-/** The processes that a victim can be cut off from. */
+/** The processes from which a victim can be partitioned. */
 export type Counterpart = 'orders' | 'catalog' | 'frontends';
 
-/** The bytes that are lost: those of both sides, of the victim, or of its counterparts. */
+/** The direction in which traffic is dropped. */
 export type Loss = 'both-ways' | 'from-victim' | 'to-victim';
 
-/** One thing that is done to the store, and when: so long after the store has recovered from the last one. */
+/** One fault, with its delay after the store has recovered from the previous one. */
 export type Fault = {
   readonly victim: Victim;
   readonly gapMs: number;
-  /** How long the victim stays dead, paused or cut off. */
+  /** How long the victim stays down, paused or partitioned. */
   readonly downMs: number;
-  /** Which one of several that the victim's name fits, 0 to 1. */
+  /** Selects among the processes that match the victim's name, 0 to 1. */
   readonly which: number;
 } & (
   | { readonly kind: 'kill' }
-  /** SIGSTOP: connections stay open and nothing is answered. */
+  /** SIGSTOP: connections stay open, but the process does not respond. */
   | { readonly kind: 'pause' }
-  /** Something inside the victim: it dies at a certain point, stands still, or has a bad disk. Never a frontend or the server. */
+  /**
+   * An in-process fault: the victim crashes at a given point, stalls, or has a faulty disk. Never used for a frontend
+   * or the server.
+   */
   | { readonly kind: 'suffer'; readonly ailment: ProcessFaults }
-  /** `refuse`: connections are reset and refused; otherwise bytes vanish without a word. Always false for a one-way loss. */
+  /**
+   * With `refuse`, connections are reset and refused. Otherwise, traffic is dropped silently. It is always false for a
+   * one-way loss.
+   */
   | { readonly kind: 'cut'; readonly from: Counterpart; readonly loss: Loss; readonly refuse: boolean }
 );
 
@@ -35,9 +41,12 @@ export interface FaultMix {
   readonly victims: readonly Victim[];
   /** Share of faults that are pauses (SIGSTOP), 0 to 1. */
   readonly pauseShare: number;
-  /** Share of faults that are network cuts, 0 to 1. */
+  /** Share of faults that are network partitions, 0 to 1. */
   readonly cutShare: number;
-  /** Share of faults inside the victim, 0 to 1; whatever the shares leave are kills, and so are those of frontends. The server is only killed. Default 0. */
+  /**
+   * Share of in-process faults, 0 to 1. Default 0. The remaining faults are kills. A frontend is killed instead of
+   * getting an in-process fault, and the server is only ever killed.
+   */
   readonly sufferShare?: number;
 }
 
@@ -51,10 +60,10 @@ const counterparts: Readonly<Record<Victim, readonly Counterpart[]>> = {
 };
 const losses: readonly Loss[] = ['both-ways', 'from-victim', 'to-victim'];
 const killMs = { min: 300, max: 2_000 } as const;
-/** How long faults last: from a hiccup to longer than every lease, timeout and deadline of the store. */
+/** The duration of a fault. The maximum exceeds every lease, timeout and deadline of the store. */
 const silenceMs = { min: 500, max: 10_000 } as const;
 
-/** Draws faults for as long as they are asked for. The same seed gives the same ones. */
+/** Generates an endless sequence of faults, which is the same for the same seed. */
 export function* drawFaults(
   random: Prng,
   { meanGapMs, victims, pauseShare, cutShare, sufferShare = 0 }: FaultMix,
@@ -89,7 +98,7 @@ export function withoutPauses(mix: FaultMix): FaultMix {
   return { ...mix, pauseShare: 0, cutShare: cutShare * scale, sufferShare: sufferShare * scale };
 }
 
-/** Short silences are as likely as long ones on a logarithmic scale. */
+/** Picks a duration from a log-uniform distribution. */
 function drawSilence(random: Prng): number {
   return Math.round(silenceMs.min * (silenceMs.max / silenceMs.min) ** random.next());
 }

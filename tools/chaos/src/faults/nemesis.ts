@@ -5,15 +5,15 @@ import type { ProcessFaults } from './process-faults.js';
 import type { Fault } from './fault-plan.js';
 import type { Outage } from './outage.js';
 
-/** How long a restarted process may take on a machine that is busy; the store recovers long before. */
+/** How long a restarted process may take to become ready on a busy machine. Recovery is normally much faster. */
 export const recoveryLimitMs = 600_000;
 const retryMs = 100;
 const signsOfDeath: ReadonlySet<string> = new Set(['no-answer', 'already-dead', 'start-failed']);
 
 /**
- * Does one thing after the other to a running store until told to stop. What was killed is started again, what was cut is
- * healed, and all of it is ready before the next fault, so that every fault hits a store that works; when it returns
- * everything is up. Cuts need a store that was started with `faults`.
+ * Injects faults into a running store, one at a time, until it is stopped. The store recovers fully before the next
+ * fault and before this returns: killed processes are restarted and partitions are healed. Partitions require a store
+ * that was started with `faults`.
  */
 export async function harass(
   store: LocalStore,
@@ -38,7 +38,7 @@ export async function harass(
   }
 }
 
-/** As if the machine of the server lost power: everything that has acknowledged something relied on its disk. */
+/** Crashes the server as a power failure would, so that acknowledged writes survive only if they were on its disk. */
 async function crashServer(
   store: LocalStore,
   fault: Fault,
@@ -60,7 +60,7 @@ interface Targets {
   readonly stop: AbortSignal;
 }
 
-/** Resolves when the fault is over: at the latest after its time, earlier when the run ends. */
+/** Resolves when the fault is over: after its duration, or earlier if the run ends. */
 async function inflict(store: LocalStore, fault: Fault, { names, counterparts, stop }: Targets): Promise<void> {
   switch (fault.kind) {
     case 'kill':
@@ -93,12 +93,14 @@ async function inflict(store: LocalStore, fault: Fault, { names, counterparts, s
   }
 }
 
-/** Arms all the faults, as far as the process lives to be told. */
+/** Arms the faults in the process. Stops early if the process dies. */
 async function suffer(store: LocalStore, name: string, faults: ProcessFaults): Promise<void> {
   for (const fault of faults) if (!(await unlessItDies(() => store.fault(name, fault)))) return;
 }
 
-/** Starts what has died, and ends what is armed in what lives, as soon as it can be told; it is ready then. */
+/**
+ * Restarts the process if it has died, or else disarms its faults as soon as it responds. Resolves when it is ready.
+ */
 async function relieve(store: LocalStore, name: string): Promise<void> {
   const isDead = (): boolean => store.services.some((service) => service.name === name && service.state === 'dead');
   const ready = (): Promise<void> => store.waitUntilReady({ limitMs: recoveryLimitMs, names: [name] });
@@ -111,7 +113,7 @@ async function relieve(store: LocalStore, name: string): Promise<void> {
   await ready();
 }
 
-/** False when the process has died, or does not answer because it stands still or is about to die. */
+/** Returns false if the process has died, or does not respond because it has stalled or is about to die. */
 async function unlessItDies(tell: () => Promise<unknown>): Promise<boolean> {
   try {
     await tell();
@@ -122,7 +124,7 @@ async function unlessItDies(tell: () => Promise<unknown>): Promise<boolean> {
   }
 }
 
-/** Waits, but no longer than until the stop. */
+/** Waits for `ms`, or until `stop` fires. */
 async function pass(ms: number, stop: AbortSignal): Promise<void> {
   if (stop.aborted) return;
   try {
@@ -153,7 +155,7 @@ async function namesOf(store: LocalStore, { victim, which }: Fault): Promise<str
     case 'leader':
     case 'follower': {
       const { leader } = await store.status();
-      // Between two leaders any replica is as good a victim.
+      // While there is no leader, any replica can be the victim.
       if (victim === 'leader' && leader !== null) return [leader];
       return [
         choose(
@@ -169,7 +171,7 @@ type Cut = Extract<Fault, { readonly kind: 'cut' }>;
 
 function counterpartsOf(store: LocalStore, { victim, from }: Cut, names: readonly string[]): string[] {
   const kinds = { orders: 'order', catalog: 'catalog', frontends: 'frontend' } as const;
-  // A catalog that leads is cut off from its stand-bys as well, and caches go on asking it for leases.
+  // The leading catalog is also partitioned from its standbys, while caches can still request leases from it.
   const standBys = victim === 'catalog' && from === 'orders' ? namesOfKind(store, 'catalog') : [];
   return [...namesOfKind(store, kinds[from]), ...standBys].filter((name) => !names.includes(name));
 }

@@ -1,14 +1,13 @@
 import type { Fault } from './fault-plan.js';
 
-/** A fault that was done, with the processes that it hit. Times are `performance.now()`. */
+/** An injected fault and the processes that it affected. Times are `performance.now()`. */
 export interface Outage {
   readonly fault: Fault;
-  /** The victims by name. */
   readonly names: readonly string[];
-  /** The processes that the victims were cut off from. */
+  /** The processes from which the victims were partitioned. */
   readonly counterparts: readonly string[];
   readonly fromMs: number;
-  /** The time at which all processes concerned were ready again. */
+  /** When all affected processes were ready again. */
   readonly untilMs: number;
 }
 

@@ -2,7 +2,7 @@ import type { Fault as ProcessFault } from '@toystore/contracts';
 import type { Prng } from '@toystore/simulate/world/prng';
 import type { Victim } from './fault-plan.js';
 
-/** What a process is told to suffer at what it is doing then: one or several faults of the lab, armed together. */
+/** One or more of the lab's in-process faults, which are armed together. */
 export type ProcessFaults = readonly ProcessFault[];
 
 const pointsOfTheLeader = [
@@ -17,7 +17,10 @@ const pointsOfTheLeader = [
 const bytesFreeMax = 4_000;
 const syncMs = { min: 50, max: 1_500 } as const;
 
-/** Draws one for a victim; a point that the victim does not pass in its time is one at which it does not die. */
+/**
+ * Picks in-process faults for a victim. A crash point has no effect unless the victim reaches it while the fault is
+ * armed.
+ */
 export function drawProcessFaults(
   random: Prng,
   victim: Exclude<Victim, 'frontend' | 'server'>,

@@ -21,7 +21,7 @@ interface Strike {
   readonly random: Prng;
 }
 
-/** Shorter than a lease, or longer. */
+/** Sleeps for a random time, which may be shorter or longer than a lease. */
 const aWhile = (random: Prng) => sleep(random.integer(500, 4_500));
 
 const faults: Readonly<Record<string, (strike: Strike) => Promise<void>>> = {
@@ -39,7 +39,7 @@ const faults: Readonly<Record<string, (strike: Strike) => Promise<void>>> = {
     await aWhile(random);
     for (const relay of [fromPeers, toLog]) relay?.mend();
   },
-  /** Some instances lose the leader while others keep it. */
+  /** Some instances can no longer reach the leader, while others still can. */
   async 'half of all links cut'({ fleet, random }) {
     for (const { fromPeers } of fleet.instances) fromPeers?.cut(() => random.chance(0.5));
     await aWhile(random);
@@ -47,7 +47,7 @@ const faults: Readonly<Record<string, (strike: Strike) => Promise<void>>> = {
   },
 };
 
-/** Reads and changes under one fault after the other, in every other round at the leader. */
+/** Reads and writes prices under one fault after another. Every other round targets the leader. */
 export function runLive(options: LiveOptions, progress: (line: string) => void): Promise<LiveReport> {
   return PriceFleet.during({ ...options, canBeCut: true }, async (fleet) => {
     const random = new Prng(options.seed);
@@ -81,7 +81,7 @@ export function runLive(options: LiveOptions, progress: (line: string) => void):
   });
 }
 
-/** A cache that serves nothing is never stale, and neither is one whose data never changes. */
+/** A run needs enough hits and writes to count, because an unused cache or unchanging data can never be stale. */
 export function judge(
   { counts, firstStale }: Pick<PriceTraffic, 'counts' | 'firstStale'>,
   readsMin: number,

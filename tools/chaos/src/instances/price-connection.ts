@@ -1,11 +1,11 @@
 import { connect, type Socket } from 'node:net';
 
-/** Undefined: another status than 200, or the connection broke. */
+/** Undefined if the status was not 200 or the connection broke. */
 export type PriceAnswer = { readonly price: number; readonly isHit: boolean } | undefined;
 
 /**
- * Pipelined requests on one raw connection: an HTTP client would cost more than the hit that it asks for.
- * Each answer of the price service is one flat JSON object, so its closing brace ends it.
+ * Sends pipelined requests on one raw connection, because an HTTP client would cost more than the cache hit itself.
+ * Each response of the price service is one flat JSON object, so a closing brace marks its end.
  */
 export class PriceConnection {
   private socket: Socket | undefined;

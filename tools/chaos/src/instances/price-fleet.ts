@@ -11,19 +11,19 @@ import { PriceTable } from './price-table.js';
 import { Relay } from './relay.js';
 
 export interface FleetOptions {
-  /** Where the group keeps its log. `none`: no group, and each cache is on its own. */
+  /** Where the group stores its log. With `none`, there is no group and the caches are independent. */
   readonly engine: 'postgres' | 'folders' | 'etcd' | 'none';
   readonly size: number;
-  /** Puts relays into the ways between instances, and to the group's log. */
+  /** Routes the connections between instances, and those to the group's log, through relays. */
   readonly canBeCut?: boolean;
-  /** Calls `servePrices`. */
+  /** The script that each instance runs. It must call `servePrices`. */
   readonly program?: URL;
   readonly environment?: Readonly<Record<string, string>>;
 }
 
 export interface PriceInstance {
   readonly port: number;
-  /** Where the other instances reach it. */
+  /** The port on which the other instances reach this one. */
   readonly peerPort: number;
   process?: ChildProcess;
   fromPeers?: Relay;
@@ -32,10 +32,10 @@ export interface PriceInstance {
 
 const startMs = 180_000;
 
-/** Equal instances of the price service, as processes on one PostgreSQL of their own. */
+/** Runs several instances of the price service as processes that share a dedicated PostgreSQL server. */
 export class PriceFleet {
   instances: readonly PriceInstance[] = [];
-  /** The database first, the server of the group's log last. */
+  /** The database comes first, and the server with the group's log comes last. */
   private readonly servers: TestServer[] = [];
   private readonly secret = randomUUID();
 
@@ -44,10 +44,10 @@ export class PriceFleet {
     private readonly folder: string,
   ) {}
 
-  /** Runs `use` when all instances cache, and leaves nothing behind. */
+  /** Starts a fleet, runs `use` once every instance is caching, and then stops everything. */
   static async during<T>(options: FleetOptions, use: (fleet: PriceFleet) => Promise<T>): Promise<T> {
     const fleet = new PriceFleet(options, await mkdtemp(join(tmpdir(), 'instances-')));
-    // A process that is paused does not notice that its parent has ended.
+    // A paused process would not notice that its parent has exited.
     const killAll = () => fleet.instances.forEach((instance) => instance.process?.kill('SIGKILL'));
     process.once('exit', killAll);
     try {

@@ -29,7 +29,7 @@ class ToysController {
   }
 }
 
-/** Runs an ordinary application as `PriceFleet` has set it up, with further controllers of the caller's. */
+/** Runs the price service with the settings from `PriceFleet` and any additional controllers. */
 export async function servePrices(controllers: ModuleMetadata['controllers'] = []): Promise<void> {
   const { ENGINE, OVERLAP, LOG_URL = '', DATABASE_URL = '', PORT = '' } = process.env;
   const group = LOG_URL === '' ? {} : { engine: ENGINE === 'etcd' ? etcd(LOG_URL) : postgres(LOG_URL) };

@@ -6,7 +6,7 @@ export interface Price {
   readonly price: number;
 }
 
-/** Prices only rise, so a lower one is an older one. */
+/** The table of prices. Prices only rise, so a lower price is an older one. */
 export class PriceTable {
   private readonly pool: pg.Pool;
 

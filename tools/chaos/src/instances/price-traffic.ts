@@ -4,15 +4,18 @@ import { toyCount } from './price-table.js';
 
 export interface TrafficOptions {
   readonly ports: readonly number[];
-  /** `/toys`, or routes like them. */
+  /** The base path of the routes, such as `/toys`. */
   readonly path: string;
-  /** Reads under way at each instance. With 0 a toy is read only after its change. */
+  /** The number of reads in flight at each instance. With 0, a toy is read only after it was written. */
   readonly depth: number;
   readonly writers: number;
   readonly writerPauseMs: number;
 }
 
-/** Readers and writers on all instances. Each answer is held against the changes acknowledged before it was asked for. */
+/**
+ * Runs readers and writers on all instances. Each response is checked against the writes acknowledged before its
+ * request.
+ */
 export class PriceTraffic {
   readonly counts = { reads: 0, hits: 0, stale: 0, failedReads: 0, changes: 0, failedChanges: 0 };
   readonly changeMs: number[] = [];
@@ -60,7 +63,8 @@ export class PriceTraffic {
       if (answer !== undefined) {
         this.changeMs.push(performance.now() - beganAt);
         this.acknowledged[toy] = Math.max(this.acknowledged[toy] ?? 0, answer.price);
-        // At once, and not awaited: for a paused instance this is the first thing that it sees when it goes on.
+        // Send these reads immediately and do not await them, so that a paused instance handles them first when it
+        // resumes.
         lastReads = reading.map((connection) => this.read(connection, toy));
       }
       await sleep(writerPauseMs);

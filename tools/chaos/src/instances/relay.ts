@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 
-/** A way to a port of 127.0.0.1 that can be cut as a cable is: bytes wait, and nobody is told. */
+/** A TCP relay to a port on 127.0.0.1. While it is partitioned, it holds back bytes without closing connections. */
 export class Relay {
   private readonly pairs = new Set<readonly [Socket, Socket]>();
   private readonly server = createServer({ noDelay: true }, (socket) => this.accept(socket));
@@ -14,7 +14,7 @@ export class Relay {
     return (this.server.address() as AddressInfo).port;
   }
 
-  /** @param isCut asked for each connection, those that come later too */
+  /** @param isCut evaluated for each connection, including those that are opened later */
   cut(isCut: () => boolean = () => true): void {
     this.isCut = isCut;
     for (const pair of this.pairs) this.regulate(pair);

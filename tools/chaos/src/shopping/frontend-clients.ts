@@ -6,13 +6,13 @@ export interface FrontendClient {
   readonly store: StoreClient;
 }
 
-/** One shopper's connections: one to each frontend of the store, of which one is the shopper's own at a time. */
+/** One shopper's connections to all frontends. The shopper uses one of them at a time. */
 export class FrontendClients {
   private readonly transports: readonly UndiciTransport[];
   private readonly clients: readonly FrontendClient[];
   private at: number;
 
-  /** `first`: with which frontend it begins; shoppers take turns. */
+  /** @param first the frontend that this shopper starts with */
   constructor(
     frontends: readonly FrontendAddress[],
     { first, sessionId }: { readonly first: number; readonly sessionId: string },
@@ -27,17 +27,17 @@ export class FrontendClients {
     this.at = first % frontends.length;
   }
 
-  /** The one that the shopper uses now. */
+  /** The client of the frontend that the shopper currently uses. */
   get own(): FrontendClient {
     return this.clients[this.at] as FrontendClient;
   }
 
-  /** The next one; the own one when there is no other. */
+  /** The client of the next frontend, or of the current one if there is only one. */
   get other(): FrontendClient {
     return this.clients[(this.at + 1) % this.clients.length] as FrontendClient;
   }
 
-  /** The own one gives no answer: from now on the next one is. */
+  /** Switches to the next frontend, because the current one does not respond. */
   moveOn(): void {
     this.at = (this.at + 1) % this.clients.length;
   }

@@ -1,12 +1,12 @@
 import type { OrderRequest, OrderView } from '@toystore/contracts';
 
-/** What one shopper knows of one order it tried to place, whatever became of it. */
+/** A shopper's record of one attempted order and its outcome. */
 export type OrderRecord = OrderRequest &
   (
     | { readonly kind: 'acknowledged'; readonly number: number }
-    /** The store said no, for good: out of stock, unknown product. */
+    /** The store rejected the order definitively, because the product is out of stock or unknown. */
     | { readonly kind: 'refused'; readonly why: string }
-    /** No answer that says what happened, also after all retries. The order may exist, at most once. */
+    /** No definite response arrived, even after all retries. The order may exist, at most once. */
     | { readonly kind: 'unknown'; readonly why: string }
   );
 

@@ -12,16 +12,16 @@ export interface PlaceOrderOptions {
   readonly stop: AbortSignal;
 }
 
-/** Answers after which the same key is sent again; any other is about the order itself. */
+/** The errors after which the order is retried with the same key. Any other error rejects the order itself. */
 const worthAnotherTry: ReadonlySet<string> = new Set(['outcome_unknown', 'no_leader', 'unavailable', 'overloaded']);
-/** How long after `stop` an order without an answer is still asked about with its key. */
+/** How long after `stop` an order with an unknown outcome is still retried. */
 const settleMs = 30_000;
 export const retryDelayMs = 100;
 export const callDeadlineMs = 12_000;
 
 /**
- * Places one order and writes down what became of it. Without a clear answer it is asked about again with the same key,
- * at the next frontend: that is what the key is for.
+ * Places one order and records its outcome. While the outcome is unknown, retries at the next frontend with the same
+ * idempotency key.
  */
 export async function placeOrder(
   order: OrderRequest,

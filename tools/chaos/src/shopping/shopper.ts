@@ -6,9 +6,12 @@ import { type FrontendClient, FrontendClients } from './frontend-clients.js';
 import { callDeadlineMs, placeOrder, retryDelayMs } from './place-order.js';
 
 export type Habit =
-  /** Looks at any product, at the next frontend and at its own, and orders it. */
+  /** Reads a random product at the next frontend and at its own, and then orders it. */
   | { readonly kind: 'browses'; readonly products: readonly string[] }
-  /** Orders one product unseen, each time at the next frontend, with pauses in which others read. */
+  /**
+   * Orders one product without reading it, each time at the next frontend. It pauses between orders so that others can
+   * read.
+   */
   | { readonly kind: 'buys'; readonly product: string; readonly onSale: () => void };
 
 export interface ShopperOptions extends Shopping {
@@ -17,13 +20,15 @@ export interface ShopperOptions extends Shopping {
   readonly habit: Habit;
 }
 
-/** A look at another frontend is an extra: it may not keep the shopper from shopping. */
+/** The read at another frontend is optional, so it must not delay the shopper for long. */
 const glanceDeadlineMs = 1_500;
 const meanPauseMs = 60;
-/** Longer, so that what is restocked meanwhile is looked at before it is sold. */
+/** A longer pause, so that restocked units are read before they are sold. */
 const meanSoldOutPauseMs = 1_000;
 
-/** Orders one or two of a product at a time until told to stop. Who gets no answer goes on at the next frontend. */
+/**
+ * Orders one or two units at a time until it is stopped. A shopper that gets no response switches to the next frontend.
+ */
 export async function shop(options: ShopperOptions): Promise<void> {
   const { random, habit, bound, journal, stop, id } = options;
   const frontends = new FrontendClients(options.frontends, { first: id, sessionId: `chaos-${id}` });
@@ -52,7 +57,9 @@ async function lookAt(name: string, frontends: FrontendClients, options: Shopper
   return name;
 }
 
-/** Whether the product was shown. What is shown is judged here, by what was acknowledged when it was asked for. */
+/**
+ * Reads a product and checks it against the writes acknowledged before the request. Returns whether the read succeeded.
+ */
 async function readOnce(
   { name: frontend, store }: FrontendClient,
   name: string,
@@ -71,7 +78,7 @@ async function readOnce(
     if (wrong !== undefined) journal.noteStaleRead(`Shopper ${id} at ${frontend}: ${wrong}`);
     return true;
   } catch {
-    // A frontend that is down or cut off is one of the faults of the run; it is counted, not judged.
+    // A crashed or partitioned frontend is an injected fault, so the failed read is counted and is not a violation.
     journal.failedReads++;
     return false;
   }

@@ -1,7 +1,7 @@
 import type { SaleSample } from '../verdict/sale-delay.js';
 import type { OrderRecord } from './order-record.js';
 
-/** What all shoppers of a run saw, in one place. */
+/** The observations of all shoppers of a run. */
 export class ShoppingJournal {
   readonly records: OrderRecord[] = [];
   readonly staleReads: string[] = [];

@@ -9,7 +9,7 @@ function reading(pid: number, longestRunningMs: number, longestMs = longestRunni
 }
 
 describe('judgeCacheWaits', () => {
-  it('promises a lease, its guard and what timers need', () => {
+  it('allows a wait of one lease plus the renewal guard and timer slack', () => {
     expect(judgeCacheWaits([reading(1, 2_300)], lease)).toEqual({
       waits: 10,
       longestMs: 2_300,
@@ -19,17 +19,17 @@ describe('judgeCacheWaits', () => {
     });
   });
 
-  it('finds a wait that took longer', () => {
+  it('reports a wait that exceeds the bound', () => {
     expect(judgeCacheWaits([reading(1, 2_301)], lease).violations).toEqual([
       expect.stringMatching(/waited 2301 ms .* pid 1, .* at most 2300 ms/),
     ]);
   });
 
-  it('does not blame the caches for a catalog that stood still', () => {
+  it('does not count the time in which the catalog was stalled', () => {
     expect(judgeCacheWaits([reading(1, 2_100, 12_000)], lease)).toMatchObject({ longestMs: 12_000, violations: [] });
   });
 
-  it('counts every life of the catalog, and of each the last reading', () => {
+  it('uses the last reading of each run of the catalog', () => {
     const readings = [reading(1, 5), { ...reading(1, 2_400), waits: 12 }, reading(2, 40)];
 
     const verdict = judgeCacheWaits(readings, lease);
@@ -38,7 +38,7 @@ describe('judgeCacheWaits', () => {
     expect(verdict.violations).toHaveLength(1);
   });
 
-  it('is not content without any reading', () => {
+  it('reports a violation if there is no reading', () => {
     expect(judgeCacheWaits([], lease).violations).toEqual([expect.stringContaining('never reported')]);
   });
 });

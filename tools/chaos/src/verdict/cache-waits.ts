@@ -1,19 +1,19 @@
 import { type CacheWaits, timerAllowanceMs } from '@toystore/lab';
 import type { LeaseTimes } from './sale-delay.js';
 
-/** What the catalog's processes of one run knew of their waits for caches. Times in ms. */
+/** How long the catalog processes of one run waited for caches. Times are in ms. */
 export interface CacheWaitVerdict {
   readonly waits: number;
   readonly longestMs: number;
-  /** The wait without the time in which the catalog did not run, which is what the promise is about. */
+  /** The longest wait, excluding time in which the catalog was not running. The guarantee applies to this value. */
   readonly longestRunningMs: number;
   readonly boundMs: number;
   readonly violations: readonly string[];
 }
 
 /**
- * Whether any sale or restocking waited for caches longer than lease and renewal guard. Of each process of the catalog the
- * last reading counts; waits only grow.
+ * Checks that no sale or restock waited for caches longer than the lease plus the renewal guard. Only the last reading
+ * of each catalog process is used, because the reported values never decrease.
  */
 export function judgeCacheWaits(
   readings: readonly CacheWaits[],

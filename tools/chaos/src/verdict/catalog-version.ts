@@ -1,16 +1,16 @@
 /**
- * A position in the catalog's history: of what was shown, when the catalog read it; of a change, when it was applied. Ordered
- * by epoch, then sequence.
+ * A position in the catalog's history, ordered by epoch and then by sequence. A read has the version at which the
+ * catalog served it, and a write has the version at which it was applied.
  */
 export interface CatalogVersion {
   readonly epoch: number;
   readonly sequence: number;
 }
 
-/** `<epoch>;<sequence>` of the answer to an order; `<epoch>.<sequence>` at the start of an entity tag. */
+/** Matches `<epoch>;<sequence>` in the response to an order, and `<epoch>.<sequence>` at the start of an entity tag. */
 const written = /^"?(\d{1,15})[;.](\d{1,15})(?!\d)/;
 
-/** Undefined when the text is no version, or there is none. */
+/** Returns undefined if the text is missing or is not a valid version. */
 export function parseVersion(text: string | undefined): CatalogVersion | undefined {
   const found = text === undefined ? null : written.exec(text);
   return found === null ? undefined : { epoch: Number(found[1]), sequence: Number(found[2]) };

@@ -3,12 +3,15 @@ import { StoreClient, UndiciTransport } from '@toystore/contracts';
 import type { OrderRecord, StoredOrder } from '../shopping/order-record.js';
 
 const deadlineMs = 15_000;
-/** A busy machine answers late: what was found in half an hour must not be lost for that. */
+/** A busy machine can respond slowly, and a timeout here would discard the results of a long run. */
 const patienceMs = 300_000;
 const retryMs = 200;
 const connections = 8;
 
-/** Reads every order back through the public API, as a shopper would: `count` of them, and up to the highest number that was acknowledged. */
+/**
+ * Reads the orders back through the public API, as a shopper would. Covers `count` orders, and all numbers up to the
+ * highest acknowledged one.
+ */
 export async function fetchOrders(
   url: string,
   { records, count }: { readonly records: readonly OrderRecord[]; readonly count: number },
@@ -31,7 +34,7 @@ export async function fetchOrders(
   return stored;
 }
 
-/** Undefined only when the store says that there is no such order. */
+/** Returns undefined only if the store responds that the order does not exist. */
 async function readOrder(client: StoreClient, number: number): Promise<StoredOrder | undefined> {
   const giveUpAt = performance.now() + patienceMs;
   for (;;) {

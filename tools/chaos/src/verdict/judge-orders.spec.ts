@@ -12,11 +12,11 @@ function acknowledged(
 const tux = (number: number) => ({ number, name: 'tux', quantity: 1 });
 
 describe('judgeOrders', () => {
-  it('finds nothing when every acknowledged order is there with its number and content', () => {
+  it('reports nothing when every acknowledged order is stored with its number and content', () => {
     expect(judgeOrders([acknowledged(0), acknowledged(1)], [tux(0), tux(1)])).toEqual([]);
   });
 
-  it('accepts an order whose shopper never got an answer', () => {
+  it('accepts a stored order whose shopper never got a response', () => {
     const unknown: OrderRecord = { kind: 'unknown', key: 'lost', name: 'tux', quantity: 1, why: 'connection reset' };
 
     expect(judgeOrders([acknowledged(0), unknown], [tux(0), tux(1)])).toEqual([]);
@@ -51,7 +51,7 @@ describe('judgeOrders', () => {
     ],
     ['a number listed twice', [acknowledged(0)], [tux(0), tux(0)], /listed twice/],
   ];
-  it.each(cases)('finds %s', (_title, records, stored, sentence) => {
+  it.each(cases)('reports %s', (_title, records, stored, sentence) => {
     expect(judgeOrders(records, stored).join('\n')).toMatch(sentence);
   });
 });

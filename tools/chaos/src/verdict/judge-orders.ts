@@ -2,14 +2,11 @@ import { isSameContent } from '@toystore/contracts';
 import type { OrderRecord, StoredOrder } from '../shopping/order-record.js';
 
 /**
- * Compares what shoppers were told with what the store holds:
+ * Compares the responses that shoppers received with the stored orders, and returns a description of each violation.
  *
- * - every acknowledged order is there, under its number, with its content;
- * - no number was given to two keys;
- * - numbers are dense from 0;
- * - there are no more orders than acknowledged and unknown ones together (a refused key never becomes an order).
- *
- * Returns one sentence for each violation, with the values.
+ * Every acknowledged order must be stored with its number and content. No number may belong to two keys, and numbers
+ * must be contiguous from 0. There may be no more orders than acknowledged and unknown outcomes together, because a
+ * rejected key never becomes an order.
  */
 export function judgeOrders(records: readonly OrderRecord[], stored: readonly StoredOrder[]): string[] {
   const violations: string[] = [];

@@ -6,7 +6,7 @@ import { judgeSaleDelay, type SaleSample } from './sale-delay.js';
 const lease = { leaseMs: 2_000, renewGuardMs: 250 };
 const timing = { gapMs: 0, downMs: 5_000, which: 0 } as const;
 
-/** From second 10 to 15. */
+/** Creates an outage that lasts from second 10 to second 15. */
 function outage(fault: Fault, names: readonly string[], counterparts: readonly string[] = []): Outage {
   return { fault, names, counterparts, fromMs: 10_000, untilMs: 15_000 };
 }
@@ -30,7 +30,7 @@ const cacheLost = outage(
 const leaderDead = outage({ ...timing, kind: 'kill', victim: 'leader' }, ['order-3']);
 
 describe('judgeSaleDelay', () => {
-  it('promises a lease, its guard and a second while only a cache is out of reach', () => {
+  it('allows a lease, the renewal guard and one second while only a cache is unreachable', () => {
     const delay = judgeSaleDelay([sale(10_500, 2_300), sale(1_000, 40)], [paused], lease);
 
     expect(delay).toMatchObject({
@@ -46,13 +46,13 @@ describe('judgeSaleDelay', () => {
     ['a frontend is cut off from the catalog', cutFrom('catalog')],
     ['a frontend is cut off from the replicas', cutFrom('orders')],
     ['the catalog is cut off from the frontends', cacheLost],
-  ])('finds a sale that took longer while %s', (_, during) => {
+  ])('reports a sale that exceeded the bound while %s', (_, during) => {
     const delay = judgeSaleDelay([sale(10_500, 3_300)], [during], lease);
 
     expect(delay.violations).toEqual([expect.stringMatching(/through frontend took 3300 ms .* at most 3250 ms/)]);
   });
 
-  it('allows as much more as sales take on this machine when nothing is the matter', () => {
+  it('extends the bound by the latency of sales without faults', () => {
     const delay = judgeSaleDelay([sale(10_500, 3_300), sale(1_000, 1_200)], [paused], lease);
 
     expect(delay).toMatchObject({ boundMs: 3_450, violations: [] });
@@ -70,7 +70,7 @@ describe('judgeSaleDelay', () => {
     });
   });
 
-  it('does not judge a sale in the aftermath of another fault', () => {
+  it('ignores a sale shortly after a different kind of fault', () => {
     const afterLeader = { ...leaderDead, fromMs: 4_000, untilMs: 8_000 };
 
     expect(judgeSaleDelay([sale(10_500, 4_500)], [afterLeader, paused], lease).besideCaches.sales).toBe(0);

@@ -2,38 +2,43 @@ import type { Outage } from '../faults/outage.js';
 
 /** An acknowledged sale as its shopper saw it. Times are `performance.now()`. */
 export interface SaleSample {
-  /** The time at which the order was sent first. */
+  /** When the order was first sent. */
   readonly sentAtMs: number;
   readonly acknowledgedAtMs: number;
-  /** Every frontend that it was sent to, by name. */
+  /** The names of all frontends that the order was sent to. */
   readonly via: readonly string[];
 }
 
-/** What a frontend that cannot be reached may cost a sale: the catalog's `leaseMs` and `renewGuardMs`. */
+/** The catalog's settings that bound how long an unreachable frontend can delay a sale. */
 export interface LeaseTimes {
   readonly leaseMs: number;
   readonly renewGuardMs: number;
 }
 
 export interface SaleDelay {
-  /** Sales during which nothing was the matter. */
+  /** Sales during which no fault was active. */
   readonly undisturbed: { readonly sales: number; readonly worstMs: number };
-  /** Sales whose own way was whole, while caches were dead, paused or cut off from the catalog. */
+  /** Sales whose own request path was healthy while caches were down, paused or partitioned from the catalog. */
   readonly besideCaches: { readonly sales: number; readonly worstMs: number };
-  /** What the latter may have taken at most. */
+  /** The latency limit for the sales in `besideCaches`. */
   readonly boundMs: number;
   readonly violations: readonly string[];
 }
 
-/** Time after the last fault for queues to drain, and after a restart of the catalog for earlier leases to end. */
+/**
+ * How long after a fault sales are still excluded. Queues must drain, and after a catalog restart the earlier leases
+ * must expire.
+ */
 const aftermathMs = 5_000;
 /** Allowance for processes and disks on a busy machine. */
 export const saleSlackMsDefault = 1_000;
 
 /**
- * Whether a cache that could not be reached made a sale wait longer than its lease. Judges the sales that had nothing else
- * to wait for: no fault of another kind in their time, and no faulty frontend on their own way. The bound is the lease, the
- * renewal guard, and as much again as the slowest sale took when nothing was the matter, `slackMs` at least.
+ * Checks that an unreachable cache did not delay a sale for longer than its lease. Only sales that had nothing else to
+ * wait for count: no other kind of fault was active, and their own frontend was healthy.
+ *
+ * The bound is the lease plus the renewal guard plus the latency of the slowest sale without faults, or `slackMs` if
+ * that is greater.
  */
 export function judgeSaleDelay(
   sales: readonly SaleSample[],
@@ -74,7 +79,7 @@ function isDuring({ sentAtMs, acknowledgedAtMs }: SaleSample, { fromMs, untilMs 
   return sentAtMs < untilMs + aftermathMs && acknowledgedAtMs > fromMs;
 }
 
-/** A frontend that is down, or out of the catalog's reach, concerns a sale that goes through others only for its cache. */
+/** Whether the outage affects this sale only through a cache, because it hit a frontend that the sale did not use. */
 function concernsCachesOnly({ fault, names }: Outage, { via }: SaleSample): boolean {
   const onItsWay = via.some((name) => names.includes(name));
   switch (fault.kind) {
@@ -84,7 +89,7 @@ function concernsCachesOnly({ fault, names }: Outage, { via }: SaleSample): bool
     case 'suffer':
       return false;
     case 'cut':
-      // Frontends sell without asking the catalog, so sales through the ones that are cut off count too.
+      // Frontends place orders without calling the catalog, so sales through the partitioned frontends also count.
       if (fault.victim === 'frontend') return fault.from === 'catalog' || !onItsWay;
       return fault.victim === 'catalog' && fault.from === 'frontends';
   }

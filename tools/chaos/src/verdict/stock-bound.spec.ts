@@ -7,14 +7,14 @@ function tux(level = 100): StockBound {
   return bound;
 }
 
-/** Sells it, and acknowledges that. */
+/** Attempts a sale and acknowledges it. */
 function sell(bound: StockBound, quantity: number): void {
   bound.attempted('tux', quantity);
   bound.sold('tux', quantity);
 }
 
 describe('StockBound', () => {
-  it('wants every sale in an answer that was acknowledged before the read was sent', () => {
+  it('requires a response to reflect every sale acknowledged before the read was sent', () => {
     const bound = tux();
     sell(bound, 3);
     const known = bound.known('tux');
@@ -23,7 +23,7 @@ describe('StockBound', () => {
     expect(bound.judge('tux', { quantity: 98 }, known)).toMatch(/shown 98 × tux; .* had left 97/);
   });
 
-  it('accepts either side of a sale that was under way while it was read', () => {
+  it('accepts the stock before or after a sale that was in flight during the read', () => {
     const bound = tux();
     const known = bound.known('tux');
     bound.attempted('tux', 3);
@@ -32,14 +32,14 @@ describe('StockBound', () => {
     expect(bound.judge('tux', { quantity: 97 }, known)).toBeUndefined();
   });
 
-  it('finds stock that no order can have taken away', () => {
+  it('reports stock that is lower than the orders can explain', () => {
     const bound = tux();
     bound.attempted('tux', 3);
 
     expect(bound.judge('tux', { quantity: 96 }, bound.known('tux'))).toMatch(/all orders ever sent leave 97/);
   });
 
-  it('expects nothing of an order that was refused', () => {
+  it('ignores a rejected order', () => {
     const bound = tux();
     bound.attempted('tux', 3);
     bound.refused('tux', 3);
@@ -47,11 +47,11 @@ describe('StockBound', () => {
     expect(bound.judge('tux', { quantity: 97 }, bound.known('tux'))).toMatch(/all orders ever sent leave 100/);
   });
 
-  it.each([-1, 101])('finds %i, which there never is', (quantity) => {
+  it.each([-1, 101])('reports the impossible quantity %i', (quantity) => {
     expect(tux().judge('tux', { quantity }, tux().known('tux'))).toMatch(/never exceeds 100/);
   });
 
-  it('accepts either side of a restocking that nobody has acknowledged', () => {
+  it('accepts the stock before or after an unacknowledged restock', () => {
     const bound = tux(3);
     sell(bound, 3);
     const known = bound.known('tux');
@@ -61,7 +61,7 @@ describe('StockBound', () => {
     expect(bound.judge('tux', { quantity: 1 }, known)).toMatch(/shown 1 × tux; .* had left 0/);
   });
 
-  it('wants a restocking in an answer that was acknowledged before the read was sent', () => {
+  it('requires a response to reflect a restock acknowledged before the read was sent', () => {
     const bound = tux(3);
     sell(bound, 3);
     const before = bound.known('tux');
@@ -72,7 +72,7 @@ describe('StockBound', () => {
     expect(bound.judge('tux', { quantity: 3 }, bound.known('tux'))).toBeUndefined();
   });
 
-  it('wants a restocking in an answer when something was sold behind it', () => {
+  it('requires a response to reflect a restock once a later sale is acknowledged', () => {
     const bound = tux(3);
     sell(bound, 3);
     sell(bound, 1);
@@ -83,7 +83,7 @@ describe('StockBound', () => {
     }
   });
 
-  it('does not go back when it hears late of a restocking', () => {
+  it('does not lower the bound when a restock is reported late', () => {
     const bound = tux(3);
     sell(bound, 3);
     sell(bound, 2);
@@ -92,7 +92,7 @@ describe('StockBound', () => {
     expect(bound.judge('tux', { quantity: 3 }, bound.known('tux'))).toMatch(/had left 1/);
   });
 
-  it('tells old stock from equal new stock by its version', () => {
+  it('distinguishes old stock from equal new stock by its version', () => {
     const bound = tux(3);
     bound.attempted('tux', 4);
     bound.sold('tux', 4, { epoch: 2, sequence: 9 });
@@ -107,7 +107,7 @@ describe('StockBound', () => {
     expect(judged(1, 20)).toMatch(/version 1\.20; /);
   });
 
-  it('keeps the newest version when answers come out of order', () => {
+  it('keeps the newest version when responses arrive out of order', () => {
     const bound = tux();
     bound.attempted('tux', 2);
     bound.sold('tux', 1, { epoch: 2, sequence: 1 });
@@ -116,13 +116,13 @@ describe('StockBound', () => {
     expect(bound.known('tux').version).toEqual({ epoch: 2, sequence: 1 });
   });
 
-  it('knows where in its history a product is, unless it can be in two places', () => {
+  it('locates a product in its history, unless two positions are possible', () => {
     const bound = tux(3);
     sell(bound, 3);
     const known = bound.known('tux');
     bound.attempted('tux', 2);
 
-    // 3 is the zero, 4 the restocking behind it, 5 and 6 the units of the order under way.
+    // Position 3 is sold out, 4 is the following restock, and 5 and 6 are the units of the order in flight.
     expect([0, 3, 2, 1].map((quantity) => bound.locate('tux', quantity, known))).toEqual([3, 4, 5, 6]);
     expect(bound.restockingBefore('tux', 6)).toBe(4);
     expect(bound.restockingBefore('tux', 3)).toBe(0);
@@ -143,7 +143,7 @@ describe('StockBound', () => {
     expect(seen).toEqual([false, true, false]);
   });
 
-  it('refuses to judge a product that it has not learnt', () => {
+  it('throws for an unknown product', () => {
     expect(() => tux().known('fox')).toThrow(/stock of fox/);
   });
 });

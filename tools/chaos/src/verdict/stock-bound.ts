@@ -1,41 +1,41 @@
 import { type CatalogVersion, isOlder, versionText } from './catalog-version.js';
 
-/** What one may count on who asks for a product: the changes that were acknowledged until then. */
+/** The acknowledged writes that a read of the product must reflect. */
 export interface KnownStock {
   /** The position in steps; see {@link StockBound}. */
   readonly position: number;
-  /** The catalog's version at the last acknowledged change, where an answer told it. */
+  /** The catalog's version at the last acknowledged write, if a response included it. */
   readonly version: CatalogVersion | undefined;
 }
 
-/** What an answer says of a product. */
+/** A product's stock as a response reports it. */
 export interface ShownStock {
   readonly quantity: number;
-  /** The version in the answer's entity tag; undefined when the tag was not read. */
+  /** The version in the response's entity tag. Undefined if the tag was not read. */
   readonly version?: CatalogVersion | undefined;
 }
 
 interface ProductBook {
   readonly level: number;
-  /** Units. */
+  /** The number of units that shoppers have tried to order. */
   attempted: number;
   sold: number;
-  /** Acknowledged, whether by sales or a restocking. */
+  /** The latest position that an acknowledged sale or restock has reached. */
   position: number;
   version: CatalogVersion | undefined;
 }
 
 /**
- * Knows how much stock a shopper may be shown. Every change that was acknowledged before a read was sent must be visible in
- * its answer, and no sale may be that nobody had asked for when it arrived.
+ * Bounds the stock that a read may return. The response must reflect every write that was acknowledged before the
+ * request, and no sale that had not been requested when the response arrived.
  *
- * A product begins with as much as it is filled up to, its level, and is restocked only when it is at zero. So its history is
- * one line of steps, whoever sells it: a unit less is a step, and a restocking is one. With a level of 2: 2, 1, 0, 2, 1, 0, 2 …
- * An acknowledged change is a lower bound on the position, all orders ever sent (with a restocking behind them) an upper
- * one; what is shown must be between them. Old stock that equals what may be shown, one restocking later, is told apart by
- * its version: it must not be older than the last acknowledged change.
+ * A product starts at its restock level and is restocked only at zero. Its history is therefore one sequence of steps,
+ * in which each sold unit and each restock is a step. With level 2, the stock is 2, 1, 0, 2, 1, 0, 2 … Acknowledged
+ * writes give a lower bound on the position. All orders sent so far, plus a following restock, give an upper bound. Old
+ * stock that equals valid stock after a restock is detected by its version, which must not be older than the last
+ * acknowledged write.
  *
- * Not checked here: that no more was sold than was asked for; `lab verify` does that from the logs.
+ * This class does not check for overselling. `lab verify` does that from the logs.
  */
 export class StockBound {
   private readonly books = new Map<string, ProductBook>();
@@ -50,32 +50,35 @@ export class StockBound {
     this.book(name).attempted += quantity;
   }
 
-  /** The order will never be carried out. */
+  /** Records that an order was definitively rejected. */
   refused(name: string, quantity: number): void {
     this.book(name).attempted -= quantity;
   }
 
-  /** @param version of the catalog after the sale, if the answer told it */
+  /** @param version the catalog's version after the sale, if the response included it */
   sold(name: string, quantity: number, version?: CatalogVersion): void {
     const book = this.book(name);
     book.sold += quantity;
-    // The restocking behind the last unit is a step of its own, that nobody has acknowledged with the sale.
+    // The restock after the last unit is a separate step, which the sale does not acknowledge.
     const position = book.sold === 0 ? 0 : book.sold + Math.floor((book.sold - 1) / book.level);
     advance(book, { position, version });
   }
 
-  /** A restocking was acknowledged that led to `position`. */
+  /** Records an acknowledged restock that led to `known.position`. */
   restocked(name: string, known: KnownStock): void {
     advance(this.book(name), known);
   }
 
-  /** What a read that is sent now must know. */
+  /** Returns the writes that a read sent now must reflect. */
   known(name: string): KnownStock {
     const { position, version } = this.book(name);
     return { position, version };
   }
 
-  /** What is wrong with an answer that has just arrived, to a read that was sent when `known` was. */
+  /**
+   * Describes the violation in a response that has just arrived, if any. `known` is the state when its request was
+   * sent.
+   */
   judge(name: string, shown: ShownStock, known: KnownStock): string | undefined {
     const book = this.book(name);
     const { quantity } = shown;
@@ -100,7 +103,9 @@ export class StockBound {
     return undefined;
   }
 
-  /** The position of a product in its history from what was shown; undefined when several or none fit. */
+  /**
+   * Finds a product's position in its history from the returned quantity. Undefined unless exactly one position fits.
+   */
   locate(name: string, quantity: number, known: KnownStock): number | undefined {
     const book = this.book(name);
     if (quantity < 0 || quantity > book.level) return undefined;
@@ -109,7 +114,7 @@ export class StockBound {
     return first <= latest && first + stepsAround(book) > latest ? first : undefined;
   }
 
-  /** The position that the last restocking before this one led to; 0 when there was none. */
+  /** The position that the last restock before `position` led to, or 0 if there was none. */
   restockingBefore(name: string, position: number): number {
     const around = stepsAround(this.book(name));
     return Math.floor(position / around) * around;
@@ -128,7 +133,7 @@ export class StockBound {
   }
 }
 
-/** Steps from one restocking to the next. */
+/** The number of steps from one restock to the next. */
 function stepsAround({ level }: ProductBook): number {
   return level + 1;
 }
@@ -137,14 +142,14 @@ function quantityAt(book: ProductBook, position: number): number {
   return book.level - (position % stepsAround(book));
 }
 
-/** The first position from `from` on that shows so much. */
+/** The first position at or after `from` that has this quantity. */
 function firstShowing(book: ProductBook, quantity: number, from: number): number {
   const around = stepsAround(book);
   const offset = book.level - quantity;
   return from + ((((offset - from) % around) + around) % around);
 }
 
-/** The furthest step that the attempted orders can have led to, with the restocking behind the last one. */
+/** The furthest position that the attempted orders can have reached, including a restock after the last one. */
 function latestPosition({ attempted, level }: ProductBook): number {
   return attempted + Math.floor(attempted / level);
 }

@@ -11,7 +11,7 @@ const reading = (pid: number, waits: number): CacheWaits => ({
 });
 
 describe('watchingCacheWaits', () => {
-  it('keeps the last reading of every process of the catalog, also what was only known at the end', async () => {
+  it('keeps the last reading of every catalog process, including one taken after the run', async () => {
     const answers = [reading(1, 3), reading(1, 4), undefined];
     let lookedOften: () => void = () => undefined;
     const looked = new Promise<void>((resolve) => (lookedOften = resolve));
@@ -32,7 +32,7 @@ describe('watchingCacheWaits', () => {
     expect(readings).toEqual([reading(1, 4), reading(2, 9)]);
   });
 
-  it('stops looking when the run fails, and fails as it did', async () => {
+  it('stops polling when the run fails, and rethrows its error', async () => {
     const run = () => Promise.reject(new Error('the store broke'));
 
     await expect(watchingCacheWaits({ cacheWaits: () => Promise.resolve(reading(1, 1)) }, run)).rejects.toThrow(

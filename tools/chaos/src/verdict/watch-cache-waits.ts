@@ -1,14 +1,14 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { CacheWaits, LocalStore } from '@toystore/lab';
 
-/** What a killed catalog knew since the last look is lost. */
+/** The poll interval. If a catalog is killed, its measurements since the last poll are lost. */
 const lookEveryMs = 250;
 
 type Asked = Pick<LocalStore, 'cacheWaits'>;
 
 /**
- * Runs something against the store, and asks the catalog meanwhile and afterwards how long sales have waited for caches.
- * Its figures are of one process; asking often keeps those of the processes that are killed: one reading for each, its last.
+ * Runs a workload, and polls the catalog during and after it for how long sales waited for caches. The figures reset
+ * with each catalog process, so the last reading of each process is kept.
  */
 export async function watchingCacheWaits<T>(
   store: Asked,

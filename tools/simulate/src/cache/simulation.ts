@@ -10,14 +10,15 @@ type Models = typeof testing & {
   walkLedger(seed: number, rules: testing.Mutant['owner'], witness?: Recorder): Breach | undefined;
 };
 
-// By path: the package does not export the ledger's model, and its entry would load Nest for every mutant.
+// Imported by path, because the package does not export the ledger's model and its entry point would load Nest for
+// every mutant.
 const model = (file: string) =>
   import(pathToFileURL(inWorkspace(`libs/cache/dist/testing/${file}`)).href) as Promise<Models>;
 const { simulate } = await model('simulation/sim-world.js');
 const { theAlgorithm } = await model('simulation/mutants.js');
 const { walkLedger } = await model('ledger-model/walk-ledger.js');
 
-/** By the names that the models give them. */
+/** Maps the models' names for violations to the campaign's guarantees. */
 const promises: Readonly<Record<string, keyof typeof cachePromises>> = {
   'S1 acknowledged invalidation': 'Fresh Reads',
   'S2 acknowledged order': 'Fresh Reads',
@@ -39,7 +40,7 @@ export const simulation: Simulation<{ readonly seed: number; readonly model: str
     const breach = breaches
       .map((each) => ({ ...each, promise: promises[each.promise] ?? each.promise }))
       .find(({ promise }) => promise === (sought ?? promise));
-    // The model runs on after a breach.
+    // The model keeps running after a violation.
     if (breach !== undefined) recorder?.broken(breach.promise, breach.detail, breach.atMs);
     return { breach, digest: digestOf([breaches, counts]), counts };
   },

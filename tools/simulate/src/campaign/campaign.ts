@@ -2,26 +2,29 @@ import type { Command } from 'commander';
 import type { Recorder } from '../recording/recorder.js';
 import type { Mutant } from '../mutants/mutant.js';
 
-/** An entry of the table. Reading the table loads no code under test: the functions import it when they are called. */
+/**
+ * An entry of the campaign table. Its functions import the code under test lazily, so that listing campaigns loads none
+ * of it.
+ */
 export interface Campaign {
-  /** Also its command: `npm run simulate -- <name>`. */
+  /** The name is also the command: `npm run simulate -- <name>`. */
   readonly name: string;
   readonly aliases?: readonly string[];
-  /** What is put to the test. */
+  /** A one-sentence description of what the campaign tests. */
   readonly sentence: string;
   readonly world: 'virtual' | 'live';
   readonly faults: string;
   readonly shoppers: string;
-  /** What must hold, by the name that a verdict gives it. */
+  /** The descriptions of the guarantees, keyed by the names that verdicts use. */
   readonly promises: Readonly<Record<string, string>>;
   readonly mutants: readonly Mutant[];
-  /** With a simulation come the command, threads, replay, shrinking and the hunt for mutants. */
+  /** A campaign with a simulation gets a command, worker threads, replay, shrinking and mutation runs automatically. */
   readonly simulation?: () => Promise<Simulation>;
-  /** For a campaign that is no series of schedules: adds options and an action to its command. */
+  /** Adds options and an action to the command of a campaign that has no simulation. */
   readonly command?: (command: Command) => Promise<unknown>;
-  /** For a campaign without a simulation: one run against the mutant. Rejects when the run says nothing. */
+  /** Runs one mutant, for a campaign that has no simulation. Rejects if the run is inconclusive. */
   readonly hunt?: (mutant: Mutant) => Promise<Catch | undefined>;
-  /** Before such hunts: whether the same runs pass without the bugs. */
+  /** The control run before `hunt`. Resolves to whether the same tests pass without the bugs. */
   readonly control?: (mutants: readonly Mutant[]) => Promise<boolean>;
 }
 
@@ -30,33 +33,35 @@ export interface Simulation<Plan = unknown> {
   /** @param variant one of `variants`, or the `where` of a mutant */
   draw(seed: number, variant?: string): Plan;
   run(plan: Plan, options?: RunOptions): Outcome | Promise<Outcome>;
-  /** A smaller plan that breaks the same promise. */
+  /** Returns a smaller plan that violates the same guarantee. */
   shrink?(plan: Plan): Plan | Promise<Plan>;
-  /** The faults of the plan, a line each. */
+  /** Describes the faults of the plan, one per line. */
   describe?(plan: Plan): readonly string[];
-  /** Flags of the command that choose other plans, with their help. */
+  /** The command-line flags that select other kinds of plan, with their help texts. */
   readonly variants?: Readonly<Record<string, string>>;
-  /** Threads, unless the command line says otherwise. Default 1. */
+  /** The default number of worker threads. Default 1. */
   readonly workers?: number;
-  /** Directed runs that a hunt tries before random schedules. */
+  /** Directed scenarios that a mutation run tries before random schedules. */
   readonly scenarios?: readonly Scenario[];
-  /** Directed runs that a hunt tries when no random schedule has caught the mutant. */
+  /** Directed scenarios that a mutation run tries if no random schedule has caught the mutant. */
   lastResort?(seed: number): readonly Scenario[];
-  /** Where a campaign has released JSON of its own. */
+  /** Custom output, for a campaign that has its own released JSON format. */
   readonly format?: {
-    /** What is printed for the verdict; undefined leaves it to the common format. */
+    /** Formats the verdict. Return undefined to use the common format. */
     verdict(verdict: Verdict, options: { readonly json: boolean }): string | undefined;
-    /** The name of a replay file, and its further fields. */
+    /** Returns the name of a replay file and its additional fields. */
     file(plan: Plan, outcome: Outcome): { readonly name: string; readonly fields: object };
   };
 }
 
 export interface RunOptions {
-  /** Fill `sequence`. */
+  /** Whether to fill in `Outcome.sequence`. */
   readonly record?: boolean;
-  /** To be told what happens, for `--record` and `--watch`. A `World` that is given it does that. */
+  /** Receives the events of the run, for `--record` and `--watch`. Pass it to the `World`. */
   readonly recorder?: Recorder | undefined;
-  /** The promise that a mutant is to break. A simulation that runs on after a breach reports only this one. */
+  /**
+   * The guarantee that a mutant should violate. A simulation that continues after a violation reports only this one.
+   */
   readonly sought?: string;
 }
 
@@ -65,25 +70,25 @@ export interface Scenario {
   run(): Breach | undefined | Promise<Breach | undefined>;
 }
 
-/** A promise that broke. */
+/** A violated guarantee. */
 export interface Breach {
   readonly promise: string;
   readonly detail: string;
   readonly atMs?: number;
 }
 
-/** Added up over schedules; of a count whose name begins with `longest` the highest is kept. */
+/** Counters that are summed over schedules. For a name that starts with `longest`, the maximum is kept instead. */
 export interface Counts {
   [name: string]: number | Counts;
 }
 
 export interface Outcome {
-  /** Undefined: every promise held. */
+  /** Undefined if every guarantee held. */
   readonly breach: Breach | undefined;
-  /** Equal for equal plans. */
+  /** A digest of the run, which is equal for equal plans. */
   readonly digest: string;
   readonly counts: Counts;
-  /** What happened, a line each. */
+  /** The events of the run, one per line. */
   readonly sequence?: readonly string[];
 }
 
@@ -91,13 +96,13 @@ export interface FailedSeed extends Breach {
   readonly seed: number;
 }
 
-/** What a series of schedules came to. */
+/** The result of a series of schedules. */
 export interface Verdict {
   /** `repeated`: schedules that were run a second time, to compare digests. */
   readonly totals: Counts & { schedules: number; repeated: number };
   readonly failures: readonly FailedSeed[];
   readonly elapsedMs: number;
-  /** Of all threads. */
+  /** The CPU time of all threads. */
   readonly cpuSeconds: number;
 }
 

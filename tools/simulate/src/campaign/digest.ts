@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 
-/** For a simulation that keeps no trace: the digest of what a run came to. */
+/** Computes a digest from the result of a run, for a simulation that has no trace. */
 export function digestOf(result: unknown): string {
   return createHash('sha256')
     .update(JSON.stringify([result]))

@@ -11,7 +11,7 @@ describe('a replay file', () => {
 
   afterAll(() => rmSync(folder, { recursive: true }));
 
-  it('replays without the generator: the same hash', async () => {
+  it('reproduces the same digest without the plan generator', async () => {
     const plan = simulation.draw(31);
     const outcome = await simulation.run(plan);
 
@@ -29,7 +29,7 @@ describe('a replay file', () => {
     ['of a later format', '{"version":2,"plan":{}}', /its format is 2/],
     ['of an unknown campaign', '{"version":1,"of":"order","plan":{}}', /Did you mean 'orders'/],
     ['with half a plan', '{"version":1,"plan":{}}', /cannot be run/],
-  ])('%s is refused', async (_, text, message) => {
+  ])('%s is rejected', async (_, text, message) => {
     const path = join(folder, 'other.json');
     writeFileSync(path, text);
 

@@ -3,16 +3,16 @@ import { join } from 'node:path';
 import { UsageError } from '../command-line/usage-error.js';
 import type { Outcome, Simulation } from './campaign.js';
 
-/** A failing schedule that needs no generator any more. */
+/** A failing schedule that can be replayed without the plan generator. */
 export interface ReplayFile {
-  /** The campaign. */
+  /** The name of the campaign. */
   readonly of: string;
   readonly plan: unknown;
-  /** Another one now means that the code or the simulator has changed since. */
+  /** If a replay has a different digest, the code or the simulator has changed since the file was written. */
   readonly digest: unknown;
 }
 
-/** Adds the failure, the faults and the messages for readers. @returns its path */
+/** Writes the plan, with the failure, the faults and the messages for human readers. @returns the path of the file */
 export async function writeReplayFile<Plan>(
   folder: string,
   simulation: Simulation<Plan>,
@@ -30,7 +30,7 @@ export async function writeReplayFile<Plan>(
   return path;
 }
 
-/** @param campaign whose schedule it must be; default: anybody's. @throws UsageError */
+/** @param campaign the campaign that the file must belong to. By default, any is accepted. @throws UsageError */
 export async function readReplayFile(path: string, campaign?: string): Promise<ReplayFile> {
   const refusal = (why: string): UsageError =>
     new UsageError(
@@ -39,7 +39,7 @@ export async function readReplayFile(path: string, campaign?: string): Promise<R
   const file = await readFile(path, 'utf8')
     .then((text) => (JSON.parse(text) ?? {}) as Record<string, unknown>)
     .catch((error: Error) => Promise.reject(refusal(error.message)));
-  // Earlier files of the core name no campaign.
+  // Files from earlier releases of the `raft` campaign have no campaign name.
   const { version, of = 'raft', plan, digest, hash, traceDigest } = file;
   if (plan === undefined) throw refusal('it has no plan');
   if (version !== 1) throw refusal(`its format is ${String(version)}, and only 1 is known`);

@@ -14,10 +14,10 @@ import type { Outcome, Simulation } from './campaign.js';
 import { readReplayFile } from './replay-file.js';
 
 export interface ReplayOptions extends RecordingOptions {
-  /** How many lines of the sequence are printed, from its end. */
+  /** How many of the last lines of the sequence to print. */
   readonly lines: number;
   readonly shrink?: boolean;
-  /** Default: the file's, and `raft` for a seed. */
+  /** Defaults to the campaign in the file, or to `raft` for a seed. */
   readonly campaign?: string;
   readonly variant?: string | undefined;
 }
@@ -39,7 +39,7 @@ export function replayCommand(): Command {
     });
 }
 
-/** Runs the schedule of a seed or a file and tells what happened. Resolves with whether every promise held. */
+/** Runs the schedule of a seed or a file and prints its events. Resolves to whether every guarantee held. */
 export async function replay(source: string, options: ReplayOptions): Promise<boolean> {
   const file = /^\d+$/.test(source) ? undefined : await readReplayFile(source, options.campaign);
   const simulation = await simulationCalled(file?.of ?? options.campaign ?? 'raft');
@@ -53,7 +53,7 @@ export async function replay(source: string, options: ReplayOptions): Promise<bo
     typeof sum === 'number' ? `${name} ${Math.round(sum)}` : [],
   );
 
-  // The faults follow in words.
+  // Omit the faults from the JSON, because they are described below.
   console.log(JSON.stringify(plan, (key, value: unknown) => (key === 'faults' || key === 'steps' ? undefined : value)));
   console.log([...story, `trace ${digest}; ${sums.join(', ')}`].join('\n'));
   if (file !== undefined && options.shrink !== true && file.digest !== digest) {
@@ -69,7 +69,7 @@ export async function replay(source: string, options: ReplayOptions): Promise<bo
   return breach === undefined;
 }
 
-/** Runs a plan, shrunk on request if it fails, for its story: its faults, then its last messages. */
+/** Runs a plan and describes its faults and its last messages. With `shrink`, a failing plan is shrunk first. */
 export async function retell(
   simulation: Simulation,
   drawn: unknown,

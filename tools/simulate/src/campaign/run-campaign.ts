@@ -6,7 +6,7 @@ import { addCounts, failuresMax, runSeeds, type SeedRange, type SeedsRun } from 
 
 const seedsARange = 50;
 
-/** Runs schedules on several threads, range by range, until all are done, time is up or too many failed. */
+/** Runs ranges of seeds on worker threads until all are done, the time is up or too many have failed. */
 export async function runCampaign(
   name: string,
   all: SeedRange,

@@ -10,7 +10,7 @@ const run = (count: number, outcomeOf: (seed: number) => Partial<Outcome>) =>
   );
 
 describe('a series of schedules', () => {
-  it('runs some schedules twice, and each that fails', async () => {
+  it('repeats some schedules, and every one that fails', async () => {
     const seeds: number[] = [];
 
     const verdict = await run(7, (seed) => {
@@ -22,7 +22,7 @@ describe('a series of schedules', () => {
     expect(verdict).toEqual({ failures: [{ seed: 4, ...breach }], totals: { schedules: 7, repeated: 3 } });
   });
 
-  it('fails when the second run of a schedule is another one', async () => {
+  it('fails if a repeated schedule has a different digest', async () => {
     let runs = 0;
 
     const { failures } = await run(4, () => ({ digest: `run ${++runs}` }));
@@ -30,13 +30,13 @@ describe('a series of schedules', () => {
     expect(failures).toEqual([{ seed: 3, promise: 'Determinism', detail: 'its trace was run 3, then run 4' }]);
   });
 
-  it('ends when so many have failed that nobody would read more', async () => {
+  it('stops at the limit on failures', async () => {
     const { totals, failures } = await run(1_000, () => ({ breach }));
 
     expect([totals.schedules, failures.length]).toEqual([20, 20]);
   });
 
-  it('adds counts up, and keeps the longest', async () => {
+  it('sums counters, and takes the maximum of those named longest', async () => {
     const { totals } = await run(3, (seed) => ({ counts: { faults: { kill: seed }, longestMs: seed } }));
 
     expect(totals).toMatchObject({ faults: { kill: 6 }, longestMs: 3 });

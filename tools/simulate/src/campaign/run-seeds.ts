@@ -6,16 +6,16 @@ export interface SeedRange {
   /** Every n-th schedule is run twice. */
   readonly repeatEvery: number;
   readonly variant?: string | undefined;
-  /** No schedule begins after this time, ms. */
+  /** No schedule is started after this many milliseconds. */
   readonly endAfterMs?: number;
 }
 
 export type SeedsRun = Pick<Verdict, 'totals' | 'failures'>;
 
-/** Code that is broken breaks in every schedule; nobody reads more of them. */
+/** A bug often fails every schedule, and more failures than this add no information. */
 export const failuresMax = 20;
 
-/** Runs the schedules of consecutive seeds. Some of them, and each that fails, twice: the same must happen again. */
+/** Runs the schedules of consecutive seeds. To check determinism, it repeats some of them, and every one that fails. */
 export async function runSeeds<Plan>(simulation: Simulation<Plan>, range: SeedRange): Promise<SeedsRun> {
   const { first, count, repeatEvery, variant, endAfterMs = Infinity } = range;
   const endsAt = performance.now() + endAfterMs;

@@ -31,7 +31,7 @@ interface SchedulesOptions extends ReplayOptions {
 const progressEveryMs = 10_000;
 const failuresExplained = 3;
 
-/** The command of every campaign that has a simulation. */
+/** Defines the command of a campaign that has a simulation. */
 export async function defineSchedules(command: Command, { name, mutants }: Campaign): Promise<void> {
   const simulation = await simulationCalled(name);
   const { variants = {}, workers = 1 } = simulation;
@@ -63,7 +63,7 @@ export async function defineSchedules(command: Command, { name, mutants }: Campa
   });
 }
 
-/** A bug is planted while the code is loaded, so the same command runs in a new process. */
+/** Runs the same command in a new process, because a bug can only be planted while the code is loaded. */
 async function runAgainWith(mutant: Mutant): Promise<void> {
   const env = { ...process.env, ...plant(mutant) };
   const child = spawn(process.execPath, process.argv.slice(1), { stdio: 'inherit', env });
@@ -90,7 +90,7 @@ async function runSchedules(simulation: Simulation, options: SchedulesOptions): 
   return verdict.failures.length === 0;
 }
 
-/** Records the first schedule that failed, shrunk, or else the first one. */
+/** Records the first failing schedule after shrinking it, or the first schedule if none failed. */
 async function record(
   simulation: Simulation,
   { failures: [failure] }: Verdict,
@@ -103,7 +103,7 @@ async function record(
   await deliverRecording(await recordSchedule(simulation, plan, { title }), options);
 }
 
-/** Names each failure with the command that replays it; the first ones are shrunk and written down. */
+/** Prints each failure with the command that replays it. The first few are shrunk and written to files. */
 async function explain(simulation: Simulation, { failures }: Verdict, options: SchedulesOptions): Promise<void> {
   const { campaign: of, variant, without } = options;
   const again = `npm run simulate -- ${of}${without === undefined ? '' : ` --without "${without.name}"`}`;

@@ -15,15 +15,15 @@ describe('shrinkList', () => {
     ['the last', [99]],
     ['two that lie apart', [7, 93]],
     ['some', [1, 2, 50, 51, 98]],
-  ])('leaves what a failure needs: %s', async (_, needed) => {
+  ])('keeps only the items that the failure needs: %s', async (_, needed) => {
     expect(await shrinkList(hundred, needing(...needed))).toEqual(needed);
   });
 
-  it('leaves everything where nothing can be left out', async () => {
+  it('keeps every item if none can be removed', async () => {
     expect(await shrinkList([1, 2, 3], async () => false)).toEqual([1, 2, 3]);
   });
 
-  it('asks about what it has not left out yet, so that the caller may keep the smallest so far', async () => {
+  it('tests only subsets of the smallest failing list so far, so the caller can keep the latest one', async () => {
     let smallest: readonly number[] = hundred;
 
     const left = await shrinkList(hundred, async (items) => {

@@ -1,8 +1,8 @@
 /**
- * Delta debugging (Zeller and Hildebrandt 2002): leaves out of a list what can be left out so that it still fails.
- * From the end, because what came last is the likeliest to be superfluous. The result is small, not smallest.
+ * Removes items from a list as long as it still fails, by delta debugging (Zeller and Hildebrandt 2002). It starts at
+ * the end, because the last items are the least likely to matter. The result is small but not necessarily minimal.
  *
- * @param fails answers false also when no more may be tried; then what is left so far is returned
+ * @param fails may also return false when its budget is used up. The smallest list so far is then returned.
  */
 export async function shrinkList<T>(
   items: readonly T[],

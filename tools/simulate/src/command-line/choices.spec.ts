@@ -5,7 +5,7 @@ import { inWorkspace } from '../workspace.js';
 import { seedOrFile } from './choices.js';
 import { programFor } from './program.js';
 
-describe('a choice on the command line', () => {
+describe('the command line', () => {
   const mutants = campaigns.flatMap((campaign) => campaign.mutants);
 
   it.each([
@@ -13,11 +13,11 @@ describe('a choice on the command line', () => {
     ['several names', 'quorum-of-half,no-pre-vote', ['quorum-of-half', 'no-pre-vote']],
     ['a part of names', 'watermark', ['no settled watermark', 'watermark passes open intents']],
     ['an earlier name', 'till forgets keys', ['session forgets keys']],
-  ])('of bugs may be %s', (_, text, names) => {
+  ])('selects planted bugs by %s', (_, text, names) => {
     expect(chooseMutants(mutants, text).map(({ name }) => name)).toEqual(names);
   });
 
-  it.each(['4711', import.meta.filename])('of a schedule may be a seed or a file (%#)', (text) => {
+  it.each(['4711', import.meta.filename])('accepts a seed or a file as a schedule (%#)', (text) => {
     expect(seedOrFile(text)).toBe(text);
   });
 
@@ -34,7 +34,7 @@ describe('a choice on the command line', () => {
     [['replay', 'seed-12'], /Did you mean 12\?/],
     [['replay', '/no/such/file'], /neither a seed nor a file/],
     [['replay', inWorkspace('pakage.json')], /Did you mean '.*package.json'\?/],
-  ])('that would run nothing is refused with what was meant (%#)', async (args, message) => {
+  ])('rejects an unknown name or value, with a suggestion if there is one (%#)', async (args, message) => {
     const parsed = programFor(args).then((program) => {
       for (const command of program.commands) command.configureOutput({ writeErr: () => undefined });
       return program.parseAsync(args, { from: 'user' });

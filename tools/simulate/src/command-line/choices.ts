@@ -7,7 +7,7 @@ import { UsageError } from './usage-error.js';
 
 const typedLengthMax = 200;
 
-/** Says what there is and, last because the list may be long, what was probably meant. */
+/** Creates an error that lists the valid names. The closest match comes last, because the list may be long. */
 export function unknown(what: string, typed: string, names: readonly string[]): UsageError {
   const shown = typed.slice(0, typedLengthMax);
   const meant = nearest(shown, names);
@@ -30,7 +30,7 @@ function nearest(typed: string, names: readonly string[]): string | undefined {
   return ranked.find(isClose)?.name;
 }
 
-/** Reads a seed or the path of a written failure. */
+/** Parses a seed or the path of a failure file. */
 export function seedOrFile(text: string): string {
   if (statOf(text)?.isFile() === true) return text;
   if (!/[/\\]|\.json/.test(text)) return String(seedNumber(text));

@@ -14,7 +14,7 @@ export function positiveNumber(text: string): number {
   return value;
 }
 
-/** Whole numbers from 1, with commas between them. */
+/** Parses a comma-separated list of positive integers. */
 export function countingNumbers(text: string): readonly number[] {
   const numbers = text.split(',').map(Number);
   if (numbers.some((number) => !Number.isSafeInteger(number) || number < 1)) {

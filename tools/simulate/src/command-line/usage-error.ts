@@ -1,4 +1,4 @@
-/** The command line asks for something that cannot be done. Exit code 2. */
+/** The command line is invalid. The tool exits with code 2. */
 export class UsageError extends Error {
   override readonly name = 'UsageError';
 }

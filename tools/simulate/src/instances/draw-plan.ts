@@ -2,7 +2,7 @@ import { Prng } from '../world/prng.js';
 import { earlierChanges, openings } from './openings.js';
 import { manners, toys, type InstancesPlan, type Step } from './plan.js';
 
-/** @param variant `interleaved`, or the name of an opening that is the whole plan */
+/** @param variant `interleaved`, or the name of an opening to use as the whole plan */
 export function drawPlan(seed: number, variant?: string): InstancesPlan {
   const random = new Prng(seed);
   const isInterleaved = variant === 'interleaved';
@@ -20,7 +20,7 @@ export function drawPlan(seed: number, variant?: string): InstancesPlan {
       ['serves', 'serves'],
     ]);
   const earlier = random.chance(0.6) ? earlierChanges([...instances.keys()], random.pick([0, 1.5, 10])) : [];
-  // Short plans too: what a later fault empties, an earlier bug cannot show.
+  // Some plans are short, because a later fault can empty the caches and hide an earlier bug.
   const steps = Array.from({ length: random.pick([5, 10, 20, 50]) }).flatMap((): Step[] => [
     drawStep(random, instances.length),
     isInterleaved && random.chance(0.8)

@@ -16,7 +16,7 @@ interface Leadership {
 
 interface Route {
   readonly from: Member;
-  /** Of the caller. */
+  /** The incarnation of the calling process. */
   readonly life: number;
   readonly to: Member;
   readonly call: string;
@@ -28,17 +28,18 @@ export interface Member {
   running: InstanceInMemory | undefined;
   follows: Leadership | undefined;
   cutUntil: number;
-  /** Until when this member and another one do not reach each other. */
+  /** For each other member, the time until which the link to it is down. */
   readonly severedUntil: Map<Member, number>;
 }
 
 /**
- * Real caches on a network that delays, reorders and loses. Elections are a model that allows all that an engine may do:
- * anybody leads at any time, the others hear of it late, and only a proof of leadership tells the truth.
+ * Runs real caches on a network that delays, reorders and drops messages. The election model allows everything that an
+ * engine may do: any member can become the leader at any time, the others learn of it late, and only a leadership
+ * confirmation is reliable.
  */
 export class Fleet {
   readonly members: readonly Member[];
-  /** Undefined: everything goes on by itself after a random delay. */
+  /** Pending operations that wait for a `release` step. If undefined, operations proceed after a random delay. */
   held: (() => void)[] | undefined;
   private readonly lives: InstanceInMemory[] = [];
   private leadership: Leadership | undefined;
@@ -54,7 +55,7 @@ export class Fleet {
     for (const member of this.members) this.restart(member);
   }
 
-  /** Kills it, if it runs. */
+  /** Starts the member, after killing it if it is running. */
   restart(member: Member): void {
     const { process, role } = member;
     const wasLeader = this.leadership?.member === member;
@@ -86,7 +87,7 @@ export class Fleet {
     );
   }
 
-  /** One way over the network: resolves in this life of the member, or never. */
+  /** Simulates one network hop. Never resolves if the member restarts meanwhile. */
   hop({ process }: Member): Promise<void> {
     const { life } = process;
     const { prng } = this.world;
@@ -100,7 +101,7 @@ export class Fleet {
     });
   }
 
-  /** Also the killed ones: the async context of each would slow all later schedules. */
+  /** Stops all instances, including killed ones, whose async contexts would otherwise slow down later schedules. */
   stop(): void {
     for (const { instance } of this.lives) instance.stop();
   }
@@ -149,7 +150,7 @@ export class Fleet {
     return this.plan.sharesAddress === true && this.members.indexOf(member) % 2 === 0 ? 'shared' : member.process.name;
   }
 
-  /** Each call ends at any process behind the address. */
+  /** Each call reaches a random one of the processes that share the address. */
   private connect(from: Member, life: number, url: string): PeerConnection {
     return {
       call: (call, answered) => {
@@ -162,7 +163,7 @@ export class Fleet {
     };
   }
 
-  /** A call and its answer. Never settles if either is lost. */
+  /** Simulates a request and its response. Never settles if either is lost. */
   private async exchange<Answer>(
     { from, life, to, call }: Route,
     serve: (instance: InstanceInMemory['instance']) => Answer | Promise<Answer>,

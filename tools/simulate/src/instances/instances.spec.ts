@@ -2,8 +2,8 @@ import { describe, expect, it } from '@jest/globals';
 import { runSeeds } from '../campaign/run-seeds.js';
 import { simulation } from './simulation.js';
 
-describe('equal instances on virtual time', () => {
-  it.each([undefined, 'interleaved'])('keep every promise, and repeat themselves (%s)', async (variant) => {
+describe('several instances on virtual time', () => {
+  it.each([undefined, 'interleaved'])('uphold every guarantee, deterministically (%s)', async (variant) => {
     const { failures, totals } = await runSeeds(simulation, { first: 1, count: 5, repeatEvery: 5, variant });
 
     expect(failures).toEqual([]);

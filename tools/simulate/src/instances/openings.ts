@@ -14,16 +14,16 @@ function change(at: number, manner: ChangeStep['manner'] = 'plain', lastsMs = 0)
   return { kind: 'change', at, toy: 'tux', manner, names: 'key', lastsMs };
 }
 
-/** Leaves the writers with standing notes, so that their next changes overlap. */
+/** Gives the writers standing notes, so that their next writes do not wait for the leader before they run. */
 export function earlierChanges(writers: readonly number[], lastsMs = 1.5): readonly Step[] {
   return [...writers.map((at) => change(at, 'plain', lastsMs)), wait(lastsMs + 1_000)];
 }
 
 const repeated = (count: number, steps: () => readonly Step[]): Step[] => Array.from({ length: count }).flatMap(steps);
 
-/** Beginnings that chance alone seldom finds, with random timing. Instance 0 leads at first. */
+/** Opening steps that random plans rarely produce, with randomized timing. Instance 0 is the first leader. */
 export const openings: Readonly<Record<string, Opening>> = {
-  /** Changes under a leader that does not know of its successor, and has no lease to wait for. */
+  /** An instance writes under a leader that does not know of its successor and has no lease to wait for. */
   'deposed writer': (random) => ({
     instances: ['serves', 'serves', 'tells'],
     steps: [
@@ -34,7 +34,9 @@ export const openings: Readonly<Record<string, Opening>> = {
       elect(6_000, 0, 0),
     ],
   }),
-  /** Renews its lease there; the restart shifts its heartbeats against the leader's proofs. */
+  /**
+   * A reader renews its lease at a deposed leader. The restart offsets its heartbeats from the leader's confirmations.
+   */
   'deposed reader': (random) => ({
     instances,
     steps: [
@@ -42,7 +44,7 @@ export const openings: Readonly<Record<string, Opening>> = {
       ...[read, elect(6_000, 0, 6_000), change(1)],
     ],
   }),
-  /** Is cut off just before a new leader empties the caches. */
+  /** A reader is partitioned just before a new leader empties the caches. */
   'voided reader': (random) => ({
     instances,
     steps: [elect(), wait(changeMs + random.integer(0, 500)), read, cut(2), wait(1_000), change(0)],
@@ -62,7 +64,7 @@ export const openings: Readonly<Record<string, Opening>> = {
     instances: ['serves', random.pick(['serves', 'proceeds'] as const), 'serves'],
     steps: [cut(1), change(1, random.pick(['plain', 'invalidate', 'dies after its commit'] as const))],
   }),
-  /** Commits before, near and after the end of its hold-off. */
+  /** A writer commits before, near and after the end of its hold-off. */
   'quick writer': (random) => ({
     instances,
     steps: [
@@ -87,12 +89,12 @@ export const openings: Readonly<Record<string, Opening>> = {
       change(0),
     ],
   }),
-  /** Gets its first lease during a hold-off. */
+  /** A reader gets its first lease during a hold-off. */
   'new reader': (random) => ({
     instances,
     steps: [...earlierChanges([1]), change(1, 'plain', 3), wait(random.between(0, 1)), { kind: 'restart', at: 2 }],
   }),
-  /** Nothing but a standing note tells the leader of its change, and that note may be new, or old. */
+  /** The leader knows of a partitioned writer's write only through a standing note, which may be recent or old. */
   'cut quick writer': (random) => ({
     instances,
     steps: [
@@ -110,7 +112,7 @@ export const openings: Readonly<Record<string, Opening>> = {
       ]),
     ],
   }),
-  /** Its change is long enough for a successor to grant leases. */
+  /** A deposed leader's write lasts long enough for its successor to grant leases. */
   'deposed slow writer': () => ({
     instances,
     steps: [
@@ -121,7 +123,7 @@ export const openings: Readonly<Record<string, Opening>> = {
       { kind: 'restart', at: 2 },
     ],
   }),
-  /** Loses the way to its peer, or to the leader alone, while both go on serving. */
+  /** A writer loses only its link to a peer or to the leader, while both keep serving. */
   'severed writer': (random) => ({
     instances,
     steps: [
@@ -130,7 +132,7 @@ export const openings: Readonly<Record<string, Opening>> = {
       change(1, 'plain', random.pick([0, 8])),
     ],
   }),
-  /** Its peer misses the invalidation that the leader has left to it. */
+  /** A writer crashes, so its peer misses an invalidation that the leader had left to the writer. */
   'dying teller': () => ({
     instances,
     steps: [change(1, 'nested'), wait(1_500), read, wait(10), sever(1, 2), change(1, 'dies while it tells')],
@@ -148,7 +150,7 @@ export const openings: Readonly<Record<string, Opening>> = {
       { kind: 'browse', toy: 'tux' },
     ],
   }),
-  /** Dies in a write whose offer and price have separate notes, which fall due one after the other. */
+  /** A writer crashes during a write whose offer and price have separate notes, which expire one after the other. */
   'lost nested writer': (random) => ({
     instances,
     steps: [

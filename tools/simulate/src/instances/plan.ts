@@ -30,7 +30,7 @@ export interface ChangeStep {
   readonly otherKeys?: number;
 }
 
-/** `at` and `from` are instances. */
+/** `at` and `from` are instance indexes. */
 export type Step =
   | ChangeStep
   | { readonly kind: 'read'; readonly toy: Toy }
@@ -40,20 +40,26 @@ export type Step =
   | { readonly kind: 'restart' | 'leave'; readonly at: number }
   | { readonly kind: 'pause'; readonly at: number; readonly ms: number }
   | { readonly kind: 'cut'; readonly at: number; readonly ms: number }
-  /** Cuts the way between two instances alone. */
+  /** Partitions two instances from each other only. */
   | { readonly kind: 'sever'; readonly at: number; readonly from: number; readonly ms: number }
-  /** Each instance hears of the new leader after its own delay, the old leader too. */
+  /** Each instance, including the old leader, learns of the new leader after its own delay. */
   | { readonly kind: 'elect'; readonly at: number; readonly heardAfterMs: readonly number[] }
-  /** Lets held messages, loads and commits go on, each chosen by its place among those that wait. */
+  /** Releases held messages, loads and commits, each selected by its index among those that are waiting. */
   | { readonly kind: 'release'; readonly places: readonly number[] };
 
 export interface InstancesPlan {
   readonly seed: number;
-  /** Nothing goes on by itself but in a `wait`: the steps decide the order. */
+  /** If true, operations proceed by themselves only during a `wait`, so the steps determine their order. */
   readonly isInterleaved: boolean;
-  /** `unaware`: of the release before the first deployment, which changes the database and tells nobody. */
+  /**
+   * An `unaware` instance predates the cache's first deployment. It writes to the database without sending
+   * invalidations.
+   */
   readonly instances: readonly ('serves' | 'tells' | 'proceeds' | 'unaware')[];
-  /** Instances 0, 2 and 4 are workers on one port: a call to the leader finds it among them, one to a peer may not. */
+  /**
+   * Instances 0, 2 and 4 share one port. A call to the leader reaches it, but a call to a peer may reach another
+   * worker.
+   */
   readonly sharesAddress?: boolean;
   readonly steps: readonly Step[];
 }

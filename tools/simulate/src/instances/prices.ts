@@ -8,7 +8,10 @@ interface Duty {
   readonly fromMs: number;
 }
 
-/** The database, and what has been promised of it. Prices only rise, so a lower one is an older one. */
+/**
+ * A model of the database and of the prices that readers are guaranteed to see. Prices only rise, so a lower price is
+ * older.
+ */
 export class Prices {
   readonly committed: Record<Toy, number> = { tux: 0, fox: 0, owl: 0 };
   private readonly duties: Duty[] = [];
@@ -24,7 +27,7 @@ export class Prices {
     this.duties.push(duty);
   }
 
-  /** To be called when a request arrives; returns the check of its answer. */
+  /** Call this when a request arrives. It returns a function that checks the response. */
   asked(toy: Toy, instance: string): (price: number) => void {
     const due = this.duties.filter((duty) => duty.toy === toy && duty.fromMs <= this.world.now);
     return (price) => {

@@ -4,7 +4,7 @@ import { Fleet, type Member } from './fleet.js';
 import { toys, type InstancesPlan, type Step } from './plan.js';
 import { Shoppers } from './shoppers.js';
 
-/** Longer than the longest fault, change and wait one after the other, and shorter than an entry lives. */
+/** Longer than the longest fault, write and wait together, and shorter than the lifetime of a cache entry. */
 const recoveryMs = 30_000;
 
 export async function runPlan(plan: InstancesPlan, { record = false, recorder }: RunOptions = {}): Promise<Outcome> {

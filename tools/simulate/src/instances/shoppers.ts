@@ -4,24 +4,24 @@ import { changeMs, type ChangeStep, type Toy } from './plan.js';
 import { Prices } from './prices.js';
 
 const leaseMs = 2_000;
-/** A change may begin this long after a heartbeat without asking the leader. */
+/** A write may begin this long after a heartbeat without contacting the leader. */
 const trustedMs = 600;
 const lateCommitMs = 3_000;
 const browseMs = 5;
 
 class PlannedFailure extends Error {}
 
-/** One change, on one life of an instance. */
+/** One write on one incarnation of an instance. */
 interface Attempt {
   readonly step: ChangeStep;
   readonly member: Member;
   readonly cache: CoherentCache;
   readonly beganAt: number;
-  /** What it has committed. */
+  /** The price that the write committed. */
   price?: number;
 }
 
-/** Reads and changes prices as an application does, and holds each answer against what was promised. */
+/** Reads and writes prices as an application does, and checks each response against the guarantees. */
 export class Shoppers {
   readonly counts = { reads: 0, hits: 0, acknowledged: 0, refused: 0, unacknowledged: 0, abandoned: 0 };
   readonly open = new Set<Attempt>();
@@ -51,7 +51,7 @@ export class Shoppers {
     this.on(member, (cache) => this.attempt({ step, member, cache, beganAt: this.fleet.world.now }));
   }
 
-  /** When the faults are long over, whoever still lives has told of all its changes. */
+  /** Long after the faults, requires every instance that is still running to have invalidated all of its writes. */
   demandOwed(): void {
     for (const { member, cache, step, price = 0 } of this.ended)
       if (member.running?.cache === cache)
@@ -101,7 +101,8 @@ export class Shoppers {
     if (outcome !== 'failed') this.counts[outcome] += 1;
     if (attempt.price === undefined) return;
     if (outcome === 'refused') world.violate('Refused', `${step.toy} = ${attempt.price} was refused, and is written`);
-    // A change that throws does not say whether it was confirmed; one that was not has waited for seconds.
+    // A write that throws does not reveal whether its invalidation was confirmed. An unconfirmed one takes seconds, so
+    // a quick one was confirmed.
     const wasQuick = world.now - attempt.beganAt < step.lastsMs + leaseMs;
     if (member.role !== 'proceeds' && (outcome === 'acknowledged' || (outcome === 'failed' && wasQuick)))
       this.prices.promise({ promise: 'Acknowledged', toy: step.toy, price: attempt.price, fromMs: world.now });
@@ -140,7 +141,7 @@ export class Shoppers {
       case 'dies before a late commit':
         return cache.mutate(keys, () => abandon(lateCommitMs).then(die));
       case 'dies while it tells': {
-        // Inside a change of another collection, so that no standing note covers the key.
+        // The write is nested in a write to another collection, so that no standing note covers its key.
         const dieSoon = () => void member.process.after(2, () => void die());
         return cache.mutate('orders/1', () => cache.mutate(keys, () => abandon(0)).then(dieSoon));
       }
@@ -170,13 +171,14 @@ export class Shoppers {
     }
   }
 
-  /** A commit of which the instance never learns. */
+  /** Schedules a commit that the instance never learns about. */
   private commitUnseen({ cache, member, step, beganAt }: Attempt, afterMs: number): void {
     const { world } = this.fleet;
     const { leaseInForce, leaseRemainingMs } = cache.stats();
-    // The last contact with a leader was no earlier than the note under which the change began, or the heartbeat behind the lease.
+    // A lower bound on the last contact with a leader: the note under which the write began, or the heartbeat that
+    // renewed the lease.
     const contactAt = Math.max(beganAt - trustedMs, leaseInForce ? world.now + leaseRemainingMs - leaseMs : 0);
-    // An instance that lives names the change in its heartbeats for as long as it tries to tell of it.
+    // A running instance lists the write in its heartbeats for as long as it retries the invalidation.
     const silentAfterMs = step.manner.includes('dies') ? 0 : 5_000;
     world.schedule(world.now + afterMs, 'commit', () => {
       const price = this.prices.commit(step.toy);
@@ -194,7 +196,7 @@ function offerOf(toy: Toy): string {
   return `toys/offer of ${toy}`;
 }
 
-/** The offer comes first and the price last, which is the order that shows a write that is applied in pieces. */
+/** The offer comes first and the price last, because this order exposes an invalidation that is applied in parts. */
 function keysOf({ toy, names, at, otherKeys = 0 }: ChangeStep): readonly string[] {
   const others = Array.from({ length: otherKeys }, (_, index) => `toys/${index} of ${at}`);
   if (names === 'key') return [offerOf(toy), ...others, `toys/${toy}`];

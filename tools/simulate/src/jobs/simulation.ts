@@ -21,7 +21,7 @@ interface Model {
   runJobPlan(plan: Plan, random: Prng, witness?: Witness): Pick<Outcome, 'breach' | 'counts'>;
 }
 
-// By path: the package exports neither its scheduler nor the world around it.
+// Imported by path, because the package exports neither its scheduler nor the model around it.
 const model = (file: string) =>
   import(pathToFileURL(inWorkspace(`libs/leader/dist/group/jobs/testing/${file}`)).href) as Promise<Model>;
 const { drawJobPlan } = await model('job-plan.js');

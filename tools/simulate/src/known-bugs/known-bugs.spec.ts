@@ -13,7 +13,7 @@ const tests = evidence.filter((each) => 'file' in each);
 const mutants = evidence.filter((each) => 'mutant' in each);
 
 describe('the known bugs of other systems', () => {
-  it('have something that would see each of them here', () => {
+  it('each have at least one test or mutant', () => {
     expect(bugs.filter((bug) => bug.evidence.length === 0)).toEqual([]);
   });
 
@@ -32,7 +32,7 @@ describe('the known bugs of other systems', () => {
     expect(new Set(tests.map(({ file, title }) => `${file} ${title}`)).size).toBeGreaterThanOrEqual(60);
   });
 
-  it.each(tests)('$title: is in $file, and its command runs nothing else', ({ file, title }) => {
+  it.each(tests)('$title: exists in $file, and its pattern matches no other title there', ({ file, title }) => {
     const pattern = new RegExp(titlePattern(title), 'i');
     const titles = file.startsWith(scenarioFolder) ? scenarios.map(({ name }) => name) : titlesIn(file);
 
@@ -44,7 +44,7 @@ describe('the known bugs of other systems', () => {
     expect(campaignCalled(campaign).mutants.map(({ name }) => name)).toContain(mutant);
   });
 
-  it('are told with commands that work when pasted', () => {
+  it('are listed with commands that can be pasted into a shell', () => {
     const spec = 'apps/store-e2e/src/pages.e2e-spec.ts';
 
     expect(rerunCommand({ file: spec, title: "$who's order (once)" })).toBe(
@@ -56,7 +56,7 @@ describe('the known bugs of other systems', () => {
   });
 });
 
-/** Titles of tests and of what surrounds them: each string that a function follows; names of scenarios. */
+/** Extracts the titles of tests and suites, which are strings followed by a function, or the names of scenarios. */
 function titlesIn(file: string): readonly string[] {
   const title = file.startsWith(scenarioFolder)
     ? /name: (['"])((?:\\.|(?!\1).)*)\1/g

@@ -2,7 +2,7 @@ import type { Evidence } from './known-bug.js';
 
 export const scenarioFolder = 'libs/raft/src/testing/scenarios/';
 
-/** The command that runs this test or mutant and nothing else. */
+/** Returns the command that runs only this test or mutant. */
 export function rerunCommand(evidence: Evidence): string {
   if ('mutant' in evidence) {
     const command = evidence.campaign === 'raft' ? 'mutants --no-random' : 'order-mutants';
@@ -13,14 +13,14 @@ export function rerunCommand(evidence: Evidence): string {
   return `npx jest ${spec} --testNamePattern='${titlePattern(title)}'`;
 }
 
-/** What jest has to match: the longest part of a title that no row of a test table fills in. */
+/** Builds a Jest name pattern from the longest part of the title that has no placeholder. */
 export function titlePattern(title: string): string {
   const [longest = ''] = title.split(/%[a-z]|\$\w+/).sort((one, other) => other.length - one.length);
-  // A quote would end the argument in the shell; any character may stand in its place.
+  // A quote would end the shell argument, so it is replaced with a wildcard.
   const pattern = longest
     .trim()
     .replaceAll(/[\\^$*+?()[\]{}|]/g, '\\$&')
     .replaceAll("'", '.');
-  // Another title may begin with this one.
+  // Anchor the pattern, because this title may be a prefix of another.
   return title.endsWith(longest) ? `${pattern}$` : pattern;
 }

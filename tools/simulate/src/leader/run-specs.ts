@@ -18,7 +18,7 @@ import { plant } from '../mutants/plant.js';
 import { inWorkspace } from '../workspace.js';
 import { leaderMutants } from './mutants/leader-mutants.js';
 
-/** For each spec file: a hang must not last for ever, and tells nothing. */
+/** The time limit per spec file. A run that hangs is inconclusive. */
 const specMsMax = 180_000;
 
 interface JestResult {
@@ -44,7 +44,7 @@ export function defineLeader(command: Command): Command {
   });
 }
 
-/** Reads a mutant's `where`: `folder/name, folder/name`, or `folder/name › part of titles`. */
+/** Parses a mutant's `where`: `folder/name, folder/name`, or `folder/name › part of titles`. */
 export function specsOf({ where = '' }: Mutant): { readonly files: readonly string[]; readonly titles: string } {
   const [paths = '', titles = ''] = where.split(' › ');
   return { files: paths.split(', ').map((path) => inWorkspace(`libs/leader/src/${path}.spec.ts`)), titles };
@@ -65,7 +65,7 @@ export async function huntWithSpecs(mutant: Mutant): Promise<Catch | undefined> 
   return failed && { ...failed, promise: mutant.breaks };
 }
 
-/** The same specs on the unchanged sources: a test that always fails would catch everything. */
+/** Runs the same specs on the unchanged sources, because a test that always fails would catch every mutant. */
 export async function passesUnchanged(mutants: readonly Mutant[], recorder?: Recorder): Promise<boolean> {
   const { passed, failed } = await runSpecs([...new Set(mutants.flatMap((mutant) => specsOf(mutant).files))]);
   if (failed === undefined) console.log(`${passed.length} tests pass on the unchanged sources.\n`);
@@ -75,7 +75,7 @@ export async function passesUnchanged(mutants: readonly Mutant[], recorder?: Rec
   return failed === undefined;
 }
 
-/** Rejects when the specs say nothing: they could not be loaded, or did not end. */
+/** Rejects if the run is inconclusive, because the specs failed to load or did not finish. */
 async function runSpecs(files: readonly string[], flags: readonly string[] = [], planted = {}): Promise<SpecRun> {
   const folder = await mkdtemp(join(tmpdir(), 'leader-specs-'));
   const output = join(folder, 'result.json');
@@ -110,7 +110,7 @@ function judge({ testResults }: JestResult): SpecRun {
   const run = testResults
     .toSorted((one, other) => one.name.localeCompare(other.name))
     .flatMap(({ name, message, assertionResults }) => {
-      // A mutant that does not even load is not caught: nothing was tested.
+      // A mutant that fails to load does not count as caught, because nothing was tested.
       if (assertionResults.length === 0) throw new Error(message);
       const spec = name.slice(name.lastIndexOf('/src/') + 5).replace('.spec.ts', '');
       return assertionResults.map((result) => ({ ...result, scenario: `${spec} › ${result.fullName}` }));

@@ -10,7 +10,7 @@ export function mutantCalled(mutants: readonly Mutant[], typed: string): Mutant 
   return mutant;
 }
 
-/** What a text asks for: a name, else a part of names, else names with commas between them. @throws UsageError */
+/** Selects mutants by exact name, else by substring, else by a comma-separated list of names. @throws UsageError */
 export function chooseMutants(mutants: readonly Mutant[], text: string): readonly Mutant[] {
   const whose = (fits: (name: string) => boolean) => mutants.filter((mutant) => namesOf(mutant).some(fits));
   const found = [whose((name) => name === text), whose((name) => name.includes(text))].find(({ length }) => length > 0);

@@ -6,16 +6,19 @@ import type { Mutant } from './mutant.js';
 import { plant } from './plant.js';
 
 export interface HuntLimits {
-  /** Random schedules at most, from this seed on. */
+  /** The maximum number of random schedules, starting at `seed`. */
   readonly schedules: number;
   readonly seed: number;
-  /** Random schedules also hunt what a scenario has caught, to see how many it takes. */
+  /** Also runs random schedules on a mutant that a scenario has caught, to count how many it takes. */
   readonly random?: boolean;
-  /** Begins with the likely seed, ends at the first catch, and leaves out the last resort. */
+  /** Starts with the mutant's `likelySeed`, stops at the first catch, and skips the last-resort scenarios. */
   readonly quick?: boolean;
 }
 
-/** Lets the campaign loose on the code with one bug in it. Undefined: it survived. Rejects when nothing was tested. */
+/**
+ * Runs the campaign against one mutant. Resolves to undefined if the mutant survives, and rejects if nothing was
+ * tested.
+ */
 export async function hunt(campaign: Campaign, mutant: Mutant, limits: HuntLimits): Promise<Catch | undefined> {
   if (campaign.hunt !== undefined) return campaign.hunt(mutant);
   const { stdout } = await promisify(execFile)(
@@ -26,7 +29,7 @@ export async function hunt(campaign: Campaign, mutant: Mutant, limits: HuntLimit
   return (JSON.parse(stdout.slice(stdout.lastIndexOf('\n') + 1)) as Catch | null) ?? undefined;
 }
 
-/** The hunt itself, in a process that has the bug: scenarios, random schedules, then the last resort. */
+/** Runs in the process that has the bug. Tries scenarios, then random schedules, then the last-resort scenarios. */
 export async function search(simulation: Simulation, mutant: Mutant, limits: HuntLimits): Promise<Catch | undefined> {
   const bySchedules = async (first: number, count: number): Promise<Catch | undefined> => {
     for (let schedules = 1; schedules <= count; schedules++) {

@@ -6,7 +6,7 @@ import { plantedMutant, withMutant } from './plant.js';
 const mutant = plantedMutant();
 const edited = new Set(mutant?.edits.map(([file]) => pathToFileURL(inWorkspace(file)).href));
 
-/** Runs in Node's loader thread, and hands out each module as it reads in the mutant. */
+/** Runs in Node's loader thread, and applies the mutant's edits to each module as it is loaded. */
 export const load: LoadHook = async (url, context, nextLoad) => {
   const loaded = await nextLoad(url, context);
   if (mutant === undefined || !edited.has(url)) return loaded;

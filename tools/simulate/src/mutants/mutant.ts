@@ -1,29 +1,29 @@
-/** A path from the root of the repository, a text that is there exactly once, and what stands there in the mutant. */
+/** A path relative to the repository root, a text that occurs there exactly once, and its replacement. */
 export type Edit = readonly [file: string, find: string, replace: string];
 
 /** A planted bug: one rule that is removed or weakened. */
 export interface Mutant {
   readonly name: string;
-  /** An earlier name, which flags still take. */
+  /** A former name that the flags still accept. */
   readonly alias?: string;
   /** What the code does with the bug in it. */
   readonly sentence: string;
   /** The rule that it removes. */
   readonly rule: string;
-  /** Where the rule is argued: a section of a paper, a page of the docs. */
+  /** Where the rule is explained: a section of a paper or a page of the docs. */
   readonly source: string;
-  /** The promise that breaks: one of its campaign's. */
+  /** The guarantee of its campaign that the bug violates. */
   readonly breaks: string;
   readonly edits: readonly Edit[];
-  /** Where it shows: the variant of the campaign's schedules, or the specs that must notice. */
+  /** What exposes the bug: a variant of the campaign's schedules, or the specs that must fail. */
   readonly where?: string;
-  /** A schedule that has caught it, where a quick hunt begins. */
+  /** The seed of a schedule that has caught the mutant. `--quick` tries it first. */
   readonly likelySeed?: number;
 }
 
 type Shared = Pick<Mutant, 'source' | 'breaks'>;
 
-/** Mutants whose files are below one folder, with the source and promise of those that name none. */
+/** Defines mutants whose paths are relative to one folder, with defaults for `source` and `breaks`. */
 export function mutantsIn(
   folder: string,
   shared: Shared,

@@ -20,7 +20,7 @@ interface Quarry {
   readonly mutant: Mutant;
 }
 
-/** `mutants`, and its short forms for single campaigns. */
+/** Creates the `mutants` command and its shorthands for single campaigns. */
 export function mutantsCommands(campaigns: readonly Campaign[]): readonly Command[] {
   const test = (names: readonly string[], options: MutantsOptions): Promise<void> =>
     huntAll(quarriesOf(campaigns, names, options.only ?? ''), options);
@@ -76,7 +76,7 @@ async function huntAll(quarries: readonly Quarry[], options: MutantsOptions): Pr
   if (options.markdown)
     console.log('| campaign | mutant | the rule | breaks | caught by |\n' + '| --- '.repeat(5) + '|');
 
-  // Lines keep the order of the table and name no durations, so that two lists can be compared with `diff`.
+  // The lines keep the table's order and contain no durations, so that two outputs can be compared with `diff`.
   const lines: string[] = [];
   let [printed, caught] = [0, 0];
   const waiting = quarries.entries();
@@ -93,7 +93,7 @@ async function huntAll(quarries: readonly Quarry[], options: MutantsOptions): Pr
   if (caught === quarries.length) process.exitCode = 0;
 }
 
-/** The unchanged cache must pass the same schedules, in both of its models. */
+/** The control run: the unchanged cache must pass the same schedules in both of its models. */
 async function checkUnchangedCache(options: MutantsOptions): Promise<void> {
   for (const variant of options.control ? ['store', 'ledger'] : []) {
     const range = { first: options.seed, count: options.schedules, repeatEvery: Infinity, variant };
@@ -120,7 +120,7 @@ function quarriesOf(campaigns: readonly Campaign[], names: readonly string[], on
   return all.filter(({ mutant }) => wanted.includes(mutant));
 }
 
-/** @param fate a text says why the mutant could not be run */
+/** @param result if it is a string, the reason why the mutant could not be run */
 function lineOf({ campaign, mutant }: Quarry, fate: Catch | string | undefined, { markdown }: MutantsOptions): string {
   const how =
     fate === undefined

@@ -10,7 +10,7 @@ const file = 'libs/raft/dist/quorum.js';
 const path = inWorkspace(file);
 
 describe('a planted bug', () => {
-  it('changes the one place in the one file, to the letter', () => {
+  it('replaces one match in one file, and treats the replacement as literal text', () => {
     const mutant = { name: 'bug', edits: [[file, 'b', '$&'] as const] };
 
     expect(withMutant(mutant, { path, text: 'abc' })).toBe('a$&c');
@@ -21,11 +21,11 @@ describe('a planted bug', () => {
     ['is not there', file, 'what nobody wrote', `${file} has no match`],
     ['is there twice', file, 'export function', `${file} has 2 matches`],
     ['is not built', 'libs/raft/dist/none.js', 'export', 'Build first'],
-  ])('is refused when its place %s', (_, where, find, message) => {
+  ])('is rejected when the text to replace %s', (_, where, find, message) => {
     expect(() => plant({ name: 'bug', edits: [[where, find, '']] })).toThrow(message);
   });
 
-  it('is in a process, its threads and its children, and not in the file', async () => {
+  it('applies to a process, its threads and its children, and leaves the file unchanged', async () => {
     const before = readFileSync(path, 'utf8');
     const planted = plant({ name: 'bug', edits: [[file, '//# source', "console.log('bug'); //"]] });
     const script = `

@@ -7,7 +7,7 @@ export type Planted = Pick<Mutant, 'name' | 'edits'>;
 
 const variable = 'SIMULATE_MUTANT';
 
-/** The code that a mutant changes is no longer what the mutant was made for. */
+/** The text that a mutant replaces no longer occurs exactly once in the code. */
 export class StaleAnchorError extends Error {
   override readonly name = 'StaleAnchorError';
   readonly code = 'MUTANT_ANCHOR_STALE';
@@ -20,8 +20,8 @@ export class StaleAnchorError extends Error {
 }
 
 /**
- * The environment under which a Node.js process, its threads and its children load the code with the bug in it.
- * No file is changed, and the code under test holds no switch.
+ * Returns the environment variables that make a Node.js process, its threads and its children load the mutated code. No
+ * file is changed, and the code under test needs no switch.
  *
  * @throws StaleAnchorError
  */
@@ -36,13 +36,13 @@ export function plant({ name, edits }: Planted): Record<string, string> {
   };
 }
 
-/** The bug that this process runs with. */
+/** Returns the bug that is planted in this process, if any. */
 export function plantedMutant(): Planted | undefined {
   const planted = process.env[variable];
   return planted === undefined ? undefined : (JSON.parse(planted) as Planted);
 }
 
-/** How a file reads in the mutant. @throws StaleAnchorError */
+/** Applies the mutant's edits to the text of a file. @throws StaleAnchorError */
 export function withMutant({ name, edits }: Planted, { path, text }: { path: string; text: string }): string {
   return edits.reduce((edited, edit) => {
     const [file, find, replace] = edit;

@@ -5,7 +5,7 @@ import { runOrderPlan } from './schedule/run-order-plan.js';
 import { calmGroup, calmTuning, type OrderGroupPlan } from './store/group-tuning.js';
 import { Prng } from '../world/prng.js';
 
-/** A member that comes back is sent a snapshot. */
+/** Settings under which a returning member is sent a snapshot. */
 const forgetful: OrderGroupPlan = { ...calmGroup, tuning: { ...calmTuning, raft: { trailingEntries: 0 } } };
 
 it.each([
@@ -14,7 +14,7 @@ it.each([
   { host: 'module', group: calmGroup, way: 'an entry' },
   { host: 'module', group: forgetful, way: 'a snapshot' },
 ] as const)(
-  'a member of an earlier release that learns of notes by $way stops, and goes on when it is upgraded ($host)',
+  'a member on an earlier release stops when it receives order notes by $way, and resumes after an upgrade ($host)',
   async ({ host, group, way }) => {
     const random = new Prng(1);
 
@@ -33,7 +33,7 @@ it.each([
         },
         faultsMs: 4_000,
         faults: [
-          // While it belongs to the group, notes are refused.
+          // Orders with notes are rejected while this member belongs to the group.
           { atMs: 500, fault: { kind: 'remove', member: 'order-1' } },
           { atMs: 3_000, fault: { kind: 'add learner', member: 'order-1' } },
         ],

@@ -2,9 +2,9 @@ import { describe, expect, it } from '@jest/globals';
 import { electedAgain } from './schedule/elected-again.js';
 import { runOrderPlan } from './schedule/run-order-plan.js';
 
-describe('a catalog that is elected again when it would forget longer leases than its own', () => {
-  // What shows that this would be seen otherwise is the mutant "leases forgotten in a later term".
-  it.each([1, 2])('leaves them to its successor, which waits for them (seed %i)', async (seed) => {
+describe('a catalog that is re-elected just when it would discard its record of longer leases', () => {
+  // The mutant "leases forgotten in a later term" shows that this test can fail.
+  it.each([1, 2])('keeps the record for its successor, which waits for those leases (seed %i)', async (seed) => {
     const { report, failure } = await runOrderPlan(electedAgain(seed));
 
     expect(failure).toBeUndefined();

@@ -1,7 +1,7 @@
 import { Option } from 'commander';
 import type { HostKind } from './store/group-host.js';
 
-/** What a command that takes `hostOption` is told. */
+/** The parsed options of a command that uses `hostOption`. */
 export interface HostOption {
   readonly module?: true;
 }

@@ -5,13 +5,13 @@ import { runTool } from '../testing/run-tool.js';
 
 // apps/simulate-e2e runs hundreds of schedules of every variant, and the faults at named points.
 describe('random schedules', () => {
-  it('keep every promise for the first 20 seeds', async () => {
+  it('uphold every guarantee for the first 20 seeds', async () => {
     const { exitCode, complaints } = await runTool(['orders', '--schedules', '20']);
 
     expect({ exitCode, complaints }).toEqual({ exitCode: 0, complaints: '' });
   });
 
-  it.each(['bare', 'module'] as const)('are the same in every run of a seed (%s)', async (host) => {
+  it.each(['bare', 'module'] as const)('are deterministic for a given seed (%s)', async (host) => {
     for (const seed of [3, 17]) {
       const plan = drawOrderPlan(seed, host);
       const [first, second] = [await runOrderPlan(plan, { record: true }), await runOrderPlan(plan, { record: true })];

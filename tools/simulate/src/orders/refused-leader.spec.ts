@@ -8,9 +8,9 @@ import { Prng } from '../world/prng.js';
 
 const refusedMs = 10 * timing.orderDeadlineMs;
 
-describe('a leader that is refused by every follower and refuses them, while frontends and catalog reach it', () => {
+describe('a leader whose connections to and from all followers are refused, while frontends and the catalog still reach it', () => {
   it.each([1, 2, 3, 4])(
-    'keeps no shopper waiting: every order is placed while it is still cut off (seed %i)',
+    'blocks no shopper: every order is placed before the partition heals (seed %i)',
     async (seed) => {
       const random = new Prng(seed);
 

@@ -18,7 +18,7 @@ export const simulation: Simulation<OrderPlan> = {
   draw(seed, variant) {
     if (variant === 'elected again') return electedAgain(seed);
     const plan = drawOrderPlan(seed, variant === 'module' ? 'module' : 'bare');
-    // Replicas of the release before take two rounds, and leave what is open to their successors.
+    // Replicas on the previous release place orders in two rounds, and leave open intents to their successors.
     if (variant === 'intents')
       return { ...plan, releases: { earlier: replicaNames, upgradedByRestart: seed % 2 === 0 } };
     if (variant === 'prices') return { ...plan, repriceEveryMs: 250 };
@@ -67,7 +67,7 @@ export const simulation: Simulation<OrderPlan> = {
   },
 };
 
-/** What never happened is told as well: it was not tested. */
+/** Starts every counter at 0, so that the output also shows what was never tested. */
 function noTotals(): Counts {
   const zeros = (names: readonly string[]): Counts => Object.fromEntries(names.map((name) => [name, 0]));
   return {

@@ -8,7 +8,7 @@ import { Prng } from '../world/prng.js';
 
 const seeds = Array.from({ length: 6 }, (_, offset) => offset + 1);
 
-/** Shoppers order all the time, the replica of the lowest priority is made leader, and nothing else goes wrong. */
+/** Runs continuous orders and makes the replica with the lowest priority the leader. There are no other faults. */
 async function run(seed: number, priorityTakeoverStableMs: number): Promise<OrderReport> {
   const random = new Prng(seed);
   const { report, failure } = await runOrderPlan({
@@ -30,12 +30,12 @@ async function run(seed: number, priorityTakeoverStableMs: number): Promise<Orde
 }
 
 describe('a follower of higher priority', () => {
-  it('takes over after its stable time, and no request is lost that would not have been lost without it', async () => {
+  it('takes over after its stable time, without failing any additional request', async () => {
     for (const seed of seeds) {
       const [without, taken] = [await run(seed, 0), await run(seed, takeoverStableMs)];
 
       expect(without.happened.get('priority took over')).toBeUndefined();
-      // Twice where the first leader was not the one of the highest priority either.
+      // It happens twice if the first leader did not have the highest priority either.
       expect(taken.happened.get('priority took over')).toBeGreaterThanOrEqual(1);
       expect({ seed, lost: taken.unanswered }).toEqual({ seed, lost: without.unanswered });
     }

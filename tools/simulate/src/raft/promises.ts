@@ -1,4 +1,7 @@
-/** What the checkers of the core watch in every schedule and, from `Stable Leader` on, what its scenarios expect. */
+/**
+ * The guarantees of the Raft core. Those before `Stable Leader` are checked in every schedule, and the rest by
+ * scenarios.
+ */
 export const raftPromises = {
   'Election Safety': 'a term has at most one leader',
   'One Vote a Term': 'a replica votes for at most one candidate in a term, even across restarts',

@@ -1,7 +1,7 @@
 import type { OrderRequest } from '@toystore/contracts';
 import type { MessageWords } from './recorder.js';
 
-/** The fields that are worth telling, of all answers between the simulated store's processes. */
+/** The response fields that a recording shows, for all calls between the simulated processes. */
 interface Answer {
   readonly kind?: string;
   readonly status?: number;

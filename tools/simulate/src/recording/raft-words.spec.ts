@@ -14,7 +14,7 @@ const append = messageOf({
   ],
 });
 
-describe('the words of a Raft message', () => {
+describe('the description of a Raft message', () => {
   it.each([
     [
       append,
@@ -32,11 +32,11 @@ describe('the words of a Raft message', () => {
       'RequestVote response term=3 voteGranted=false',
       'vote denied, t3',
     ],
-  ])('use the names and fields of the paper (%#)', (message, text, label) => {
+  ])('uses the names and fields of the paper (%#)', (message, text, label) => {
     expect(raftWords(message)).toMatchObject({ text, label });
   });
 
-  it('list every entry in the text, and only the commands in the label', () => {
+  it('lists every entry in the text, and only the commands in the label', () => {
     expect(raftWords(append, ({ data }) => textOf(data))).toMatchObject({
       text: expect.stringContaining('entries=[no-op, x=1]'),
       label: 'AppendEntries [x=1] t3, prev 4/t2',

@@ -6,7 +6,7 @@ import type { Recorder } from './recorder.js';
 
 export type RecordedCluster = Pick<SimulatedCluster, 'clock' | 'network' | 'replicas' | 'listeners'>;
 
-/** How far back a log is compared with what was recorded of it. */
+/** How many of a log's last entries are compared with the recorded ones. */
 const entriesSeen = 256;
 
 /** Records a simulated group whose replicas have been started. */

@@ -2,7 +2,7 @@ import type { Recording } from '@toystore/contracts/recording';
 import type { Simulation } from '../campaign/campaign.js';
 import { Recorder } from './recorder.js';
 
-/** Runs a plan once more, for its recording. */
+/** Runs a plan again to record it. */
 export async function recordSchedule(
   simulation: Pick<Simulation, 'run'>,
   plan: unknown,
@@ -10,7 +10,7 @@ export async function recordSchedule(
 ): Promise<Recording> {
   const recorder = new Recorder();
   const { breach, sequence = [] } = await simulation.run(plan, { record: true, recorder });
-  // A simulation that takes no notice of the recorder still has its lines to show.
+  // If the simulation does not support the recorder, record its text lines instead.
   if (recorder.isEmpty) for (const line of sequence) recorder.note(line);
   if (breach !== undefined) recorder.broken(breach.promise, breach.detail.replace(`${breach.promise}: `, ''));
   return recorder.finish({ ...header, world: 'virtual' });

@@ -5,7 +5,7 @@ const header = { title: 'A run', world: 'virtual' } as const;
 const told = (recorder: Recorder): string[] => recorder.finish(header).events.slice(0, -1).map(describeEvent);
 
 describe('a recorder', () => {
-  it('notes only what has changed in a log', () => {
+  it('records only the changed part of a log', () => {
     const recorder = new Recorder();
 
     for (const terms of [[1, 1], [1, 1], [1, 2, 2], [1]]) recorder.log('a', 1, terms);
@@ -17,7 +17,7 @@ describe('a recorder', () => {
     ]);
   });
 
-  it('tells a cut of both directions as one', () => {
+  it('records a partition in both directions as one event', () => {
     const recorder = new Recorder();
 
     recorder.links(['a', 'b'], () => true);
@@ -26,7 +26,7 @@ describe('a recorder', () => {
     expect(told(recorder)).toEqual(['The link a ↔ b is cut', 'The link b → a is restored']);
   });
 
-  it('tells lost messages from those that arrive, and from their copies', () => {
+  it('distinguishes lost, delivered and duplicated messages', () => {
     const recorder = new Recorder();
     const words = { topic: 'other', isAnswer: false, text: 'Hello' } as const;
 
@@ -38,7 +38,7 @@ describe('a recorder', () => {
     expect(told(recorder)).toEqual(['a → b: Hello (not received)', 'a → c: Hello', 'a → c: Hello (a copy)']);
   });
 
-  it('keeps the faults of a long run and what led to its broken promise, within the limits of a reader', () => {
+  it('truncates a long run to the format’s limits, keeping its faults and the events before the violation', () => {
     const recorder = new Recorder();
     const { eventsMax } = recordingLimits;
 
@@ -55,7 +55,7 @@ describe('a recorder', () => {
     expect(lines.size).toBeLessThan(eventsMax);
   });
 
-  it('declares the nodes that events name', () => {
+  it('declares the nodes that its events refer to', () => {
     const recorder = new Recorder();
 
     recorder.note('Hello.', 'a');

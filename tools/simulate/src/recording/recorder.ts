@@ -12,7 +12,7 @@ type Of<Kind extends Happening['kind']> = Omit<Extract<Happening, { kind: Kind }
 
 export type MessageWords = Pick<Of<'message'>, 'topic' | 'isAnswer' | 'text' | 'label'>;
 
-/** What a replica says of itself. */
+/** The state that a replica reports. */
 export interface ReplicaSight {
   readonly role: string;
   readonly term: number;
@@ -20,12 +20,12 @@ export interface ReplicaSight {
 }
 
 const eventsMax = recordingLimits.eventsMax - 10;
-/** As many as the page shows of a log. */
+/** The number of log entries that the player shows. */
 const entriesKept = 12;
 
 /**
- * Collects the events of one run. A world tells it of messages, and lets it look at the rest: of states it notes only
- * the changes. It draws no random number and sets no timer, so a recorded schedule is the schedule that ran unrecorded.
+ * Collects the events of one run. The world reports messages, and the recorder polls all other state and records only
+ * changes. It uses no randomness and no timers, so recording does not change a schedule.
  */
 export class Recorder {
   /** The world's clock, ms. */
@@ -46,7 +46,7 @@ export class Recorder {
     for (const name of names) if (!this.nodes.has(name)) this.nodes.set(name, { name, kind });
   }
 
-  /** `look` reports states. It is called before each message, and by the world after each of its steps. */
+  /** Registers a callback that reports state. It is called before each message and after each step of the world. */
   watch(look: () => void): void {
     this.looks.push(look);
   }
@@ -58,7 +58,7 @@ export class Recorder {
   add<H extends Happening>(happening: H, atMs = this.now()): H & { atMs: number } {
     const event = { atMs, ...happening };
     if (this.events.length >= eventsMax) {
-      // What led to a broken promise matters more than what came after it.
+      // The events before a violation matter more than those after it.
       if (this.isBroken) return event;
       const leftOutMs = this.forgetDetails(eventsMax / 2);
       this.add(
@@ -75,7 +75,7 @@ export class Recorder {
     this.add({ kind: 'note', text, ...(node === undefined ? {} : { node }) });
   }
 
-  /** @returns what to call when the message arrives; a second call is a copy that arrives too. */
+  /** @returns a function to call when the message arrives. A second call records a duplicate. */
   send(from: string, to: string, words: MessageWords): () => void {
     this.look();
     const sentMs = this.now();
@@ -86,7 +86,7 @@ export class Recorder {
     };
   }
 
-  /** Whether something about a node is not what it was at the last call. */
+  /** Whether this property of the node has changed since the last call. */
   hasChanged(node: string, what: string, value: unknown, atFirst?: unknown): boolean {
     const seen = this.seen.get(node) ?? new Map<string, unknown>();
     const before = seen.has(what) ? seen.get(what) : atFirst;
@@ -113,7 +113,7 @@ export class Recorder {
     if (this.hasChanged(node, 'commit', index, 0)) this.add({ kind: 'commit', node, index });
   }
 
-  /** The log ends with entries of these terms, from `first` on. */
+  /** Records that the log ends with entries of these terms, starting at index `first`. */
   log(node: string, first: number, terms: readonly number[]): void {
     const known = this.logs.get(node) ?? new Map<number, number>();
     let same = 0;
@@ -145,7 +145,7 @@ export class Recorder {
     }
   }
 
-  /** Only the first broken promise is noted: the others may be its consequences. */
+  /** Records only the first violation, because later ones may be its consequences. */
   broken(promise: string, text: string, atMs = this.now()): void {
     if (this.isBroken) return;
     this.look();
@@ -153,7 +153,10 @@ export class Recorder {
     this.isBroken = true;
   }
 
-  /** Of the first events, keeps faults, leaders and the state that they led to. @returns the time of the last of them */
+  /**
+   * Drops the first `count` events, except for faults, elections and the latest value of each state.
+   * @returns the time of the last of those events
+   */
   forgetDetails(count = this.events.length): number {
     const past = this.events.slice(0, count);
     const latest = new Map(past.map((event) => [stateOf(event), event]));

@@ -30,7 +30,10 @@ export function recorderFor(options: RecordingOptions): Recorder | undefined {
   return wantsRecording(options) ? new Recorder() : undefined;
 }
 
-/** Writes the recording and plays it, as far as the options ask. Standard output is left to the campaign. */
+/**
+ * Saves and plays the recording, as the options request. It writes nothing to standard output, which belongs to the
+ * campaign.
+ */
 export async function deliverRecording(recording: Recording, options: RecordingOptions): Promise<void> {
   const text = writeRecording(recording);
   if (options.record !== undefined) await saveRecording(options.record, text);
@@ -52,7 +55,7 @@ export async function saveRecording(file: string, text: string): Promise<void> {
   );
 }
 
-/** Checked before the run, which may take minutes. */
+/** Validates the path before the run, which may take minutes. */
 function writableFile(typed: string): string {
   const file = resolve(typed);
   let existing = file;

@@ -7,11 +7,11 @@ export interface Finished {
   readonly exitCode: number | null;
   readonly output: string;
   readonly complaints: string;
-  /** Output and complaints. */
+  /** Standard output followed by standard error. */
   readonly text: string;
 }
 
-/** Runs the built tool as a process of its own: inside a test environment the same takes twice the time. */
+/** Runs the built tool in a child process, because schedules take twice as long inside Jest. */
 export function runTool(args: readonly string[], planted: Record<string, string> = {}): Promise<Finished> {
   const env = { ...process.env, ...planted };
   return new Promise((resolve) => {

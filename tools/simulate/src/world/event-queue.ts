@@ -1,10 +1,10 @@
 export interface Scheduled {
   readonly at: number;
-  /** Order among events of one moment. */
+  /** Orders events that have the same time. */
   readonly sequence: number;
 }
 
-/** A binary heap by time, then by the order in which events were put in. */
+/** A binary heap, ordered by time and then by insertion order. */
 export class EventQueue<E extends Scheduled> {
   private readonly heap: E[] = [];
 
@@ -29,7 +29,7 @@ export class EventQueue<E extends Scheduled> {
     heap[position] = event;
   }
 
-  /** Takes out all events of a kind, in their order. */
+  /** Removes and returns all matching events, in order. */
   remove(isOne: (event: E) => boolean): readonly E[] {
     const events = this.heap.splice(0);
     for (const event of events) if (!isOne(event)) this.push(event);

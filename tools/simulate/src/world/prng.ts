@@ -6,19 +6,19 @@ export class Prng {
     this.state = (Math.imul(seed ^ 0x9e3779b9, 0x85ebca6b) ^ Math.imul(Math.trunc(seed / 2 ** 32), 0xc2b2ae35)) | 0;
   }
 
-  /** Begins at this very state, unmixed: what the seeds of live runs and of the cache's histories stand for. */
+  /** Starts at exactly this state, without mixing it. The seeds of live runs and of `cache-modules` use this. */
   static fromState(state: number): Prng {
     const prng = new Prng(0);
     prng.state = state | 0;
     return prng;
   }
 
-  /** `fork` for those seeds. */
+  /** The equivalent of `fork` for generators created with `fromState`. */
   split(): Prng {
     return Prng.fromState(this.integer(0, 2 ** 32 - 1));
   }
 
-  /** A generator of its own, for another concern: what is drawn there changes nothing here. */
+  /** Creates an independent generator, so that its use does not affect this one's sequence. */
   fork(): Prng {
     return new Prng(this.integer(0, 2 ** 31));
   }

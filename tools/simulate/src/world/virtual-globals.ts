@@ -2,7 +2,7 @@ import type { World } from './world.js';
 
 type Global = typeof globalThis;
 
-/** The machine's own, whatever is in place of them. */
+/** The real timers and clocks, saved before the virtual ones replace them. */
 export const realTime = {
   setTimeout: globalThis.setTimeout,
   clearTimeout: globalThis.clearTimeout,
@@ -15,7 +15,7 @@ export const realTime = {
   random: Math.random,
 };
 
-/** What the services hold of a virtual timer. */
+/** The handle that the services get for a virtual timer. */
 class VirtualTimer {
   constructor(readonly cancel: () => void) {}
 
@@ -33,9 +33,9 @@ class VirtualTimer {
 }
 
 /**
- * Puts virtual time and seeded randomness in place of the globals that the services' code reads, while `run` runs.
- * Ports would be the other way; but the code under simulation is then another one than what runs in the store, where
- * timers and clocks are the globals. Outside of a virtual process the globals are the real ones.
+ * Replaces the global timers, clocks and `Math.random` with virtual, seeded ones for the duration of `run`. Injecting
+ * them instead would make the simulated code differ from the production code, which uses the globals. Code outside a
+ * virtual process still gets the real ones.
  */
 export async function withVirtualGlobals<T>(world: World, run: () => Promise<T>): Promise<T> {
   const setTimeoutVirtual = (fire: (...args: unknown[]) => void, ms = 0, ...args: unknown[]): unknown => {
@@ -90,7 +90,7 @@ export async function withVirtualGlobals<T>(world: World, run: () => Promise<T>)
     random: randomVirtual,
   });
   const { stackTraceLimit } = Error;
-  // Failed calls are the rule under faults, and telling their stacks would be a good part of the work.
+  // Calls fail constantly under faults, and capturing full stack traces would take much of the CPU time.
   Error.stackTraceLimit = 3;
   try {
     return await run();

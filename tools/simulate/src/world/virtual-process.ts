@@ -2,26 +2,29 @@ import type { Clock } from '@quorumkit/leader/internal';
 import { Prng } from './prng.js';
 import type { World } from './world.js';
 
-/** Ends a wait that is not needed any more; harmless afterwards. */
+/** Cancels a timer or listener. Calling it too late has no effect. */
 export type Cancel = () => void;
 
-/** What wall clocks show at time 0 of the world, ms since 1970, as long as nothing is wrong with them. */
+/** The time of a correct wall clock when the simulation starts, in ms since 1970. */
 export const firstWallTimeMs = Date.UTC(2030, 0, 1);
 
-/** Less is lost when it is added to the time: a timer would fire before it is due, and be set again, for ever. */
+/** A smaller delay would be lost to floating-point rounding, so a timer would fire early and be set again forever. */
 const timerResolutionMs = 0.001;
 
 /**
- * One process: its clocks, its timers, its source of randomness, and whether it runs. What it holds in memory belongs
- * to one life; a kill ends that life with everything that it still had to do.
+ * A simulated process with its own clocks, timers and randomness. A kill ends the current incarnation and discards its
+ * memory and pending work.
  */
 export class VirtualProcess {
-  /** Rises with every kill: timers and answers of an earlier life are not delivered. */
+  /**
+   * The incarnation number, which every kill increments. Timers and responses for an earlier incarnation are not
+   * delivered.
+   */
   life = 1;
   isAlive = false;
-  /** Nothing of it runs, and nothing reaches it, before this time of the world. */
+  /** The process runs no code and receives no messages before this simulated time. */
   pausedUntil = 0;
-  /** What its wall clock shows at time 0 of the world, ms since 1970; faults let it jump. */
+  /** The process's wall clock at simulated time 0, in ms since 1970. Clock faults change it. */
   wallOffsetMs = firstWallTimeMs;
   random: Prng;
   /** The start of the process's monotonic clock, so that clocks of two processes cannot be compared. */
@@ -41,7 +44,7 @@ export class VirtualProcess {
     return this.world.now + this.monotonicOffsetMs;
   }
 
-  /** The time of the world at a reading of this process's monotonic clock. */
+  /** Converts a reading of this process's monotonic clock to simulated time. */
   worldTimeOf(reading: number): number {
     return reading - this.monotonicOffsetMs;
   }
@@ -50,12 +53,14 @@ export class VirtualProcess {
     return this.pausedUntil > this.world.now;
   }
 
-  /** Runs in this process, in this life of it or never. */
+  /** Schedules a callback in this process. It never runs if the process is killed first. */
   after(delayMs: number, run: () => void, label = 'timer'): Cancel {
     return this.world.schedule(this.world.now + Math.max(0, delayMs), label, run, this);
   }
 
-  /** Called once when this life ends by a kill: by others, not by this process. */
+  /**
+   * Registers a callback for when this incarnation is killed. It is meant for other processes that observe this one.
+   */
   onKilled(ended: () => void): Cancel {
     this.endings.add(ended);
     return () => this.endings.delete(ended);

@@ -8,7 +8,7 @@ function pausedProcess() {
   return { world, process, ran: [] as string[] };
 }
 
-it('what was due in a pause comes when it ends early, also where another pause has made it longer', async () => {
+it('overdue timers fire when a pause ends early, even if a second pause had extended it', async () => {
   const { world, process, ran } = pausedProcess();
   process.pause(100);
   process.after(10, () => ran.push(`timer at ${world.now}`));
@@ -21,7 +21,7 @@ it('what was due in a pause comes when it ends early, also where another pause h
   expect(ran).toEqual(['timer at 50']);
 });
 
-it('a timer that was due in a pause can still be cancelled by what comes before it', async () => {
+it('a timer that became due during a pause can still be cancelled by an earlier one', async () => {
   const { world, process, ran } = pausedProcess();
   process.pause(100);
   process.after(10, () => {

@@ -12,17 +12,17 @@ interface WorldOptions {
 interface Event extends Scheduled {
   readonly label: string;
   readonly run: () => void;
-  /** Undefined: the world itself, which never dies. */
+  /** Undefined for an event of the world itself, which cannot be killed. */
   readonly process: VirtualProcess | undefined;
   readonly life: number;
   at: number;
   sequence: number;
   cancelled: boolean;
-  /** It was due in a pause of its process. */
+  /** Whether the event became due while its process was paused. */
   isHeldBack: boolean;
 }
 
-/** A rule that does not hold, or code that failed in a way that no fault explains. */
+/** A violated guarantee, or an error that no injected fault explains. */
 export class Violation<Rule extends string = string> extends Error {
   override readonly name = 'Violation';
 
@@ -37,8 +37,8 @@ export class Violation<Rule extends string = string> extends Error {
 }
 
 /**
- * Virtual time. One event at a time, each in one process; after each, every promise that can settle has settled before
- * the next one: whoever runs then is that process. Processes meet only through events, so who runs is always known.
+ * Runs events on virtual time, one at a time and each in one process. All promise callbacks run before the next event,
+ * so they belong to the same process. Processes interact only through events, so the current process is always known.
  */
 export class World<Rule extends string = string> {
   readonly prng: Prng;
@@ -52,7 +52,7 @@ export class World<Rule extends string = string> {
   private readonly queue = new EventQueue<Event>();
   private sequence = 0;
   private traceHash = 0x811c9dc5;
-  /** Lines of the trace; kept for a replay only. */
+  /** The trace lines, which are kept only for a replay. */
   private readonly lines: string[] | undefined;
 
   constructor(seed: number, { keepTrace, recorder }: WorldOptions = { keepTrace: false }) {
@@ -93,7 +93,7 @@ export class World<Rule extends string = string> {
     };
   }
 
-  /** A fact that must be the same in every run of one seed. */
+  /** Adds a line to the trace digest. It must be the same in every run of a seed. */
   trace(text: string): void {
     const line = `${this.now.toFixed(3)} ${text}`;
     for (let offset = 0; offset < line.length; offset++) {
@@ -102,7 +102,7 @@ export class World<Rule extends string = string> {
     this.lines?.push(line);
   }
 
-  /** Something for readers of a replay; not part of what must be the same, so it may cost what it likes. */
+  /** Adds a line for readers of a replay. It is not part of the digest, and is computed only during a replay. */
   note(tell: () => string): void {
     this.lines?.push(`${this.now.toFixed(3)} ${tell()}`);
   }
@@ -120,7 +120,7 @@ export class World<Rule extends string = string> {
     this.violations.push(new Violation(rule, what, this.now));
   }
 
-  /** Runs until the time, until the condition holds, or until a rule is broken. */
+  /** Runs until `end`, until `isDone` returns true, or until a guarantee is violated. */
   async runUntil(end: number, isDone: () => boolean = () => false): Promise<boolean> {
     while (this.violations.length === 0 && !isDone()) {
       const next = this.queue.peek();
@@ -136,7 +136,7 @@ export class World<Rule extends string = string> {
     return isDone();
   }
 
-  /** Ends a pause before its time: what was due in it comes now, before everything that is due later. */
+  /** Ends a pause early. The overdue events run now, before any later ones. */
   resume(process: VirtualProcess): void {
     if (process.pausedUntil <= this.now) return;
     process.pausedUntil = this.now;
@@ -147,14 +147,14 @@ export class World<Rule extends string = string> {
     }
   }
 
-  /** Undefined: nothing is to be waited for. */
+  /** Returns undefined if there is nothing to await. */
   private execute(event: Event): Promise<void> | undefined {
     const { process } = event;
     if (event.cancelled) return undefined;
     if (process !== undefined) {
       if (process.life !== event.life) return undefined;
       if (process.pausedUntil > event.at) {
-        // The same one, because whoever made it may still cancel it.
+        // Reuse the event object, because its creator may still cancel it.
         event.at = process.pausedUntil;
         event.sequence = this.sequence++;
         event.isHeldBack = true;
@@ -173,9 +173,9 @@ export class World<Rule extends string = string> {
         `${process?.name ?? 'the world'} threw: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`,
       );
     }
-    // The world's own events wake nobody who waits for a promise; they make other events.
+    // The world's own events only schedule other events. They resolve no promises, so there is nothing to await.
     if (process === undefined) return undefined;
-    // A turn of the real loop: whatever chains of promises were set going have come to rest after it.
+    // Wait for one turn of the real event loop, after which all pending promise callbacks have run.
     return new Promise<void>((resolve) => {
       realTime.setImmediate(() => {
         this.current = undefined;

@@ -4,11 +4,11 @@ import type { StoreMove } from './small-store.js';
 import type { Detail, SmallWorld } from './small-world.js';
 
 export interface Chapter<Kind extends string = string> {
-  /** The planted bug that takes the rule out. Sentence and source are the bug's. */
+  /** The planted bug that removes the rule. The lesson uses its description and source. */
   readonly bug: string;
   /** The kinds of moves that the search may make. */
   readonly moves: readonly Kind[];
-  /** The promise that breaks in the end. A campaign may catch the bug earlier, under another name. */
+  /** The guarantee that is eventually violated. A campaign may catch the bug earlier, under another name. */
   readonly harm: string;
   readonly why: string;
   /** What this lesson is about, although the other lessons of its subject omit it. */
@@ -180,7 +180,7 @@ const cache: readonly Chapter<CacheMove['kind']>[] = [
   },
 ];
 
-/** The rules that a small world can show, in the order in which they are best learned. */
+/** The rules that a small world can demonstrate, in teaching order. */
 export const lecture: readonly Subject[] = [
   {
     title: 'Raft',

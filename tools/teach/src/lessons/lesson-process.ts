@@ -7,8 +7,8 @@ import type { Chapter } from './lecture.js';
 import { type Half, taughtCalled } from './lessons.js';
 import { findShortest } from './small-world.js';
 
-// `lesson-process.js <bug>` searches for a schedule that breaks a promise, `lesson-process.js <bug> <schedule>` takes the
-// given one. Prints it with its recording, or nothing when none was found.
+// `lesson-process.js <bug>` searches for a schedule that violates a guarantee. `lesson-process.js <bug> <schedule>`
+// runs the given schedule. Both print the schedule with its recording, or nothing if none was found.
 const [name = '', given] = process.argv.slice(2);
 const { subject, campaign, mutant, chapter } = taughtCalled(name);
 const schedulesMax = 1_000;

@@ -11,14 +11,14 @@ export function ruleLines(rules: readonly Rule[]): readonly string[] {
   ]);
 }
 
-/** What both runs have in common, then both side by side from where they part. */
+/** Formats the common beginning of both runs, and then both runs side by side from where they diverge. */
 export function lessonLines(
   { rule, why, leftOut, found, withoutRule, withRule }: Lesson,
   width: number,
 ): readonly string[] {
   const [left = [], right = []] = [withoutRule, withRule].map((text) => readRecording(text).recording?.events);
   const parting = left.findIndex((event, offset) => JSON.stringify(event) !== JSON.stringify(right[offset]));
-  // What comes before the first note of a chapter only sets the scene for the picture.
+  // The events before a chapter's first note only set up the diagram.
   const opening = why === undefined ? 0 : left.findIndex(({ kind }) => kind === 'note');
   const half = Math.floor((width - timeWidth - 3) / 2);
   const row = (time: string, one: readonly string[], other: readonly string[]): readonly string[] =>

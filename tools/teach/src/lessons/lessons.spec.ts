@@ -6,7 +6,7 @@ import { smallRaft } from './small-raft.js';
 import { findShortest } from './small-world.js';
 
 describe('the lecture', () => {
-  it('names planted bugs of the table, promises of their campaigns, and files that exist', () => {
+  it('refers only to planted bugs, guarantees and files that exist', () => {
     const rules = listRules();
 
     expect(rules.map(({ name }) => name)).toEqual(lecture.flatMap(({ chapters }) => chapters.map(({ bug }) => bug)));
@@ -15,13 +15,13 @@ describe('the lecture', () => {
     ).toEqual([]);
   });
 
-  it('finds a rule by its number, and says what a wrong name may have meant', () => {
+  it('finds a rule by its number, and suggests the closest match for an unknown name', () => {
     expect(taughtCalled('3').mutant.name).toBe('vote-sent-before-durable');
     expect(() => taughtCalled('0')).toThrow("'rules' lists 1 to");
     expect(() => taughtCalled('old-term-comit')).toThrow("Did you mean 'old-term-commit'?");
   });
 
-  it('finds no harm in any two moves of a Raft that has all its rules', async () => {
+  it('finds no violation in any two moves of the unmodified Raft', async () => {
     const kinds = smallRaft.moves.map(({ kind }) => kind);
 
     expect(await findShortest({ ...smallRaft, movesMax: 2 }, kinds)).toBeUndefined();

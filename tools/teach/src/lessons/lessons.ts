@@ -9,12 +9,12 @@ import { plant, plantedMutant } from '@toystore/simulate/mutants/plant';
 import { inWorkspace } from '@toystore/simulate/workspace';
 import { type Chapter, lecture, type Subject } from './lecture.js';
 
-/** A planted bug of the table, as something to learn from. */
+/** A planted bug that can be shown as a lesson. */
 export interface Taught {
   readonly subject: Subject;
   readonly campaign: string;
   readonly mutant: Mutant;
-  /** Undefined: the lecture leaves it out, and its campaign's random schedules are searched. */
+  /** If undefined, the bug is not in the lecture, and its campaign's random schedules are searched instead. */
   readonly chapter?: Chapter;
 }
 
@@ -39,7 +39,7 @@ export class NoScheduleError extends Error {
 
 const processMsMax = 300_000;
 
-/** The lecture in its order, then the other planted bugs of the same campaigns. */
+/** Lists the lecture's bugs in order, followed by the other planted bugs of the same campaigns. */
 function allTaught(): readonly Taught[] {
   const planted = lecture.flatMap((subject) =>
     subject.campaigns.flatMap((campaign) =>
@@ -62,7 +62,7 @@ export function listRules({ all = false } = {}): Rule[] {
     .map(ruleOf);
 }
 
-/** @param typed a name, or a number of the list @throws UsageError */
+/** @param typed a bug's name, or its number in the list @throws UsageError */
 export function taughtCalled(typed: string): Taught {
   const taught = allTaught();
   const mutants = taught.map(({ mutant }) => mutant);
@@ -74,13 +74,16 @@ export function taughtCalled(typed: string): Taught {
   return taught[Number(typed) - 1] ?? (taught[mutants.indexOf(mutantCalled(mutants, typed))] as Taught);
 }
 
-/** Searches in a process that has the bug, and plays what it found in one that has not. @throws NoScheduleError */
+/**
+ * Searches for a failing schedule in a process with the bug, and replays it in a process without.
+ * @throws NoScheduleError
+ */
 export async function findLesson(typed: string, signal?: AbortSignal): Promise<Lesson> {
   const taught = taughtCalled(typed);
   const { subject, mutant, chapter } = taught;
   const run = async (edits: Mutant['edits'], ...args: readonly string[]): Promise<Half> => {
     const script = inWorkspace('tools/teach/dist/lessons/lesson-process.js');
-    // A bug that this process runs with must be replaced, if only by one without edits.
+    // If this process has a planted bug, the child must not inherit it, so a mutant without edits replaces it.
     const isPlain = edits.length === 0 && plantedMutant() === undefined;
     const env = { ...process.env, ...(!isPlain && plant({ name: mutant.name, edits })) };
     const options = { env, signal, timeout: processMsMax, maxBuffer: 128 * 1024 * 1024 };

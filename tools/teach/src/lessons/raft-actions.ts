@@ -14,7 +14,7 @@ export interface Turn {
 }
 
 export interface Action {
-  /** Whether it takes a replica that believes it leads, or one that does not. */
+  /** Whether the move needs a replica that believes it is the leader, or one that does not. */
   readonly byLeader: boolean;
   /** The client's request in this move. */
   readonly request?: 'write' | 'read';
@@ -22,7 +22,7 @@ export interface Action {
   readonly act: (turn: Turn) => void;
 }
 
-/** Everything that a move sets going has come to rest by then. */
+/** All effects of a move have finished after this time. */
 export const restMs = 400;
 const secondTryMs = 150;
 

@@ -29,7 +29,7 @@ export interface CacheMove {
 }
 
 const linkMs = 5;
-/** A request, its answer, and what follows from them. */
+/** Enough hops for a request, its response and their consequences. */
 const hopsPerMove = 4;
 
 /** The real cache and its owner, and one toy. */
@@ -54,7 +54,7 @@ export const smallCache: SmallWorld<CacheMove> = {
       }
       if (store.broken.length > 0) return { kind: 'broken' };
     }
-    // For whoever watches: how a sale or a shopper that still waits is answered.
+    // In a recording, also show the responses to sales and reads that are still waiting.
     if (recorder !== undefined) await take(outlastLease, store);
     return { kind: 'kept' };
   },

@@ -50,7 +50,7 @@ describe('a recording of three replicas', () => {
     expect(arrows(events).at(-1)).toBe('r3 → r2: vote granted, t2');
   });
 
-  it('tells a commit notice from the quorum round of a waiting read', async () => {
+  it('distinguishes a commit notice from the quorum round of a waiting read', async () => {
     const events = await record([{ kind: 'stand and read', actor: 'r1', away: 'r3' }], 'no-op entries');
 
     expect(arrows(events).filter((arrow) => arrow.startsWith('r1 → r2: Heartbeat'))).toEqual([

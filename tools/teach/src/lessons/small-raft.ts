@@ -12,11 +12,11 @@ const moveMs = 2_000;
 export interface RaftMove {
   readonly kind: keyof typeof actions;
   readonly actor: string;
-  /** Partitioned from both others during the move. */
+  /** The replica that is partitioned from both others during the move. */
   readonly away?: string | undefined;
 }
 
-/** Moves with a replica away come first: they have half the messages to read. */
+/** Moves with a partitioned replica come first, because they have half as many messages to read. */
 export const smallRaft: SmallWorld<RaftMove> = {
   moves: (Object.keys(actions) as RaftMove['kind'][]).flatMap((kind) =>
     replicaNames.flatMap((actor) =>
@@ -31,7 +31,7 @@ export const smallRaft: SmallWorld<RaftMove> = {
     try {
       return play(new ThreeReplicas(), moves);
     } catch (error) {
-      // The core has stopped itself before harm was done.
+      // An assertion in the core failed before any guarantee was violated.
       if (error instanceof InvariantViolation) return { kind: 'impossible' };
       throw error;
     }
@@ -76,7 +76,7 @@ function play(group: ThreeReplicas, moves: readonly RaftMove[], recorder?: Recor
     while (group.harm === undefined && clock.step(endMs));
     if (group.harm !== undefined) {
       recorder?.broken(group.harm.promise, group.harm.text);
-      // The move is played to its end in both runs, so that their last pictures can be compared.
+      // Both runs play the move to its end, so that their final states can be compared.
       while (recorder !== undefined && clock.step(endMs));
       return { kind: 'broken' };
     }

@@ -25,7 +25,7 @@ const endMs = 12_000;
 /** Long enough for the messages in flight to arrive, and for the followers to apply what is committed. */
 const settleMs = 60;
 
-/** The moments of an order's way at which a move can be made. */
+/** The points on an order's request path at which a move can be made. */
 const moments = {
   'order arrived at leader': 'the order reaches the leader',
   'sale answered': 'the catalog has sold the toy',
@@ -121,7 +121,8 @@ class Visit {
       }
     };
     this.ask(0);
-    // The campaign's checkers speak of the protocol's insides. The run goes on to what the shopper would notice.
+    // The campaign's checkers report protocol internals. Continue until there is a violation that the shopper would
+    // notice.
     do {
       world.violations.length = 0;
       await world.runUntil(endMs, () => this.harm() !== undefined || this.isOver);
@@ -137,7 +138,7 @@ class Visit {
     return { kind: 'broken' };
   }
 
-  /** Asks again under the same key while the outcome is unknown. */
+  /** Retries with the same key while the outcome is unknown. */
   ask(frontendOffset: number): void {
     const frontend = this.store.frontends[frontendOffset];
     if (frontend === undefined) throw new RangeError(`there is no frontend at offset ${frontendOffset}`);

@@ -1,17 +1,17 @@
 import type { RecordedEvent } from '@toystore/contracts/recording';
 import type { Recorder } from '@toystore/simulate/recording/recorder';
 
-/** What most lessons omit from their recordings, and a lesson can ask for. */
+/** Details that recordings omit unless a lesson requests them. */
 export type Detail = 'no-op entries' | 'replication';
 
 /**
- * The real code in a world so small that all short schedules can be tried. A schedule is a list of moves, and a move
- * is one sentence for a student. Nothing is left to chance.
+ * Runs the real code in a deterministic environment so small that all short schedules can be tried. A schedule is a
+ * list of moves, each of which can be described to a student in one sentence.
  */
 export interface SmallWorld<Move extends { readonly kind: string } = { readonly kind: string }> {
-  /** Plain JSON, the simplest first. */
+  /** The possible moves as plain JSON, simplest first. */
   readonly moves: readonly Move[];
-  /** Where a search gives up. */
+  /** The longest schedule that the search tries. */
   readonly movesMax: number;
   play(moves: readonly Move[], recorder?: Recorder, detail?: Detail): Played | Promise<Played>;
   /** Removes the events that do not concern the lesson. It changes and adds none. */
@@ -19,7 +19,7 @@ export interface SmallWorld<Move extends { readonly kind: string } = { readonly 
 }
 
 export type Played =
-  /** Harm was done: not a mere departure from a rule, but what the rule is there to prevent. */
+  /** A guarantee was violated. Merely deviating from a rule does not count. */
   | { readonly kind: 'broken' }
   /** Of schedules that end in the same `state`, a search continues only the first. */
   | { readonly kind: 'kept'; readonly state?: string }
@@ -32,7 +32,7 @@ export interface Shortest<Move> {
   readonly tried: number;
 }
 
-/** Breadth first, so no schedule of fewer moves of these kinds does harm. */
+/** Searches breadth first, so no shorter schedule with these kinds of move violates a guarantee. */
 export async function findShortest<Move extends { readonly kind: string }>(
   world: SmallWorld<Move>,
   kinds: readonly string[],

@@ -47,7 +47,7 @@ interface CommittedWrite {
   readonly inTerm: number;
 }
 
-/** Draws the middle of every span, and lets a crash lose all that was not synced. */
+/** A generator that always returns the middle of a range, and makes a crash lose all unsynced writes. */
 class NoChance extends Prng {
   override next(): number {
     return 0.5;
@@ -63,9 +63,10 @@ class NoChance extends Prng {
 }
 
 /**
- * Three replicas of the real core, whose timers fire only when told to, and which send at most two entries at a time.
- * Unlike `SimulatedCluster`, it lets a vote leave before it is on disk: it waits for the harm that comes of it. Only
- * client writes count for harm, because no client misses a no-op entry.
+ * Three replicas of the real core. Their timers fire only on request, and they send at most two entries at a time.
+ *
+ * Unlike `SimulatedCluster`, this class allows a vote to be sent before it is durable, and waits for the resulting
+ * violation. Only the loss of client writes counts, because no client depends on a no-op entry.
  */
 export class ThreeReplicas {
   readonly clock = new VirtualClock();
@@ -116,11 +117,11 @@ export class ThreeReplicas {
   read(replica: SimulatedReplica): void {
     this.readingAt = replica.id;
     replica.give({ kind: 'readIndex', id: this.owed.push(this.committed.at(-1)) - 1 });
-    // The core looks at a waiting read in its next step, and no timer brings one here. This input does nothing else.
+    // The core handles a waiting read in its next step, and no timer triggers one here. This input has no other effect.
     replica.give({ kind: 'postponeTakeover' });
   }
 
-  /** Roles, terms, votes, logs and what was promised, whichever replica has which name. */
+  /** A key for the roles, terms, votes, logs and committed writes, independent of the replicas' names. */
   get state(): string {
     const replicas = this.replicas.map((replica) => {
       const { id, role, term, votedFor, leader, commitIndex } = replica.status;
@@ -146,7 +147,7 @@ export class ThreeReplicas {
       this.replica(to).give({ kind: 'message', from, message });
     } catch (error) {
       if (this.harm === undefined || !(error instanceof InvariantViolation)) throw error;
-      // After the harm, the core's own assertions can fail. Such a replica takes no further step.
+      // After a violation, the core's own assertions can fail. Such a replica takes no further step.
       this.replica(to).pause();
     }
   }

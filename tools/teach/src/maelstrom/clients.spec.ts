@@ -80,7 +80,7 @@ describe('the clients', () => {
     ['an error whose code is text', { type: 'error', code: '11' }, /no integer code/],
     ['an unknown in_reply_to', { type: 'write_ok', in_reply_to: 9999 }, /in_reply_to/],
     ['a missing in_reply_to', { type: 'write_ok', in_reply_to: undefined }, /in_reply_to/],
-  ])('leave the outcome open after %s, with one warning', (_what, response, text) => {
+  ])('treat the outcome as unknown after %s, with one warning', (_what, response, text) => {
     const { clients, warnings } = run(() => response);
 
     expect(new Set(clients.calls.map(outcomeOf))).toEqual(new Set(['unknown']));

@@ -10,7 +10,7 @@ import type { Warn } from './warnings.js';
 const timeoutMs = 1000;
 const thinkMsMax = 100;
 const backOffMsMax = 800;
-/** Checking a key costs twice as much with each call that is open at one time, so keys take turns. */
+/** Each concurrent call doubles the cost of checking a key, so the clients move on to a new key at these limits. */
 const limitsPerKey = { answers: 100, open: 9, lastReads: 3 };
 
 const clientsPerNode = 3;
@@ -18,7 +18,9 @@ const clientsPerNode = 3;
 interface Client {
   readonly name: string;
   readonly node: string;
-  /** Never held up by a write that cannot commit, so it is the one to get stale values from a deposed leader. */
+  /**
+   * A read-only client never blocks on a write that cannot commit, so it can get stale values from a deposed leader.
+   */
   readonly onlyReads: boolean;
   /** The request with `msg_id` n is at offset n - 1. */
   readonly calls: Call[];
@@ -63,7 +65,9 @@ export class Clients {
     );
   }
 
-  /** All clients may make their last reads of one key at once. Leaving reads out never makes a history wrong. */
+  /**
+   * All clients may read one key concurrently in the last phase. Omitting reads never makes a valid history invalid.
+   */
   get history(): readonly Call[] {
     const counts = new Map<number, number>();
     return this.calls.filter((call) => {
@@ -84,7 +88,7 @@ export class Clients {
     return (this.phase = new Probe(() => this.nextKey++));
   }
 
-  /** A response counts also when its client has stopped waiting. */
+  /** A response counts even if its client has stopped waiting. */
   receive({ from, to, body, line }: Packet): void {
     const { clock, fail, warn } = this.around;
     const { in_reply_to: id, type } = body;

@@ -28,7 +28,7 @@ describe('a history of lin-kv', () => {
     ['an unanswered write that shows late', [[{ type: 'write', value: 1 }, undefined], write(2), read(1)]],
     ['an error without a code that took effect', [write(1, { type: 'error' }), read(1)]],
     ['indefinite errors with and without effect', [write(1, error(13)), write(2, error(1000)), read(1)]],
-  ])('may hold %s', (_what, steps) => {
+  ])('may contain %s', (_what, steps) => {
     expect(checkHistory(inTurn(steps))).toBeUndefined();
   });
 
@@ -38,11 +38,11 @@ describe('a history of lin-kv', () => {
     ['two winners of one cas', [write(1), cas(1), cas(1)]],
     ['a cas that fails on the right value', [write(1), cas(1, error(22))]],
     ['a number that comes back as text', [write(1), read('1')]],
-  ])('must not hold %s', (_what, steps) => {
+  ])('must not contain %s', (_what, steps) => {
     expect(checkHistory(inTurn(steps))?.promise).toBe('Linearizability');
   });
 
-  it('names a stale read, its moment and the writes before it', () => {
+  it('reports a stale read with its time and the preceding writes', () => {
     const breach = checkHistory(inTurn([write(1), write(2), read(1)]));
 
     expect(breach?.atMs).toBe(25);

@@ -21,7 +21,9 @@ export interface HistoryBreach extends Breach {
 
 const callsShown = 8;
 
-/** `answered` tells the key's state; `refused` did not happen; `unknown` may take effect at any later time, or never. */
+/**
+ * `answered` reveals the key's state. `refused` had no effect. `unknown` may take effect at any later time, or never.
+ */
 export function outcomeOf({ request: { type }, answer }: Call): 'answered' | 'refused' | 'unknown' {
   if (answer === undefined) return 'unknown';
   if (answer.body['type'] !== 'error') return 'answered';
@@ -37,7 +39,7 @@ export function checkHistory(calls: readonly Call[]): HistoryBreach | undefined 
     const { request: input, sentMs: invoked } = call;
     if (outcome === 'refused' || (outcome === 'unknown' && input['type'] === 'read')) return [];
     const answer = outcome === 'answered' ? call.answer : undefined;
-    // Each call is a client of its own: one that timed out overlaps with the next.
+    // Each call is modelled as a separate client, because a call that timed out overlaps with the next one.
     return [{ client, key: String(input['key']), input, invoked, returned: answer?.atMs, output: answer?.body }];
   });
   const verdict = checkLinearizable(register, operations, { configurationsMax: 2_000_000 });

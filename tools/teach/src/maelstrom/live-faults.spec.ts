@@ -72,7 +72,7 @@ describe('the faults', () => {
     }
   });
 
-  it('strike the leader more often than all followers together, but not only the leader', () => {
+  it('target the leader more often than all followers together, but not only the leader', () => {
     const victims = seeds
       .flatMap((seed) => strike(seed, 5, ['pause', 'kill']))
       .flatMap(({ fault }) => ('victim' in fault ? [fault.victim] : []));
@@ -81,7 +81,7 @@ describe('the faults', () => {
     expect(new Set(victims).size).toBe(5);
   });
 
-  it('neither duplicate messages nor kill unless asked to', () => {
+  it('do not duplicate messages or kill processes unless requested', () => {
     const struck = seeds.flatMap((seed) => strike(seed, 3, ['partition', 'pause', 'network']));
 
     expect(JSON.stringify(struck)).not.toMatch(/kill|"duplication":0\./);

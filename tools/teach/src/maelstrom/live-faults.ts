@@ -21,7 +21,7 @@ export function familiesWithout(recipes: readonly LiveRecipe[]): readonly FaultF
 export interface FaultOptions {
   readonly faults: readonly FaultFamily[];
   readonly seconds: number;
-  /** Faults last this many times as long, and come as much less often. */
+  /** Multiplies both the duration of faults and the time between them. */
   readonly stretch: number;
 }
 
@@ -32,7 +32,7 @@ export interface PlannedFault {
   readonly recipe: LiveRecipe;
   /** Whether the leader is the preferred victim. */
   readonly atLeader: boolean;
-  /** For the choices that remain. */
+  /** The seed for the remaining random choices. */
   readonly seed: number;
 }
 
@@ -43,7 +43,10 @@ const shortMs = [300, 1200] as const;
 const longMs = [1500, 3000] as const;
 const recoveryMs = [200, 500] as const;
 
-/** Plans the faults of one schedule, in order of time. The families take turns, so that a short run meets them all. */
+/**
+ * Plans the faults of one schedule, sorted by time. The families take turns, so that even a short run includes them
+ * all.
+ */
 export function planFaults(prng: Prng, nodeCount: number, options: FaultOptions): readonly PlannedFault[] {
   const { seconds, stretch } = options;
   const recipesOf = (family: FaultFamily): readonly LiveRecipe[] =>

@@ -37,16 +37,16 @@ export interface LiveOutcome {
   /** The folder with the history and each node's stderr. Undefined if it was not kept. */
   readonly logs: string | undefined;
   readonly messages: number;
-  /** Those that struck before the promise broke, a line each. */
+  /** The faults that were injected before the violation, one per line. */
   readonly faults: readonly string[];
   /** The families of which no fault occurred, whether or not `--faults` names them. */
   readonly faultsNotTried: readonly FaultFamily[];
-  /** The last lines of the node that the breach names. */
+  /** The last stderr lines of the node that the violation names. */
   readonly stderr: readonly string[];
   readonly recording: Recording;
 }
 
-/** The clock moves no further in one turn: a machine that stalls must not look like a program that hangs. */
+/** The most that the clock advances in one turn, so that a stalled machine does not look like a hanging program. */
 const turnMsMax = 100;
 const memoryEveryMs = 100;
 const keysPerSeed = 1000;
@@ -215,7 +215,7 @@ export class LiveSchedule {
     this.fail('Liveness', [`${complaint} within ${hangSeconds} s`, ...last].join('\n'), this.group.leader?.id);
   }
 
-  /** Lets real time pass, until the condition holds or a promise has broken. */
+  /** Waits in real time until the condition holds or a guarantee is violated. */
   private async pass(seconds: number, isDone: () => boolean): Promise<void> {
     const { clock, recorder } = this.group;
     const endMs = clock.now + seconds * 1000;
@@ -254,9 +254,9 @@ export class LiveSchedule {
       ...(checked.atMs === undefined ? {} : { atMs: checked.atMs }),
     };
     this.logs.history(calls, staleRead && labelsOf(staleRead));
-    // A wrong answer came before whatever ended the run.
+    // A linearizability violation takes precedence, because it happened before whatever ended the run.
     const breach = ofHistory?.promise === 'Linearizability' ? ofHistory : (this.breach ?? ofHistory);
-    // The picture itself shows the operations that the further lines list.
+    // The diagram already shows the operations that the remaining lines list.
     const summary = breach?.detail.split(/\n */, staleRead === undefined ? 2 : 1).join(': ') ?? '';
     if (breach !== undefined) recorder.broken(breach.promise, summary, breach.atMs);
     const recording = recorder.finish({ title: `Your program: lin-kv, seed ${seed}`, world: 'live' });

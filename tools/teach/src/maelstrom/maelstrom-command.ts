@@ -23,7 +23,9 @@ interface Options extends Omit<LiveOptions, 'logs'>, RecordingOptions {
 }
 
 const families = Object.keys(faultFamilies) as FaultFamily[];
-/** The protocol offers no disk and asks for no sessions, so a program that is right may fail under the other two. */
+/**
+ * The protocol provides no disk and requires no sessions, so a correct program may fail under the other two families.
+ */
 const usualFamilies: readonly FaultFamily[] = ['partition', 'pause', 'network'];
 
 export function define(command: Command): void {
@@ -62,7 +64,7 @@ function parseFamilies(text: string): readonly FaultFamily[] {
 }
 
 async function run(executable: string, args: readonly string[], options: Options): Promise<void> {
-  // npm runs scripts in the root of the repository, wherever they were typed.
+  // npm runs scripts in the repository root. `INIT_CWD` is the folder in which the user ran npm.
   const program = { executable, args, cwd: process.env['INIT_CWD'] ?? process.cwd() };
   const schedules: Omit<LiveOutcome, 'recording'>[] = [];
   const logs =

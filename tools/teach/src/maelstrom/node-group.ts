@@ -23,14 +23,17 @@ interface Surroundings {
   readonly logs: ScheduleLogs;
 }
 
-/** Real processes on the simulation's network. Faults strike between nodes; clients always reach their node. */
+/**
+ * Real processes on the simulated network. Faults affect only the links between nodes, so clients always reach their
+ * node.
+ */
 export class NodeGroup {
-  /** Moved along with real time by whoever runs the group. */
+  /** The caller advances this clock in step with real time. */
   readonly clock = new VirtualClock();
   readonly recorder = new Recorder();
   readonly network: SimulatedNetwork<Packet & { readonly heard: () => void }>;
   readonly replicas: readonly NodeProcess[];
-  /** Who takes messages beside the nodes. */
+  /** The recipients of messages that are not addressed to a node. */
   readonly listeners = new Map<string, (packet: Packet) => void>();
   private readonly folder = mkdtempSync(join(tmpdir(), 'maelstrom-'));
   private readonly guess = new LeaderGuess();

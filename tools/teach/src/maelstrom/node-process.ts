@@ -25,11 +25,11 @@ interface Surroundings {
 }
 
 const floodLimits = { windowMs: 10_000, lines: 50_000, characters: 100_000_000, lineLength: 4_000_000 };
-/** Messages for a node that does not read are lost beyond this, as behind a full socket. */
+/** Beyond this backlog, messages to a node that does not read them are dropped, as with a full socket buffer. */
 const unreadCharactersMax = 16_000_000;
 const stderrKept = 4000;
 const initId = 1;
-/** A process that has written nothing by then may be waiting for a peer before it answers `init`. */
+/** A process that has written nothing by this time may be waiting for a peer before it responds to `init`. */
 const awakeAfterMs = 1000;
 /** A child that has left the process group can keep stderr open after the node was killed. */
 const drainMsMax = 1000;
@@ -42,9 +42,9 @@ export function starterOf(node: string): string {
 /** One node as a process group of its own, so that signals reach what a wrapper script has started. */
 export class NodeProcess {
   isPaused = false;
-  /** Over all its processes, without the answers to `init`. */
+  /** Counted across restarts, excluding the responses to `init`. */
   messagesSent = 0;
-  /** The end of it. */
+  /** The tail of the node's stderr. */
   stderr = '';
   startError: Error | undefined;
   /** Resolves when the stderr of all killed processes has been read. */
@@ -64,7 +64,7 @@ export class NodeProcess {
     return this.child !== undefined;
   }
 
-  /** The running process has answered `init`. */
+  /** Whether the running process has responded to `init`. */
   get isReady(): boolean {
     return this.inbox?.isReady ?? false;
   }
@@ -89,12 +89,12 @@ export class NodeProcess {
     const inbox = (this.inbox = new Inbox((line) => child.stdin.write(`${line}\n`)));
     clock.after(awakeAfterMs, () => this.inbox === inbox && inbox.advance('awake'));
     child.on('error', (error) => (this.startError = error));
-    // Children that are left would hold the pipes open, and `close` would never come.
+    // Surviving children would keep the pipes open, and `close` would never be emitted.
     child.on('exit', () => this.child === child && this.signal('SIGKILL'));
     child.on('close', (code, signal) => {
       if (this.child === child) this.fail('No Crash', `ended by itself with ${signal ?? `exit code ${code}`}`);
     });
-    // A broken pipe shows as the node's end or as its silence.
+    // A broken pipe is detected later, as the node's exit or its lack of responses.
     child.stdin.on('error', () => undefined);
     child.stdout.setEncoding('utf8').on('data', (text: string) => this.child === child && this.read(text));
     child.stderr.setEncoding('utf8').on('data', (text: string) => {
@@ -188,7 +188,7 @@ export class NodeProcess {
     try {
       if (this.pid !== undefined) process.kill(-this.pid, signal);
     } catch (error) {
-      // The group has ended already. macOS says EPERM of one that holds only zombies.
+      // The process group has already ended. macOS reports EPERM for a group that contains only zombies.
       if (!['ESRCH', 'EPERM'].includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
     }
   }

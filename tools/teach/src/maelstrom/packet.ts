@@ -4,14 +4,14 @@ export interface Body {
   readonly [field: string]: unknown;
 }
 
-/** A message of Maelstrom's protocol on its way. */
+/** A Maelstrom message in transit. */
 export interface Packet {
-  /** Who wrote it. A node that forwards a client's request may leave the client in `src`. */
+  /** The process that wrote the message. A node that forwards a client's request may leave the client in `src`. */
   readonly from: string;
   readonly to: string;
   readonly src: string;
   readonly body: Body;
-  /** Passed on as it was written: parsing rounds 64-bit numbers. */
+  /** Forwarded verbatim, because parsing would round 64-bit numbers. */
   readonly line: string;
 }
 
@@ -23,7 +23,7 @@ export function isClient(name: string): boolean {
   return /^c\d+$/.test(name);
 }
 
-/** A lane for each client would crowd the nodes out of the picture. */
+/** All clients share one lane, because a lane for each would crowd the nodes out of the diagram. */
 export const clientLane = 'clients';
 
 export function laneOf(name: string): string {
@@ -64,13 +64,16 @@ function syntaxProblem(line: string, reason: string): string {
   return lines.join('\n');
 }
 
-/** Bodies between nodes are free, so a response may be recognizable only by its name. */
+/** Messages between nodes have no fixed format, so a response may be recognizable only by its type name. */
 export function isResponse({ type, in_reply_to: request }: Body): boolean {
   if (request !== undefined && request !== null) return true;
   return typeof type === 'string' && /(_ok|_res|resp|response|reply|result|[_-]ack)$/i.test(type);
 }
 
-/** For the picture. Bodies between nodes are free, so the topic is guessed from the names that Rafts tend to use. */
+/**
+ * Describes a message for the diagram. Messages between nodes have no fixed format, so the topic is guessed from common
+ * Raft names.
+ */
 export function packetWords({ from, to, body }: Packet): MessageWords {
   const { type, msg_id: _id, in_reply_to: _request, ...fields } = body;
   const name = typeof type === 'string' ? type : 'message';

@@ -1,4 +1,4 @@
-/** What a verdict can name. */
+/** The guarantees that a verdict can name. */
 export const maelstromPromises = {
   Linearizability:
     'Each operation takes effect at one moment between its request and its response. A rejected operation has no effect.',
@@ -13,5 +13,5 @@ export const maelstromPromises = {
   'Bounded Memory': 'A node and its child processes stay within the memory limit.',
 } as const;
 
-/** Ends the schedule with a verdict. @param node whose stderr may say why. */
+/** Ends the schedule with a verdict. @param node the node whose stderr may explain the failure */
 export type Fail = (promise: keyof typeof maelstromPromises, detail: string, node?: string) => void;

@@ -2,11 +2,11 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Model } from '@quorumkit/raft/testing';
 import type { Body } from './packet.js';
 
-/** The errors of Maelstrom's protocol that say something about a key. */
+/** The error codes of Maelstrom's protocol that reveal the state of a key. */
 export const keyMissing = 20;
 export const preconditionFailed = 22;
 export const notSupported = 10;
-/** The other errors that promise that nothing happened. */
+/** The other error codes that guarantee that the request had no effect. */
 export const refusals: readonly unknown[] = [1, 10, 11, 12, 14, 21, 30];
 
 /** What a request of the workload `lin-kv` does to one key. @param value undefined while the key does not exist. */

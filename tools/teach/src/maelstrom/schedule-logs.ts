@@ -46,7 +46,7 @@ export class ScheduleLogs {
     this.append('history.jsonl', records.join(''));
   }
 
-  /** A full disk must not cost the verdict. */
+  /** A full disk must not prevent the verdict. */
   private append(name: string, text: string): void {
     try {
       appendFileSync(join(this.folder, name), text);

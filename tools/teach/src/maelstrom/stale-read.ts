@@ -54,14 +54,14 @@ export function explainStaleRead(read: Call, history: readonly Call[]): StaleRea
   return witness && newerWrite && { read, olderWrite, newerWrite, witness };
 }
 
-/** The label of each operation of the proof, for the text and the picture. */
+/** Labels each operation of the proof, for the text and the diagram. */
 export function labelsOf({ read, olderWrite, newerWrite, witness }: StaleRead): ReadonlyMap<Call, string> {
   const labels = new Map<Call, string>();
   if (olderWrite !== undefined) labels.set(olderWrite, 'older write');
   return labels.set(witness, 'read of the newer write').set(newerWrite, 'newer write').set(read, 'stale read');
 }
 
-/** One sentence that stands on its own. */
+/** Explains the stale read in one self-contained sentence. */
 export function staleReadSentence({ read, newerWrite, witness }: StaleRead): string {
   const stale = shownBy(read);
   const newer = writtenBy(newerWrite);

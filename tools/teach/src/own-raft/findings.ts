@@ -9,7 +9,7 @@ export type Finding = { readonly promise: string; readonly detail: string; reado
   { readonly scenario: string; readonly rule: string } | { readonly stage: Stage; readonly seed: number }
 );
 
-/** Verdicts that do not name a rule of figure 2, from those that say the most about the cause to those that say the least. */
+/** Verdicts that do not name a rule of figure 2, from the most specific to the least. */
 const consequences: readonly (readonly string[])[] = [
   ['Election Safety', 'Leader Completeness', 'Stable Leader'],
   ['State Machine Safety', 'Committed Once', 'Acknowledged Once', 'Linearizability'],

@@ -105,7 +105,7 @@ async function run(typed: string, options: Options): Promise<void> {
   else await deliverRecording({ ...explained.recording, command: again }, options);
 }
 
-/** npm runs scripts in the root of the repository, wherever they were typed. */
+/** Resolves a path against the folder in which the user ran npm, because npm runs scripts in the repository root. */
 function typedPath(typed: string): string {
   return resolve(process.env['INIT_CWD'] ?? '', typed);
 }

@@ -1,4 +1,7 @@
-/** What a verdict can name, each with the rule that keeps it. Sections and figures are those of the Raft paper. */
+/**
+ * The guarantees that a verdict can name, each with the rule that upholds it. Sections and figures refer to the Raft
+ * paper.
+ */
 export const ownRaftPromises = {
   'Election Safety': 'A term has at most one leader (§5.2).',
   'Majority of Votes':

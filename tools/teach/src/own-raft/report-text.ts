@@ -32,7 +32,7 @@ export function findingText(finding: Finding, explained: JobResult | undefined, 
         ownRaftPromises,
       ) + steps
     );
-  // A scenario can also trip over a rule other than its own.
+  // A scenario can also fail because of a rule other than its own.
   const isOwn = scenarios.some((each) => each.name === finding.scenario && each.promise === promise);
   const rule = isOwn ? finding.rule : ownRaftPromises[promise as OwnRaftPromise];
   return `${section(`Your Raft broke "${promise}" (scenario ${finding.scenario})`, detail.split('\n'))}The rule: ${rule}${steps}`;

@@ -10,7 +10,7 @@ export interface ScenarioVerdict {
   readonly detail?: string;
 }
 
-/** Each costs seconds. */
+/** Replacing a sandbox takes seconds, so only this many are replaced. */
 const sandboxesLostMax = 2;
 
 export async function runScenarios(sandbox: Sandbox, chosen: readonly Scenario[]): Promise<ScenarioVerdict[]> {

@@ -6,18 +6,18 @@ import { drawStage, type Stage } from './stages.js';
 
 export interface StageVerdict {
   readonly stage: Stage;
-  /** How many were run. */
+  /** How many schedules were run. */
   readonly schedules: number;
   readonly committed: number;
   readonly failures: readonly FailedSeed[];
-  /** Why fewer were run than were asked for. */
+  /** The reason why fewer schedules were run than requested. */
   readonly cutShort: string | undefined;
 }
 
 const failuresMax = 10;
-/** Failures that name no rule count for less, because a later seed may name one. */
+/** More failures that name no rule are tolerated, because a later seed may name one. */
 const consequencesMax = 20;
-/** Each costs seconds. */
+/** Replacing a sandbox takes seconds, so only this many are replaced. */
 const sandboxesLostMax = 2;
 
 /** Runs the schedules of one stage. @param endAt by `performance.now()`; the first schedule runs in any case. */
@@ -49,7 +49,9 @@ export async function runStage(
   }
 }
 
-/** Runs a job again and records it. A schedule that fails is reduced to as few faults as break the same rule. */
+/**
+ * Runs a job again and records it. A failing schedule is shrunk to the fewest faults that still violate the same rule.
+ */
 export async function explain(sandbox: Sandbox, given: Job): Promise<JobResult | undefined> {
   const job: Job = { ...given, record: true };
   const whole = await sandbox.run(job);

@@ -1,7 +1,7 @@
 import { drawPlan, type SchedulePlan } from '@quorumkit/raft/testing';
 import { calmNetwork, type FaultKind, type TimedFault } from '@quorumkit/raft/internal/testing';
 
-/** In the order in which a Raft is written. */
+/** The stages, in the order in which a student implements Raft. */
 export const stages = {
   calm: 'one leader stays while nothing goes wrong',
   elections: 'faults, no commands',
@@ -19,7 +19,7 @@ export function schedulesOf(stage: Stage, requested: number): number {
   return stage === 'calm' ? Math.min(requested, calmSchedulesMax) : requested;
 }
 
-/** Faults that need more than figure 2 of the paper: membership, hand-overs, hints. */
+/** Faults that need features beyond figure 2 of the paper: membership changes, leadership transfers and hints. */
 const beyondFigure2: readonly FaultKind[] = [
   'loseStore',
   'flipBit',
@@ -30,10 +30,10 @@ const beyondFigure2: readonly FaultKind[] = [
   'forgetLeader',
 ];
 
-/** Long enough for a leader that lowers `nextIndex` by one a round trip, as the paper's does. */
+/** Long enough for a leader that decrements `nextIndex` once per round trip, as in the paper. */
 const recoveryMs = 120_000;
 
-/** The schedule that this project's own core meets under the same seed, less what the stage leaves out. */
+/** Generates the `raft` campaign's schedule for this seed, without the faults that the stage excludes. */
 export function drawStage(stage: Stage, seed: number): SchedulePlan {
   const drawn = drawPlan(seed, { recoveryMs });
   const timeoutMs = drawn.group.raft.electionTimeoutMaxMs ?? 1000;

@@ -2,7 +2,7 @@ import { stripVTControlCharacters } from 'node:util';
 import type { FailedSeed } from '@toystore/simulate/campaign/campaign';
 import { printable } from '../player/event-lines.js';
 
-/** What broke in somebody's own program, with its values and its rule. */
+/** Describes a violation in a student's program, with the values involved and the rule. */
 export function breachText(who: string, failure: FailedSeed, promises: Readonly<Record<string, string>>): string {
   const { promise, detail, seed, atMs } = failure;
   const when = atMs === undefined ? '' : `, at ${atMs.toFixed(1)} ms`;
@@ -10,13 +10,15 @@ export function breachText(who: string, failure: FailedSeed, promises: Readonly<
   return section(`${who} broke "${promise}" (seed ${seed}${when})`, detail.split('\n')) + rule;
 }
 
-/** Empty without lines. The lines may be a program's output, which must not steer the terminal. */
+/**
+ * Returns nothing if there are no lines. The lines may be a program's output, so control characters are neutralized.
+ */
 export function section(heading: string, lines: readonly string[]): string {
   if (lines.length === 0) return '';
   return `\n${heading}:\n${lines.map((line) => `  ${printable(stripVTControlCharacters(line))}\n`).join('')}`;
 }
 
-/** To be pasted into a shell. */
+/** Formats a command so that it can be pasted into a shell. */
 export function commandLine(words: readonly (string | number)[]): string {
   const quoted = words
     .map(String)

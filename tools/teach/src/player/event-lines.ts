@@ -1,6 +1,6 @@
 import { describeEvent, type RecordedEvent } from '@toystore/contracts/recording';
 
-/** A message that takes longer is told with the time of its arrival. */
+/** A message that takes longer than this is printed with its arrival time. */
 const lateMs = 10;
 
 export function isHeartbeat(event: RecordedEvent): boolean {
@@ -18,7 +18,7 @@ export function wordsOf(event: RecordedEvent): string {
   );
 }
 
-/** A file's text must not steer the terminal. */
+/** Neutralizes control characters, so that text from a file cannot control the terminal. */
 export function printable(text: string): string {
   return text.replaceAll(/\p{Cc}/gu, ' ');
 }

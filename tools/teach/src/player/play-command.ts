@@ -11,7 +11,9 @@ interface PlayOptions {
   readonly heartbeats?: boolean;
 }
 
-/** No character takes more bytes, so the reader sees when a file is beyond its limit. */
+/**
+ * A UTF-16 code unit takes at most three bytes, so reading this much reveals whether a file exceeds the length limit.
+ */
 const bytesMax = 3 * recordingLimits.lengthMax;
 
 export function playCommand(): Command {

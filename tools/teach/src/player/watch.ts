@@ -4,7 +4,7 @@ interface Watched {
   /** The text of a recording. Without one, the page of rules opens. */
   readonly recording?: string;
   readonly rule?: string;
-  /** Lists also the rules that are not in the lecture. */
+  /** Whether to also list the rules that are not in the lecture. */
   readonly all?: boolean;
 }
 
@@ -17,7 +17,7 @@ export async function watch({ all = false, ...shown }: Watched): Promise<void> {
     rules: { list: () => Promise.resolve(listRules({ all })), lesson: (name) => findLesson(name, over.signal) },
   });
   const interrupted = new Promise((resolve) => {
-    // A campaign's own listeners would announce a verdict that has been given already.
+    // Remove the campaign's signal listeners, which would announce a verdict that has already been printed.
     for (const signal of ['SIGINT', 'SIGTERM']) process.removeAllListeners(signal).on(signal, resolve);
   });
   console.error(`Watch it at ${player.url} (press Ctrl-C to stop).`);

@@ -21,13 +21,12 @@ const shares = [0, 0.2, 0.4, 0.6, 0.8, 1];
 const thorough = { calmSeconds: 6, disturbedSeconds: 12, meanGapMs: 3_000 } as const;
 const quick = { calmSeconds: 1, disturbedSeconds: 3, meanGapMs: 1_500 } as const;
 
-/** What the command line asks for. */
 interface EvaluateArguments extends RecordingOptions {
   readonly quick?: boolean;
   readonly seed?: number;
   readonly clients: number;
   readonly html: string;
-  /** Default: beside the page. */
+  /** The path of the JSON file. By default, it is next to the HTML page. */
   readonly json?: string;
   readonly toys?: string;
 }
@@ -64,7 +63,7 @@ async function run({
 }: EvaluateArguments): Promise<void> {
   const page = resolve(html);
   const figures = resolve(json ?? `${html.replace(/\.html?$/i, '')}.json`);
-  // Before anything is measured: a folder that cannot be written to would lose it all.
+  // Create the folders first, so that an unwritable path does not waste a whole measurement.
   for (const path of [page, figures]) mkdirSync(dirname(path), { recursive: true });
   const recorder = recorderFor(options);
   const progress = openProgress();

@@ -1,6 +1,6 @@
 import { SingleBar } from 'cli-progress';
 
-/** Says what is being done: with a bar on a terminal, a line for each step elsewhere. */
+/** Reports progress: as a bar on a terminal, and otherwise as one line per step. */
 export interface Progress {
   step(what: string, done: number): void;
   stop(): void;

@@ -16,33 +16,33 @@ import { firstLookUp, keepLooking, look } from './sightings.js';
 
 export interface EvaluationOptions {
   readonly seed: number;
-  /** The command that repeats it. */
+  /** The command that repeats the evaluation. */
   readonly again: string;
   readonly clients: number;
-  /** Shares of the queries that are followed by an order, in rising order. */
+  /** The probabilities that a query is followed by an order, in ascending order. */
   readonly probs: readonly number[];
-  /** How long is shopped for each share, with the cache, without it, and while replicas are killed. */
+  /** The duration of the workload for each probability: with the cache, without it, and while replicas are killed. */
   readonly calmSeconds: number;
   readonly disturbedSeconds: number;
-  /** Mean time between the return of a replica and the next death. */
+  /** The mean time between a replica's recovery and the next kill. */
   readonly meanGapMs: number;
-  /** The toys that are sold; default: those of the store. */
+  /** The toy list to sell. Default: the store's own. */
   readonly toys?: string | undefined;
   /** Records the part in which replicas are killed. */
   readonly recorder?: Recorder | undefined;
-  /** Ends the evaluation early: what was measured until then is judged and told. */
+  /** Ends the evaluation early. The measurements so far are still checked and reported. */
   readonly stop: AbortSignal;
-  /** Told what is about to happen, and how much of all has been done, 0 to 1. */
+  /** Called before each step with its description and the overall progress, 0 to 1. */
   readonly onStep: (step: { readonly what: string; readonly done: number }) => void;
 }
 
-/** Toys come back at once when they are sold out: it is answers that are measured, not shelves. */
+/** Sold-out toys are restocked immediately, so that a lack of stock does not distort the latencies. */
 const endlessStock = { RESTOCK: 'on', RESTOCK_INTERVAL_MS: '200', RESTOCK_LEVEL: '1000000' };
 const warmUpSeconds = 1;
 
 /**
- * Shops in two stores of real processes, one without a cache, then in the one with a cache while its replicas are killed.
- * Everything that was started has ended when this returns.
+ * Runs the workload against two stores of real processes, one with a cache and one without. Then runs it against the
+ * store with the cache while replicas are killed. All processes have ended when this returns.
  */
 export async function evaluate(options: EvaluationOptions): Promise<Evaluation> {
   const { seed, clients, stop } = options;
@@ -101,7 +101,7 @@ interface BothStores {
 
 async function startBoth(folder: string, { toys }: EvaluationOptions): Promise<BothStores> {
   const env = { ...endlessStock, ...(toys !== undefined && { TOYS_CSV: toys }) };
-  // One after the other, so that they do not choose the same free ports.
+  // Start the stores sequentially, so that they do not pick the same free ports.
   const withCache = await startStore({ port: 'free', dataDir: join(folder, 'with-cache'), env });
   try {
     const dataDir = join(folder, 'without-cache');
@@ -115,7 +115,7 @@ async function startBoth(folder: string, { toys }: EvaluationOptions): Promise<B
   }
 }
 
-/** Shops for each share of orders in both stores, one right after the other, so that both meet the same machine. */
+/** Runs each order probability against both stores back to back, so that both see the same machine load. */
 async function compare(
   { withCache, withoutCache }: BothStores,
   options: EvaluationOptions,
@@ -140,7 +140,9 @@ async function compare(
   return pairs;
 }
 
-/** The same shopping, from many orders to none, while replicas are killed and come back. */
+/**
+ * Runs the same workload, from the highest order probability to the lowest, while replicas are killed and restarted.
+ */
 async function disturb(
   store: LocalStore,
   { clients, seed, disturbedSeconds, meanGapMs, probs, stop }: EvaluationOptions,
@@ -149,11 +151,11 @@ async function disturb(
   const over = new AbortController();
   const looking = keepLooking(store.url, over.signal);
   const end = new AbortController();
-  // Nobody is killed before there is somebody to notice.
+  // Do not kill a replica before the first shopper has sent a query.
   const killing = firstLookUp(store.url, end.signal).then(() =>
     harass(store, drawKills(seed, meanGapMs), { stop: end.signal }),
   );
-  // Awaited when the shopping is over; until then nobody is there to hear of a failure.
+  // The promise is awaited after the workload. This prevents an unhandled rejection until then.
   killing.catch(() => undefined);
   const runs: RunReport[] = [];
   let outages: readonly Outage[];
@@ -199,7 +201,7 @@ function percent(share: number): string {
   return `${Math.round(share * 100)} %`;
 }
 
-/** Counts the steps, of which there are as many as are known at the start. */
+/** Reports progress through a number of steps that is known in advance. */
 class Steps {
   private begun = 0;
   private readonly count: number;
@@ -214,7 +216,7 @@ class Steps {
   }
 }
 
-/** The folder of an evaluation that could not be finished is of no use. */
+/** Runs `work`, and deletes the data folder if it fails. */
 async function inFolder<T>(folder: string, work: () => Promise<T>): Promise<T> {
   try {
     return await work();

@@ -15,8 +15,8 @@ function shopping(...orderedAfterMs: readonly number[]): RunReport {
   return { course: course.course() } as RunReport;
 }
 
-describe('the death of a replica', () => {
-  it('costs the longest time without an order while it was away, not those before and after', () => {
+describe('the report of a killed replica', () => {
+  it('has the longest gap between orders while the replica was down, and ignores gaps before and after', () => {
     const runs = [shopping(0, 900, 990, 1_140, 1_150, 2_900, 3_010, 9_000)];
 
     const { withoutOrdersMs, slowestOrderMs } = describeKill(outage, { runs, sightings: [] });
@@ -26,7 +26,7 @@ describe('the death of a replica', () => {
     expect(slowestOrderMs).toBe(40);
   });
 
-  it('costs nobody anything when nobody orders', () => {
+  it('has no gap if there were no orders', () => {
     expect(describeKill(outage, { runs: [shopping()], sightings: [] })).toMatchObject({
       withoutOrdersMs: null,
       slowestOrderMs: null,
@@ -34,7 +34,7 @@ describe('the death of a replica', () => {
     });
   });
 
-  it('makes it miss what the others have committed meanwhile', () => {
+  it('counts the entries that the other replicas committed meanwhile', () => {
     const sighting = { leader: null, held: [], hits: 0, lookUps: 0 };
     const sightings: Sighting[] = [
       { ...sighting, atMs: epochMs(900), appliedIndexes: { 'order-1': 10, 'order-3': 9 } },
@@ -44,7 +44,7 @@ describe('the death of a replica', () => {
     expect(describeKill(outage, { runs: [], sightings }).missedEntries).toBe(50);
   });
 
-  it('hits the leader first, and is the same for the same seed', () => {
+  it('begins with the leader, and the kills are the same for the same seed', () => {
     const firstOf = (seed: number) => {
       const kills = drawKills(seed, 1_000);
       return Array.from({ length: 5 }, () => kills.next().value);

@@ -4,7 +4,10 @@ import type { Outage } from '../../faults/outage.js';
 import { Prng } from '@toystore/simulate/world/prng';
 import type { Kill, Sighting } from '../evaluation.js';
 
-/** Deaths of single replicas at random. The first one is the leader's: without it nobody would notice anything. */
+/**
+ * Generates random kills of single replicas. The first victim is the leader, because shoppers do not notice the loss of
+ * a follower.
+ */
 export function* drawKills(seed: number, meanGapMs: number): Generator<Fault, never> {
   const faults = drawFaults(Prng.fromState(seed), {
     meanGapMs,
@@ -16,7 +19,7 @@ export function* drawKills(seed: number, meanGapMs: number): Generator<Fault, ne
   return yield* faults;
 }
 
-/** What came of a death, as the shoppers and the frontend saw it. */
+/** Describes the effect of a kill, as the shoppers and the frontend observed it. */
 export function describeKill(
   { fault, names, fromMs, untilMs }: Outage,
   { runs, sightings }: { readonly runs: readonly RunReport[]; readonly sightings: readonly Sighting[] },
@@ -43,7 +46,7 @@ export function describeKill(
   };
 }
 
-/** How far the others had come when it was back, beyond what it had when it died. */
+/** How far the other replicas' logs had advanced between the kill and the replica's return. */
 function missedEntries(
   name: string,
   {

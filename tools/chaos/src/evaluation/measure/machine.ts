@@ -5,7 +5,7 @@ import type { Machine } from '../evaluation.js';
 
 const cpuSampleMs = 500;
 
-/** What the figures were measured on. Nothing that names the machine or its user. */
+/** Describes the hardware and software of the measurement, without identifying the machine or its user. */
 export async function thisMachine(): Promise<Machine> {
   const manifest = readFileSync(new URL('../../../../../package.json', import.meta.url), 'utf8');
   return {

@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import type { FleetReport, RunReport } from '@toystore/report';
 
 const client = fileURLToPath(new URL('../../../../../apps/client/dist/main.js', import.meta.url));
-/** More than anybody makes in the time that a run takes. */
+/** More requests than a shopper can send during a run. */
 const requestsOfEach = 50_000;
 
 export interface Shopping {
@@ -15,14 +15,14 @@ export interface Shopping {
   readonly stop: AbortSignal;
 }
 
-/** The store took nobody in; its message says what the shoppers said. */
+/** The shoppers could not use the store. The message contains their error output. */
 export class ShoppingFailedError extends Error {
   override readonly name = 'ShoppingFailedError';
 }
 
 /**
- * Lets shoppers loose in a process of their own, who verify every order before they leave. The signal ends them early, as
- * Ctrl-C does; what they tell then may be nothing. Rejects with a {@link ShoppingFailedError} when they could not shop.
+ * Runs shoppers in a separate process, which verifies every order before it exits. The signal stops them early, like
+ * Ctrl-C, and the result may then be empty. Rejects with a {@link ShoppingFailedError} if they could not shop.
  */
 export async function letShop({ url, clients, prob, seconds, seed, stop }: Shopping): Promise<readonly RunReport[]> {
   const numbers = Object.entries({ clients, prob, seconds, seed, requests: requestsOfEach });
@@ -33,7 +33,7 @@ export async function letShop({ url, clients, prob, seconds, seed, stop }: Shopp
     '--no-out',
     '--json',
   ];
-  // In a group of its own: Ctrl-C in the terminal reaches it through `stop`, once.
+  // The child has its own process group, so that Ctrl-C reaches it only once, through `stop`.
   const child = spawn(process.execPath, [client, ...args], {
     stdio: ['ignore', 'pipe', 'pipe'],
     detached: true,
@@ -46,7 +46,7 @@ export async function letShop({ url, clients, prob, seconds, seed, stop }: Shopp
     const [output, complaints] = await Promise.all([textOf(child.stdout), textOf(child.stderr), ended(child)]);
     const report = output === '' ? undefined : (JSON.parse(output) as FleetReport | { readonly error: object });
     if (report !== undefined && 'runs' in report) return report.runs;
-    // Whoever is sent home on the way to the shop has nothing to tell.
+    // A client that is stopped during startup has no results.
     if (stop.aborted) return [];
     throw new ShoppingFailedError(`The shoppers failed, so there is no report. ${complaints.trim()}`);
   } finally {

@@ -2,11 +2,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClusterView } from '@toystore/contracts';
 import type { Sighting } from '../evaluation.js';
 
-/** A frontend makes a new view no more often. */
+/** A frontend refreshes its status view at most this often. */
 const everyMs = 250;
 const deadlineMs = 5_000;
 
-/** What the frontend's own page would show now: the replicas as it sees them, and its cache. */
+/** Fetches what the frontend's status page would show now: its view of the replicas, and its cache. */
 export async function look(url: string): Promise<Sighting> {
   const answer = await fetch(new URL('/lab/cluster', url), { signal: AbortSignal.timeout(deadlineMs) });
   if (!answer.ok) throw new Error(`GET ${url}/lab/cluster returned status ${answer.status}.`);
@@ -26,17 +26,17 @@ export async function look(url: string): Promise<Sighting> {
   };
 }
 
-/** Resolves when somebody has looked at a toy, or when the signal fires. */
+/** Resolves after the first product query, or when the signal fires. */
 export async function firstLookUp(url: string, stop: AbortSignal): Promise<void> {
   const { lookUps } = await look(url);
   while (!stop.aborted && (await look(url)).lookUps === lookUps) await sleep(everyMs);
 }
 
-/** Looks again and again until told to stop. */
+/** Polls the frontend's status until the signal fires. */
 export async function keepLooking(url: string, stop: AbortSignal): Promise<readonly Sighting[]> {
   const seen: Sighting[] = [];
   while (!stop.aborted) {
-    // A look that fails on a busy machine is one sighting less, and no reason to end the shopping.
+    // A poll can fail on a busy machine. That loses one sample and must not end the workload.
     const sighting = await look(url).catch(() => undefined);
     if (sighting !== undefined) seen.push(sighting);
     await sleep(everyMs);

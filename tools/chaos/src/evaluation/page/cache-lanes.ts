@@ -8,7 +8,7 @@ interface Interval {
   readonly next: Sighting;
 }
 
-/** Which toys were in the cache when, and how many queries it answered. */
+/** Charts which toys were cached over time, and the hit ratio. */
 export function cacheRows(sightings: readonly Sighting[], startMs: number): readonly TimelineRow[] {
   const seconds = (atMs: number): number => Math.max(0, (atMs - startMs) / 1_000);
   const steps = sightings.flatMap((sighting, at) => {
@@ -55,7 +55,7 @@ function hitRatioIntervals(steps: readonly Interval[]): readonly Interval[] {
   return joined.filter(isEnough);
 }
 
-/** The toys that were held most often, as many as can be shown, by name. */
+/** The names of the most frequently cached toys, limited to the number that the chart can show. */
 function mostHeld(sightings: readonly Sighting[]): readonly string[] {
   const counts = new Map<string, number>();
   for (const name of sightings.flatMap(({ held }) => held)) counts.set(name, (counts.get(name) ?? 0) + 1);

@@ -135,13 +135,13 @@ describe('an evaluation on a busy machine', () => {
 describe('the page of an evaluation', () => {
   const html = evaluationPage(evaluation);
 
-  it('compares answers with the cache and without it, and says what it saved', () => {
+  it('compares latencies with and without the cache, and reports the savings', () => {
     for (const said of ['p50 at 0: 1 ms', 'p50 at 0: 4 ms', 'p99 at 1: 15 ms', 'hits at 0: 60 %']) {
       expect(html).toContain(said);
     }
   });
 
-  it('shows the death of a leader, and what came of it', () => {
+  it('shows a killed leader and the effect of the kill', () => {
     expect(html).toMatch(
       /order-2<\/th><td>0.2<\/td><td>the leader<\/td><td>450<\/td><td>20<\/td><td>0.7<\/td><td>1.0<\/td><td>12</,
     );
@@ -163,12 +163,12 @@ describe('the page of an evaluation', () => {
     expect(withOrders(16, 8)).not.toContain('warm-up');
   });
 
-  it('leaves the name of a toy text', () => {
+  it('escapes HTML in the name of a toy', () => {
     expect(html).toContain('&lt;b onclick=&quot;x&quot;&gt;=SUM(1)&lt;/b&gt; is in the cache');
     expect(html).not.toContain('<b ');
   });
 
-  it('is a page also when it was interrupted before anybody had shopped', () => {
+  it('is rendered even if the run was interrupted before any shopper started', () => {
     const early = { ...evaluation, calm: [], disturbed: { runs: [], kills: [], sightings: [] } };
 
     expect(evaluationPage(early)).toContain('All 16 orders match their records.');

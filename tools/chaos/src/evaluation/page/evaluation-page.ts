@@ -30,7 +30,7 @@ import { loadWarning } from '../load-warning.js';
 import { cacheRows } from './cache-lanes.js';
 import { replicaLanes, replicaLegend } from './replica-lanes.js';
 
-/** The evaluation as one page that needs nothing else. */
+/** Renders the evaluation as one self-contained HTML page. */
 export function evaluationPage(evaluation: Evaluation): string {
   const { ok, verdict, calm, disturbed, stores, clients } = evaluation;
   const runs = [...calm.flatMap(({ withCache, withoutCache }) => [withCache, withoutCache]), ...disturbed.runs];
@@ -86,7 +86,7 @@ ${latencyTable(series)}`,
   );
 }
 
-/** What the cache is good for: queries that the catalog is not asked, and their time. */
+/** Describes the cache's benefit: the catalog queries that it avoided, and the time saved. */
 function savings(calm: readonly CalmPair[]): readonly Markup[] {
   const xLabel = 'share of queries that are followed by an order';
   const xTicks = calm.map(({ prob }) => prob);

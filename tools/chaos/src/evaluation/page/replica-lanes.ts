@@ -8,7 +8,7 @@ export const replicaLegend = [
   { kind: 'starting', label: 'restarts and catches up' },
 ];
 
-/** Who led when, and who was away; a lane for each replica. */
+/** Draws one lane per replica that shows when it was the leader and when it was down. */
 export function replicaLanes(
   { kills, sightings }: { readonly kills: readonly Kill[]; readonly sightings: readonly Sighting[] },
   startMs: number,
@@ -47,7 +47,7 @@ interface Presence {
   readonly leads: boolean;
 }
 
-/** From one sighting to the next a replica is what it was; its deaths cut that short. */
+/** A replica is assumed to keep its role from one sample to the next, unless it was killed in between. */
 function presences(name: string, sightings: readonly Sighting[], deaths: readonly Kill[]): readonly Presence[] {
   const found: Presence[] = [];
   for (const [at, { atMs, leader }] of sightings.entries()) {

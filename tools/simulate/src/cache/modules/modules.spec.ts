@@ -2,8 +2,8 @@ import { describe, expect, it } from '@jest/globals';
 import { simulation } from './simulation.js';
 import { themes } from './themes.js';
 
-describe('the real modules, one message at a time,', () => {
-  it('meet every theme in the histories of CI, and the same ones each time', () => {
+describe('the schedules of the cache’s real modules', () => {
+  it('cover every theme within the 300 seeds that CI runs, and are the same for the same seed', () => {
     const drawn = Array.from({ length: 300 }, (_, offset) => simulation.draw(1 + offset));
 
     expect(new Set(drawn.map(({ theme }) => theme))).toEqual(new Set(themes.map(({ name }) => name)));

@@ -13,25 +13,25 @@ const roundsOfCalmMax = 40;
 
 export const messageKinds = ['registration', 'heartbeat', 'farewell', 'DELETE', 'read'] as const;
 
-/** What a message is about, and whether it asks or answers. */
+/** The kind of a message, and whether it is a request or a response. */
 export interface Traffic {
   readonly what: (typeof messageKinds)[number];
   readonly leg: 'request' | 'answer';
 }
 
-/** `lost`: does not even leave. `held`: waits in the pool until it is named. */
+/** A `lost` message is never sent. A `held` message stays in the pool until a step selects its traffic explicitly. */
 export type Hindrance = 'lost' | 'held';
 
 interface Message extends Traffic {
   readonly from: string;
   readonly to: string;
-  /** What it says, in a recording. */
+  /** The message's text in a recording. */
   readonly text: string;
   readonly heard?: (() => void) | undefined;
   readonly arrive: () => void;
 }
 
-/** Messages wait in a pool until somebody says which of them arrives, is lost, or arrives and stays to arrive again. */
+/** A network whose messages wait in a pool until the schedule delivers, drops or duplicates them. */
 export class PooledNetwork {
   private messages: Message[] = [];
   private readonly cuts = new Set<string>();
@@ -51,7 +51,7 @@ export class PooledNetwork {
     if (this.messages.length > messagesMax) this.messages.shift();
   }
 
-  /** @param endpointOf nothing while the receiver is down */
+  /** @param endpointOf returns undefined while the receiver is down */
   callerTo(from: string, to: string, endpointOf: () => Endpoint | undefined): HttpCaller {
     return {
       call: (call: HttpCall) =>
@@ -77,7 +77,7 @@ export class PooledNetwork {
     };
   }
 
-  /** @param how.of only messages of that traffic, then also those that are held */
+  /** @param how.of selects only messages of this traffic, including held ones */
   deliver(which: number, { stays = false, of }: { readonly stays?: boolean; readonly of?: Traffic } = {}): void {
     const candidates = this.candidates(of);
     const message = candidates[which % candidates.length];
@@ -98,7 +98,7 @@ export class PooledNetwork {
     return this.cuts.has(linkOf(from, to));
   }
 
-  /** From now on, for all messages of that traffic between the owner and one frontend. */
+  /** Drops or holds all future messages of this traffic between the owner and one frontend. */
   hinder(frontend: string, { what, leg }: Traffic, how: Hindrance): void {
     this.hindered.set(`${frontend} ${what} ${leg}`, how);
   }
@@ -108,7 +108,7 @@ export class PooledNetwork {
     this.hindered.clear();
   }
 
-  /** Everything arrives that may, oldest first, and what comes of it too. */
+  /** Delivers all messages that are not held, oldest first, and then the messages that those cause. */
   async calm(rounds = roundsOfCalmMax): Promise<void> {
     for (let round = 0; round < rounds; round += 1) {
       const arriving = this.candidates();

@@ -26,7 +26,7 @@ const longestLeaseMs = 2_000;
 const asOf = (revision: number): string => (revision === 0 ? 'as before any sale' : `as after sale ${revision}`);
 const keyOf = (name: string): `${string}/${string}` => `products/${name}`;
 
-/** The handler of a cached route: all that the interceptor sees of it is what `@Cached` has noted. */
+/** A cached route handler. The interceptor reads only its `@Cached` metadata. */
 class Products {
   @Cached({ key: ({ name }) => `products/${name}` })
   product(): CachedResult {
@@ -35,7 +35,7 @@ class Products {
 }
 const handler = Products.prototype.product;
 
-/** A change that somebody has made: the revision outside, the version that the owner told. */
+/** A shopper's own write, with its revision in the model and the version that the owner returned. */
 interface OwnChange {
   readonly name: string;
   readonly revision: number;
@@ -57,8 +57,8 @@ interface FrontendLife {
 }
 
 /**
- * The real publisher, ledger, lease renewers, handlers, caches and interceptors over a network whose messages arrive
- * when they are told to. Whoever drives it decides what happens next; what is shown is checked against `Revisions`.
+ * Runs the real publisher, ledger, lease renewers, handlers, caches and interceptors on a network that delivers
+ * messages only on request. The caller decides what happens next, and every read is checked against `Revisions`.
  */
 export class RealStore {
   readonly scheduler = new ManualScheduler();
@@ -69,7 +69,7 @@ export class RealStore {
   private readonly revisions = new Revisions();
   private readonly leases = new InMemoryLeaseRecord();
   private readonly revisionAt = new Map<string, number>();
-  /** By product and version: what a cache that holds that version shows. */
+  /** The revision that the owner returned for each product and version. */
   private readonly revisionsRead = new Map<string, number>();
   private readonly frontends = new Map<string, FrontendLife>();
   private owner: OwnerLife | undefined;
@@ -91,7 +91,7 @@ export class RealStore {
     await this.quiet();
   }
 
-  /** Everybody has heard of everything, and has a lease. */
+  /** Runs until all messages are delivered and every frontend has a lease. */
   async quiet(): Promise<void> {
     this.network.heal();
     for (let step = 0; step < 12; step += 1) {
@@ -120,12 +120,12 @@ export class RealStore {
         this.own = { name: names[0] as string, revision, version };
         if (waitedMs > longestLeaseMs + renewGuardMs + 1) this.violate('Bounded Wait', `a sale waited ${waitedMs} ms`);
       },
-      // The owner has crashed meanwhile: nobody was told anything.
+      // The owner has crashed meanwhile, so the write was not acknowledged.
       () => undefined,
     );
   }
 
-  /** @param asBuyer whoever asks has made the latest change that was acknowledged, and says so */
+  /** @param asBuyer whether the reader made the latest acknowledged write, and sends its version */
   get(frontendName: string, name: string, { asBuyer = false } = {}): void {
     const frontend = this.frontends.get(frontendName);
     if (frontend === undefined) return;
@@ -177,7 +177,7 @@ export class RealStore {
     if (waiting > limits.mutationsWaitingMax) this.violate('Bounds', `${waiting} sales wait`);
   }
 
-  /** After everything has healed, the second request is a hit. */
+  /** Checks that, after all faults have healed, a repeated request is a cache hit. */
   async checkRecovery(): Promise<void> {
     await this.quiet();
     for (const name of this.frontends.keys()) {
@@ -198,7 +198,7 @@ export class RealStore {
     this.recorder?.broken(promise, detail);
   }
 
-  /** Shoppers call directly, so their messages take no time. */
+  /** Records a shopper's message. Shoppers call directly, so their messages take no time. */
   private tell(from: string, to: string, text: string): void {
     const topic = from === 'owner' || to === 'owner' ? 'order' : 'cache';
     this.recorder?.send(from, to, { topic, isAnswer: to === 'shoppers', text })();
@@ -267,7 +267,7 @@ export class RealStore {
     subscriber.lease.start();
   }
 
-  /** DELETEs at the process that is at the address now, seen from outside. */
+  /** Returns the endpoint of the process that now has this address, wrapped to observe its DELETE requests. */
   private endpointOf(name: string): Endpoint | undefined {
     const frontend = this.frontends.get(name);
     if (frontend === undefined) return undefined;
@@ -281,7 +281,7 @@ export class RealStore {
     };
   }
 
-  /** Value and version of one turn, over the network both ways. */
+  /** Reads a value and its version atomically at the owner. The request and the response both cross the network. */
   private readAtOwner(frontend: FrontendLife, name: string): Promise<CachedResult> {
     return new Promise((resolve) => {
       const arrive = (): void => {
@@ -326,7 +326,7 @@ export class RealStore {
   private failed({ name: who, dead }: FrontendLife, name: string, owed: number, error: unknown): void {
     const status = error instanceof HttpException ? error.getStatus() : 500;
     if (!dead) this.tell(who, 'shoppers', status === 404 ? `No ${name}` : `${name} cannot be shown now`);
-    // The owner did not answer in time: that is no answer.
+    // The owner did not respond in time, so there is no value to check.
     if (dead || status >= 500) return;
     this.reads += 1;
     if (status !== 404) this.violate('Fresh Reads', `${who} answers ${status} for ${name}`);

@@ -1,7 +1,10 @@
-/** What happened to one product, oldest first: a revision is the number of a commit, over all lives of the owner. */
+/** The writes to one product, oldest first. A revision numbers the commits across all runs of the owner. */
 type History = { readonly revision: number; readonly present: boolean }[];
 
-/** The stock as somebody outside keeps it, and what readers are owed of it. Knows nothing of versions. */
+/**
+ * A reference model of the stock, and of the oldest revision that each reader may see. It does not use the cache's
+ * versions.
+ */
 export class Revisions {
   commits = 0;
   private readonly histories = new Map<string, History>();
@@ -18,22 +21,22 @@ export class Revisions {
     return this.historyOf(name).at(-1) ?? { revision: 0, present: true };
   }
 
-  /** A change has been acknowledged to the whole world. */
+  /** Records that a write was acknowledged, so that every reader must see it. */
   acknowledge(names: readonly string[], revision: number): void {
     for (const name of names) raise(this.acknowledged, name, revision);
   }
 
-  /** A frontend has answered the DELETE of a change. */
+  /** Records that a frontend has acknowledged the DELETE for a write. */
   invalidate(frontend: string, name: string, revision: number): void {
     raise(this.invalidated, `${frontend} ${name}`, revision);
   }
 
-  /** The oldest revision that may be shown to who asks now. */
+  /** The oldest revision that a read starting now may return. */
   owed(frontend: string, name: string): number {
     return Math.max(this.acknowledged.get(name) ?? 0, this.invalidated.get(`${frontend} ${name}`) ?? 0);
   }
 
-  /** Nothing was shown, which is right if there was nothing at some time since. */
+  /** Whether the product was absent at some point since revision `owed`, which makes a 404 correct. */
   wasAbsentSince(name: string, owed: number): boolean {
     const history = this.historyOf(name);
     const atLeast = history.filter(({ revision }) => revision <= owed).at(-1)?.revision ?? 0;

@@ -11,7 +11,7 @@ const stepsMin = 10;
 const stepsMax = 60;
 const shrinkRunsMax = 300;
 
-/** One way things may go. */
+/** The plan of one schedule. */
 export interface History {
   readonly theme: string;
   readonly steps: readonly Step[];
@@ -20,7 +20,7 @@ export interface History {
 export const simulation: Simulation<History> = {
   draw(seed) {
     const random = Prng.fromState(seed);
-    // Seeds that follow one another begin alike.
+    // Discard the first number, because it is similar for consecutive seeds.
     random.next();
     const theme = random.pick(themes);
     const steps = [...theme.opening(random)];

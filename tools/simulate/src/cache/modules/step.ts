@@ -2,7 +2,7 @@ import { settled } from '@quorumkit/cache/internal/testing';
 import type { Hindrance, Traffic } from './pooled-network.js';
 import type { RealStore } from './real-store.js';
 
-/** What happens next in a history. */
+/** One step of a schedule. */
 export type Step =
   | { readonly kind: 'get'; readonly frontend: string; readonly name: string; readonly asBuyer: boolean }
   | {
@@ -11,12 +11,12 @@ export type Step =
       readonly mode: 'strict' | 'background';
       readonly present: boolean;
     }
-  /** `which` counts round the messages that are there. */
+  /** `which` is an index into the pending messages, modulo their number. */
   | { readonly kind: 'deliver' | 'duplicate' | 'drop'; readonly which: number; readonly of?: Traffic }
   | { readonly kind: 'calm' }
-  /** Time alone: what falls due is sent, nothing arrives. */
+  /** Advances the clock. Timers fire and send messages, but no message is delivered. */
   | { readonly kind: 'advance'; readonly ms: number }
-  /** Time in which messages arrive soon. */
+  /** Advances the clock while messages are delivered promptly. */
   | { readonly kind: 'pass'; readonly ms: number }
   | { readonly kind: 'cut'; readonly frontend: string; readonly direction: 'to' | 'from' | 'both' }
   | { readonly kind: 'hinder'; readonly frontend: string; readonly traffic: Traffic; readonly how: Hindrance }
@@ -79,7 +79,7 @@ export async function take(step: Step, store: RealStore): Promise<void> {
   store.recorder?.look();
 }
 
-/** One line of a counter-example. */
+/** Describes a step as one line of a counterexample. */
 export function tell(step: Step): string {
   switch (step.kind) {
     case 'get':

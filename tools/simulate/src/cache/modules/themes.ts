@@ -7,7 +7,7 @@ export const frontends = ['f1', 'f2'] as const;
 
 type Draw = (random: Prng) => Step;
 
-/** A kind of trouble: how a history begins, and how often each step is taken after that. */
+/** A family of schedules: their opening steps, and the weights of the random steps that follow. */
 export interface Theme {
   readonly name: string;
   readonly opening: (random: Prng) => readonly Step[];
@@ -51,7 +51,7 @@ const restartFrontend: Draw = (random) => ({
   crashes: random.chance(0.5),
 });
 
-/** The place and the product that a history is about, most of the time. */
+/** The frontend and the product that most steps use. */
 const here = frontends[0];
 const it = names[0];
 const getHere: Draw = (random) => ({ kind: 'get', frontend: here, name: it, asBuyer: random.chance(0.2) });
@@ -67,10 +67,10 @@ const heartbeatAnswer: Traffic = { what: 'heartbeat', leg: 'answer' };
 
 const getIt: Step = { kind: 'get', frontend: here, name: it, asBuyer: false };
 
-/** It is in the cache. */
+/** Steps that put the product into the cache. */
 const held: readonly Step[] = [getIt, { kind: 'calm' }];
 
-/** The life with the shorter lease is over, and what it had on record. */
+/** Restarts the owner with a longer lease, after the shorter leases of its previous run have expired. */
 const longerLeaseThanBefore: readonly Step[] = [
   { kind: 'restart owner', leaseMs: 1_000 },
   { kind: 'pass', ms: 2_500 },
@@ -267,7 +267,7 @@ export const themes: readonly Theme[] = [
       hinderHere('DELETE', 'request', 'lost'),
       hinderHere('heartbeat', 'answer', 'held'),
       { kind: 'pass', ms: 250 },
-      // Not longer than the lease renewer waits for it.
+      // This delay is within the lease renewer's timeout.
       { kind: 'advance', ms: 200 },
       sellIt(random),
       { kind: 'deliver', which: 0, of: heartbeatAnswer },

@@ -3,7 +3,7 @@ import type { OrderRecord } from '../store/shoppers.js';
 import type { Store } from '../store/store.js';
 import { checkCost } from './order-cost.js';
 
-/** Whether there is a leader, no order is open, and every member has applied the same. */
+/** Whether there is a leader, no order is open, and every member has applied the same entries. */
 export function isAtRest(store: Store): boolean {
   const { leader, catalog } = store;
   const ledger = leader?.machine?.ledger;
@@ -18,7 +18,7 @@ export function isAtRest(store: Store): boolean {
   });
 }
 
-/** Every invariant of the store at rest. */
+/** Checks every invariant that must hold once the store is idle. */
 export function checkAtRest(store: Store, records: readonly OrderRecord[]): void {
   const { world, truth, leader, catalog } = store;
   const ledger = leader?.machine?.ledger;

@@ -3,14 +3,14 @@ import type { Wish } from '../store/shoppers.js';
 import type { World } from '../../world/world.js';
 import type { Truth } from './truth.js';
 
-/** A read that has begun, and how new its answer must be. */
+/** A read in flight, and how recent its result must be. */
 export interface ReadMark {
   readonly name: string;
-  /** The position in the catalog's log of the last sale or restocking of this product that was acknowledged before the read. */
+  /** The catalog log index of the product's last sale or restock that was acknowledged before the read began. */
   readonly notBefore: number;
 }
 
-/** No read that began after an acknowledged sale or restocking shows the stock from before it; and what it shows was true once. */
+/** Checks that a read never returns stock from before an acknowledged sale or restock, or stock that never existed. */
 export class Freshness {
   hits = 0;
   private readonly acknowledgedAt = new Map<string, number>();

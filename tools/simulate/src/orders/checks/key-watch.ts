@@ -1,7 +1,6 @@
 import type { OrderCommand, OrderCommandResult } from '@toystore/domain/order';
 import type { Store } from '../store/store.js';
 
-/** When something happened. */
 interface Moment {
   readonly logMs: number;
   readonly worldMs: number;
@@ -15,17 +14,18 @@ interface EntrySeen {
 }
 
 /**
- * The promise about idempotency keys: one is remembered for its retention of log time after its order ended, and as long
- * as its client may ask, it is not executed twice. The first is about the rule, the second about the clocks below it.
+ * Checks two guarantees for idempotency keys. A key is remembered for the retention period, in log time, after its
+ * order ends. It is never executed twice while its client may still retry, which also tests the clocks that log time
+ * depends on.
  */
 export class KeyWatch {
-  /** World time, ms. */
+  /** When each key was first executed, in simulated ms. */
   private readonly opened = new Map<string, number>();
   private readonly finished = new Map<string, Moment>();
 
   constructor(private readonly store: Store) {}
 
-  /** Called for each entry, when a replica applies it first. */
+  /** Called for each entry when the first replica applies it. */
   applied(entry: EntrySeen, result: OrderCommandResult, remembers: (key: string) => boolean): void {
     const { time, command } = entry;
     if (command.kind === 'intent' && result.kind === 'opened')
@@ -48,7 +48,7 @@ export class KeyWatch {
     }
   }
 
-  /** Called for each order that goes in a session. */
+  /** Called for each order that is sold in a sales session. */
   taken(key: string, intent: number): void {
     this.begun(key, `sale ${-intent} is another one of it`);
   }

@@ -8,7 +8,7 @@ interface AppliedEntry<C> {
   readonly command: C;
 }
 
-/** A debit that the catalog has executed, and where in its log. */
+/** A debit that the catalog has executed, with its position in the catalog's log. */
 export interface Sale {
   readonly intent: number;
   readonly name: string;
@@ -20,7 +20,7 @@ export interface Intent extends OrderRequest {
   readonly intent: number;
 }
 
-/** What a product's figures were after an entry of the catalog's log. */
+/** A product's stock after an entry of the catalog's log. */
 interface StockReading {
   readonly name: string;
   readonly current: number;
@@ -28,8 +28,8 @@ interface StockReading {
 }
 
 /**
- * What really happened, seen from outside: every entry that any life of any replica applies, once. Checks while it
- * watches that all of them apply the same, that orders are placed for stock that was sold, and that stock is sold once.
+ * The ground truth: every entry that any replica has applied, recorded once. It checks that all replicas apply the same
+ * entries, that orders are placed only for stock that was sold, and that stock is sold only once.
  */
 export class Truth {
   readonly intents = new Map<number, Intent>();
@@ -46,12 +46,12 @@ export class Truth {
   private prices: ReadonlyMap<string, number> = new Map();
   /** What each sale cost when the catalog first executed it, in cents, by intent. */
   private readonly costs = new Map<number, number>();
-  /** The same by order number. */
+  /** The same costs, by order number. */
   private readonly orderCosts = new Map<number, number | undefined>();
 
   /** The last entry that restocked each product. */
   private readonly restocks = new Map<string, number>();
-  /** The last such entry whose round is over: all caches know of it. */
+  /** The last entry that restocked each product in a completed round, which all caches have acknowledged. */
   private readonly restocksKnown = new Map<string, number>();
 
   /** The highest term whose debits were executed. */
@@ -59,7 +59,7 @@ export class Truth {
 
   constructor(private readonly world: World) {}
 
-  /** @returns whether nobody had applied the entry before. */
+  /** @returns whether this is the first replica to apply the entry */
   orderApplied(
     replica: string,
     entry: AppliedEntry<OrderCommand>,
@@ -114,7 +114,7 @@ export class Truth {
       );
   }
 
-  /** @returns orders that the catalog answered with this entry. */
+  /** @returns the orders that the catalog decided in this entry */
   stockApplied(
     entry: AppliedEntry<StockCommand>,
     result: StockResult,
@@ -136,7 +136,7 @@ export class Truth {
     if (result.kind === 'restocked') for (const name of result.names) this.restocks.set(name, index);
     const taken = new Map<string, number>();
     const intents = this.executed(entry, result, taken);
-    // What left the shelf in this entry is what was sold for the first time in it: nothing twice, nothing unasked.
+    // The stock must fall by exactly the units that this entry sells for the first time.
     for (const [name, current] of this.stockAt.get(index) ?? []) {
       const left = (before.get(name) ?? 0) - current;
       if (result.kind !== 'restocked' && result.kind !== 'loaded' && left !== (taken.get(name) ?? 0))
@@ -148,7 +148,7 @@ export class Truth {
     return intents;
   }
 
-  /** What an entry of the catalog's log sells. */
+  /** Returns the intents that an entry of the catalog's log executes. */
   private executed(
     { index, command }: AppliedEntry<StockCommand>,
     result: StockResult,
@@ -180,7 +180,7 @@ export class Truth {
     });
   }
 
-  /** @returns the orders that are new: others are repeated. */
+  /** @returns the new orders, without the repeated ones */
   private soldInSession(
     { first, orders }: Extract<StockCommand, { kind: 'sales' }>,
     { outcomes }: Extract<StockResult, { kind: 'sold' }>,
@@ -199,12 +199,12 @@ export class Truth {
     });
   }
 
-  /** The catalog says that a round of restocking is over. */
+  /** Called when the catalog reports that a restock round is complete. */
   restockAcknowledged(names: readonly string[]): void {
     for (const name of names) this.restocksKnown.set(name, this.restocks.get(name) ?? 0);
   }
 
-  /** The last entry that restocked the product in a round that is over. */
+  /** The last entry that restocked the product in a completed round. */
   restockKnown(name: string): number {
     return this.restocksKnown.get(name) ?? 0;
   }
@@ -224,7 +224,7 @@ export class Truth {
     return cents === undefined ? undefined : cents / 100;
   }
 
-  /** Entries applied by anybody. */
+  /** The number of order log entries that any replica has applied. */
   get orderEntries(): number {
     return this.orderLog.size;
   }

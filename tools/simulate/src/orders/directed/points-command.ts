@@ -28,7 +28,7 @@ interface PointsOptions extends HostOption, RecordingOptions {
   readonly lines: number;
 }
 
-/** `simulate order-points`: each fault at each point of an order's way. */
+/** Defines `simulate order-points`, which injects each fault at each point of an order's request path. */
 export function definePoints(command: Command): Command {
   return withRecordingOptions(command)
     .option('--seed <number>', 'seed of the first run', seedNumber, 1)
@@ -67,7 +67,7 @@ function problemOf({ point, fault, seeds, visits = [], only }: PointsOptions): s
   return undefined;
 }
 
-/** A fault at a visit of a point, over all seeds. */
+/** The results of one fault at one visit of a point, over all seeds. */
 interface Tally {
   readonly run: DirectedRun;
   runs: number;

@@ -6,7 +6,7 @@ import { allDirectedRuns, directedFaults, runAtPoint } from './run-at-point.js';
 const pairs = protocolPoints.length * directedFaults.length;
 
 describe('all directed runs', () => {
-  it('are each fault at each point, once', () => {
+  it('cover each fault at each point exactly once', () => {
     const runs = allDirectedRuns({ seed: 1 });
 
     expect(new Set(runs.map(({ point, fault }) => `${fault} at ${point}`)).size).toBe(pairs);
@@ -14,14 +14,14 @@ describe('all directed runs', () => {
     expect(runs.every(({ host }) => host === 'bare')).toBe(true);
   });
 
-  it('have a seed of their own for each fault and round', () => {
+  it('use a different seed for each fault and round', () => {
     const runs = allDirectedRuns({ seed: 5, seeds: 3, host: 'module' }).filter(({ point }) => point === 'debit logged');
 
     expect(new Set(runs.map(({ seed }) => seed)).size).toBe(3 * directedFaults.length);
     expect(runs.every(({ host }) => host === 'module')).toBe(true);
   });
 
-  it('strike at each of the visits, but once where a point is reached once', () => {
+  it('inject at each requested visit, or once if the point is reached only once', () => {
     const runs = allDirectedRuns({ seed: 1, visits: [1, 2, 3] });
     const visitsOf = (name: string) => new Set(runs.filter(({ point }) => point === name).map(({ visit }) => visit));
 
@@ -34,7 +34,7 @@ describe('a directed run', () => {
   const run = { point: 'debit logged', fault: 'kill it', seed: 7, host: 'bare', visit: 2 } as const;
   const strikes = (sequence: readonly string[]) => sequence.filter((line) => line.includes('kill it at '));
 
-  it.each(['bare', 'module'] as const)('is the same in every run (%s)', async (host) => {
+  it.each(['bare', 'module'] as const)('is deterministic (%s)', async (host) => {
     const first = await runAtPoint({ ...run, host }, { record: true });
     const second = await runAtPoint({ ...run, host }, { record: true });
 
@@ -42,7 +42,7 @@ describe('a directed run', () => {
     expect(second).toEqual(first);
   });
 
-  it('hosts the groups as it is told', async () => {
+  it('hosts the groups in the requested way', async () => {
     const applications = jest.spyOn(NestFactory, 'createApplicationContext');
 
     await runAtPoint(run);
@@ -52,7 +52,7 @@ describe('a directed run', () => {
     expect(applications.mock.calls.length).toBeGreaterThanOrEqual(3);
   });
 
-  it('strikes once, later at a later visit', async () => {
+  it('injects its fault once, and later if a later visit is requested', async () => {
     const first = strikes((await runAtPoint({ ...run, visit: 1 }, { record: true })).sequence);
     const third = strikes((await runAtPoint({ ...run, visit: 3 }, { record: true })).sequence);
 
@@ -60,13 +60,13 @@ describe('a directed run', () => {
     expect(Number.parseFloat(third[0] ?? '')).toBeGreaterThan(Number.parseFloat(first[0] ?? ''));
   });
 
-  it('reaches a term that begins with open intents as often as it is asked to', async () => {
+  it('reaches a term that begins with open intents as often as requested', async () => {
     const { struck, failure } = await runAtPoint({ ...run, point: 'term begins with open intents', visit: 3 });
 
     expect({ struck, failure }).toEqual({ struck: true, failure: undefined });
   });
 
-  it('tells when its point was not reached so often', async () => {
+  it('reports when its point was not reached often enough', async () => {
     const { reached, struck } = await runAtPoint({ ...run, point: 'restock logged', visit: 3 });
 
     expect({ reached, struck }).toEqual({ reached: 1, struck: false });

@@ -15,7 +15,7 @@ import { timing } from '../store/timing.js';
 import { Prng } from '../../world/prng.js';
 import { withVirtualGlobals } from '../../world/virtual-globals.js';
 
-/** What happens at the point: to the process that is there, or to others at that very moment. */
+/** The faults that can be injected at a point, into the process that reaches it or into others at that moment. */
 export const directedFaults = [
   'kill it',
   'kill it twice',
@@ -42,20 +42,20 @@ export interface DirectedRun {
   readonly fault: DirectedFault;
   readonly seed: number;
   readonly host: HostKind;
-  /** The fault strikes when the point is reached for this time, from 1. */
+  /** The fault is injected on this visit to the point, counted from 1. */
   readonly visit: number;
 }
 
 export interface DirectedOutcome extends Pick<PlanOutcome, 'failure' | 'sequence'> {
   /** How often the point was reached. */
   readonly reached: number;
-  /** Whether that was often enough for the fault to strike; otherwise the run says nothing about it. */
+  /** Whether the fault was injected. If it was not, the run proves nothing about it. */
   readonly struck: boolean;
 }
 
 const downMs = 250;
 const troubleMs = 1_200;
-/** Reached seldom, so that the first visit must do where none is asked for. */
+/** These points are reached rarely, so the first visit is their default. */
 const rarePoints: ReadonlySet<ProtocolPoint> = new Set([
   'term begins with open intents',
   'session not opened',
@@ -66,21 +66,21 @@ const rarePoints: ReadonlySet<ProtocolPoint> = new Set([
   'snapshot taken',
 ]);
 
-/** Points that are reached after a leader that was killed at another one. */
+/** Points that are reached only after a leader was killed at another point, mapped to that point. */
 const leftOpenAt: ReadonlyMap<ProtocolPoint, ProtocolPoint> = new Map([
   ['term begins with open intents', 'intent committed'],
   ['session opened with open sales', 'sale answer received'],
 ]);
 
-/** One product sells out in a run, once. */
+/** A run sells out only one product, and only once. */
 const reachedOnce: ReadonlySet<ProtocolPoint> = new Set(['restock logged']);
 
-/** By default the second: the first one meets processes that have just started. */
+/** The default is the second visit, because the first one happens just after the processes have started. */
 export function usualVisit(point: ProtocolPoint): number {
   return rarePoints.has(point) ? 1 : 2;
 }
 
-/** Orders, and at one point of their way, at one of the times that it is reached, one fault; then everything must add up. */
+/** Places orders, injects one fault at one visit of a protocol point, and then checks all invariants. */
 export async function runAtPoint(
   { point, fault, seed, host, visit }: DirectedRun,
   { record = false, recorder }: RunOptions = {},
@@ -103,7 +103,7 @@ export async function runAtPoint(
   let reached = 0;
   const strike = (at: string): void => hit(store, fault, at);
   points.watch = (visited, at) => {
-    // A term begins with open orders only after a leader that left some.
+    // A term begins with open orders only if the previous leader left some.
     if (visited === leftOpenAt.get(point) && reached < visit && (points.counts.get(visited) ?? 0) % 2 === 0) {
       return restartLater(store, at);
     }
@@ -115,7 +115,7 @@ export async function runAtPoint(
     const shoppers = new Shoppers(store, new Freshness(world, store.truth));
     for (const { process } of store.services) store.start(process.name);
     await world.runUntil(3_000, () => store.leader !== undefined && store.catalog.isOpen);
-    // Leases are held when the first order comes, or no invalidation would be waited for.
+    // Let the frontends get leases before the first order. Otherwise, no sale would wait for an invalidation.
     await world.runUntil(world.now + 300);
     for (let count = 0; count < 3; count++) shoppers.begin(drawWishes(random, 5), { pauseMsMax: 60, impatience: 0 });
     await world.runUntil(world.now + recoveryMsMax, () => shoppers.busy === 0);
@@ -169,12 +169,12 @@ function hit(store: Store, fault: DirectedFault, at: string): void {
       for (const name of names) restartLater(store, name);
       return;
     case 'cut frontend-1 off and kill the leader':
-      // The sale waits for the lease of a cache that shoppers still ask, and the next leader asks for the same debit.
+      // The sale waits for the lease of a cache that shoppers still read, and the next leader repeats the same debit.
       network.cut('catalog', 'frontend-1', world.now + troubleMs);
       network.cut('frontend-1', 'catalog', world.now + troubleMs);
       return restartLater(store, store.leader?.name ?? replicaNames[2]);
     case 'cut the replicas apart':
-      // Lasts longer than a shopper's deadline: waiting requests are answered before there is a leader again.
+      // This lasts longer than a shopper's deadline, so waiting requests get a response before there is a new leader.
       for (const from of replicaNames) {
         for (const to of replicaNames) network.cut(from, to, world.now + timing.orderDeadlineMs + troubleMs);
       }
@@ -201,15 +201,15 @@ function restartLater(store: Store, name: string): void {
 export interface DirectedChoice {
   /** Seed of the first run. */
   readonly seed: number;
-  /** How many for each fault at each point. Default 1. */
+  /** The number of seeds for each fault at each point. Default 1. */
   readonly seeds?: number;
   /** Default: bare. */
   readonly host?: HostKind;
-  /** Default: the usual one of each point. A point that is reached once in a run is hit then. */
+  /** Defaults to each point's usual visit. A point that is reached only once always uses that visit. */
   readonly visits?: readonly number[];
 }
 
-/** Every point with every fault, at each of the visits, from each of the seeds. */
+/** Lists every combination of point, fault, visit and seed. */
 export function allDirectedRuns({ seed, seeds = 1, host = 'bare', visits }: DirectedChoice): readonly DirectedRun[] {
   const rounds = Array.from({ length: seeds }, (_unused, round) => seed + round * directedFaults.length);
   return protocolPoints.flatMap(({ name: point }) =>

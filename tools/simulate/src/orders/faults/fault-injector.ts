@@ -9,9 +9,9 @@ import { Operator } from './operator.js';
 
 const hourMs = 3_600_000;
 
-/** Carries a script of faults out on a store, and puts killed processes back after a while. */
+/** Injects a script of faults into a store, and restarts killed processes after a delay. */
 export class FaultInjector {
-  /** How many faults of each kind struck. */
+  /** How many faults of each kind were injected. */
   readonly counts = new Map<OrderFaultKind, number>();
   /** Replicas whose disk was replaced. */
   readonly lostStores = new Set<string>();
@@ -22,7 +22,7 @@ export class FaultInjector {
     this.operator = new Operator(store);
   }
 
-  /** Times count from now. */
+  /** Schedules the faults. Their times are relative to now. */
   schedule(faults: readonly TimedOrderFault[]): void {
     const { world } = this.store;
     const beganAt = world.now;
@@ -35,7 +35,7 @@ export class FaultInjector {
     }
   }
 
-  /** Everything works again: processes run, links carry, clocks stay where they are. */
+  /** Ends all faults: processes run and links work again. Clock offsets remain. */
   heal(): void {
     this.isOver = true;
     this.store.network.heal();

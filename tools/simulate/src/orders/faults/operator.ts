@@ -11,16 +11,20 @@ const changes = {
   remove: { call: 'remove', done: 'member removed' },
 } as const satisfies Record<MembershipFaultKind, { readonly call: string; readonly done: StoreEvent }>;
 
-/** Changes who belongs to the order group, and loses disks: at most what the group is promised to survive. */
+/**
+ * Changes the membership of the order group and destroys disks, within the limits that the group is guaranteed to
+ * survive.
+ */
 export class Operator {
   constructor(private readonly store: Store) {}
 
-  /** Changes the group at its leader. What the group refuses is not done. */
+  /** Requests a membership change at the leader. A rejected change is skipped. */
   change(kind: MembershipFaultKind, member: string): void {
     const { store } = this;
     const { leader, world } = store;
     if (leader === undefined) return;
-    // Taking a voter away while another one's store is lost can leave nobody who could elect: no fault of the group.
+    // Removing a voter while another voter's store is lost could leave no quorum, and that would not be a bug in the
+    // group.
     const takesAway = kind === 'remove' || kind === 'demote';
     if (takesAway && leader.raft?.members.some(({ id, storeId }) => this.isLost(id, storeId)) === true) return;
     const { call, done } = changes[kind];
@@ -40,7 +44,10 @@ export class Operator {
     );
   }
 
-  /** Three voters with nothing to come back from, as the leader knows that nobody can have replaced. */
+  /**
+   * Whether the group can survive this loss: its current leader must have a stable configuration of at least three
+   * voters, none of them still recovering.
+   */
   canLoseStoreOf(victim: string): boolean {
     const { leader, replicas } = this.store;
     const raft = leader?.raft;
@@ -51,7 +58,7 @@ export class Operator {
     return !raft.members.some(({ id, kind, storeId }) => kind === 'voter' && this.isLost(id, storeId));
   }
 
-  /** Whether the replica's store is another one than the configuration names, or will be after its next start. */
+  /** Whether the replica's store differs from the one in the configuration, or will after its next start. */
   private isLost(id: string, storeId: number): boolean {
     return this.store.replica(id).disk.storeId !== storeId;
   }

@@ -3,33 +3,35 @@ import { answerWords, callWords } from '../../recording/call-words.js';
 import type { VirtualProcess } from '../../world/virtual-process.js';
 import { type Network, refusalMs } from './network.js';
 
-/** A request that expects an answer, as over one HTTP connection. */
+/** A request that expects a response, like one on an HTTP connection. */
 export interface Call<T> {
   readonly from: VirtualProcess;
   readonly to: VirtualProcess;
   /** `METHOD /path`, for messages and the trace. */
   readonly what: string;
-  /** What it asks for, in a recording. Default: `what`. */
+  /** The description of the request in a recording. Default: `what`. */
   readonly says?: string | undefined;
   readonly deadlineMs: number;
   readonly signal?: AbortSignal | undefined;
-  /** May it arrive twice? Default true. HTTP does not do that by itself; what may be repeated at any time must live with it. */
+  /**
+   * Whether the network may deliver the request twice. Default true. HTTP does not duplicate requests, but an
+   * idempotent endpoint must tolerate it.
+   */
   readonly mayRepeat?: boolean;
-  /** Runs in `to`. What it throws is a bug. */
+  /** The handler, which runs in the process `to`. An exception from it is a bug. */
   readonly serve: () => T | Promise<T>;
 }
 
 /**
- * Carries a call. Rejects with the errors of the contracts' transports: refused (the process is dead), broken (it died
- * meanwhile), not answered in time (whatever the reason), given up. The request may arrive twice; the second answer is
- * not heard.
+ * Sends a call over the simulated network. Rejects with the errors of the real transports: connection refused,
+ * connection broken, timeout or abort. If the request is duplicated, the second response is discarded.
  */
 export function carry<T>(network: Network, call: Call<T>): Promise<T> {
   const { from, to, what, deadlineMs, signal } = call;
   const { world } = network;
   const [method = '', path = ''] = what.split(' ');
   const target = { method, path, receiver: to.name };
-  // What a killed process still does in the turn in which it died has no effect, and nobody waits for it.
+  // A killed process can still run until the end of its current event. Its calls have no effect and never settle.
   if (!from.isAlive) return new Promise<T>(() => undefined);
   if (signal?.aborted === true)
     return Promise.reject(new CallAbortedError(target, { definite: true, cause: signal.reason }));
@@ -117,7 +119,7 @@ export function carry<T>(network: Network, call: Call<T>): Promise<T> {
   });
 }
 
-/** Questions that are asked all the time would hide the rest. */
+/** Status polls are left out, because they would drown out the other messages. */
 function isTold(path: string): boolean {
   return path !== '/leader/status';
 }

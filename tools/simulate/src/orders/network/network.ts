@@ -1,13 +1,13 @@
 import type { VirtualProcess } from '../../world/virtual-process.js';
 import type { World } from '../../world/world.js';
 
-/** What may happen on every link. Probabilities 0 to 1. */
+/** The fault rates of every link, as probabilities from 0 to 1. */
 export interface LinkConditions {
   readonly delayMinMs: number;
   readonly delayMaxMs: number;
   readonly loss: number;
   readonly duplication: number;
-  /** Share of the messages that are late by up to `lateMs` more, so that others overtake them. */
+  /** The share of messages that are delayed by up to `lateMs`, which reorders them. */
   readonly late: number;
   readonly lateMs: number;
 }
@@ -24,13 +24,16 @@ export const calmLinks: LinkConditions = {
 /** Time until a caller knows that its connection is refused or reset. */
 export const refusalMs = 0.3;
 
-/** The direction in which connections are opened. */
+/** A link in the direction in which connections are opened. */
 export interface Link {
   readonly from: string;
   readonly to: string;
 }
 
-/** Directed links that lose, repeat, delay and reorder, and that can be cut or refuse connections, one way or both. */
+/**
+ * Directed links that drop, duplicate, delay and reorder messages. They can also be partitioned or refuse connections,
+ * in one direction or both.
+ */
 export class Network {
   conditions: LinkConditions = calmLinks;
   private readonly cuts = new Map<string, number>();
@@ -52,7 +55,7 @@ export class Network {
     this.cuts.set(`${from}>${to}`, untilMs);
   }
 
-  /** The connections that `from` opens to `to` are refused at once, and those that are open are reset. */
+  /** Refuses new connections from `from` to `to` immediately, and resets the open ones. */
   refuse(from: string, to: string, untilMs = Infinity): void {
     this.refusals.set(`${from}>${to}`, untilMs);
     for (const reset of [...this.resets]) reset({ from, to });
@@ -62,7 +65,7 @@ export class Network {
     return (this.refusals.get(`${from}>${to}`) ?? -Infinity) > this.world.now;
   }
 
-  /** Tells when the open connections of a link are reset. Returns how to stop listening. */
+  /** Registers a listener for resets of a link's open connections. Returns a function that removes it. */
   onReset(reset: (link: Link) => void): () => void {
     this.resets.add(reset);
     return () => this.resets.delete(reset);
@@ -78,7 +81,9 @@ export class Network {
     return (this.cuts.get(`${from}>${to}`) ?? -Infinity) > this.world.now;
   }
 
-  /** How long one transmission takes, ms; undefined when it never arrives. A process that is stopped sends later. */
+  /**
+   * Returns the delay of one transmission in ms, or undefined if it is lost. A paused process sends after it resumes.
+   */
   transmit(from: VirtualProcess, to: string): number | undefined {
     const { prng } = this.world;
     const { delayMinMs, delayMaxMs, loss, late, lateMs } = this.conditions;

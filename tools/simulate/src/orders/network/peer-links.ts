@@ -5,7 +5,10 @@ import { raftWords } from '../../recording/raft-words.js';
 import type { VirtualProcess } from '../../world/virtual-process.js';
 import { type Network, refusalMs } from './network.js';
 
-/** The replicas' messages. Lost, late, repeated: the core must live with all of it, more than the port's contract asks. */
+/**
+ * Carries Raft messages between replicas. It drops, delays and duplicates them, which is more than the transport's
+ * contract allows.
+ */
 export class PeerLinks {
   private readonly receivers = new Map<string, { readonly process: VirtualProcess; readonly receiver: PeerReceiver }>();
 
@@ -22,11 +25,11 @@ export class PeerLinks {
       open: (receiver) => void this.receivers.set(process.name, { process, receiver }),
       send: ({ from, to, message }) => {
         if (process.life !== life) return;
-        // An answer takes the connection that its request came on.
+        // A response uses the connection on which its request arrived.
         const isAnswer = message.kind.endsWith('Response');
         if (isAnswer && this.network.isRefused(to, from)) return;
         if (!isAnswer && this.network.isRefused(from, to)) return this.suspect(from, to);
-        // Heartbeats would hide the rest.
+        // Heartbeats are left out, because they would drown out the other messages.
         if (!message.kind.startsWith('heartbeat'))
           this.network.world.note(() => `${from} → ${to} ${describeMessage(message)}`);
         const heard = this.network.world.recorder?.send(from, to, raftWords(message));
@@ -44,7 +47,7 @@ export class PeerLinks {
     };
   }
 
-  /** The process has ended: the others see its connections break, where the network lets them. */
+  /** Notifies the other replicas that a process's connections have closed, if the network lets them notice. */
   announceGone(gone: VirtualProcess): void {
     this.receivers.delete(gone.name);
     for (const { process, receiver } of this.receivers.values()) {
@@ -59,7 +62,7 @@ export class PeerLinks {
     }
   }
 
-  /** A connection between them has broken, or could not be made: `by` asks the other's port, as the transport does. */
+  /** After a connection has failed, `by` probes the peer's port as the real transport does. */
   private suspect(by: string, peer: string): void {
     const { network } = this;
     const asking = this.receivers.get(by);

@@ -9,18 +9,18 @@ interface Cast {
   readonly all: readonly string[];
   /** Processes with a disk. */
   readonly disks: readonly string[];
-  /** Replicas that join and leave the group: more often the spare, if there is one. */
+  /** The replicas that join and leave the group. The spare, if there is one, is picked more often. */
   readonly movers: readonly string[];
 }
 
-/** Refusals are drawn apart, and what hits catalogs with stand-bys: see draw-refusals.ts and draw-stand-bys.ts. */
+/** Refused connections and faults for standby catalogs are generated in separate files. */
 type DrawnKind = Exclude<OrderFaultKind, 'refuse' | 'hand the catalog over'>;
 
 type Recipes = {
   readonly [K in DrawnKind]: (random: Prng, cast: Cast) => Omit<Extract<OrderFault, { kind: K }>, 'kind'>;
 };
 
-/** How one fault of each kind is drawn. */
+/** A generator for each kind of fault. */
 const recipes: Recipes = {
   'kill leader': (random) => ({ downMs: aWhile(random) }),
   'kill replica': (random, { replicas }) => ({ victim: random.pick(replicas), downMs: aWhile(random) }),
@@ -83,17 +83,20 @@ export const orderFaultKinds = Object.keys(recipes) as readonly DrawnKind[];
 
 const membershipKinds: readonly DrawnKind[] = ['add learner', 'promote', 'demote', 'remove'];
 
-/** Few kinds a schedule: what goes wrong then goes wrong often. Members change in all ways or not at all. */
+/**
+ * Picks a few kinds of fault per schedule, so that each occurs often. Membership changes are enabled all together or
+ * not at all.
+ */
 export function drawKinds(random: Prng): readonly DrawnKind[] {
   const others = orderFaultKinds.filter((kind) => !membershipKinds.includes(kind)).filter(() => random.chance(0.3));
-  // Adding and promoting more often than one other kind: a group that only shrinks soon changes no more.
+  // Adding and promoting are weighted higher, because a group that only shrinks soon runs out of possible changes.
   const growing: readonly DrawnKind[] = ['add learner', 'promote', 'add learner', 'promote'];
   const membership = random.chance(0.3) ? [...membershipKinds, ...growing] : [];
   const kinds = [...others, ...membership];
   return kinds.length > 0 ? kinds : [random.pick(orderFaultKinds)];
 }
 
-/** A script of faults, at random moments, `everyMs` apart on average. */
+/** Generates faults at random times, `everyMs` apart on average. */
 export function drawOrderFaults(random: Prng, about: FaultScript): readonly TimedOrderFault[] {
   const { kinds, everyMs, faultsMs, spares } = about;
   const replicas = [...replicaNames, ...spares];
@@ -115,7 +118,7 @@ export interface FaultScript {
   /** Mean time between two faults. */
   readonly everyMs: number;
   readonly faultsMs: number;
-  /** Replicas besides the first members. */
+  /** The replicas that are not initial members. */
   readonly spares: readonly string[];
 }
 
@@ -123,7 +126,7 @@ function drawFault<K extends DrawnKind>(random: Prng, kind: K, cast: Cast): Orde
   return { kind, ...recipes[kind](random, cast) } as OrderFault;
 }
 
-/** Often across the time for which keys are remembered. */
+/** Picks a clock jump in hours. It often exceeds the retention period of idempotency keys. */
 function jump(random: Prng): number {
   const hoursMax = random.chance(0.5) ? 60 : 8;
   return share(random.between(-hoursMax, hoursMax));
@@ -133,7 +136,7 @@ function aWhile(random: Prng): number {
   return random.pick([30, 150, 600, 1_500]);
 }
 
-// Rounded, so that a script can be read.
+// Rounded, to keep fault scripts readable.
 function ms(value: number): number {
   return Math.round(value * 10) / 10;
 }

@@ -13,7 +13,9 @@ export const takeoverStableMs = 300;
 
 const products = ['tux', 'fox'] as const;
 
-/** The plan of a seed. Each concern has a generator of its own: a change in how one is drawn leaves the others alone. */
+/**
+ * Generates the plan for a seed. Each concern has its own generator, so that changing one does not affect the others.
+ */
 export function drawOrderPlan(seed: number, host: HostKind = 'bare'): OrderPlan {
   const source = new Prng(seed * 7 + 3);
   const [ofStock, ofShoppers, ofMix, ofFaults] = [source.fork(), source.fork(), source.fork(), source.fork()];
@@ -54,7 +56,7 @@ export function drawWishes(random: Prng, count: number): readonly Omit<Wish, 'ke
   }));
 }
 
-/** A third of the schedules begin in the middle of an upgrade; processes that are killed come back as ones of this release. */
+/** A third of the schedules begin during a rolling upgrade. Killed processes restart on the current release. */
 function drawReleases(random: Prng): ReleasePlan | undefined {
   if (!random.chance(0.35)) return undefined;
   const share = random.pick([0.4, 0.9]);
@@ -71,7 +73,7 @@ function drawShoppers(random: Prng): OrderPlan['shoppers'] {
   };
 }
 
-/** In half of the schedules some orders have a field that the release before does not know. */
+/** In half of the schedules, some orders have a field that the previous release does not know. */
 function withNotes(shoppers: OrderPlan['shoppers'], random: Prng): OrderPlan['shoppers'] {
   const share = random.pick([0, 0.3]);
   const wishes = shoppers.wishes.map((ofOne) =>
@@ -80,7 +82,7 @@ function withNotes(shoppers: OrderPlan['shoppers'], random: Prng): OrderPlan['sh
   return { ...shoppers, wishes };
 }
 
-/** Timeouts and limits are small or usual, so that each of them is reached in some schedule. */
+/** Each timeout and limit is either small or normal, so that some schedule reaches it. */
 function drawGroup(random: Prng): OrderGroupPlan {
   const heartbeatMs = random.chance(0.5) ? 100 : random.integer(40, 100);
   const electionMs = heartbeatMs * random.pick([4, 5]);
@@ -98,7 +100,8 @@ function drawGroup(random: Prng): OrderGroupPlan {
       electionTimeoutMs: [electionMs, 2 * electionMs],
       limits: {
         snapshotEveryEntries: random.integer(6, 24),
-        // Short: proposals of unknown fate are proposed again while the first is still under way.
+        // A short deadline makes a proposal with an unknown outcome be retried while the first attempt is still in
+        // flight.
         deadlineMs: random.pick([150, 150, 400]),
         handoverGraceMs: random.integer(50, 500),
         transferTimeoutMs: random.integer(500, 2_000),
@@ -114,7 +117,7 @@ function drawGroup(random: Prng): OrderGroupPlan {
         retransmitAfterMs: 2 * heartbeatMs + random.integer(0, heartbeatMs),
         campaignRetryMs: random.integer(1, Math.ceil(heartbeatMs / 2)),
         commitNoticeDelayMs: random.integer(0, 25),
-        // Usually ten seconds, which no schedule lasts.
+        // The normal value is ten seconds, which is longer than any schedule.
         priorityTakeoverStableMs: random.chance(0.5) ? takeoverStableMs : 0,
         storageStallMs: random.pick([0, 100, 2_000]),
       },
@@ -122,13 +125,16 @@ function drawGroup(random: Prng): OrderGroupPlan {
   };
 }
 
-/** In some schedules a day has 20 seconds, so that keys expire in it: a real one would take minutes to simulate. */
+/**
+ * Some schedules shorten the key retention to 20 seconds, so that keys expire. Simulating a whole day would take
+ * minutes.
+ */
 function drawKeys(random: Prng): KeyPlan {
   if (!random.chance(0.06)) return keysOfADay;
   const visit = (afterMs: number): KeyPlan['visits'][number] => ({
     afterMs,
     wishes: drawWishes(random, random.integer(1, 4)),
   });
-  // One within the retention, when nothing may be forgotten yet, and one after it.
+  // The first visit is within the retention period, when no key may be forgotten yet. The second is after it.
   return { retentionMs: 20_000, clientLifeMs: 18_500, visits: [visit(random.integer(11_000, 14_000)), visit(12_000)] };
 }

@@ -2,13 +2,13 @@ import { frontendNames, replicaNames } from '../store/process-names.js';
 import type { Prng } from '../../world/prng.js';
 import type { TimedOrderFault } from './order-fault.js';
 
-/**
- * Schedules of this seed and later ones refuse connections besides everything else. Those of earlier seeds do not, so that
- * each of them still replays what it has always replayed.
- */
+/** Schedules from this seed on also refuse connections. Lower seeds do not, so that their schedules stay unchanged. */
 export const firstSeedWithRefusals = 1_000_000;
 
-/** One or two refusals; half of them cut the leader off from the other replicas while frontends and catalog still reach it. */
+/**
+ * Generates one or two faults that refuse connections. Half of them isolate the leader from the other replicas, while
+ * frontends and the catalog still reach it.
+ */
 export function drawRefusals(random: Prng, faultsMs: number): readonly TimedOrderFault[] {
   const all = ['catalog', ...replicaNames, ...frontendNames];
   return Array.from({ length: random.integer(1, 2) }, () => {

@@ -5,8 +5,8 @@ import type { OrderFault, TimedOrderFault } from './order-fault.js';
 import type { StandByPlan } from './order-plan.js';
 
 /**
- * Schedules of this seed and later ones have three catalogs, and faults that make them take turns besides everything else.
- * Those of earlier seeds have one, so that each of them still replays what it has always replayed.
+ * Schedules from this seed on have three catalogs, and faults that move leadership among them. Lower seeds have one
+ * catalog, so that their schedules stay unchanged.
  */
 export const firstSeedWithStandBys = 2_000_000;
 
@@ -16,7 +16,7 @@ export function drawStandBys(random: Prng): StandByPlan {
   return { leaseMs: Object.fromEntries(catalogNames.map((name) => [name, random.pick(timing.leaseMsOfLives)])) };
 }
 
-/** Leadership goes to and fro within the time of a lease, now and then over a disk that lengthens each step. */
+/** Generates faults that move the catalog's leadership back and forth within one lease, sometimes on slow disks. */
 export function drawTurns(random: Prng, faultsMs: number): readonly TimedOrderFault[] {
   const everyMs = random.pick([100, 250, 600]);
   const faults: TimedOrderFault[] = [];

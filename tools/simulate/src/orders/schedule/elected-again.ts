@@ -9,18 +9,21 @@ import { keysOfADay, type OrderPlan } from './order-plan.js';
 const [first, second, third] = catalogNames;
 const [longMs, shortMs] = timing.leaseMsOfLives;
 
-/** When the first catalog takes over, and when it is handed leadership again: just before it has led for a long lease. */
+/** When the first catalog becomes the leader, and when it is re-elected: just before one long lease has passed. */
 const electedMs = 700;
 const againMs = electedMs + longMs - 100;
 const syncMs = 40;
 
 /**
- * Several catalogs, of which one is elected again when it would forget longer leases than its own:
+ * A plan in which a catalog is re-elected just when it would discard its record of leases longer than its own.
  *
- * 1. The second one grants long leases. The first one takes over, and would forget them once they are over.
- * 2. Before that the second one leads again and grants new ones, then a frontend with such a lease is cut off.
- * 3. The first one is elected again. Over slow disks it takes a moment until it is serving as leader, and in it the time of 1 is up.
- * 4. The third one takes over, and has to wait for the lease of 2 as well.
+ * 1. Catalog 2 grants long leases. Catalog 1 takes over, and would discard the record once they have expired.
+ *
+ * 2. Before then, catalog 2 leads again and grants new leases. A frontend with such a lease is partitioned.
+ *
+ * 3. Catalog 1 is re-elected. Slow disks delay its start as leader, and the timer from step 1 fires meanwhile.
+ *
+ * 4. Catalog 3 takes over, and must still wait for the lease from step 2.
  */
 export function electedAgain(seed: number): OrderPlan {
   const random = new Prng(seed);
@@ -31,7 +34,7 @@ export function electedAgain(seed: number): OrderPlan {
     group: calmGroup,
     keys: keysOfADay,
     standBys: { leaseMs: { [first]: shortMs, [second]: longMs, [third]: shortMs } },
-    // Somebody comes all the time, and looks before ordering: so caches are filled while orders wait.
+    // Shoppers arrive continuously and read before they order, so caches are filled while orders wait.
     shoppers: { wishes: Array.from({ length: 16 }, () => drawWishes(random, 2)), pauseMsMax: 1_400, impatience: 0 },
     faultsMs: 3_500,
     faults: [

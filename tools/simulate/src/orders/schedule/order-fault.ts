@@ -1,12 +1,12 @@
 import type { LinkConditions } from '../network/network.js';
 
 /**
- * A process by its name, or `leader`: the replica that leads when the fault strikes (the first one while none does), or
- * `serving catalog` (in earlier replay files: `catalog in office`).
+ * A process name, `leader` or `serving catalog` (`catalog in office` in older replay files). `leader` is the replica
+ * that leads when the fault is injected, or the first replica if none does.
  */
 export type Victim = string;
 
-/** One fault, complete: nothing about it is drawn any more when it strikes. Times are virtual milliseconds. */
+/** One fault with all of its random choices already made. Times are virtual milliseconds. */
 export type OrderFault =
   | { readonly kind: 'kill leader'; readonly downMs: number }
   | { readonly kind: 'kill replica'; readonly victim: Victim; readonly downMs: number }
@@ -17,8 +17,8 @@ export type OrderFault =
   | { readonly kind: 'cut'; readonly from: Victim; readonly to: Victim; readonly forMs: number }
   | { readonly kind: 'cut one way'; readonly from: Victim; readonly to: Victim; readonly forMs: number }
   /**
-   * Connections that `from` opens to `to` (`replicas`: to every other one) are refused at once, and those that are open are
-   * reset. `isMutual`: likewise the other way round.
+   * Refuses new connections from `from` to `to`, and resets the open ones. `replicas` means all other replicas. With
+   * `isMutual`, the same applies in the other direction.
    */
   | {
       readonly kind: 'refuse';
@@ -30,23 +30,23 @@ export type OrderFault =
   | { readonly kind: 'isolate'; readonly victim: Victim; readonly forMs: number }
   /** Loss, delay, repetition and reordering on every link, until the next change or the end. */
   | { readonly kind: 'bad links'; readonly conditions: LinkConditions }
-  /** Nothing is lost, but much comes twice and late. */
+  /** No message is lost, but many are duplicated and delayed. */
   | { readonly kind: 'echoes'; readonly conditions: LinkConditions }
-  /** A debit call that some leader has sent arrives once more: `which` of them, as a share of those sent so far. */
+  /** Delivers an earlier debit request again. `which`, from 0 to 1, selects among those sent so far. */
   | { readonly kind: 'old debits'; readonly which: number }
-  /** The wall clock then shows the true time and so many hours more. */
+  /** Sets the wall clock to the true time plus `hours`. */
   | { readonly kind: 'clock jump'; readonly victim: Victim; readonly hours: number }
-  /** Leadership is handed over as at a shutdown; without a name, to the best successor. */
+  /** Transfers leadership as a shutdown does. Without `to`, the best successor is chosen. */
   | { readonly kind: 'hand over'; readonly to?: string }
-  /** The same at the catalog serving as leader, where there are several. */
+  /** Transfers the leadership of the catalog group, if there are several catalogs. */
   | { readonly kind: 'hand the catalog over'; readonly to?: string }
   | { readonly kind: 'slow disk'; readonly victim: Victim; readonly syncMs: number; readonly forMs: number }
-  /** The next sync reports an error, which ends the process. `isWritten`: the batch is on the disk all the same. */
+  /** The next sync fails, which ends the process. With `isWritten`, the batch reaches the disk anyway. */
   | { readonly kind: 'sync error'; readonly victim: Victim; readonly isWritten: boolean; readonly downMs: number }
   | { readonly kind: 'disk full'; readonly victim: Victim; readonly forMs: number }
   /** Replaces a replica's disk by an empty one, unless the group could not survive that. */
   | { readonly kind: 'lost store'; readonly victim: Victim; readonly downMs: number }
-  /** A change of the group at its leader; what the group refuses is not done. */
+  /** A membership change at the leader. A rejected change is skipped. */
   | { readonly kind: 'add learner'; readonly member: string }
   | { readonly kind: 'promote'; readonly member: string }
   | { readonly kind: 'demote'; readonly member: string }
@@ -57,12 +57,12 @@ export type OrderFaultKind = OrderFault['kind'];
 export type MembershipFaultKind = 'add learner' | 'promote' | 'demote' | 'remove';
 
 export interface TimedOrderFault {
-  /** Since the shoppers came. */
+  /** The time since the shoppers started. */
   readonly atMs: number;
   readonly fault: OrderFault;
 }
 
-/** One line for people. */
+/** Describes a fault in one line. */
 export function describeOrderFault({ atMs, fault }: TimedOrderFault): string {
   const { kind, ...about } = fault;
   const details = Object.entries(about).map(([name, value]) => `${name} ${JSON.stringify(value)}`);

@@ -3,7 +3,7 @@ import type { ProtocolPoint } from '../store/protocol-points.js';
 import type { StoreEvent } from '../store/store-events.js';
 import type { OrderFaultKind } from './order-fault.js';
 
-/** What happened in one schedule. Equal for equal plans. */
+/** The statistics of one schedule, which are equal for equal plans. */
 export interface OrderReport {
   readonly seed: number;
   readonly traceDigest: string;
@@ -12,9 +12,9 @@ export interface OrderReport {
   readonly placed: number;
   readonly refused: number;
   readonly reads: number;
-  /** Asks for an order that got no final answer. */
+  /** The number of order requests that got no definite response. */
   readonly unanswered: number;
-  /** Faults that struck. */
+  /** How many faults of each kind were injected. */
   readonly faults: ReadonlyMap<OrderFaultKind, number>;
   readonly points: ReadonlyMap<ProtocolPoint, number>;
   readonly happened: ReadonlyMap<StoreEvent, number>;
@@ -23,15 +23,15 @@ export interface OrderReport {
 export interface OrderFailure {
   readonly rule: OrderRule;
   readonly detail: string;
-  /** Since the shoppers came, virtual ms. */
+  /** Virtual ms since the shoppers started. */
   readonly atMs: number;
 }
 
-/** What became of one schedule, and how. */
+/** The result of one schedule. */
 export interface PlanOutcome {
   readonly report: OrderReport;
-  /** Undefined: every rule held. */
+  /** Undefined if every guarantee held. */
   readonly failure: OrderFailure | undefined;
-  /** What led there, a line each; only when asked for. */
+  /** The events of the run, one per line. Empty unless they were requested. */
   readonly sequence: readonly string[];
 }

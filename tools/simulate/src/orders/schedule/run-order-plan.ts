@@ -9,12 +9,12 @@ import { withVirtualGlobals } from '../../world/virtual-globals.js';
 import type { PlanOutcome } from './plan-outcome.js';
 import type { OrderPlan } from './order-plan.js';
 
-/** How long everything may take once all has healed, virtual ms: a liveness promise of the whole store. */
+/** The liveness bound: how long the store may take to recover after all faults have healed, in virtual ms. */
 export const recoveryMsMax = 60_000;
 
 const startMsMax = 2_000;
 
-/** Runs one plan: shoppers under faults, then everything heals, comes to rest and is checked. */
+/** Runs the shoppers under the plan's faults, heals the faults, waits until the store is idle, and checks it. */
 export async function runOrderPlan(
   plan: OrderPlan,
   { record = false, recorder }: RunOptions = {},
@@ -76,7 +76,7 @@ export async function runOrderPlan(
   });
 }
 
-/** Checks, after the last fault, that every shopper gets an answer, no order stays open, and everything adds up. */
+/** Checks that after the last fault every shopper gets a response, no order stays open, and all invariants hold. */
 export async function comeToRest(store: Store, shoppers: Shoppers): Promise<void> {
   const { world } = store;
   world.trace('healed');
@@ -89,7 +89,7 @@ export async function comeToRest(store: Store, shoppers: Shoppers): Promise<void
     );
   let isVerified = false;
   world.schedule(world.now, 'verify', () => void shoppers.verify().then(() => (isVerified = true)), shoppers.process);
-  // Leadership may still change while they compare, for a higher priority.
+  // A replica with a higher priority may still take over while the shoppers verify their orders.
   await world.runUntil(world.now + recoveryMsMax, () => isVerified && isAtRest(store));
   if (world.violations.length > 0) return;
   if (!isVerified) return world.violate('Liveness', 'the shoppers cannot compare their orders');

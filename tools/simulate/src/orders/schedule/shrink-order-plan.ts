@@ -5,16 +5,16 @@ import { shrinkList } from '../../campaign/shrink-list.js';
 export interface ShrunkOrderPlan {
   readonly plan: OrderPlan;
   readonly outcome: PlanOutcome;
-  /** How many plans were run to get there. */
+  /** How many plans were run while shrinking. */
   readonly runs: number;
 }
 
 export type RunPlan = (plan: OrderPlan) => Promise<PlanOutcome>;
 
 /**
- * Makes a failing plan smaller while it still breaks the same rule: fewer faults, less time, fewer shoppers and orders.
+ * Shrinks a failing plan as long as it violates the same guarantee, by removing faults, time, shoppers and orders.
  *
- * @throws RangeError when the plan does not fail
+ * @throws RangeError if the plan does not fail
  */
 export async function shrinkOrderPlan(
   plan: OrderPlan,
@@ -49,7 +49,7 @@ class Shrinking {
     await this.cutTail();
   }
 
-  /** Nothing after the failure can have caused it, and when it comes at rest the faults need no more time. */
+  /** Removes the faults after the failure, which cannot have caused it, and shortens the fault period. */
   private async cutTail(): Promise<void> {
     const { plan, outcome } = this;
     const faults = plan.faults.filter(({ atMs }) => atMs <= (outcome.failure?.atMs ?? Infinity));

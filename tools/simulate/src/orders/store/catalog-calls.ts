@@ -21,7 +21,7 @@ interface CallOptions {
   readonly signal?: AbortSignal;
 }
 
-/** The order replica's way to the catalog, over the simulated network. */
+/** The order replica's catalog client, on the simulated network. */
 export class CatalogCalls extends CatalogClient {
   private readonly way: CatalogWay;
 

@@ -8,11 +8,11 @@ import type { Catalog } from './catalog.js';
 import { type FoundGroup, groupDirectory } from './group-directory.js';
 import type { Store } from './store.js';
 
-/** What a catalog answers that does not lead: 421. */
+/** The response of a catalog that is not the leader (HTTP 421). */
 export const misdirected = { kind: 'misdirected' } as const;
 export type Misdirected = typeof misdirected;
 
-/** A call whose answer is a value: nothing is written as text here. */
+/** A call to the catalog whose response is passed as a value, without serialization. */
 export interface CatalogQuestion<T> {
   /** `METHOD /path`. */
   readonly what: string;
@@ -25,11 +25,14 @@ export interface CatalogQuestion<T> {
 type AskedCall = TransportCall & Pick<CatalogQuestion<unknown>, 'serve'>;
 type GivenAnswer = TransportAnswer & { readonly value: unknown };
 
-/** The way from one process to the only catalog, or to whichever of several leads: then over the store's own transport. */
+/**
+ * Connects one process to the catalog. If there are several catalogs, it finds their leader with the store's real
+ * transport.
+ */
 export class CatalogWay {
   private readonly directory: LeaderDirectory | undefined;
   private readonly group: CatalogGroupTransport | undefined;
-  /** While none is known, the last one may only have been slow. */
+  /** The last known leader. It is kept while no leader is known, because it may only have been slow. */
   private leading = 'catalog';
 
   constructor(
@@ -55,7 +58,7 @@ export class CatalogWay {
     });
   }
 
-  /** Watches who leads. */
+  /** Starts tracking the leader. */
   start(): void {
     this.directory?.start();
   }
@@ -73,7 +76,7 @@ export class CatalogWay {
     return ((await group.request(call)) as GivenAnswer).value as T;
   }
 
-  /** A call for leases: where they came from last, whoever leads now. */
+  /** Sends a lease request to the last known leader, even if it has since been deposed. */
   callLeading(call: HttpCall): Promise<HttpAnswer> {
     const { store, from, leading } = this;
     const catalog = store.catalogNamed(leading);

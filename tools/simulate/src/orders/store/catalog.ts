@@ -47,7 +47,7 @@ import type { Service } from './service.js';
 import type { Store } from './store.js';
 import { timing } from './timing.js';
 
-/** What a product that is out of stock is filled up to. */
+/** The level to which a sold-out product is restocked. */
 const restockLevel = 6;
 
 class WatchedStock extends StockStateMachine {
@@ -64,7 +64,7 @@ class WatchedStock extends StockStateMachine {
   }
 }
 
-/** What the catalog's modules put together, and nothing of its own. */
+/** The objects that the catalog's modules would create. The simulation adds no logic of its own. */
 interface Run {
   readonly machine: StockStateMachine;
   readonly hosted: Hosted;
@@ -81,9 +81,11 @@ interface Run {
 }
 
 /**
- * A catalog: a member of its group, by default the only one, and on it the same opening, debits, restocking and reads that
- * its process runs. Each life has one of two settings for the lease, so that a restart may have to wait for a longer one
- * than its own; stand-bys have settings of their own, as while a setting is changed on one after the other.
+ * One catalog process: a member of the catalog group, by default the only one. It runs the real code for opening,
+ * debits, restocking and reads.
+ *
+ * Each incarnation has one of two lease settings, so that a restart may have to wait for a longer lease than its own.
+ * Standbys have their own settings, as during a rolling configuration change.
  */
 export class Catalog implements Service {
   readonly process: VirtualProcess;
@@ -108,7 +110,7 @@ export class Catalog implements Service {
     return this.raft === undefined ? 0 : (this.run?.hosted.log.commitIndex ?? 0);
   }
 
-  /** The core's own view; undefined while it is not open. */
+  /** The state of the Raft core. Undefined until the group is open. */
   get raft(): NonNullable<Hosted['group']['replica']>['status'] {
     return this.run?.hosted.group.replica?.status;
   }
@@ -117,7 +119,7 @@ export class Catalog implements Service {
     return this.run?.epoch.isOpen === true;
   }
 
-  /** Of the epoch that it is open in; 0 while it is not. */
+  /** The epoch in which this catalog is serving, or 0 if it is not. */
   get epoch(): number {
     return this.run?.epoch.current ?? 0;
   }
@@ -255,7 +257,7 @@ export class Catalog implements Service {
     });
   }
 
-  /** What a catalog says that does not serve as leader: another one may be, where there is one. */
+  /** The response of a catalog that is not serving. If there are other catalogs, it directs the caller to them. */
   private get notOpen(): Unavailable | Misdirected {
     return this.store.hasStandBys ? misdirected : starting;
   }
@@ -270,7 +272,7 @@ export class Catalog implements Service {
     }
   }
 
-  /** Whether a quorum says that this one leads, where there are others; asked before stock is shown and a lease renewed. */
+  /** Confirms leadership with a quorum. With several catalogs, this precedes every stock read and lease renewal. */
   private async isConfirmed(): Promise<boolean> {
     try {
       await this.run?.leadership.confirm();
@@ -317,20 +319,20 @@ export class Catalog implements Service {
     return this.run?.hosted.group.status();
   }
 
-  /** `POST /leader/nominations`; why it is not followed, or undefined. */
+  /** `POST /leader/nominations`. Returns the reason for a rejection, or undefined. */
   nominated(nomination: { readonly observedTerm: number; readonly nominee: string }): string | undefined {
     const { run } = this;
     return run?.hosted.group.replica?.status === undefined ? 'starting' : run.hosted.group.nominated(nomination);
   }
 
-  /** Hands leadership over as a shutdown does, and goes on living. */
+  /** Transfers leadership as a shutdown does, but keeps running. */
   transferLeadership(to?: string): void {
     this.run?.hosted.election
       .transferLeadership(to)
       .catch((error: unknown) => this.store.world.note(() => `${this.name} hands nothing over: ${String(error)}`));
   }
 
-  /** The stock of the scenario; the catalog's process reads a file instead. */
+  /** Returns the plan's initial stock. The real catalog reads it from a file. */
   private async initialStock(): Promise<readonly InitialProduct[]> {
     return Object.entries(this.store.options.stock).map(([name, quantity]) => ({ name, quantity, priceCents: 100 }));
   }
@@ -349,7 +351,7 @@ export class Catalog implements Service {
     });
   }
 
-  /** One round of the timer. */
+  /** Runs one restock round. */
   private async restock(): Promise<void> {
     const { life } = this.process;
     const round = await this.run?.restock.round(restockLevel);
@@ -360,7 +362,7 @@ export class Catalog implements Service {
       this.store.world.violate('No Crash', `the catalog cannot restock: ${String(error)}`);
   }
 
-  /** A log that tells when a command is about to be proposed, and when it is committed. */
+  /** Wraps the log to report when a command is about to be proposed and when it is committed. */
   private watched(
     log: ReplicatedLog<StockCommand, StockResult>,
     {

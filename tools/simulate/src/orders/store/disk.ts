@@ -8,13 +8,13 @@ type PersistBatch = Parameters<LogStore['append']>[0];
 
 /** A sync that will report an error, which ends the process. */
 export interface SyncError {
-  /** Whether the batch reached the disk all the same: nobody can know. */
+  /** Whether the batch reached the disk anyway. The process cannot know this. */
   readonly isWritten: boolean;
-  /** The process must end now, and comes back when it is started again. */
+  /** Called when the process must exit. It is restarted later. */
   readonly ended: () => void;
 }
 
-/** What one life of a process hears of its disk. */
+/** The disk events that one incarnation of a process receives. */
 export interface DiskListener {
   readonly written?: (batch: PersistBatch) => void;
   readonly condition: (condition: StoreCondition) => void;
@@ -22,9 +22,12 @@ export interface DiskListener {
 
 const spacePollMs = 20;
 
-/** A process's disk: it outlives the process, loses what was not synced, and can be slow, full, broken or replaced. */
+/**
+ * A simulated disk. It outlives its process, loses unsynced writes in a crash, and can be slow, full, faulty or
+ * replaced.
+ */
 export class Disk {
-  /** The failed sync of this life, after which the process must end; that is no bug. */
+  /** The sync failure in this incarnation, if any. It makes an exit of the process expected. */
   failure: SyncError | undefined;
   private readonly log: MemoryLogStore;
   private syncMs: number = timing.fsyncMs;
@@ -42,12 +45,12 @@ export class Disk {
     });
   }
 
-  /** Which store of its member this is; 0: the first. Also while it is closed. */
+  /** The id of the member's current store, which is 0 for the first. It is also available while the store is closed. */
   get storeId(): number {
     return this.isReplaced ? Number.NaN : (this.log.durableState().storeId ?? 0);
   }
 
-  /** The term that it would start with now. */
+  /** The term that the member would start with now. */
   get term(): number {
     return this.log.durableState().hardState.term;
   }
@@ -60,7 +63,7 @@ export class Disk {
     return this.fullUntil > this.process.world.now;
   }
 
-  /** The store of the life that begins now. */
+  /** Creates the log store for a new incarnation. */
   store(listener: DiskListener): LogStore {
     const { process, log } = this;
     const { life } = process;
@@ -70,7 +73,7 @@ export class Disk {
       open: async () => {
         const stored = await log.open();
         if (!this.isReplaced) return stored;
-        // Like a store that was damaged and set aside: the new one knows that it replaces a lost one.
+        // As after a damaged store was set aside, the new store knows that it replaces a lost one.
         const storeId = await log.identify();
         this.isReplaced = false;
         return { ...stored, storeId };
@@ -81,13 +84,13 @@ export class Disk {
     };
   }
 
-  /** The process is gone, and with it what was not synced. */
+  /** Discards the writes that were not synced. */
   crash(): void {
     this.log.crash();
     this.listener = undefined;
   }
 
-  /** Every sync takes so much longer. */
+  /** Adds `syncMs` to every sync for the next `forMs`. */
   slowDown({ syncMs, forMs }: { readonly syncMs: number; readonly forMs: number }): void {
     this.syncMs = syncMs;
     this.slowUntil = this.process.world.now + forMs;
@@ -101,7 +104,7 @@ export class Disk {
     this.syncError = error;
   }
 
-  /** Another disk is in its place, an empty one. To be called while no process runs on it. */
+  /** Replaces the disk with an empty one. Call this only while its process is down. */
   replace(): void {
     this.log.wipe();
     this.isReplaced = true;

@@ -29,7 +29,7 @@ export type ReadAnswer =
   | { readonly kind: 'absent' }
   | { readonly kind: 'unavailable' };
 
-/** What an answer may take beyond its deadline. */
+/** How long after its deadline a response may arrive. */
 const answerSlackMs = 20;
 
 interface Run {
@@ -97,7 +97,7 @@ export class Frontend implements Service {
     return this.run?.cache.explain(productKey(product)).version?.sequence;
   }
 
-  /** The owner's DELETE. */
+  /** Handles a DELETE request from the catalog. */
   invalidated(call: HttpCall): HttpAnswer {
     const { run, store, name } = this;
     store.points.reach('DELETE arrived', name);
@@ -112,7 +112,7 @@ export class Frontend implements Service {
       const seen = await run.cache.fetch<ProductSeen>(productKey(product), () => this.load(run.catalog, product));
       return seen === undefined ? { kind: 'absent' } : { kind: 'product', seen };
     } catch {
-      // The catalog was not reached, in time: the shopper gets a 503.
+      // The catalog could not be reached in time, so the shopper gets a 503.
       return { kind: 'unavailable' };
     }
   }
@@ -129,14 +129,14 @@ export class Frontend implements Service {
     return outcome;
   }
 
-  /** Breaks the run when an order has no answer by its deadline, whatever fails. */
+  /** Reports a violation if an order gets no response by its deadline, regardless of faults. */
   private expectAnswer(key: string): () => void {
     const { process, store, name } = this;
     let isAnswered = false;
     const check = (): void => {
       if (!isAnswered) store.world.violate('Liveness', `${name} has not answered the order of ${key} by its deadline`);
     };
-    // In two steps: after a pause everything that was due in it comes at once.
+    // Wait in two steps, because after a pause all overdue timers fire at the same moment.
     process.after(timing.orderDeadlineMs + answerSlackMs / 2, () => void process.after(answerSlackMs / 2, check));
     return () => {
       isAnswered = true;

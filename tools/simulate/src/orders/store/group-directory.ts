@@ -5,11 +5,11 @@ import type { VirtualProcess } from '../../world/virtual-process.js';
 import { memberOptions } from './group-host.js';
 import type { Store } from './store.js';
 
-/** What a member of a group answers to directories; undefined: it is starting. */
+/** A group member as the leader directory queries it. Its status is undefined while it starts. */
 export interface AskedMember {
   readonly process: VirtualProcess;
   status(): ReplicaStatus | undefined;
-  /** Why it does not follow the nomination. */
+  /** Returns the reason why the nomination is rejected, or undefined. */
   nominated(nomination: { readonly observedTerm: number; readonly nominee: string }): string | undefined;
 }
 
@@ -21,7 +21,7 @@ export interface FoundGroup {
   readonly attemptTimeoutMs: number;
 }
 
-/** The package's own directory of a group, in one process, over the simulated network. */
+/** Creates the package's real leader directory for one process, on the simulated network. */
 export function groupDirectory(store: Store, process: VirtualProcess, found: FoundGroup): LeaderDirectory {
   const { find, members, ...options } = found;
   const ask = <T>(id: string, what: string, deadlineMs: number, serve: (member: AskedMember) => T): Promise<T> => {
@@ -51,7 +51,7 @@ export function groupDirectory(store: Store, process: VirtualProcess, found: Fou
         return { kind: 'failed', why: (error as Error).message };
       }
     },
-    // Believed by nobody: the member compares it with what it knows itself.
+    // Hints are only advisory: a member checks them against its own state.
     hint: () => Promise.resolve(undefined),
     close: () => Promise.resolve(),
   };

@@ -22,8 +22,8 @@ import type { Clock } from '@quorumkit/leader/internal';
 import type { GroupTuning } from './group-tuning.js';
 
 /**
- * `bare`: the hosted group of the package, without Nest around it. `module`: the whole `LeaderModule` in an application
- * of its own, with nothing replaced but clock, transport, log store and randomness.
+ * `bare` runs the package's hosted group without Nest. `module` runs the whole `LeaderModule` in its own application,
+ * and replaces only the clock, the transport, the log store and randomness.
  */
 export type HostKind = 'bare' | 'module';
 
@@ -32,7 +32,7 @@ export interface HostedBy {
   readonly group: string;
   readonly nodeId: string;
   readonly members: readonly { readonly id: string; readonly priority: number }[];
-  /** This process, when it is not one of the first members. */
+  /** Describes this process if it is not an initial member. */
   readonly joining?: { readonly id: string; readonly priority: number } | undefined;
   readonly clock: Clock;
   readonly store: LogStore;
@@ -42,11 +42,11 @@ export interface HostedBy {
   readonly stateMachine: StateMachine;
   readonly elected: (fence: Fence, signal: AbortSignal) => void | Promise<void>;
   readonly deposed: () => void | Promise<void>;
-  /** The replica cannot keep its promises any more: its process ends. */
+  /** Called when the replica can no longer operate safely and its process must exit. */
   readonly fatal: (error: Error) => void;
 }
 
-/** A member of a group at work, however it is hosted. */
+/** A running group member, however it is hosted. */
 export interface Hosted {
   readonly group: HostedGroup;
   readonly election: Election;
@@ -76,7 +76,7 @@ function optionsOf({ group, nodeId, members, joining, clock, store, transport, s
   };
 }
 
-/** The address leads nowhere: the simulation carries the messages. */
+/** The address is a placeholder, because the simulation carries the messages. */
 export function memberOptions<M extends { readonly id: string; readonly priority: number }>(
   member: M,
 ): M & { readonly url: string } {
@@ -123,9 +123,9 @@ async function hostModule(hosting: HostedBy, before: (hosted: Hosted) => void): 
 }
 
 /**
- * Nest takes ids from a supply that several applications share, and draws a new one with `Math.random` when it is used up.
- * Each application begins with a new one: otherwise earlier runs would decide which process draws it, and so what that
- * process draws afterwards.
+ * Nest takes ids from a pool that all applications share, and refills it with `Math.random`. Each application starts
+ * with a fresh pool. Otherwise, earlier runs would determine which process refills it, and so change that process's
+ * later random numbers.
  */
 function renewIdsOfNest(): void {
   const { random } = Math;
@@ -134,13 +134,13 @@ function renewIdsOfNest(): void {
     isRenewed = true;
     return random();
   };
-  // A supply lasts for fewer than 1000 ids.
+  // A pool has fewer than 1000 ids.
   for (let taken = 0; taken < 1000 && !isRenewed; taken++) randomStringGenerator();
   Math.random = random;
 }
 
 function machineProvider({ group, stateMachine }: HostedBy): Provider {
-  // What marks a state machine is its class; here the object is there already.
+  // The module discovers a state machine by its decorated class, so this class wraps the existing object.
   class SimulatedMachine implements StateMachine {
     readonly commands = stateMachine.commands ?? 0;
     apply = stateMachine.apply.bind(stateMachine);

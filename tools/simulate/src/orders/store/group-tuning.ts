@@ -1,6 +1,6 @@
 import type { GroupLimits, RaftTuning } from '@quorumkit/leader/internal';
 
-/** Timeouts and limits of one replicated group, ms where nothing else is said. */
+/** The timeouts and limits of one replicated group. Times are in ms. */
 export interface GroupTuning {
   readonly heartbeatMs: number;
   readonly electionTimeoutMs: readonly [number, number];
@@ -10,14 +10,20 @@ export interface GroupTuning {
 
 /** The order group of one schedule. */
 export interface OrderGroupPlan {
-  /** The priority of each first member. */
+  /** The priority of each initial member. */
   readonly priorities: readonly number[];
-  /** A fourth replica that runs and belongs to the group when a fault adds it; its priority then. Absent: there is none. */
+  /**
+   * The priority of a fourth replica, which runs from the start and joins when a fault adds it. If absent, there is no
+   * such replica.
+   */
   readonly sparePriority?: number;
   readonly tuning: GroupTuning;
 }
 
-/** The store's timing, in about the same proportions. The deadline is short, so that proposals are repeated under way. */
+/**
+ * Timing in about the same proportions as in the real store. The deadline is short, so that proposals are retried while
+ * in flight.
+ */
 export const calmTuning: GroupTuning = {
   heartbeatMs: 100,
   electionTimeoutMs: [400, 800],

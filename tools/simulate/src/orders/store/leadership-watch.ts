@@ -3,10 +3,10 @@ import type { OrderReplica } from './order-replica.js';
 import { spareName } from './process-names.js';
 import type { Store } from './store.js';
 
-/** Sees why leadership leaves one replica, from outside. */
+/** Observes one replica to determine why it gives up leadership. */
 export class LeadershipWatch {
   private isAskedTo = false;
-  /** The replica that leadership was being handed to, when this one last looked. */
+  /** The target of the leadership transfer at the last state change. */
   private successor: string | undefined;
 
   constructor(
@@ -27,7 +27,7 @@ export class LeadershipWatch {
     });
   }
 
-  /** Hands leadership over on request, as at a shutdown. */
+  /** Requests a leadership transfer, as a shutdown does. */
   handOver(election: Election, to: string | undefined): void {
     this.isAskedTo = true;
     election
@@ -46,7 +46,9 @@ export class LeadershipWatch {
     store.makingWay = undefined;
   }
 
-  /** Counts a hand-over that the replica began: for a slow or full disk, its removal, or a higher priority. */
+  /**
+   * Classifies a transfer that the replica started itself: for a slow or full disk, its removal, or a higher priority.
+   */
   private makesWay(successor: string, term: number): void {
     const { store, replica } = this;
     const { disk, raft, name } = replica;

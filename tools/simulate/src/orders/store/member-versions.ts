@@ -4,7 +4,7 @@ import type { VirtualProcess } from '../../world/virtual-process.js';
 import type { Hosted } from './group-host.js';
 import type { Store } from './store.js';
 
-/** The version of a member's log; the other members are asked over the simulated network. */
+/** Creates the tracker of a member's log version, which queries the other members over the simulated network. */
 export function logVersionOf(store: Store, from: VirtualProcess, { group, log }: Hosted): LogVersion {
   const ask = async (id: string): Promise<{ readonly id: string; readonly commands: number | undefined }> => {
     const { process: to } = store.service(id);

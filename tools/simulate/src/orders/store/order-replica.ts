@@ -30,7 +30,7 @@ import type { Store } from './store.js';
 import { timing } from './timing.js';
 import { TwoRounds } from './two-rounds.js';
 
-/** The ledger, with an observer of what is applied. */
+/** The order state machine, with an observer for applied entries. */
 class WatchedLedger extends OrderStateMachine {
   override readonly ledger: OrderLedger;
   onApplied: (entry: CommittedEntry<OrderCommand>, result: OrderCommandResult) => void = () => undefined;
@@ -50,7 +50,7 @@ class WatchedLedger extends OrderStateMachine {
   }
 }
 
-/** The log, with the points of the protocol at which its user can be hit. */
+/** The replicated log, instrumented with the protocol points at which faults can be injected. */
 class PointedLog extends ReplicatedLog<OrderCommand, OrderCommandResult> {
   constructor(
     private readonly real: ReplicatedLog<OrderCommand, OrderCommandResult>,
@@ -89,13 +89,13 @@ class PointedLog extends ReplicatedLog<OrderCommand, OrderCommandResult> {
 
 const pointNames = { intent: 'intent', outcomes: 'outcome', sales: 'record' } as const;
 
-/** What one life of a replica holds in memory: the protocol's own classes around a hosted group. */
+/** The in-memory state of one incarnation of a replica: the real protocol classes around a hosted group. */
 interface Run {
   readonly hosted: Hosted;
   readonly machine: OrderStateMachine;
   readonly service: OrderService;
   readonly beginTwoRounds: (term: number) => TwoRounds;
-  /** In place of the service, while this replica leads as one of the release before in a log without sales. */
+  /** Replaces the service while this replica leads on the previous release and the log has no sales. */
   twoRounds?: TwoRounds | undefined;
 }
 
@@ -127,7 +127,7 @@ export class OrderReplica implements Service {
     return this.raft === undefined ? 0 : (this.run?.hosted.log.commitIndex ?? 0);
   }
 
-  /** The core's own view; undefined while it is not open. */
+  /** The state of the Raft core. Undefined until the group is open. */
   get raft(): NonNullable<Hosted['group']['replica']>['status'] {
     return this.run?.hosted.group.replica?.status;
   }
@@ -207,7 +207,7 @@ export class OrderReplica implements Service {
     this.run = undefined;
   }
 
-  /** Whether this leader works on orders that the log does not have, or does not know yet what an earlier one has sold. */
+  /** Whether this leader has orders that are not yet in the log, or does not yet know what its predecessor sold. */
   get hasUnrecordedOrders(): boolean {
     return this.run === undefined || this.run.service.leadership.unrecordedCount > 0;
   }
@@ -239,19 +239,19 @@ export class OrderReplica implements Service {
     return this.run?.hosted.group.status();
   }
 
-  /** `POST /leader/nominations`; why it is not followed, or undefined. */
+  /** `POST /leader/nominations`. Returns the reason for a rejection, or undefined. */
   nominated(nomination: { readonly observedTerm: number; readonly nominee: string }): string | undefined {
     const { run } = this;
     return run?.hosted.group.replica?.status === undefined ? 'starting' : run.hosted.group.nominated(nomination);
   }
 
-  /** Hands leadership over as a shutdown does, and goes on living. */
+  /** Transfers leadership as a shutdown does, but keeps running. */
   transferLeadership(to?: string): void {
     const { run } = this;
     if (run !== undefined) this.leadership.handOver(run.hosted.election, to);
   }
 
-  /** Changes who belongs to the group. Rejects with the package's errors. */
+  /** Changes the group's membership. Rejects with the package's errors. */
   async changeMembers(kind: 'addLearner' | 'promote' | 'demote' | 'remove', id: string): Promise<void> {
     const { membership } = this.run?.hosted.group ?? {};
     if (membership === undefined) throw new NotLeaderError(this.name, undefined, 0);
@@ -280,7 +280,7 @@ export class OrderReplica implements Service {
     await run.service.leadership.leave();
   }
 
-  /** Sees what becomes durable on this replica while another one leads. */
+  /** Observes what becomes durable on this replica while it is a follower. */
   private diskListener(): DiskListener {
     const { store, name } = this;
     return {

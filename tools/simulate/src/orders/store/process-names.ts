@@ -1,4 +1,4 @@
-/** The first one is the only one, where the catalog has no stand-bys. */
+/** Without standbys, only the first name is used. */
 export const catalogNames = ['catalog', 'catalog-2', 'catalog-3'] as const;
 
 export const replicaNames = ['order-1', 'order-2', 'order-3'] as const;

@@ -1,6 +1,9 @@
 /**
- * Every point of an order's way at which a process can be hit, in the order of the way. `where` is the process that
- * is at the point. There are two ways: `sales` in one round, and `intents` in two, which the release before takes in a log without sales (`TwoRounds`).
+ * Every point on an order's request path at which a fault can be injected, in order. `where` is the process that
+ * reaches the point.
+ *
+ * There are two paths. `sales` takes one round. `intents` takes two, and is used by the previous release while the log
+ * has no sales (see `TwoRounds`).
  */
 export const protocolPoints = [
   { name: 'order arrived at frontend', where: 'frontend' },
@@ -46,14 +49,14 @@ export const protocolPoints = [
 
 export type ProtocolPoint = (typeof protocolPoints)[number]['name'];
 
-/** The points whose name fits, or their earlier one. */
+/** Returns the points whose current or former name matches. */
 export function pointsCalled(fits: (name: string) => boolean): readonly ProtocolPoint[] {
   return protocolPoints
     .filter((point) => fits(point.name) || ('alias' in point && fits(point.alias)))
     .map(({ name }) => name);
 }
 
-/** Points that only orders in two rounds come by. */
+/** The points that only two-round orders reach. */
 export const pointsOfIntents: ReadonlySet<ProtocolPoint> = new Set(
   protocolPoints.flatMap((point) => ('way' in point ? [point.name] : [])),
 );
@@ -63,7 +66,7 @@ export type PointWatcher = (point: ProtocolPoint, at: string) => void;
 /** Counts how often each point was reached, and lets a directed run act there. */
 export class PointLog {
   readonly counts = new Map<ProtocolPoint, number>();
-  /** Called at the point, in the process that is there, before it goes on. */
+  /** Called synchronously in the process that reaches the point. */
   watch: PointWatcher = () => undefined;
 
   reach(point: ProtocolPoint, at: string): void {

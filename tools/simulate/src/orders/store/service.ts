@@ -3,8 +3,8 @@ import type { VirtualProcess } from '../../world/virtual-process.js';
 /** One of the store's processes. */
 export interface Service {
   readonly process: VirtualProcess;
-  /** A new life begins; runs inside the process. */
+  /** Starts a new incarnation. Runs inside the process. */
   begin(): void;
-  /** The life ends as by kill -9: what was not durable is lost. Runs outside. */
+  /** Ends the incarnation as `kill -9` does, losing everything that was not durable. Runs outside the process. */
   lose(): void;
 }

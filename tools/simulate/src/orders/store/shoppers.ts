@@ -7,39 +7,39 @@ import { type Prng } from '../../world/prng.js';
 import type { Frontend } from './frontend.js';
 import type { Store } from './store.js';
 
-/** What a shopper wants under one key. */
+/** The order that a shopper wants to place under one idempotency key. */
 export type Wish = OrderRequest;
 
-/** What the shopper was told, finally. */
+/** The definite response that a shopper received. */
 export type Told =
   { readonly kind: 'placed'; readonly number: number } | { readonly kind: 'refused'; readonly why: string };
 
 /** A shopper's own record of one order. */
 export interface OrderRecord {
   readonly wish: Wish;
-  /** Undefined while there is no final answer, or when the shopper walked away without one. */
+  /** Undefined until there is a definite response, or if the shopper gave up without one. */
   told: Told | undefined;
-  /** Every answer so far said that nothing was placed. */
+  /** Whether every response so far guaranteed that nothing was placed. */
   nothingPlaced: boolean;
   walkedAway: boolean;
 }
 
 const callDeadlineMs = 4_000;
 
-/** A request may still come to something so long after its shopper has sent it. */
+/** A request can still take effect this long after the shopper sent it. */
 const lateMsMax = 8_000;
 
-/** Share of the shoppers who leave after they were told that nothing was placed. */
+/** The share of shoppers that give up after a response that nothing was placed. */
 const gaveUpShare = 0.3;
 
-/** All shoppers in front of the frontends. Their own machine never fails. */
+/** The shoppers that call the frontends. No fault is injected into their own process. */
 export class Shoppers {
   readonly records: OrderRecord[] = [];
   readonly process: VirtualProcess;
   reads = 0;
-  /** Asks for an order that got no final answer. */
+  /** The number of order requests that got no definite response. */
   unanswered = 0;
-  /** Shoppers that are not done. */
+  /** The number of shoppers that have not finished. */
   busy = 0;
   private readonly random: Prng;
   private lastKey = 0;
@@ -53,7 +53,7 @@ export class Shoppers {
     this.random = this.process.random;
   }
 
-  /** One shopper: reads and orders by turns, until its wishes are spent. */
+  /** Starts one shopper, which alternates between reading and ordering until it has tried all of its orders. */
   begin(
     wishes: readonly Omit<Wish, 'key'>[],
     { pauseMsMax, impatience }: { readonly pauseMsMax: number; readonly impatience: number },
@@ -66,7 +66,7 @@ export class Shoppers {
     });
   }
 
-  /** One order under a key of its own, asked until it is answered. */
+  /** Places one order under a new key, and retries until it gets a definite response. */
   async order(wish: Omit<Wish, 'key'>, impatience = 0): Promise<OrderRecord> {
     this.lastKey += 1;
     const record: OrderRecord = {
@@ -93,7 +93,7 @@ export class Shoppers {
     }
   }
 
-  /** Asks for every order that was acknowledged, and compares the answer with the record. */
+  /** Reads back every acknowledged order and compares it with the shopper's record. */
   async verify(): Promise<void> {
     for (const { wish, told } of this.records) {
       if (told?.kind === 'placed') await this.compare(wish, told.number);
@@ -138,7 +138,7 @@ export class Shoppers {
     }
   }
 
-  /** The same key until there is a final answer, at whichever frontend. */
+  /** Retries with the same key, at any frontend, until there is a definite response. */
   private async ask(record: OrderRecord, impatience: number): Promise<void> {
     const { wish } = record;
     const until = this.store.world.now + this.store.options.keys.clientLifeMs - lateMsMax;
@@ -177,14 +177,14 @@ export class Shoppers {
     }
   }
 
-  /** An answer that certainly nothing was placed must be true when it is given. */
+  /** Checks that a response which guarantees that nothing was placed is true when it arrives. */
   private expectNothing({ wish, nothingPlaced }: OrderRecord, answer: string): void {
     const intent = this.store.truth.intentOfKey.get(wish.key);
     if (nothingPlaced && intent !== undefined)
       this.store.world.violate('Nothing Placed', `${wish.key} is answered with ${answer}, and it has intent ${intent}`);
   }
 
-  /** Every acknowledged order is found at once, whatever is failing. */
+  /** Checks that a lookup never reports an acknowledged order as missing, regardless of faults. */
   private async lookUp({ told }: OrderRecord): Promise<void> {
     if (told?.kind !== 'placed') return;
     const { number } = told;
@@ -237,7 +237,7 @@ export class Shoppers {
   }
 }
 
-/** A failed call is what faults do to shoppers; whatever else is thrown is a bug. */
+/** Faults are expected to make calls fail. Any other exception is a bug. */
 function noticed(error: unknown): undefined {
   if (typeof (error as { readonly definite?: unknown }).definite !== 'boolean') throw error;
   return undefined;

@@ -1,4 +1,4 @@
-/** What faults lead to and schedules must have reached: a path that was never taken was not tested. */
+/** The consequences of faults that a campaign must reach. An event that never occurs marks an untested path. */
 export const storeEvents = [
   'disk refused a sync',
   'disk was full',

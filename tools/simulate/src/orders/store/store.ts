@@ -30,17 +30,17 @@ export interface StoreOptions {
   readonly keys: KeyPlan;
   /** Priorities and timing of the order group. */
   readonly group: OrderGroupPlan;
-  /** Default: all processes are of this release. */
+  /** By default, all processes run the current release. */
   readonly releases?: ReleasePlan | undefined;
-  /** Default: the catalog is alone. */
+  /** By default, there is only one catalog. */
   readonly standBys?: StandByPlan | undefined;
   /** The interval at which the leading catalog changes all prices, in ms. Default: prices never change. */
   readonly repriceEveryMs?: number | undefined;
-  /** The network at the start; faults change it. */
+  /** The initial link conditions. Faults change them. */
   readonly links?: LinkConditions;
 }
 
-/** A call of a leader. */
+/** A request that an order leader has sent to the catalog. */
 export interface SentToCatalog {
   readonly what: string;
   readonly says?: string;
@@ -57,18 +57,18 @@ export class Store {
   readonly keyWatch: KeyWatch;
   readonly points = new PointLog();
   readonly happened = new Map<StoreEvent, number>();
-  /** Those that had to be replaced by ones of this release, because the log needs it. */
+  /** The processes that had to be upgraded, because the log requires the current release. */
   private readonly upgraded = new Set<string>();
-  /** Replicas that may have been outside the group for a while, so that nobody asked for their release. */
+  /** Replicas that may have been outside the group for a while, so that their release was not checked. */
   readonly mayHaveLeft = new Set<string>([spareName]);
   /** Whether the period of faults is over. */
   hasHealed = false;
-  /** Leadership is being passed to a higher priority: to whom, in which term. */
+  /** The target and the term of a running leadership transfer to a replica with a higher priority. */
   makingWay: { readonly successor: string; readonly term: number } | undefined;
-  /** Everything that a leader has sent to the catalog: the network may still hold a copy of it. */
+  /** Every request that a leader has sent to the catalog. The network may deliver any of them again. */
   readonly sentToCatalog: SentToCatalog[] = [];
   readonly replicas: readonly OrderReplica[];
-  /** The messages of the catalogs' own group. */
+  /** Carries the Raft messages of the catalog group. */
   readonly catalogPeers: PeerLinks;
   readonly catalogs: readonly Catalog[];
   readonly frontends: readonly Frontend[];
@@ -106,7 +106,7 @@ export class Store {
     return catalog;
   }
 
-  /** The only catalog, or the one of the newest epoch; the first one while none is open. */
+  /** The only catalog, or the one with the newest epoch. If none is serving, the first one. */
   get catalog(): Catalog {
     const [first, ...others] = this.catalogs as readonly [Catalog, ...Catalog[]];
     return others.reduce((newest, each) => (each.epoch > newest.epoch ? each : newest), first);
@@ -131,23 +131,23 @@ export class Store {
     return replica;
   }
 
-  /** Names and priorities of the first members. */
+  /** The names and priorities of the initial members. */
   get firstMembers(): readonly { readonly id: string; readonly priority: number }[] {
     return replicaNames.map((id, position) => ({ id, priority: this.options.group.priorities[position] ?? 1 }));
   }
 
-  /** Whether a process is of the release before. */
+  /** Whether a process runs the previous release. */
   isEarlier({ name, life }: VirtualProcess): boolean {
     const { earlier, upgradedByRestart } = this.options.releases ?? { earlier: [], upgradedByRestart: false };
     return earlier.includes(name) && !(upgradedByRestart && life > 1) && !this.upgraded.has(name);
   }
 
-  /** The newest version of the logs that a process knows. */
+  /** The newest log version that a process supports. */
   versionOf(process: VirtualProcess): number {
     return this.isEarlier(process) ? logVersionMin : logVersionMax;
   }
 
-  /** A process has applied an entry with these orders. */
+  /** Checks that a process which has applied these orders supports all of their fields. */
   expectKnown(process: VirtualProcess, orders: readonly OrderContent[]): void {
     if (orders.some((order) => versionNeededBy(order) > this.versionOf(process)))
       this.world.violate(
@@ -156,7 +156,7 @@ export class Store {
       );
   }
 
-  /** A process of an earlier release has stopped at what it cannot read: its operator installs this one. */
+  /** Upgrades a process that has stopped at an entry that its release cannot read, as an operator would. */
   upgrade(name: string): void {
     if (!this.mayHaveLeft.has(name))
       this.world.violate('No Crash', `${name} has always been a member, and cannot read the log`);
@@ -173,7 +173,7 @@ export class Store {
     this.happened.set(event, (this.happened.get(event) ?? 0) + 1);
   }
 
-  /** A process says that it must end. Only its disk explains that. */
+  /** Called when a process reports a fatal error. That is a violation unless a disk fault explains it. */
   ends({ process, disk }: { readonly process: VirtualProcess; readonly disk: Disk }, why: string): void {
     if (disk.failure === undefined) return this.world.violate('No Crash', `${process.name} ${why}`);
     this.count('disk refused a sync');
@@ -188,7 +188,7 @@ export class Store {
     this.world.schedule(this.world.now, `start ${name}`, () => this.service(name).begin(), process);
   }
 
-  /** A call of some time ago, by whatever leader, arrives at the catalog once more. Nobody hears the answer. */
+  /** Delivers an earlier request of any leader to the catalog again, and discards the response. */
   repeat({ what, term, serve }: SentToCatalog): void {
     const { catalog, world } = this;
     world.trace(`→ ${catalog.name} ${what} of term ${term} comes again`);

@@ -1,16 +1,19 @@
-/** Timing, ms. Shorter than in the store, in the same proportions: virtual time costs work, too. */
+/**
+ * Times in ms. They are shorter than in the real store but in the same proportions, because virtual time also costs
+ * CPU.
+ */
 export const timing = {
-  /** Each life of the catalog has one of these leases. */
+  /** Each incarnation of the catalog uses one of these lease durations. */
   leaseMsOfLives: [800, 400],
-  /** The frontends' own setting; a catalog with shorter leases asks for more. */
+  /** The frontends' own setting. A catalog with shorter leases requests more frequent heartbeats. */
   leaseHeartbeatMs: 200,
   heartbeatsPerLease: 4,
   deliveryTimeoutMs: 150,
   /** More than twice the longest lease. */
   debitTimeoutMs: 2_000,
-  /** Where the catalog has stand-bys: how often it is asked whether it still leads, and when an answer is late. */
+  /** With standby catalogs: how often a frontend polls the leading catalog, and when a request times out. */
   toCatalogOfFrontends: { heartbeatIntervalMs: 200, attemptTimeoutMs: 100 },
-  /** Only the leader of the orders calls it, and each of its calls shows how it is. */
+  /** Only the order leader calls the catalog, and those calls make heartbeats unnecessary. */
   toCatalogOfReplicas: { heartbeatIntervalMs: 0, attemptTimeoutMs: 200 },
   restockIntervalMs: 700,
   orderDeadlineMs: 1_300,

@@ -11,8 +11,8 @@ import {
 } from '@toystore/domain/order';
 
 /**
- * One term of a leader of the release before, in a log without sales: it commits each order as an intent, and settles it in a
- * second round. It stands in for that release, so that this one meets whatever such a log may hold.
+ * Models one term of a leader on the previous release, in a log without sales. It commits each order as an intent and
+ * settles it in a second round. This tests the current release against everything that such a log can contain.
  */
 export class TwoRounds {
   private readonly over = new AbortController();
@@ -39,7 +39,7 @@ export class TwoRounds {
     this.settle();
   }
 
-  /** After an intent was applied. */
+  /** Call this after an intent has been applied. */
   settle(): void {
     this.settling = this.settling.then(() => settleIntents(this.term));
   }

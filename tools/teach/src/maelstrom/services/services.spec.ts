@@ -21,7 +21,7 @@ function resultsOf(service: string, script: (ask: Ask) => unknown): Set<unknown>
 }
 
 describe('lin-kv', () => {
-  it('creates a missing key on cas only when asked to, and never on read', () => {
+  it('creates a missing key on cas only on request, and never on read', () => {
     const ask = open('lin-kv');
 
     expect(ask('n0', cas(0, 1))['code']).toBe(20);
@@ -30,7 +30,7 @@ describe('lin-kv', () => {
     expect(ask('n1', { ...cas(0, 2), create_if_not_exists: true })['code']).toBe(22);
   });
 
-  it('ignores the order of fields in a key, and tells 1 from "1"', () => {
+  it('ignores the order of fields in a key, and distinguishes 1 from "1"', () => {
     const ask = open('lin-kv');
 
     ask('n0', { ...write(5), key: { a: 1, b: 2 } });

@@ -3,8 +3,8 @@ import type { AppendEntries, Message, RaftNode } from '../starter/raft-node.js';
 import { checkAccurate } from './request-rules.js';
 
 /**
- * Rules of figure 2 that one process can break alone. The library's checkers would find the damage later, on another
- * node and under another name; a student needs the place of the mistake.
+ * Checks the rules of figure 2 that a single process can violate. The library's checkers would find the damage later,
+ * on another node and under another name, but a student needs the location of the mistake.
  */
 export class NodeRules {
   /** The term that the next four fields are about. */
@@ -15,11 +15,11 @@ export class NodeRules {
   private confirmed = 0;
   private leaderCommit = 0;
   private commitIndex = 0;
-  /** What the running call was given. */
+  /** The request that the current call is handling. */
   private request: Message | undefined;
   private accepted: AppendEntries | undefined;
   private termAtPrevious = 0;
-  /** What the running call has sent. */
+  /** The messages that the current call has sent. */
   private readonly sent: Message[] = [];
 
   constructor(
@@ -28,9 +28,9 @@ export class NodeRules {
   ) {}
 
   receiving(node: RaftNode, from: string, message: Message): void {
-    // The node may change what it is given.
+    // Copy the message, because the node may modify it.
     this.request = message.type === 'AppendEntries' ? { ...message, entries: [...message.entries] } : { ...message };
-    // A node that hears a live leader may ignore a candidate (dissertation §4.2.3).
+    // A node that has recently heard from a leader may ignore a candidate (dissertation §4.2.3).
     if (message.type !== 'RequestVote') this.enter(message.term);
     if (message.term < this.term) return;
     if (message.type === 'RequestVoteReply' && message.voteGranted) this.voters.add(from);
@@ -66,7 +66,7 @@ export class NodeRules {
     this.confirmed = Math.max(this.confirmed, reply.matchIndex);
   }
 
-  /** After every call. */
+  /** Runs the checks after every call into the node. */
   returned(node: RaftNode): void {
     const { role, currentTerm, log, commitIndex } = node;
     const { id, confirmed } = this;
@@ -88,7 +88,7 @@ export class NodeRules {
         `${id} confirmed entry ${confirmed} to the leader of term ${currentTerm}, and now its log ends at ${log.length}`,
       );
     }
-    // An entry of the current term came from this leader, and so did the proof of all before it.
+    // An entry of the current term came from this leader, which also proves that all earlier entries match.
     const isProven = (index: number): boolean => index <= this.proven || log.at(-1)?.term === currentTerm;
     if (!isProven(confirmed)) {
       broken(
@@ -104,7 +104,7 @@ export class NodeRules {
     }
   }
 
-  /** @returns who elected it. */
+  /** @returns the nodes that voted for this one */
   elected(term: number): readonly string[] {
     const votes = [this.id, ...(term === this.term ? this.voters : [])];
     if (2 * votes.length > this.groupSize) return votes;

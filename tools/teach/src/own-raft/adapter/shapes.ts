@@ -22,7 +22,7 @@ const messages: Record<Message['type'], Shape> = {
   AppendEntriesReply: { term: count, success: 'true or false' },
 };
 
-/** A value of the student's, short enough for a verdict. */
+/** Formats a value from the student's code, shortened for a verdict. */
 export function shown(value: unknown): string {
   return inspect(value, { breakLength: Infinity, compact: true, maxArrayLength: 3, maxStringLength: 60 }).slice(0, 300);
 }

@@ -33,14 +33,15 @@ export interface StudentProgram {
 }
 
 const tickMs = 10;
-/** Of one node in one virtual second. */
+/** The limits for one node in one virtual second. */
 const floodLimits = { actions: 20_000, characters: 50_000_000 };
 
 /**
- * A student's node in the place of the library's core.
+ * Adapts a student's node to the interface of the library's core.
  *
- * A call runs to its end at once, and what it sent and saved is then played back in order. The process is blocked
- * during each save, and a death in that time drops the rest: to the others, `save` was a synchronous write.
+ * A call runs to completion immediately, and its sends and saves are then played back in order. The process is blocked
+ * during each save, and a crash at that time drops the remaining effects. To the other nodes, `save` therefore looks
+ * like a synchronous write.
  */
 export class StudentCore implements SimulatedCore {
   isBlocked = false;
@@ -52,7 +53,7 @@ export class StudentCore implements SimulatedCore {
   private readonly accepted: AcceptedProposal[] = [];
   private readonly rejected: RejectedProposal[] = [];
   private readonly saved: { currentTerm: number; votedFor: string | null; readonly log: LogEntry[] };
-  /** As far as it has been played back. */
+  /** The node's status, as far as its effects have been played back. */
   private visible: RaftStatus;
   private leader: { readonly id: ReplicaId; readonly term: number } | undefined;
   private sequence = 0;
@@ -115,7 +116,7 @@ export class StudentCore implements SimulatedCore {
     return this.playBack();
   }
 
-  /** Made by the first step, so that a start that fails is a failure of the schedule like any other. */
+  /** Created in the first step, so that an exception during startup fails the schedule like any other. */
   get node(): RaftNode {
     return (this.started ??= this.start());
   }
@@ -228,7 +229,10 @@ export class StudentCore implements SimulatedCore {
     );
   }
 
-  /** Up to the next save. An election or a commit shows only once all saves of its call are on disk. */
+  /**
+   * Plays effects back up to the next save. An election or a commit becomes visible only once all saves of its call are
+   * on disk.
+   */
   private playBack(): Effects {
     const { node, visible: before } = this;
     const saveAt = this.actions.findIndex((action) => 'sequence' in action);
@@ -238,7 +242,7 @@ export class StudentCore implements SimulatedCore {
     const term = toTerm(node.currentTerm);
     const isElected = node.role === 'leader' && (before.role !== 'leader' || before.term !== term);
     const role = isElected && this.isBlocked ? 'candidate' : node.role;
-    // Read word for word, figure 2 lets a late request lower commitIndex. That does no harm.
+    // Taken literally, figure 2 lets a late request lower commitIndex. That is harmless.
     const commitIndex = toLogIndex(Math.max(before.commitIndex, this.isBlocked ? 0 : node.commitIndex));
     const kept = persist?.truncateFrom === undefined ? before.lastLogIndex : persist.truncateFrom - 1;
     const lastLogIndex = toLogIndex(kept + (persist?.entries.length ?? 0));

@@ -6,7 +6,10 @@ import { checkEntry, shown } from './shapes.js';
 
 const noData = new Uint8Array();
 
-/** Between the paper's entries and messages, which a student uses, and the core's, which the checkers read. One a run. */
+/**
+ * Converts between the paper's entries and messages, which a student uses, and the core's, which the checkers read.
+ * Each run has its own instance.
+ */
 export class Translation {
   private readonly commands = new Map<string, Uint8Array>();
   private readonly names = new Map<Uint8Array, string>();
@@ -93,7 +96,7 @@ export class Translation {
   }
 }
 
-/** What a checker of the library has found, in the words of raft-node.ts. */
+/** Rewrites a finding of the library's checkers with the names used in raft-node.ts. */
 export function inStudentWords(detail: string): string {
   return detail
     .replace(

@@ -51,7 +51,7 @@ const commandsOnly: typeof countedLogs = {
   },
 };
 
-/** @param onCall is told the number of each call into the student's code, and 0 when the call has returned. */
+/** @param onCall receives the number of each call into the student's code, and 0 when the call has returned. */
 export function runJob(files: StudentFiles, job: Job, onCall: (call: number) => void = () => undefined): JobResult {
   const recorder = job.record ? new Recorder() : undefined;
   const program = new GuardedProgram(files, job.stopAt, onCall, recorder);

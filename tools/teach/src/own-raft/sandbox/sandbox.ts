@@ -16,7 +16,10 @@ export interface Stopped {
   readonly call: number;
 }
 
-/** Runs jobs in a process of their own, which is replaced when it hangs, swells or dies. A guard against mistakes only. */
+/**
+ * Runs jobs in a separate process, which is replaced if it hangs, uses too much memory or crashes. It protects against
+ * mistakes, not against malicious code.
+ */
 export class Sandbox {
   private child: ChildProcess | undefined;
 

@@ -8,7 +8,7 @@ import { broken } from '../broken.js';
 import type { CreateNode, Host, RaftNode } from '../starter/raft-node.js';
 
 interface Compiled {
-  /** Takes the globals, and gives the body of a CommonJS module. */
+  /** Takes the globals and returns the function that evaluates the CommonJS module. */
   readonly bind: (...globals: unknown[]) => (...commonJs: unknown[]) => void;
   readonly map: SourceMap;
 }
@@ -17,8 +17,8 @@ const fileBytesMax = 1_000_000;
 const timers = ['setTimeout', 'setInterval', 'setImmediate', 'queueMicrotask'];
 
 /**
- * A student's file and those it imports. Each is compiled once, and evaluated at every start of a node: variables of a
- * module must be neither shared between nodes nor survive a crash, and `import()` could not forget them.
+ * Loads a student's file and its imports. Each file is compiled once and evaluated at every start of a node. Module
+ * variables must not be shared between nodes or survive a crash, and `import()` cannot discard them.
  */
 export class StudentFiles {
   private readonly compiled = new Map<string, Compiled>();
@@ -46,7 +46,7 @@ export class StudentFiles {
     return broken('Loads', `${this.entry} exports ${names}, and no function createNode`);
   }
 
-  /** The innermost places of a stack that are in the student's files, as `file:line`. */
+  /** The innermost stack frames that are in the student's files, as `file:line`. */
   placesOf(error: unknown): readonly string[] {
     const stack = types.isNativeError(error) ? (error.stack ?? '') : '';
     const places = stack.split('\n').flatMap((frame) => {
@@ -101,7 +101,7 @@ function requirePackage(name: string, importer: string): unknown {
   }
 }
 
-/** What a student reaches for by habit, so that a seed still repeats its run. */
+/** Deterministic replacements for the globals that students commonly use, so that a seed still reproduces its run. */
 function virtualGlobals({ now, random }: Host, print: (line: string) => void): Record<string, unknown> {
   const log = (...values: unknown[]): void => print(format(...values));
   const refuse = (name: string) => () =>

@@ -1,11 +1,11 @@
-// The main thread of the sandbox. The student's code runs on a second one, so this one can always speak.
+// The main thread of the sandbox. The student's code runs on a worker thread, so this one can still report a hang.
 import { Worker } from 'node:worker_threads';
 import type { OwnRaftPromise } from '../promises.js';
 import type { SandboxOptions, Stopped } from './sandbox.js';
 
 const { file, hangSeconds, memoryMb } = JSON.parse(process.argv[2] ?? '') as SandboxOptions;
 const lookEveryMs = 50;
-/** A whole job may take as long as this many calls that nearly hang. */
+/** The time limit for a whole job, as a multiple of the limit for one call. */
 const hangsPerJob = 20;
 
 const runningCall = new Int32Array(new SharedArrayBuffer(4));
@@ -13,7 +13,8 @@ const worker = new Worker(new URL('./worker.js', import.meta.url), {
   workerData: { file, runningCall },
   resourceLimits: { maxOldGenerationSizeMb: memoryMb },
 });
-// Counted in looks and not read from a clock: a machine that stalls must not look like a program that hangs.
+// Time is counted in polls instead of read from a clock, so that a stalled machine does not look like a hanging
+// program.
 let job: { ms: number; call: number; callMs: number } | undefined;
 
 /** `process.exit` would wait for a thread that is stuck in native code. */

@@ -7,6 +7,6 @@ const files = new StudentFiles(file);
 
 parentPort?.on('message', (job: Job) => {
   const result = runJob(files, job, (call) => Atomics.store(runningCall, 0, call));
-  // Promises that the student's code left behind run first, so that their harm counts for this job.
+  // Let the student's pending promise callbacks run first, so that their errors count for this job.
   setImmediate(() => parentPort?.postMessage(result));
 });

@@ -38,7 +38,7 @@ export function vote(group: Group, candidate: string, voter: string): Sent<Reque
   return isGrant(reply) ? reply : group.blocked(`${voter} does not vote for ${candidate}`);
 }
 
-/** Only the voters hear of the election. The candidate may need several terms to overtake theirs. */
+/** Only the voters receive the election's messages. The candidate may need several terms to exceed theirs. */
 export function elect(group: Group, id: string, ...voters: readonly string[]): void {
   const node = group.node(id);
   const highest = Math.max(node.currentTerm, ...voters.map((voter) => group.node(voter).currentTerm));

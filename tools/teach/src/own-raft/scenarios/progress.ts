@@ -3,9 +3,11 @@ import { electionTimeoutMs, tickMs } from './machine.js';
 import { hasLogOf } from './moves.js';
 import type { Scenario } from './scenario.js';
 
-/** Within so many times `electionTimeoutMs`, a majority must elect a leader, and commit a command on all its nodes. */
+/**
+ * Within this multiple of `electionTimeoutMs`, a majority must elect a leader and commit a command on all its nodes.
+ */
 const timeoutsMax = 20;
-/** Each round meets other random timeouts. */
+/** Each round uses different random timeouts. */
 const rounds = 5;
 
 /** Runs sets of nodes that can reach only their own set. A message takes one tick. */
