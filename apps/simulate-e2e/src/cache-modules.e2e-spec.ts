@@ -6,8 +6,8 @@ const runs = process.env['CACHE_INTERLEAVING_RUNS'] ?? '300';
 
 describe(`the cache’s real modules, one message at a time, starting at seed ${seed}`, () => {
   it(`uphold every guarantee in ${runs} schedules`, async () => {
-    const { exitCode, complaints } = await runTool(['cache-modules', '--seed', seed, '--schedules', runs]);
+    const { exitCode, errorOutput } = await runTool(['cache-modules', '--seed', seed, '--schedules', runs]);
 
-    expect({ exitCode, complaints }).toEqual({ exitCode: 0, complaints: '' });
+    expect({ exitCode, errorOutput }).toEqual({ exitCode: 0, errorOutput: '' });
   });
 });

@@ -2,7 +2,7 @@ import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { drawOrderPlan } from '@toystore/simulate/orders/schedule/draw-order-plan';
+import { generateOrderPlan } from '@toystore/simulate/orders/schedule/generate-order-plan';
 import { mutantCalled } from '@toystore/simulate/mutants/choose';
 import { plant } from '@toystore/simulate/mutants/plant';
 import { orderMutants } from '@toystore/simulate/orders/mutants/order-mutants';
@@ -38,7 +38,7 @@ describe('a schedule of orders that fails', () => {
   });
 
   it('is shrunk to the few faults and orders that cause the failure', () => {
-    const drawn = drawOrderPlan(file.plan.seed);
+    const drawn = generateOrderPlan(file.plan.seed);
     const orders = (plan: typeof drawn): number => plan.shoppers.wishes.flat().length;
 
     expect(file.plan.faults.length).toBeLessThanOrEqual(3);

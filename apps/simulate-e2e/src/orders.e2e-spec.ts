@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
-import { firstSeedWithRefusals } from '@toystore/simulate/orders/schedule/draw-refusals';
-import { firstSeedWithStandBys } from '@toystore/simulate/orders/schedule/draw-stand-bys';
+import { firstSeedWithRefusals } from '@toystore/simulate/orders/schedule/generate-refusals';
+import { firstSeedWithStandBys } from '@toystore/simulate/orders/schedule/generate-stand-bys';
 import { runTool } from '@toystore/simulate/testing/run-tool';
 
 /**
@@ -12,15 +12,15 @@ import { runTool } from '@toystore/simulate/testing/run-tool';
  */
 const schedules = Number(process.env['SIMULATE_ORDER_SCHEDULES'] ?? 400);
 const moduleSchedules = Math.ceil(schedules / 2);
-const refusingSchedules = Math.ceil(schedules / 6);
+const variantSchedules = Math.ceil(schedules / 6);
 /** Selects the protocol points whose names contain this text. */
 const points = process.env['SIMULATE_ORDER_POINTS'] ?? '';
 
 describe('random schedules', () => {
   it('uphold every guarantee with the groups hosted without Nest', async () => {
-    const { exitCode, output, complaints } = await runTool(['orders', '--schedules', String(schedules)]);
+    const { exitCode, output, errorOutput } = await runTool(['orders', '--schedules', String(schedules)]);
 
-    expect({ exitCode, complaints }).toEqual({ exitCode: 0, complaints: '' });
+    expect({ exitCode, errorOutput }).toEqual({ exitCode: 0, errorOutput: '' });
     const { faults, points, happened } = JSON.parse(output) as Record<
       'faults' | 'points' | 'happened',
       Readonly<Record<string, number>>
@@ -30,37 +30,37 @@ describe('random schedules', () => {
   });
 
   it('uphold every guarantee while connections are refused', async () => {
-    const { exitCode, output, complaints } = await runTool([
-      ...['orders', '--seed', String(firstSeedWithRefusals), '--schedules', String(refusingSchedules)],
+    const { exitCode, output, errorOutput } = await runTool([
+      ...['orders', '--seed', String(firstSeedWithRefusals), '--schedules', String(variantSchedules)],
     ]);
 
-    expect({ exitCode, complaints }).toEqual({ exitCode: 0, complaints: '' });
+    expect({ exitCode, errorOutput }).toEqual({ exitCode: 0, errorOutput: '' });
     const { faults } = JSON.parse(output) as { readonly faults: Readonly<Record<string, number>> };
-    expect(faults['refuse']).toBeGreaterThan(refusingSchedules);
+    expect(faults['refuse']).toBeGreaterThan(variantSchedules);
   });
 
   it('uphold every guarantee while leadership moves among three catalogs', async () => {
-    const { exitCode, output, complaints } = await runTool([
-      ...['orders', '--seed', String(firstSeedWithStandBys), '--schedules', String(refusingSchedules)],
+    const { exitCode, output, errorOutput } = await runTool([
+      ...['orders', '--seed', String(firstSeedWithStandBys), '--schedules', String(variantSchedules)],
     ]);
 
-    expect({ exitCode, complaints }).toEqual({ exitCode: 0, complaints: '' });
+    expect({ exitCode, errorOutput }).toEqual({ exitCode: 0, errorOutput: '' });
     const { faults } = JSON.parse(output) as { readonly faults: Readonly<Record<string, number>> };
-    expect(faults['hand the catalog over']).toBeGreaterThan(refusingSchedules);
+    expect(faults['hand the catalog over']).toBeGreaterThan(variantSchedules);
   });
 
   it('uphold every guarantee while prices change', async () => {
-    const { exitCode, complaints } = await runTool(['orders', '--prices', '--schedules', String(refusingSchedules)]);
+    const { exitCode, errorOutput } = await runTool(['orders', '--prices', '--schedules', String(variantSchedules)]);
 
-    expect({ exitCode, complaints }).toEqual({ exitCode: 0, complaints: '' });
+    expect({ exitCode, errorOutput }).toEqual({ exitCode: 0, errorOutput: '' });
   });
 
   it('uphold every guarantee with the groups hosted by LeaderModule', async () => {
-    const { exitCode, output, complaints } = await runTool([
+    const { exitCode, output, errorOutput } = await runTool([
       ...['orders', '--module', '--schedules', String(moduleSchedules)],
     ]);
 
-    expect({ exitCode, complaints }).toEqual({ exitCode: 0, complaints: '' });
+    expect({ exitCode, errorOutput }).toEqual({ exitCode: 0, errorOutput: '' });
     const { points } = JSON.parse(output) as { readonly points: Readonly<Record<string, number>> };
     expect(points['record committed']).toBeGreaterThan(moduleSchedules);
   });
@@ -68,8 +68,8 @@ describe('random schedules', () => {
 
 describe('faults at the named points of an order’s request path', () => {
   it('violate no guarantee, and every point is reached', async () => {
-    const { exitCode, complaints } = await runTool(['order-points', '--only', points]);
+    const { exitCode, errorOutput } = await runTool(['order-points', '--only', points]);
 
-    expect({ exitCode, complaints }).toEqual({ exitCode: 0, complaints: '' });
+    expect({ exitCode, errorOutput }).toEqual({ exitCode: 0, errorOutput: '' });
   });
 });

@@ -105,7 +105,7 @@ export async function coherence(options: CoherenceArguments): Promise<void> {
 }
 
 /** Reads from a store with the planted bug until a response is stale. */
-export async function huntWithReaders({ name: without, breaks }: Mutant): Promise<Catch | undefined> {
+export async function runMutantWithReaders({ name: without, breaks }: Mutant): Promise<Catch | undefined> {
   const dataDir = await mkdtemp(join(tmpdir(), 'toystore-mutant-'));
   const found = new AbortController();
   const { stale, violations } = await runCoherence({
@@ -119,10 +119,10 @@ export async function huntWithReaders({ name: without, breaks }: Mutant): Promis
 }
 
 function progressLines(): (line: string) => void {
-  let lastSaidMs: number | undefined;
+  let lastLoggedMs: number | undefined;
   return (line) => {
-    if (performance.now() - (lastSaidMs ??= performance.now()) < progressEveryMs) return;
-    lastSaidMs = performance.now();
+    if (performance.now() - (lastLoggedMs ??= performance.now()) < progressEveryMs) return;
+    lastLoggedMs = performance.now();
     console.error(line);
   };
 }

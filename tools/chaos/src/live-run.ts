@@ -5,8 +5,8 @@ import type { Recorder } from '@toystore/simulate/recording/recorder';
 import { Prng } from '@toystore/simulate/world/prng';
 import { type ChaosStore, type ChaosStoreOptions, leaseTimes, withChaosStore } from './chaos-store.js';
 import { type EngineName, startEngineServer } from './faults/engine-server.js';
-import { drawFaults, type FaultMix, withoutPauses } from './faults/fault-plan.js';
-import { harass } from './faults/nemesis.js';
+import { generateFaults, type FaultMix, withoutPauses } from './faults/fault-plan.js';
+import { injectFaults } from './faults/nemesis.js';
 import { describeOutage, type Outage } from './faults/outage.js';
 import { ShoppingJournal } from './shopping/shopping-journal.js';
 import { type CacheWaitVerdict, judgeCacheWaits } from './verdict/cache-waits.js';
@@ -58,7 +58,7 @@ export interface LiveVerdict {
   readonly violations: readonly string[];
 }
 
-const lookEveryMs = 250;
+const pollEveryMs = 250;
 /** How long replicas may take to catch up on a busy machine. */
 const restWaitMs = 600_000;
 
@@ -80,7 +80,7 @@ export async function runLive(
     const random = Prng.fromState(seed);
     const skipsPauses = !store.canPause && campaign.faults.pauseShare > 0;
     if (skipsPauses) console.error('Windows cannot pause a process, so this run omits the pauses.');
-    const plan = drawFaults(random.split(), skipsPauses ? withoutPauses(campaign.faults) : campaign.faults);
+    const plan = generateFaults(random.split(), skipsPauses ? withoutPauses(campaign.faults) : campaign.faults);
     const journal = new ShoppingJournal((wrong) => recorder?.broken('Fresh Reads', wrong));
     const stop = new AbortController();
     setMaxListeners(0, stop.signal);
@@ -89,10 +89,10 @@ export async function runLive(
     shopping.catch(() => stop.abort());
     const looking = setInterval(() => {
       if (signal?.aborted === true || campaign.isDone(secondsSoFar(), journal)) stop.abort();
-    }, lookEveryMs);
+    }, pollEveryMs);
     stop.signal.addEventListener('abort', () => clearInterval(looking));
     const { result: faults, readings } = await watchingCacheWaits(store, async () => {
-      const outages = await harass(store, plan, { stop: stop.signal, server }).finally(() => stop.abort());
+      const outages = await injectFaults(store, plan, { stop: stop.signal, server }).finally(() => stop.abort());
       await shopping;
       return outages;
     }).finally(endRecording);

@@ -1,7 +1,7 @@
 import type { Campaign } from '@toystore/simulate/campaign/campaign';
-import { instancePromises } from '@toystore/simulate/instances/promises';
+import { instanceGuarantees } from '@toystore/simulate/instances/guarantees';
 import { coherenceMutants } from './coherence/coherence-mutants.js';
-import { livePromises, storedPromises } from './promises.js';
+import { liveGuarantees, storedGuarantees } from './guarantees.js';
 
 /** The campaigns with real processes, which `npm run simulate` offers after its own. */
 export const campaigns: readonly Campaign[] = [
@@ -11,7 +11,7 @@ export const campaigns: readonly Campaign[] = [
     world: 'live',
     faults: 'crashes, pauses and partitions of leaders and followers',
     shoppers: 'four writers, and readers at every instance',
-    promises: { Acknowledged: instancePromises.Acknowledged },
+    guarantees: { Acknowledged: instanceGuarantees.Acknowledged },
     mutants: [],
     command: async (command) => (await import('./instances/live-command.js')).define(command),
   },
@@ -21,7 +21,7 @@ export const campaigns: readonly Campaign[] = [
     world: 'live',
     faults: 'crashes; optionally pauses, partitions and faulty disks',
     shoppers: 'read, order, and retry with the same idempotency key',
-    promises: livePromises,
+    guarantees: liveGuarantees,
     mutants: [],
     command: async (command) => (await import('./live-commands.js')).defineChaos(command),
   },
@@ -31,10 +31,10 @@ export const campaigns: readonly Campaign[] = [
     world: 'live',
     faults: 'crashes, pauses and partitions of the catalog and the frontends',
     shoppers: 'one buyer per product, and readers at every frontend',
-    promises: livePromises,
+    guarantees: liveGuarantees,
     mutants: coherenceMutants,
     command: async (command) => (await import('./live-commands.js')).defineCoherence(command),
-    hunt: async (mutant) => (await import('./live-actions.js')).huntWithReaders(mutant),
+    runMutant: async (mutant) => (await import('./live-actions.js')).runMutantWithReaders(mutant),
   },
   {
     name: 'evaluate',
@@ -43,7 +43,7 @@ export const campaigns: readonly Campaign[] = [
     world: 'live',
     faults: 'crashes of order replicas',
     shoppers: 'the same as in `npm run client`',
-    promises: storedPromises,
+    guarantees: storedGuarantees,
     mutants: [],
     command: async (command) => (await import('./evaluation/cli/evaluate-command.js')).defineEvaluate(command),
   },

@@ -29,7 +29,7 @@ export function recordLiveStore(store: LocalStore, recorder: Recorder): () => Pr
     while (!isOver) await Promise.all([look(), sleep(pauseMs)]);
   };
   const looks = Promise.all([
-    every(faultsEveryMs, () => lookAtFaults(store, recorder)),
+    every(faultsEveryMs, () => recordFaults(store, recorder)),
     every(traceEveryMs, async () => {
       for (const { replica, entries, commitIndex } of messages.add(await store.messageTraces(messages.sinceMs))) {
         if (!isRunning(replica)) continue;
@@ -57,7 +57,7 @@ export function recordLiveStore(store: LocalStore, recorder: Recorder): () => Pr
   };
 }
 
-function lookAtFaults({ services, cuts }: LocalStore, recorder: Recorder): void {
+function recordFaults({ services, cuts }: LocalStore, recorder: Recorder): void {
   for (const { name, state } of services) recorder.process(name, state);
   recorder.links(
     services.map(({ name }) => name),
@@ -68,7 +68,7 @@ function lookAtFaults({ services, cuts }: LocalStore, recorder: Recorder): void 
 /** Merges the sender's and the receiver's trace entries into one message. */
 class MessagePairs {
   sinceMs: number;
-  private readonly toldUntilMs = new Map<string, number>();
+  private readonly reportedUntilMs = new Map<string, number>();
   private readonly halves = new Map<string, { atMs: number; heardMs: number | null }>();
 
   constructor(
@@ -80,9 +80,9 @@ class MessagePairs {
 
   add(traces: readonly MessageTrace[]): readonly MessageTrace[] {
     for (const { replica, nowMs, notes } of traces) {
-      const knownMs = this.toldUntilMs.get(replica) ?? this.startMs;
+      const knownMs = this.reportedUntilMs.get(replica) ?? this.startMs;
       for (const note of notes) if (note.atMs > knownMs) this.pair(note);
-      this.toldUntilMs.set(replica, nowMs);
+      this.reportedUntilMs.set(replica, nowMs);
     }
     if (traces.length > 0) this.sinceMs = Math.floor(Math.min(...traces.map(({ nowMs }) => nowMs)));
     for (const [key, { atMs }] of this.halves) if (atMs < this.recorder.now() - pairingMs) this.halves.delete(key);

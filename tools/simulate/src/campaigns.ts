@@ -1,19 +1,19 @@
 import { cacheMutants } from './cache/cache-mutants.js';
 import { moduleMutants } from './cache/modules/module-mutants.js';
-import { cachePromises, modulePromises } from './cache/promises.js';
+import { cacheGuarantees, moduleGuarantees } from './cache/guarantees.js';
 import type { Campaign, Simulation } from './campaign/campaign.js';
 import { unknown } from './command-line/choices.js';
 import { instanceMutants } from './instances/mutants.js';
-import { instancePromises } from './instances/promises.js';
+import { instanceGuarantees } from './instances/guarantees.js';
 import { jobMutants } from './jobs/job-mutants.js';
-import { jobPromises } from './jobs/promises.js';
+import { jobGuarantees } from './jobs/guarantees.js';
 import { requestMutants } from './jobs/request-mutants.js';
 import { leaderMutants } from './leader/mutants/leader-mutants.js';
-import { leaderPromises } from './leader/promises.js';
+import { leaderGuarantees } from './leader/guarantees.js';
 import { orderRules } from './orders/checks/order-rule.js';
 import { orderMutants } from './orders/mutants/order-mutants.js';
 import { raftMutants } from './raft/mutants/raft-mutants.js';
-import { raftPromises } from './raft/promises.js';
+import { raftGuarantees } from './raft/guarantees.js';
 
 /** The campaigns of this project. docs/testing.md explains how to add one. */
 export const campaigns: readonly Campaign[] = [
@@ -24,7 +24,7 @@ export const campaigns: readonly Campaign[] = [
     world: 'virtual',
     faults: 'crashes, partitions, lost and delayed messages, faulty disks and clocks, new members',
     shoppers: 'clients that append and read',
-    promises: raftPromises,
+    guarantees: raftGuarantees,
     mutants: raftMutants,
     simulation: async () => (await import('./raft/simulation.js')).simulation,
   },
@@ -34,10 +34,10 @@ export const campaigns: readonly Campaign[] = [
     world: 'live',
     faults: 'torn writes, failed syncs, full disks, lost folders, wrong clocks',
     shoppers: 'the callers in each spec',
-    promises: leaderPromises,
+    guarantees: leaderGuarantees,
     mutants: leaderMutants,
     command: async (command) => (await import('./leader/run-specs.js')).defineLeader(command),
-    hunt: async (mutant) => (await import('./leader/run-specs.js')).huntWithSpecs(mutant),
+    runMutant: async (mutant) => (await import('./leader/run-specs.js')).runMutantSpecs(mutant),
     control: async (mutants) => (await import('./leader/run-specs.js')).passesUnchanged(mutants),
   },
   {
@@ -46,7 +46,7 @@ export const campaigns: readonly Campaign[] = [
     world: 'virtual',
     faults: 'kills, pauses, partitions, clock jumps, full disks, leadership transfers, mixed releases',
     shoppers: 'operators who run, pause and resume jobs',
-    promises: jobPromises,
+    guarantees: jobGuarantees,
     mutants: [...jobMutants, ...requestMutants],
     simulation: async () => (await import('./jobs/simulation.js')).simulation,
   },
@@ -56,7 +56,7 @@ export const campaigns: readonly Campaign[] = [
     world: 'virtual',
     faults: 'crashes, pauses, partitions, slow and lost disks, clock jumps, upgrades',
     shoppers: 'read, order, and retry with the same idempotency key',
-    promises: orderRules,
+    guarantees: orderRules,
     mutants: orderMutants,
     simulation: async () => (await import('./orders/simulation.js')).simulation,
   },
@@ -66,7 +66,7 @@ export const campaigns: readonly Campaign[] = [
     world: 'virtual',
     faults: 'one per run, at a named point',
     shoppers: 'read, order, and retry with the same idempotency key',
-    promises: orderRules,
+    guarantees: orderRules,
     mutants: [],
     command: async (command) => (await import('./orders/directed/points-command.js')).definePoints(command),
   },
@@ -76,7 +76,7 @@ export const campaigns: readonly Campaign[] = [
     world: 'virtual',
     faults: 'lost, delayed and duplicated messages, partitions, restarts, pauses, clock drift',
     shoppers: 'read and order',
-    promises: cachePromises,
+    guarantees: cacheGuarantees,
     mutants: cacheMutants,
     simulation: async () => (await import('./cache/simulation.js')).simulation,
   },
@@ -86,7 +86,7 @@ export const campaigns: readonly Campaign[] = [
     world: 'virtual',
     faults: 'lost, delayed and duplicated messages, partitions, restarts',
     shoppers: 'read and order',
-    promises: modulePromises,
+    guarantees: moduleGuarantees,
     mutants: moduleMutants,
     simulation: async () => (await import('./cache/modules/simulation.js')).simulation,
   },
@@ -96,7 +96,7 @@ export const campaigns: readonly Campaign[] = [
     world: 'virtual',
     faults: 'crashes around the commit, leader changes, partitions, pauses, delayed messages',
     shoppers: 'read, write, roll back, and nest writes',
-    promises: instancePromises,
+    guarantees: instanceGuarantees,
     mutants: instanceMutants,
     simulation: async () => (await import('./instances/simulation.js')).simulation,
   },

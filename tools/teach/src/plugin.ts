@@ -1,8 +1,8 @@
 import type { Campaign } from '@toystore/simulate/campaign/campaign';
 import type { Command } from 'commander';
 import { rulesCommand } from './lessons/rules-command.js';
-import { maelstromPromises } from './maelstrom/promises.js';
-import { ownRaftPromises } from './own-raft/promises.js';
+import { maelstromGuarantees } from './maelstrom/guarantees.js';
+import { ownRaftGuarantees } from './own-raft/guarantees.js';
 import { playCommand } from './player/play-command.js';
 
 export { watch } from './player/watch.js';
@@ -17,7 +17,7 @@ export const campaigns: readonly Campaign[] = [
     world: 'virtual',
     faults: 'directed scenarios for figure 2 of the paper, and the faults of `raft` that it has to survive',
     shoppers: 'the same as in `raft`, without reads',
-    promises: ownRaftPromises,
+    guarantees: ownRaftGuarantees,
     mutants: [],
     command: async (command) => (await import('./own-raft/own-raft-command.js')).define(command),
   },
@@ -27,7 +27,7 @@ export const campaigns: readonly Campaign[] = [
     world: 'live',
     faults: 'partitions, pauses, lost and delayed messages; optionally duplicates and crashes',
     shoppers: 'three clients per node that read, write and compare-and-set',
-    promises: maelstromPromises,
+    guarantees: maelstromGuarantees,
     mutants: [],
     command: async (command) => (await import('./maelstrom/maelstrom-command.js')).define(command),
   },

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { mutantCalled } from '@toystore/simulate/mutants/choose';
 import { runTool } from '@toystore/simulate/testing/run-tool';
 import { leaderMutants } from '@toystore/simulate/leader/mutants/leader-mutants';
-import { huntWithSpecs } from '@toystore/simulate/leader/run-specs';
+import { runMutantSpecs } from '@toystore/simulate/leader/run-specs';
 
 describe('the mutants of libs/leader', () => {
   it('are reported with the test that caught them', async () => {
@@ -18,17 +18,17 @@ describe('the mutants of libs/leader', () => {
   it('survive if they are harmless, and do not count as caught if they fail to load or to apply', async () => {
     const mutant = mutantCalled(leaderMutants, 'older-fence-admitted');
     const [file = '', rule = ''] = mutant.edits[0] ?? [];
-    const hunted = (find: string, replace: string) => huntWithSpecs({ ...mutant, edits: [[file, find, replace]] });
+    const hunted = (find: string, replace: string) => runMutantSpecs({ ...mutant, edits: [[file, find, replace]] });
 
     await expect(hunted(rule, `${rule} `)).resolves.toBeUndefined();
     await expect(hunted(rule, 'if (')).rejects.toThrow(/failed to run/);
     await expect(hunted('what nobody wrote', '')).rejects.toThrow(`${file} has no match for`);
-    await expect(huntWithSpecs({ ...mutant, where: `${mutant.where} › nobody's` })).rejects.toThrow(
+    await expect(runMutantSpecs({ ...mutant, where: `${mutant.where} › nobody's` })).rejects.toThrow(
       'no test has such a title',
     );
   });
 
   it('also apply in the child processes of a spec', async () => {
-    await expect(huntWithSpecs(mutantCalled(leaderMutants, 'failed-disk-lives-on'))).resolves.toBeDefined();
+    await expect(runMutantSpecs(mutantCalled(leaderMutants, 'failed-disk-lives-on'))).resolves.toBeDefined();
   });
 });

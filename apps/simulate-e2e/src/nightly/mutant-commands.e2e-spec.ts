@@ -23,7 +23,7 @@ it('the entry in docs/testing.md is a campaign that runs, and catches its bug', 
   const table = pathToFileURL(inWorkspace('tools/simulate/dist/campaigns.js'));
   const adding = `
     import { campaigns } from './campaigns.js';
-    import { raftPromises } from './raft/promises.js';
+    import { raftGuarantees } from './raft/guarantees.js';
     campaigns.push(${entry});`.replaceAll("'./", `'${new URL('.', table).href}`);
   const env = { NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(adding)}` };
 

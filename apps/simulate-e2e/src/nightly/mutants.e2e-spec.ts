@@ -1,12 +1,12 @@
 import { describe, expect, it } from '@jest/globals';
 import { campaigns } from '@toystore/simulate/campaigns';
-import { hunt } from '@toystore/simulate/mutants/hunt';
+import { runMutant } from '@toystore/simulate/mutants/run-mutant';
 
 const simulated = campaigns.filter(({ simulation, mutants }) => simulation !== undefined && mutants.length > 0);
 
 describe.each(simulated)('the campaign $name', (campaign) => {
   it.each(campaign.mutants)('catches the mutant $name', async (mutant) => {
-    const caught = await hunt(campaign, mutant, { schedules: 300, seed: 1, quick: true });
+    const caught = await runMutant(campaign, mutant, { schedules: 300, seed: 1, quick: true });
 
     expect(caught?.detail).toMatch(/./);
   });

@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from '@jest/globals';
 import type { Breach } from '@toystore/simulate/campaign/campaign';
 import { correctVariants } from '@toystore/teach/testing/correct-rafts';
-import { mends, starterWith, type Change } from '@toystore/teach/testing/exercise';
-import type { OwnRaftPromise } from '@toystore/teach/own-raft/promises';
+import { solutions, starterWith, type Change } from '@toystore/teach/testing/exercise';
+import type { OwnRaftGuarantee } from '@toystore/teach/own-raft/guarantees';
 import { runJob } from '@toystore/teach/own-raft/sandbox/run-job';
 import { StudentFiles } from '@toystore/teach/own-raft/sandbox/student-files';
-import { drawStage, type Stage } from '@toystore/teach/own-raft/stages';
+import { generateStage, type Stage } from '@toystore/teach/own-raft/stages';
 
 const folder = mkdtempSync(join(tmpdir(), 'own-raft-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -19,11 +19,11 @@ const likelySeeds = { calm: [1], elections: [1, 2, 29, 34], replication: [1, 2, 
 /** Applies the changes to the solved exercise and returns the first violation that the stage finds. */
 function firstBreach(changes: readonly Change[], stage: Stage, schedules = 200): Breach | undefined {
   const file = join(folder, 'raft.ts');
-  writeFileSync(file, starterWith([...mends, ...changes]));
+  writeFileSync(file, starterWith([...solutions, ...changes]));
   const files = new StudentFiles(file);
   for (let tried = 0; tried < schedules; tried += 1) {
     const seed = likelySeeds[stage][tried] ?? tried;
-    const { breach } = runJob(files, { stage, plan: drawStage(stage, seed) });
+    const { breach } = runJob(files, { stage, plan: generateStage(stage, seed) });
     if (breach !== undefined) return breach;
   }
   return undefined;
@@ -33,13 +33,13 @@ const inTick = (code: string): Change => ['tick(): void {', `tick(): void { ${co
 
 describe('the verdict on a typical mistake', () => {
   // prettier-ignore
-  it.each<[string, OwnRaftPromise, Stage, ...Change]>([
+  it.each<[string, OwnRaftGuarantee, Stage, ...Change]>([
     ['sends no heartbeats', 'Stable Leader', 'calm', 'now >= this.heartbeatAt', 'false'],
     ['lets heartbeats leave the timer running', 'Stable Leader', 'calm', "'follower';\n    this.resetElectionTimer();", "'follower';"],
     ['keeps its vote in a new term', 'Liveness', 'elections', 'this.votedFor = null;', ''],
     ['takes half for a majority', 'Majority of Votes', 'elections', '2 * count >', '2 * count >='],
     ['counts votes of earlier terms', 'Majority of Votes', 'elections', "'candidate' || reply.term !== this.currentTerm", "'candidate'"],
-    ['counts refusals as votes', 'Majority of Votes', 'elections', 'if (reply.voteGranted) ', ''],
+    ['counts rejections as votes', 'Majority of Votes', 'elections', 'if (reply.voteGranted) ', ''],
     ['votes for everybody', 'One Vote a Term', 'elections', ' && isFree', ''],
     ['does not read its vote at a start', 'One Vote a Term', 'elections', 'host.saved.votedFor', 'null'],
     ['does not save its vote', 'Persisted Before Sent', 'calm', '= candidate;\n      this.save();', '= candidate;'],
@@ -70,7 +70,7 @@ describe('the verdict on a typical mistake', () => {
   });
 
   // prettier-ignore
-  it.each<[OwnRaftPromise, RegExp, Change]>([
+  it.each<[OwnRaftGuarantee, RegExp, Change]>([
     ['Loads', /raft\.ts does not compile:[^]*const = 1/, inTick('const = 1;')],
     ['Loads', /exports makeNode, and no function createNode/, ['function createNode', 'function makeNode']],
     ['Loads', /cannot import '\.\/gone\.js'/, ['class Server', "import './gone.js'; class Server"]],

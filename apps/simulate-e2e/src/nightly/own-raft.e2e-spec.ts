@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it, jest } from '@jest/globals';
 import { readRecording } from '@toystore/contracts/recording';
-import { manual, mends, starterWith, steps, type Change } from '@toystore/teach/testing/exercise';
+import { manual, solutions, starterWith, steps, type Change } from '@toystore/teach/testing/exercise';
 import { runTool, type Finished } from '@toystore/simulate/testing/run-tool';
 
 jest.setTimeout(300_000);
@@ -31,8 +31,8 @@ describe('the exercise', () => {
   });
 
   it.each([1, 2])('names the next missing rule after %i of the fixes', async (done) => {
-    const directed = await judge(mends.slice(0, done), '--stage', 'scenarios');
-    const random = await judge(mends.slice(0, done), '--stage', 'replication', '--schedules', '20');
+    const directed = await judge(solutions.slice(0, done), '--stage', 'scenarios');
+    const random = await judge(solutions.slice(0, done), '--stage', 'replication', '--schedules', '20');
 
     for (const { output } of [directed, random]) expect(output).toContain(`Your Raft broke "${steps[done]?.promise}"`);
     for (const { output } of [directed, random]) expect(output).toMatch(/r\d → r\d: \w+ \{ term: \d+, \w+: /);
@@ -42,7 +42,7 @@ describe('the exercise', () => {
     writeFileSync(join(folder, 'limits.ts'), 'export enum Limit { Entries = 32 }');
 
     const { exitCode, output } = await judge(
-      [...mends, ['= 32;', "= Limit.Entries; import { Limit } from './limits.js';"]],
+      [...solutions, ['= 32;', "= Limit.Entries; import { Limit } from './limits.js';"]],
       '--schedules',
       '50',
     );
@@ -61,7 +61,7 @@ describe('the results for a teacher', () => {
       `if (!voteGranted) throw new Error('</failure>\\0 & "'); if (voteGranted) {`,
     ];
 
-    const { output, exitCode } = await judge([...mends, thrower], '--stage', 'scenarios', '--json', '--junit', file);
+    const { output, exitCode } = await judge([...solutions, thrower], '--stage', 'scenarios', '--json', '--junit', file);
 
     const { score, scenarios, mostSpecific, notRun } = JSON.parse(output);
     const passed = scenarios.filter(({ result }: { result: string }) => result === 'passed').length;

@@ -27,7 +27,7 @@ describe('a simulation that is recorded', () => {
     '$name has the same outcome as without a recorder, and the recording has its messages',
     async ({ load }) => {
       const simulation = await load();
-      const plan = simulation.draw(3);
+      const plan = simulation.generate(3);
       const recorder = new Recorder();
 
       const outcomes = [await simulation.run(plan), await simulation.run(plan, { recorder })];
@@ -53,7 +53,7 @@ describe('the command', () => {
       expect(cut).toMatchObject({
         exitCode: 2,
         output: expect.stringContaining('r1 is follower'),
-        complaints: expect.stringContaining('is truncated'),
+        errorOutput: expect.stringContaining('is truncated'),
       });
     },
     limitMs,
@@ -85,7 +85,7 @@ describe('the command', () => {
       expect(await runTool(['raft', '--record', folder])).toMatchObject({
         exitCode: 2,
         output: '',
-        complaints: expect.stringContaining('is a folder'),
+        errorOutput: expect.stringContaining('is a folder'),
       });
     },
     limitMs,

@@ -33,7 +33,7 @@ export interface CoherenceReport extends LiveVerdict {
   readonly restocks: number;
 }
 
-const readsUnderWay = 8;
+const readsInFlight = 8;
 /** Small enough to sell out in a few seconds, and larger than what is usually sold while one read is in flight. */
 const stock = 12;
 
@@ -59,7 +59,7 @@ export async function runCoherence(options: CoherenceOptions): Promise<Coherence
       const reading = Array.from({ length: readers }, (_, id) => {
         const frontend = shopping.frontends[id % shopping.frontends.length];
         if (frontend === undefined) throw new RangeError('There is no frontend to read from.');
-        return readProducts({ ...shared, random: random.split(), frontend, depth: readsUnderWay });
+        return readProducts({ ...shared, random: random.split(), frontend, depth: readsInFlight });
       });
       return [...buying, ...reading, watchRestocks(shared).then((seen) => (restocks = seen))];
     },

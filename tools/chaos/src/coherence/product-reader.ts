@@ -4,7 +4,7 @@ import { productPath } from '@toystore/contracts';
 import type { Prng } from '@toystore/simulate/world/prng';
 import type { FrontendAddress } from '../shopping/frontend-address.js';
 import type { KnownStock, StockBound } from '../verdict/stock-bound.js';
-import { AnswerStream, type ReadAnswer } from './answer-stream.js';
+import { ResponseStream, type ReadResponse } from './response-stream.js';
 import { lateMs, type ReadTally } from './read-tally.js';
 import type { ChangeClock } from './change-clock.js';
 
@@ -21,7 +21,7 @@ export interface ProductReaderOptions {
   readonly stop: AbortSignal;
 }
 
-interface ReadUnderWay {
+interface ReadInFlight {
   readonly product: string;
   readonly known: KnownStock;
   readonly sentAtMs: number;
@@ -29,7 +29,7 @@ interface ReadUnderWay {
 }
 
 /** The most reads in flight on one connection, even if the frontend has stalled. */
-const underWayMax = 64;
+const inFlightMax = 64;
 const stallMs = 150;
 const stallCheckMs = 100;
 const refusedPauseMs = 25;
@@ -61,8 +61,8 @@ class ReaderConnection {
   /** Resolves when the connection has ended. */
   readonly done: Promise<void>;
   private readonly socket: Socket;
-  private readonly answers = new AnswerStream();
-  private readonly underWay: ReadUnderWay[] = [];
+  private readonly answers = new ResponseStream();
+  private readonly inFlight: ReadInFlight[] = [];
   private readonly stallCheck: NodeJS.Timeout;
   private resting: NodeJS.Timeout | undefined;
   private failure: unknown;
@@ -79,7 +79,7 @@ class ReaderConnection {
     this.socket.once('connect', () => this.fill());
     this.socket.on('data', (chunk) => this.takeOrFail(chunk));
     this.socket.once('end', () => this.socket.destroy());
-    this.stallCheck = setInterval(() => this.askOn(), stallCheckMs);
+    this.stallCheck = setInterval(() => this.sendMore(), stallCheckMs);
     const onStop = (): void => void this.socket.destroy();
     options.stop.addEventListener('abort', onStop);
     this.done = new Promise((resolve, reject) => {
@@ -89,7 +89,7 @@ class ReaderConnection {
         clearInterval(this.stallCheck);
         clearTimeout(this.resting);
         options.stop.removeEventListener('abort', onStop);
-        options.tally.at(options.frontend.name).unanswered += this.underWay.length;
+        options.tally.at(options.frontend.name).unanswered += this.inFlight.length;
         if (this.failure === undefined) resolve();
         else reject(this.failure as Error);
       });
@@ -109,7 +109,7 @@ class ReaderConnection {
   private take(chunk: Buffer): void {
     let refused = false;
     for (const answer of this.answers.push(chunk)) {
-      const read = this.underWay.shift();
+      const read = this.inFlight.shift();
       if (read === undefined)
         throw new Error(`${this.options.frontend.name} responded to a request that was not sent.`);
       if (answer.status === 200) {
@@ -125,7 +125,7 @@ class ReaderConnection {
     else this.resting ??= setTimeout(() => this.rested(), refusedPauseMs);
   }
 
-  private judge(read: ReadUnderWay, { hit, version, body }: ReadAnswer): void {
+  private judge(read: ReadInFlight, { hit, version, body }: ReadResponse): void {
     const { bound, tally, frontend } = this.options;
     const reads = tally.at(frontend.name);
     const { quantity } = (JSON.parse(body) as { data: { quantity: number } }).data;
@@ -149,13 +149,13 @@ class ReaderConnection {
   }
 
   private fill(): void {
-    if (this.resting === undefined) this.send(this.options.depth - this.underWay.length);
+    if (this.resting === undefined) this.send(this.options.depth - this.inFlight.length);
   }
 
-  private askOn(): void {
-    const [oldest] = this.underWay;
+  private sendMore(): void {
+    const [oldest] = this.inFlight;
     const stands = oldest !== undefined && performance.now() - oldest.sentAtMs > stallMs;
-    if (stands && this.underWay.length < underWayMax) this.send(1);
+    if (stands && this.inFlight.length < inFlightMax) this.send(1);
   }
 
   private send(count: number): void {
@@ -166,7 +166,7 @@ class ReaderConnection {
     for (let sent = 0; sent < count; sent += 1) {
       const product = this.pick(sentAtMs);
       const afterChange = changeClock.isFresh(product, sentAtMs);
-      this.underWay.push({ product, known: bound.known(product), sentAtMs, afterChange });
+      this.inFlight.push({ product, known: bound.known(product), sentAtMs, afterChange });
       bytes += this.requests.get(product) ?? '';
     }
     this.socket.write(bytes);

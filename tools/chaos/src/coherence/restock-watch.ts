@@ -14,7 +14,7 @@ export interface RestockWatchOptions {
   readonly stop: AbortSignal;
 }
 
-const lookEveryMs = 40;
+const pollEveryMs = 40;
 const deadlineMs = 500;
 
 /**
@@ -36,7 +36,7 @@ export async function watchRestocks(options: RestockWatchOptions): Promise<numbe
         changeClock.noteChange(name, performance.now());
         restocks += 1;
       }
-      await sleep(lookEveryMs);
+      await sleep(pollEveryMs);
     }
   } finally {
     await Promise.all(transports.map((transport) => transport.close()));

@@ -1,12 +1,12 @@
 import { describe, expect, it } from '@jest/globals';
 import { faultKinds, killPoints } from '@toystore/contracts';
-import { drawFaults, type Fault, victims, withoutPauses } from './fault-plan.js';
+import { generateFaults, type Fault, victims, withoutPauses } from './fault-plan.js';
 import { Prng } from '@toystore/simulate/world/prng';
 
 const mix = { meanGapMs: 2000, victims: ['leader', 'follower', 'catalog'], pauseShare: 0.25, cutShare: 0.25 } as const;
 
-function first(count: number, seed: number, over: Partial<Parameters<typeof drawFaults>[1]> = {}): Fault[] {
-  const faults = drawFaults(Prng.fromState(seed), { ...mix, ...over });
+function first(count: number, seed: number, over: Partial<Parameters<typeof generateFaults>[1]> = {}): Fault[] {
+  const faults = generateFaults(Prng.fromState(seed), { ...mix, ...over });
   return Array.from({ length: count }, () => faults.next().value);
 }
 
@@ -22,7 +22,7 @@ describe('withoutPauses', () => {
   });
 });
 
-describe('drawFaults', () => {
+describe('generateFaults', () => {
   it('generates the same faults for the same seed, and different faults for another seed', () => {
     expect(first(50, 7)).toEqual(first(50, 7));
     expect(first(50, 7)).not.toEqual(first(50, 8));

@@ -1,5 +1,5 @@
 import type { Prng } from '@toystore/simulate/world/prng';
-import { type ProcessFaults, drawProcessFaults } from './process-faults.js';
+import { type ProcessFaults, generateProcessFaults } from './process-faults.js';
 
 /** `server` is the PostgreSQL or etcd server that stores the log. */
 export const victims = ['leader', 'follower', 'catalog', 'frontend', 'all-orders', 'server'] as const;
@@ -64,27 +64,27 @@ const killMs = { min: 300, max: 2_000 } as const;
 const silenceMs = { min: 500, max: 10_000 } as const;
 
 /** Generates an endless sequence of faults, which is the same for the same seed. */
-export function* drawFaults(
+export function* generateFaults(
   random: Prng,
   { meanGapMs, victims, pauseShare, cutShare, sufferShare = 0 }: FaultMix,
 ): Generator<Fault, never> {
   for (;;) {
     const gapMs = Math.round(meanGapMs * (0.3 + 1.4 * random.next()));
-    const draw = random.next();
+    const roll = random.next();
     const victim = random.pick(victims);
     const which = random.next();
     if (victim === 'server') {
       yield { kind: 'kill', victim, which, gapMs, downMs: random.integer(killMs.min, killMs.max) };
-    } else if (draw < pauseShare) {
-      yield { kind: 'pause', victim, which, gapMs, downMs: drawSilence(random) };
-    } else if (draw < pauseShare + cutShare) {
+    } else if (roll < pauseShare) {
+      yield { kind: 'pause', victim, which, gapMs, downMs: generateDuration(random) };
+    } else if (roll < pauseShare + cutShare) {
       const loss = random.pick(losses);
       const from = random.pick(counterparts[victim]);
       const refuse = loss === 'both-ways' && random.next() < 0.3;
-      yield { kind: 'cut', victim, which, gapMs, downMs: drawSilence(random), from, loss, refuse };
-    } else if (draw < pauseShare + cutShare + sufferShare && victim !== 'frontend') {
-      const downMs = drawSilence(random);
-      yield { kind: 'suffer', victim, which, gapMs, downMs, ailment: drawProcessFaults(random, victim, downMs) };
+      yield { kind: 'cut', victim, which, gapMs, downMs: generateDuration(random), from, loss, refuse };
+    } else if (roll < pauseShare + cutShare + sufferShare && victim !== 'frontend') {
+      const downMs = generateDuration(random);
+      yield { kind: 'suffer', victim, which, gapMs, downMs, ailment: generateProcessFaults(random, victim, downMs) };
     } else {
       yield { kind: 'kill', victim, which, gapMs, downMs: random.integer(killMs.min, killMs.max) };
     }
@@ -99,6 +99,6 @@ export function withoutPauses(mix: FaultMix): FaultMix {
 }
 
 /** Picks a duration from a log-uniform distribution. */
-function drawSilence(random: Prng): number {
+function generateDuration(random: Prng): number {
   return Math.round(silenceMs.min * (silenceMs.max / silenceMs.min) ** random.next());
 }

@@ -15,7 +15,7 @@ const signsOfDeath: ReadonlySet<string> = new Set(['no-answer', 'already-dead', 
  * fault and before this returns: killed processes are restarted and partitions are healed. Partitions require a store
  * that was started with `faults`.
  */
-export async function harass(
+export async function injectFaults(
   store: LocalStore,
   faults: Iterator<Fault>,
   { stop, server }: { readonly stop: AbortSignal; readonly server?: TestServer | undefined },

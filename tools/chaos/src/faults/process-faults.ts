@@ -21,7 +21,7 @@ const syncMs = { min: 50, max: 1_500 } as const;
  * Picks in-process faults for a victim. A crash point has no effect unless the victim reaches it while the fault is
  * armed.
  */
-export function drawProcessFaults(
+export function generateProcessFaults(
   random: Prng,
   victim: Exclude<Victim, 'frontend' | 'server'>,
   downMs: number,

@@ -1,7 +1,7 @@
 import { connect, type Socket } from 'node:net';
 
 /** Undefined if the status was not 200 or the connection broke. */
-export type PriceAnswer = { readonly price: number; readonly isHit: boolean } | undefined;
+export type PriceResponse = { readonly price: number; readonly isHit: boolean } | undefined;
 
 /**
  * Sends pipelined requests on one raw connection, because an HTTP client would cost more than the cache hit itself.
@@ -9,12 +9,12 @@ export type PriceAnswer = { readonly price: number; readonly isHit: boolean } | 
  */
 export class PriceConnection {
   private socket: Socket | undefined;
-  private readonly waiting: ((answer: PriceAnswer) => void)[] = [];
+  private readonly waiting: ((answer: PriceResponse) => void)[] = [];
   private unsent = '';
 
   constructor(private readonly port: number) {}
 
-  ask(method: 'GET' | 'PUT', path: string): Promise<PriceAnswer> {
+  ask(method: 'GET' | 'PUT', path: string): Promise<PriceResponse> {
     if (this.unsent === '') queueMicrotask(() => this.send());
     this.unsent += `${method} ${path} HTTP/1.1\r\nHost: toys\r\n\r\n`;
     return new Promise((resolve) => this.waiting.push(resolve));
@@ -47,7 +47,7 @@ export class PriceConnection {
   }
 }
 
-function parse(answer: string): PriceAnswer {
+function parse(answer: string): PriceResponse {
   if (!answer.startsWith('HTTP/1.1 200')) return undefined;
   const price = Number(answer.slice(answer.lastIndexOf(':') + 1));
   if (!Number.isInteger(price)) throw new Error(`There is no price in this response: ${answer}`);

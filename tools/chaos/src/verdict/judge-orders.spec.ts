@@ -38,13 +38,13 @@ describe('judgeOrders', () => {
     ],
     ['a gap in the numbers', [acknowledged(0), acknowledged(2)], [tux(0), tux(2)], /no order 1/],
     [
-      'an order that nobody can have placed',
+      'an order that no shopper can have placed',
       [acknowledged(0)],
       [tux(0), tux(1)],
       /1 were placed twice or without a request/,
     ],
     [
-      'an order of a key that was refused',
+      'an order whose key was rejected',
       [acknowledged(0), { kind: 'refused', key: 'no', name: 'tux', quantity: 1, why: 'insufficient stock' }],
       [tux(0), tux(1)],
       /placed twice or without a request/,

@@ -43,9 +43,9 @@ describe('judgeSaleDelay', () => {
 
   it.each([
     ['a frontend is paused', paused],
-    ['a frontend is cut off from the catalog', cutFrom('catalog')],
-    ['a frontend is cut off from the replicas', cutFrom('orders')],
-    ['the catalog is cut off from the frontends', cacheLost],
+    ['a frontend is partitioned from the catalog', cutFrom('catalog')],
+    ['a frontend is partitioned from the replicas', cutFrom('orders')],
+    ['the catalog is partitioned from the frontends', cacheLost],
   ])('reports a sale that exceeded the bound while %s', (_, during) => {
     const delay = judgeSaleDelay([sale(10_500, 3_300)], [during], lease);
 
@@ -60,7 +60,7 @@ describe('judgeSaleDelay', () => {
 
   it.each<[string, SaleSample, Outage]>([
     ['that was sent to the frontend that was paused', sale(10_500, 4_500, 'frontend-2', 'frontend'), paused],
-    ['through a frontend that the replicas could not answer', sale(10_500, 4_500, 'frontend-2'), cutFrom('orders')],
+    ['through a frontend that the replicas could not reach', sale(10_500, 4_500, 'frontend-2'), cutFrom('orders')],
     ['while the leader was dead', sale(10_500, 4_500), leaderDead],
   ])('does not blame the caches for a sale %s', (_, slow, during) => {
     expect(judgeSaleDelay([slow], [during], lease)).toMatchObject({

@@ -81,16 +81,16 @@ function isDuring({ sentAtMs, acknowledgedAtMs }: SaleSample, { fromMs, untilMs 
 
 /** Whether the outage affects this sale only through a cache, because it hit a frontend that the sale did not use. */
 function concernsCachesOnly({ fault, names }: Outage, { via }: SaleSample): boolean {
-  const onItsWay = via.some((name) => names.includes(name));
+  const isOnPath = via.some((name) => names.includes(name));
   switch (fault.kind) {
     case 'kill':
     case 'pause':
-      return fault.victim === 'frontend' && !onItsWay;
+      return fault.victim === 'frontend' && !isOnPath;
     case 'suffer':
       return false;
     case 'cut':
       // Frontends place orders without calling the catalog, so sales through the partitioned frontends also count.
-      if (fault.victim === 'frontend') return fault.from === 'catalog' || !onItsWay;
+      if (fault.victim === 'frontend') return fault.from === 'catalog' || !isOnPath;
       return fault.victim === 'catalog' && fault.from === 'frontends';
   }
 }

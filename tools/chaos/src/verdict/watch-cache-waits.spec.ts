@@ -13,12 +13,12 @@ const reading = (pid: number, waits: number): CacheWaits => ({
 describe('watchingCacheWaits', () => {
   it('keeps the last reading of every catalog process, including one taken after the run', async () => {
     const answers = [reading(1, 3), reading(1, 4), undefined];
-    let lookedOften: () => void = () => undefined;
-    const looked = new Promise<void>((resolve) => (lookedOften = resolve));
+    let polledOften: () => void = () => undefined;
+    const looked = new Promise<void>((resolve) => (polledOften = resolve));
     let isOver = false;
     const cacheWaits = (): Promise<CacheWaits | undefined> => {
       if (isOver) return Promise.resolve(reading(2, 9));
-      if (answers.length === 1) lookedOften();
+      if (answers.length === 1) polledOften();
       return Promise.resolve(answers.length > 1 ? answers.shift() : answers[0]);
     };
 

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { CacheWaits, LocalStore } from '@toystore/lab';
 
 /** The poll interval. If a catalog is killed, its measurements since the last poll are lost. */
-const lookEveryMs = 250;
+const pollEveryMs = 250;
 
 type Asked = Pick<LocalStore, 'cacheWaits'>;
 
@@ -37,7 +37,7 @@ async function watch(store: Asked, over: AbortSignal): Promise<readonly CacheWai
 
 async function pause(over: AbortSignal): Promise<void> {
   try {
-    await sleep(lookEveryMs, undefined, { signal: over });
+    await sleep(pollEveryMs, undefined, { signal: over });
   } catch (error) {
     if ((error as Error).name !== 'AbortError') throw error;
   }

@@ -4,7 +4,7 @@ import type { Recorder } from '../recording/recorder.js';
 import type { Breach, Simulation } from '../campaign/campaign.js';
 import { digestOf } from '../campaign/digest.js';
 import { inWorkspace } from '../workspace.js';
-import type { cachePromises } from './promises.js';
+import type { cacheGuarantees } from './guarantees.js';
 
 type Models = typeof testing & {
   walkLedger(seed: number, rules: testing.Mutant['owner'], witness?: Recorder): Breach | undefined;
@@ -19,7 +19,7 @@ const { theAlgorithm } = await model('simulation/mutants.js');
 const { walkLedger } = await model('ledger-model/walk-ledger.js');
 
 /** Maps the models' names for violations to the campaign's guarantees. */
-const promises: Readonly<Record<string, keyof typeof cachePromises>> = {
+const guarantees: Readonly<Record<string, keyof typeof cacheGuarantees>> = {
   'S1 acknowledged invalidation': 'Fresh Reads',
   'S2 acknowledged order': 'Fresh Reads',
   'S4 own order': 'Fresh Reads',
@@ -33,12 +33,12 @@ const promises: Readonly<Record<string, keyof typeof cachePromises>> = {
 
 export const simulation: Simulation<{ readonly seed: number; readonly model: string }> = {
   variants: { ledger: 'run only the owner’s ledger, with modelled caches' },
-  draw: (seed, variant = 'store') => ({ seed, model: variant }),
+  generate: (seed, variant = 'store') => ({ seed, model: variant }),
   run(plan, { sought, recorder } = {}) {
     const { breaches, ...counts } =
       plan.model === 'ledger' ? inLedger(plan.seed, recorder) : inStore(plan.seed, recorder);
     const breach = breaches
-      .map((each) => ({ ...each, promise: promises[each.promise] ?? each.promise }))
+      .map((each) => ({ ...each, promise: guarantees[each.promise] ?? each.promise }))
       .find(({ promise }) => promise === (sought ?? promise));
     // The model keeps running after a violation.
     if (breach !== undefined) recorder?.broken(breach.promise, breach.detail, breach.atMs);

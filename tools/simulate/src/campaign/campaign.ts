@@ -16,22 +16,22 @@ export interface Campaign {
   readonly faults: string;
   readonly shoppers: string;
   /** The descriptions of the guarantees, keyed by the names that verdicts use. */
-  readonly promises: Readonly<Record<string, string>>;
+  readonly guarantees: Readonly<Record<string, string>>;
   readonly mutants: readonly Mutant[];
   /** A campaign with a simulation gets a command, worker threads, replay, shrinking and mutation runs automatically. */
   readonly simulation?: () => Promise<Simulation>;
   /** Adds options and an action to the command of a campaign that has no simulation. */
   readonly command?: (command: Command) => Promise<unknown>;
   /** Runs one mutant, for a campaign that has no simulation. Rejects if the run is inconclusive. */
-  readonly hunt?: (mutant: Mutant) => Promise<Catch | undefined>;
-  /** The control run before `hunt`. Resolves to whether the same tests pass without the bugs. */
+  readonly runMutant?: (mutant: Mutant) => Promise<Catch | undefined>;
+  /** The control run before `runMutant`. Resolves to whether the same tests pass without the bugs. */
   readonly control?: (mutants: readonly Mutant[]) => Promise<boolean>;
 }
 
 /** Schedules on virtual time. A plan is plain JSON, and equal plans have equal outcomes. */
 export interface Simulation<Plan = unknown> {
   /** @param variant one of `variants`, or the `where` of a mutant */
-  draw(seed: number, variant?: string): Plan;
+  generate(seed: number, variant?: string): Plan;
   run(plan: Plan, options?: RunOptions): Outcome | Promise<Outcome>;
   /** Returns a smaller plan that violates the same guarantee. */
   shrink?(plan: Plan): Plan | Promise<Plan>;

@@ -12,7 +12,7 @@ describe('a replay file', () => {
   afterAll(() => rmSync(folder, { recursive: true }));
 
   it('reproduces the same digest without the plan generator', async () => {
-    const plan = simulation.draw(31);
+    const plan = simulation.generate(31);
     const outcome = await simulation.run(plan);
 
     const path = await writeReplayFile(folder, simulation, { of: 'raft', seed: 31, plan, outcome });

@@ -43,8 +43,8 @@ export function replayCommand(): Command {
 export async function replay(source: string, options: ReplayOptions): Promise<boolean> {
   const file = /^\d+$/.test(source) ? undefined : await readReplayFile(source, options.campaign);
   const simulation = await simulationCalled(file?.of ?? options.campaign ?? 'raft');
-  const drawn = file === undefined ? simulation.draw(Number(source), options.variant) : file.plan;
-  const { plan, outcome, story } = await retell(simulation, drawn, options).catch((cause: unknown) => {
+  const drawn = file === undefined ? simulation.generate(Number(source), options.variant) : file.plan;
+  const { plan, outcome, story } = await runAndDescribe(simulation, drawn, options).catch((cause: unknown) => {
     if (file === undefined) throw cause;
     throw new UsageError(`The plan in ${source} cannot be run: ${String(cause)}. Was it edited?`, { cause });
   });
@@ -70,7 +70,7 @@ export async function replay(source: string, options: ReplayOptions): Promise<bo
 }
 
 /** Runs a plan and describes its faults and its last messages. With `shrink`, a failing plan is shrunk first. */
-export async function retell(
+export async function runAndDescribe(
   simulation: Simulation,
   drawn: unknown,
   { shrink = false, lines }: ReplayOptions,

@@ -23,7 +23,7 @@ export async function runSeeds<Plan>(simulation: Simulation<Plan>, range: SeedRa
   const failures: FailedSeed[] = [];
   while (totals.schedules < count && failures.length < failuresMax && performance.now() < endsAt) {
     const seed = first + totals.schedules;
-    const plan = simulation.draw(seed, variant);
+    const plan = simulation.generate(seed, variant);
     const { breach, digest, counts } = await simulation.run(plan);
     addCounts(totals, { ...counts, schedules: 1 });
     if (breach !== undefined) failures.push({ seed, ...breach });

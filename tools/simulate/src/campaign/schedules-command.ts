@@ -11,7 +11,7 @@ import type { Mutant } from '../mutants/mutant.js';
 import { plant, plantedMutant } from '../mutants/plant.js';
 import type { Campaign, Simulation, Verdict } from './campaign.js';
 import { writeReplayFile } from './replay-file.js';
-import { replay, type ReplayOptions, retell } from './replay.js';
+import { replay, type ReplayOptions, runAndDescribe } from './replay.js';
 import { runCampaign } from './run-campaign.js';
 import { verdictTable } from './verdict-table.js';
 
@@ -98,7 +98,7 @@ async function record(
 ): Promise<void> {
   const { campaign, variant, without } = options;
   const { seed } = failure ?? options;
-  const { plan } = await retell(simulation, simulation.draw(seed, variant), { shrink: true, lines: 0 });
+  const { plan } = await runAndDescribe(simulation, simulation.generate(seed, variant), { shrink: true, lines: 0 });
   const title = `${campaign}, seed ${seed}${without === undefined ? '' : `, with the bug ${without.name}`}`;
   await deliverRecording(await recordSchedule(simulation, plan, { title }), options);
 }
@@ -112,7 +112,7 @@ async function explain(simulation: Simulation, { failures }: Verdict, options: S
     console.error(`seed ${seed}: ${promise}\n  ${detail}\n  ${again}${flag} --replay ${seed}`);
   }
   for (const { seed } of failures.filter(({ promise }) => promise !== 'Determinism').slice(0, failuresExplained)) {
-    const { story, ...run } = await retell(simulation, simulation.draw(seed, variant), { shrink: true, lines: 40 });
+    const { story, ...run } = await runAndDescribe(simulation, simulation.generate(seed, variant), { shrink: true, lines: 40 });
     const path = await writeReplayFile(options.failures, simulation, { of, seed, ...run });
     console.error(
       [`\nseed ${seed}, shrunk to the steps that cause the failure:`, ...story, `${again} --replay ${path}`].join('\n'),

@@ -12,14 +12,14 @@ export function listCommand(campaigns: readonly Campaign[]): Command {
     });
 }
 
-function summaryOf({ name, sentence, world, faults, shoppers, promises, mutants }: Campaign): string[] {
+function summaryOf({ name, sentence, world, faults, shoppers, guarantees, mutants }: Campaign): string[] {
   const known = Object.values(knownBugsOf(name)).flat().length;
   return [
     `${name}: ${sentence}`,
     `  world       ${world}`,
     `  faults      ${faults}`,
     `  shoppers    ${shoppers}`,
-    `  guarantees  ${Object.keys(promises).join(', ')}`,
+    `  guarantees  ${Object.keys(guarantees).join(', ')}`,
     `  bugs        ${mutants.length} planted${known === 0 ? '' : `, ${known} known from other systems (see known-bugs)`}`,
     '',
   ];
@@ -28,7 +28,7 @@ function summaryOf({ name, sentence, world, faults, shoppers, promises, mutants 
 function detailsOf(campaign: Campaign): string[] {
   return [
     ...summaryOf(campaign),
-    ...Object.entries(campaign.promises).map(([name, promise]) => `${name}: ${promise}`),
+    ...Object.entries(campaign.guarantees).map(([name, promise]) => `${name}: ${promise}`),
     ...campaign.mutants.map(
       ({ name, sentence, rule, source, breaks }) =>
         `\n${name}\n  ${sentence}\n  rule    ${rule}\n  source  ${source}\n  breaks  ${breaks}`,

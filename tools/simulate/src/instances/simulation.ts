@@ -1,11 +1,11 @@
 import type { Simulation } from '../campaign/campaign.js';
 import { shrinkList } from '../campaign/shrink-list.js';
-import { drawPlan } from './draw-plan.js';
+import { generatePlan } from './generate-plan.js';
 import type { InstancesPlan } from './plan.js';
 import { runPlan } from './run-plan.js';
 
 export const simulation: Simulation<InstancesPlan> = {
-  draw: drawPlan,
+  generate: generatePlan,
   run: runPlan,
   variants: { interleaved: 'hold back every message, load and commit, and let the schedule choose which one proceeds' },
   describe: ({ steps }) => steps.map((step) => JSON.stringify(step)),

@@ -43,7 +43,7 @@ function run(plan: Plan, { record = false, recorder }: RunOptions = {}): Outcome
 }
 
 export const simulation: Simulation<Plan> = {
-  draw: (seed) => drawJobPlan(seed, new Prng(seed)),
+  generate: (seed) => drawJobPlan(seed, new Prng(seed)),
   run,
   async shrink(plan) {
     const broken = run(plan).breach?.promise;

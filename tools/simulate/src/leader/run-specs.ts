@@ -50,7 +50,7 @@ export function specsOf({ where = '' }: Mutant): { readonly files: readonly stri
   return { files: paths.split(', ').map((path) => inWorkspace(`libs/leader/src/${path}.spec.ts`)), titles };
 }
 
-export async function huntWithSpecs(mutant: Mutant): Promise<Catch | undefined> {
+export async function runMutantSpecs(mutant: Mutant): Promise<Catch | undefined> {
   const { files, titles } = specsOf(mutant);
   const preset = createRequire(import.meta.url)(inWorkspace('jest.preset.js')) as {
     transform: Record<string, unknown[]>;

@@ -5,17 +5,17 @@ import { campaignCalled } from '../campaigns.js';
 import { seedNumber, wholeNumber } from '../command-line/numbers.js';
 import { UsageError } from '../command-line/usage-error.js';
 import { chooseMutants } from './choose.js';
-import { hunt, type HuntLimits } from './hunt.js';
+import { runMutant, type MutantLimits } from './run-mutant.js';
 import type { Mutant } from './mutant.js';
 
-interface MutantsOptions extends HuntLimits {
+interface MutantsOptions extends MutantLimits {
   readonly workers: number;
   readonly control: boolean;
   readonly only?: string | undefined;
   readonly markdown?: true;
 }
 
-interface Quarry {
+interface Target {
   readonly campaign: Campaign;
   readonly mutant: Mutant;
 }
@@ -23,7 +23,7 @@ interface Quarry {
 /** Creates the `mutants` command and its shorthands for single campaigns. */
 export function mutantsCommands(campaigns: readonly Campaign[]): readonly Command[] {
   const test = (names: readonly string[], options: MutantsOptions): Promise<void> =>
-    huntAll(quarriesOf(campaigns, names, options.only ?? ''), options);
+    runMutants(targetsOf(campaigns, names, options.only ?? ''), options);
   return [
     withOptions('mutants', 300)
       .alias('zoo')
@@ -67,10 +67,10 @@ function withOptions(name: string, schedules: number): Command {
     .option('--markdown', 'print a Markdown table');
 }
 
-async function huntAll(quarries: readonly Quarry[], options: MutantsOptions): Promise<void> {
+async function runMutants(targets: readonly Target[], options: MutantsOptions): Promise<void> {
   process.exitCode = 1;
-  for (const campaign of new Set(options.control ? quarries.map((each) => each.campaign) : [])) {
-    const mutants = quarries.filter((each) => each.campaign === campaign).map(({ mutant }) => mutant);
+  for (const campaign of new Set(options.control ? targets.map((each) => each.campaign) : [])) {
+    const mutants = targets.filter((each) => each.campaign === campaign).map(({ mutant }) => mutant);
     if ((await campaign.control?.(mutants)) === false) return;
   }
   if (options.markdown)
@@ -79,18 +79,18 @@ async function huntAll(quarries: readonly Quarry[], options: MutantsOptions): Pr
   // The lines keep the table's order and contain no durations, so that two outputs can be compared with `diff`.
   const lines: string[] = [];
   let [printed, caught] = [0, 0];
-  const waiting = quarries.entries();
+  const waiting = targets.entries();
   const work = async (): Promise<void> => {
-    for (const [offset, quarry] of waiting) {
-      const fate = await hunt(quarry.campaign, quarry.mutant, options).catch((error: unknown) => String(error));
+    for (const [offset, target] of waiting) {
+      const fate = await runMutant(target.campaign, target.mutant, options).catch((error: unknown) => String(error));
       if (typeof fate === 'object') caught += 1;
-      lines[offset] = lineOf(quarry, fate, options);
+      lines[offset] = lineOf(target, fate, options);
       while (printed in lines) console.log(lines[printed++]);
     }
   };
-  await Promise.all(Array.from({ length: Math.min(Math.max(1, options.workers), quarries.length) }, work));
-  console.log(`\n${caught} of ${quarries.length} mutants caught.`);
-  if (caught === quarries.length) process.exitCode = 0;
+  await Promise.all(Array.from({ length: Math.min(Math.max(1, options.workers), targets.length) }, work));
+  console.log(`\n${caught} of ${targets.length} mutants caught.`);
+  if (caught === targets.length) process.exitCode = 0;
 }
 
 /** The control run: the unchanged cache must pass the same schedules in both of its models. */
@@ -104,7 +104,7 @@ async function checkUnchangedCache(options: MutantsOptions): Promise<void> {
   }
 }
 
-function quarriesOf(campaigns: readonly Campaign[], names: readonly string[], only: string): readonly Quarry[] {
+function targetsOf(campaigns: readonly Campaign[], names: readonly string[], only: string): readonly Target[] {
   const hunting = campaigns.filter(({ mutants }) => mutants.length > 0);
   const chosen = new Set(
     names.flatMap((name) => (name === 'all' ? hunting : campaignCalled(name, hunting, 'campaign with planted bugs'))),
@@ -121,7 +121,7 @@ function quarriesOf(campaigns: readonly Campaign[], names: readonly string[], on
 }
 
 /** @param result if it is a string, the reason why the mutant could not be run */
-function lineOf({ campaign, mutant }: Quarry, fate: Catch | string | undefined, { markdown }: MutantsOptions): string {
+function lineOf({ campaign, mutant }: Target, fate: Catch | string | undefined, { markdown }: MutantsOptions): string {
   const how =
     fate === undefined
       ? `SURVIVES: ${mutant.sentence}`

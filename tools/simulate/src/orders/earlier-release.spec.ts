@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { drawWishes } from './schedule/draw-order-plan.js';
+import { generateWishes } from './schedule/generate-order-plan.js';
 import { keysOfADay } from './schedule/order-plan.js';
 import { runOrderPlan } from './schedule/run-order-plan.js';
 import { calmGroup, calmTuning, type OrderGroupPlan } from './store/group-tuning.js';
@@ -27,7 +27,7 @@ it.each([
         keys: keysOfADay,
         releases: { earlier: ['order-1'], upgradedByRestart: false },
         shoppers: {
-          wishes: [drawWishes(random, 20), drawWishes(random, 20).map((wish) => ({ ...wish, note: 'gift' }))],
+          wishes: [generateWishes(random, 20), generateWishes(random, 20).map((wish) => ({ ...wish, note: 'gift' }))],
           pauseMsMax: 250,
           impatience: 0,
         },

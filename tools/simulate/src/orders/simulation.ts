@@ -2,8 +2,8 @@ import type { Counts, Simulation } from '../campaign/campaign.js';
 import { addCounts } from '../campaign/run-seeds.js';
 import { allDirectedRuns, runAtPoint } from './directed/run-at-point.js';
 import { hostOption } from './host-option.js';
-import { orderFaultKinds } from './schedule/draw-order-faults.js';
-import { drawOrderPlan } from './schedule/draw-order-plan.js';
+import { orderFaultKinds } from './schedule/generate-order-faults.js';
+import { generateOrderPlan } from './schedule/generate-order-plan.js';
 import { electedAgain } from './schedule/elected-again.js';
 import { describeOrderFault } from './schedule/order-fault.js';
 import type { OrderPlan } from './schedule/order-plan.js';
@@ -15,9 +15,9 @@ import { storeEvents } from './store/store-events.js';
 
 export const simulation: Simulation<OrderPlan> = {
   variants: { module: hostOption().description, prices: 'change all prices several times a second' },
-  draw(seed, variant) {
+  generate(seed, variant) {
     if (variant === 'elected again') return electedAgain(seed);
-    const plan = drawOrderPlan(seed, variant === 'module' ? 'module' : 'bare');
+    const plan = generateOrderPlan(seed, variant === 'module' ? 'module' : 'bare');
     // Replicas on the previous release place orders in two rounds, and leave open intents to their successors.
     if (variant === 'intents')
       return { ...plan, releases: { earlier: replicaNames, upgradedByRestart: seed % 2 === 0 } };

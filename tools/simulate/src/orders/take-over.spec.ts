@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { drawWishes, takeoverStableMs } from './schedule/draw-order-plan.js';
+import { generateWishes, takeoverStableMs } from './schedule/generate-order-plan.js';
 import { keysOfADay } from './schedule/order-plan.js';
 import type { OrderReport } from './schedule/plan-outcome.js';
 import { runOrderPlan } from './schedule/run-order-plan.js';
@@ -18,7 +18,7 @@ async function run(seed: number, priorityTakeoverStableMs: number): Promise<Orde
     group: { ...calmGroup, tuning: { ...calmGroup.tuning, raft: { priorityTakeoverStableMs } } },
     keys: keysOfADay,
     shoppers: {
-      wishes: Array.from({ length: 6 }, () => drawWishes(random, 12)),
+      wishes: Array.from({ length: 6 }, () => generateWishes(random, 12)),
       pauseMsMax: 40,
       impatience: 0,
     },

@@ -19,7 +19,7 @@ const outages = (['kill', 'partition'] as const).flatMap((fault) =>
 
 export const simulation: Simulation<SchedulePlan> = {
   workers: 2,
-  draw: (seed) => ({ ...drawPlan(seed), ...outages[seed % 8] }),
+  generate: (seed) => ({ ...drawPlan(seed), ...outages[seed % 8] }),
   run(plan, { record = false, recorder } = {}) {
     const watch = recorder && ((cluster: RecordedCluster) => recordCluster(cluster, recorder));
     const { report, failure, sequence } = runPlan(plan, undefined, { record, watch });

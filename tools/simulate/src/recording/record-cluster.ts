@@ -1,7 +1,7 @@
 import type { Envelope } from '@quorumkit/raft';
 import type { SimulatedCluster } from '@quorumkit/raft/testing';
 import type { Observation, SimulatedReplica } from '@quorumkit/raft/internal/testing';
-import { raftWords } from './raft-words.js';
+import { describeRaftMessage } from './describe-raft-message.js';
 import type { Recorder } from './recorder.js';
 
 export type RecordedCluster = Pick<SimulatedCluster, 'clock' | 'network' | 'replicas' | 'listeners'>;
@@ -13,7 +13,7 @@ const entriesSeen = 256;
 export function recordCluster(
   { clock, network, replicas, listeners }: RecordedCluster,
   recorder: Recorder,
-  wordsOf: typeof raftWords = raftWords,
+  wordsOf: typeof describeRaftMessage = describeRaftMessage,
 ): void {
   const names = replicas.map(({ id }) => id);
   recorder.now = () => clock.now;
@@ -26,14 +26,14 @@ export function recordCluster(
   clock.afterEvent = () => recorder.look();
   listeners.push({ observe: (observation) => noteDecisions(observation, recorder) });
 
-  const underWay = new WeakMap<Envelope, () => void>();
+  const inFlight = new WeakMap<Envelope, () => void>();
   const { onSend, rewrite } = network;
   network.onSend = (envelope) => {
     onSend(envelope);
-    underWay.set(envelope, recorder.send(envelope.from, envelope.to, wordsOf(envelope.message)));
+    inFlight.set(envelope, recorder.send(envelope.from, envelope.to, wordsOf(envelope.message)));
   };
   network.rewrite = (envelope) => {
-    if (replicas.some(({ id, isUp }) => id === envelope.to && isUp)) underWay.get(envelope)?.();
+    if (replicas.some(({ id, isUp }) => id === envelope.to && isUp)) inFlight.get(envelope)?.();
     return rewrite(envelope);
   };
 }

@@ -10,10 +10,10 @@ import {
 
 type Of<Kind extends Happening['kind']> = Omit<Extract<Happening, { kind: Kind }>, 'kind'>;
 
-export type MessageWords = Pick<Of<'message'>, 'topic' | 'isAnswer' | 'text' | 'label'>;
+export type MessageDescription = Pick<Of<'message'>, 'topic' | 'isAnswer' | 'text' | 'label'>;
 
 /** The state that a replica reports. */
-export interface ReplicaSight {
+export interface ReplicaSnapshot {
   readonly role: string;
   readonly term: number;
   readonly votedFor?: string | undefined;
@@ -76,7 +76,7 @@ export class Recorder {
   }
 
   /** @returns a function to call when the message arrives. A second call records a duplicate. */
-  send(from: string, to: string, words: MessageWords): () => void {
+  send(from: string, to: string, words: MessageDescription): () => void {
     this.look();
     const sentMs = this.now();
     const message = this.add({ kind: 'message' as const, from, to, ...words, heardMs: null as number | null });
@@ -100,7 +100,7 @@ export class Recorder {
     this.add({ kind: 'process', node, state });
   }
 
-  role(node: string, { role, term, votedFor }: ReplicaSight): void {
+  role(node: string, { role, term, votedFor }: ReplicaSnapshot): void {
     if (this.hasChanged(node, 'role', `${role} ${term}`)) {
       this.add({ kind: 'role', node, role: role === 'preCandidate' ? 'pre-candidate' : role, term });
     }

@@ -6,7 +6,7 @@ const main = fileURLToPath(new URL('../../dist/main.js', import.meta.url));
 export interface Finished {
   readonly exitCode: number | null;
   readonly output: string;
-  readonly complaints: string;
+  readonly errorOutput: string;
   /** Standard output followed by standard error. */
   readonly text: string;
 }
@@ -15,8 +15,8 @@ export interface Finished {
 export function runTool(args: readonly string[], planted: Record<string, string> = {}): Promise<Finished> {
   const env = { ...process.env, ...planted };
   return new Promise((resolve) => {
-    const child = execFile(process.execPath, [main, ...args], { env }, (_error, output, complaints) => {
-      resolve({ exitCode: child.exitCode, output, complaints, text: output + complaints });
+    const child = execFile(process.execPath, [main, ...args], { env }, (_error, output, errorOutput) => {
+      resolve({ exitCode: child.exitCode, output, errorOutput, text: output + errorOutput });
     });
   });
 }

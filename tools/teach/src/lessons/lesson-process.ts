@@ -41,7 +41,7 @@ async function searchCampaign(): Promise<Found | undefined> {
   const simulation = await simulationCalled(campaign);
   const seeds = Array.from({ length: schedulesMax }, (_unused, offset) => offset + 1);
   for (const seed of new Set([mutant.likelySeed ?? 1, ...seeds])) {
-    const plan = simulation.draw(seed, mutant.where);
+    const plan = simulation.generate(seed, mutant.where);
     if ((await simulation.run(plan)).breach === undefined) continue;
     return {
       schedule: (await simulation.shrink?.(plan)) ?? plan,

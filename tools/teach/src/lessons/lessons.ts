@@ -106,6 +106,6 @@ function ruleOf({ subject, campaign, mutant: { name, rule, source, sentence, bre
     source,
     file: (edits[0]?.[0] ?? '').replace('/dist/', '/src/').replace(/\.js$/, '.ts'),
     without: sentence,
-    promise: `${promise}: ${campaignCalled(campaign).promises[promise]}`,
+    promise: `${promise}: ${campaignCalled(campaign).guarantees[promise]}`,
   };
 }

@@ -1,7 +1,7 @@
 import type { Entry, Envelope } from '@quorumkit/raft';
 import type { SimulatedReplica } from '@quorumkit/raft/internal/testing';
-import { raftWords } from '@toystore/simulate/recording/raft-words';
-import type { MessageWords, Recorder } from '@toystore/simulate/recording/recorder';
+import { describeRaftMessage } from '@toystore/simulate/recording/describe-raft-message';
+import type { MessageDescription, Recorder } from '@toystore/simulate/recording/recorder';
 import { logOf, replicaNames, type ThreeReplicas, valueOf } from './three-replicas.js';
 
 /** Whether a lesson shows a log entry. */
@@ -35,10 +35,10 @@ export function recordReplicas(group: ThreeReplicas, recorder: Recorder, isShown
 function recordMessages(group: ThreeReplicas, recorder: Recorder, isShown: IsShown): void {
   const inFlight = new WeakMap<Envelope, () => void>();
   /** The topics of the requests that are shown, by sender and request id. A response is shown if its request is. */
-  const topics = new Map<string, MessageWords['topic']>();
+  const topics = new Map<string, MessageDescription['topic']>();
   group.network.onSend = (envelope) => {
     const { from, to, message } = envelope;
-    const words = raftWords(message, valueOf);
+    const words = describeRaftMessage(message, valueOf);
     const key = `${words.isAnswer ? to : from} ${message.requestId}`;
     // A heartbeat with a new commit index announces it, even while a read is waiting.
     const isReadRound =

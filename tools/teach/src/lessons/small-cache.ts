@@ -8,14 +8,14 @@ const name = 'tux';
 const look: Step = { kind: 'get', frontend, name, asBuyer: false };
 const sell: Step = { kind: 'sell', names: [name], mode: 'strict', present: true };
 const outlastLease: Step = { kind: 'pass', ms: 2_500 };
-const stockAnswer = { what: 'read', leg: 'answer' } as const;
+const stockResponse = { what: 'read', leg: 'answer' } as const;
 
 const actions = {
   look: [`a shopper views ${name}`, look],
   sale: [`a shopper buys a ${name}`, sell],
   'slow look': [
     `a shopper views ${name}, and the owner's responses about stock are delayed from now on`,
-    { kind: 'hinder', frontend, traffic: stockAnswer, how: 'held' },
+    { kind: 'hinder', frontend, traffic: stockResponse, how: 'held' },
     look,
   ],
   heal: ['the network recovers, and the delayed messages arrive', { kind: 'heal' }],

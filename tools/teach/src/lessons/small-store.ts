@@ -6,7 +6,7 @@ import { keysOfADay } from '@toystore/simulate/orders/schedule/order-plan';
 import { calmGroup } from '@toystore/simulate/orders/store/group-tuning';
 import type { ProtocolPoint } from '@toystore/simulate/orders/store/protocol-points';
 import { Store } from '@toystore/simulate/orders/store/store';
-import { describeOrder } from '@toystore/simulate/recording/call-words';
+import { describeOrder } from '@toystore/simulate/recording/describe-call';
 import type { Recorder } from '@toystore/simulate/recording/recorder';
 import { withVirtualGlobals } from '@toystore/simulate/world/virtual-globals';
 import type { VirtualProcess } from '@toystore/simulate/world/virtual-process';

@@ -3,7 +3,7 @@ import type { VirtualClock } from '@quorumkit/raft/internal/testing';
 import { outcomeOf, type Call } from './history.js';
 import { packetOf, type Packet } from './packet.js';
 import { hasSucceeded, Probe, type Request } from './probe.js';
-import type { Fail } from './promises.js';
+import type { Fail } from './guarantees.js';
 import { deviationOf, secondResponse, unknownRequest } from './response-check.js';
 import type { Warn } from './warnings.js';
 
@@ -125,7 +125,7 @@ export class Clients {
     const { clock, prng, send } = this.around;
     const { phase } = this;
     const request =
-      phase === 'mixed' ? this.drawMixed(client) : phase === 'last' ? this.drawLastRead() : phase.draw(name);
+      phase === 'mixed' ? this.generateMixed(client) : phase === 'last' ? this.generateLastRead() : phase.generate(name);
     const call: Call = { client: name, node, request, msgId: client.calls.length + 1, sentMs: clock.now };
     this.calls.push(call);
     client.calls.push(call);
@@ -143,11 +143,11 @@ export class Clients {
     send(packetOf({ from: name, to: node }, { ...request, msg_id: call.msgId }));
   }
 
-  private drawLastRead(): Request {
+  private generateLastRead(): Request {
     return { type: 'read', key: [...this.unread][this.calls.length % this.unread.size] ?? this.key };
   }
 
-  private drawMixed({ onlyReads }: Client): Request {
+  private generateMixed({ onlyReads }: Client): Request {
     const { prng } = this.around;
     const answers = this.callsOfKey.filter((call) => outcomeOf(call) === 'answered');
     const open = this.callsOfKey.filter((call) => outcomeOf(call) === 'unknown');

@@ -34,7 +34,7 @@ describe('a history of lin-kv', () => {
 
   it.each<[string, Step[]]>([
     ['a lost write', [write(1), missing]],
-    ['a refused write that shows', [write(1, error(11)), read(1)]],
+    ['a rejected write that takes effect', [write(1, error(11)), read(1)]],
     ['two winners of one cas', [write(1), cas(1), cas(1)]],
     ['a cas that fails on the right value', [write(1), cas(1, error(22))]],
     ['a number that comes back as text', [write(1), read('1')]],

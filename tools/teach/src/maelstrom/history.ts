@@ -2,7 +2,7 @@ import { checkLinearizable } from '@quorumkit/raft/testing';
 import type { Breach } from '@toystore/simulate/campaign/campaign';
 import type { Body } from './packet.js';
 import { keyMissing, preconditionFailed, refusals, register } from './register.js';
-import { explainStaleRead, labelsOf, staleReadSentence, type StaleRead } from './stale-read.js';
+import { explainStaleRead, labelsOf, describeStaleRead, type StaleRead } from './stale-read.js';
 
 /** One request of a client. */
 export interface Call {
@@ -53,7 +53,7 @@ export function checkHistory(calls: readonly Call[]): HistoryBreach | undefined 
   if (staleRead !== undefined) {
     const labels = labelsOf(staleRead);
     const proof = calls.filter((call) => labels.has(call)).map((call) => describeCall(call, labels.get(call)));
-    return { promise: 'Linearizability', detail: [staleReadSentence(staleRead), ...proof].join('\n'), atMs, staleRead };
+    return { promise: 'Linearizability', detail: [describeStaleRead(staleRead), ...proof].join('\n'), atMs, staleRead };
   }
   const earlier = calls.filter(
     (call) => call !== culprit && call.request['key'] === culprit.request['key'] && call.sentMs <= atMs,

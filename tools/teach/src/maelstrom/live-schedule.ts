@@ -15,7 +15,7 @@ import { markStaleRead } from './marked-recording.js';
 import { NodeGroup } from './node-group.js';
 import type { NodeProcess, Program } from './node-process.js';
 import { hasSucceeded, operationKinds, type OperationKind } from './probe.js';
-import type { Fail } from './promises.js';
+import type { Fail } from './guarantees.js';
 import { ScheduleLogs } from './schedule-logs.js';
 import { labelsOf } from './stale-read.js';
 import { Warnings, type Warning } from './warnings.js';

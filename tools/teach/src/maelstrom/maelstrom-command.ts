@@ -13,7 +13,7 @@ import {
 } from '@toystore/simulate/recording/recording-options';
 import { faultFamilies, type FaultFamily } from './live-faults.js';
 import { LiveSchedule, type LiveOptions, type LiveOutcome } from './live-schedule.js';
-import { maelstromPromises } from './promises.js';
+import { maelstromGuarantees } from './guarantees.js';
 
 interface Options extends Omit<LiveOptions, 'logs'>, RecordingOptions {
   readonly logs?: string;
@@ -118,7 +118,7 @@ async function run(executable: string, args: readonly string[], options: Options
     console.log(`\nEvery history was linearizable.${untriedText(untried, options.faults)}`);
     if (options.logs !== undefined) console.log(`The history and each node's stderr: ${logs}`);
   } else {
-    console.log(breachText('Your program', { seed, ...breach }, maelstromPromises));
+    console.log(breachText('Your program', { seed, ...breach }, maelstromGuarantees));
     console.log(section('The last faults before it', faults.slice(-8)) + section('The end of its stderr', stderr));
     console.log(`The history and each node's stderr: ${shown.logs}`);
     console.log(`To watch the same faults in a browser: ${again}`);

@@ -1,6 +1,6 @@
 import type { RecordedEvent, Recording } from '@toystore/contracts/recording';
 import type { Call } from './history.js';
-import { laneOf, packetOf, packetWords } from './packet.js';
+import { laneOf, packetOf, describePacket } from './packet.js';
 import { labelsOf, type StaleRead } from './stale-read.js';
 
 type Message = Extract<RecordedEvent, { kind: 'message' }>;
@@ -29,14 +29,14 @@ export function markStaleRead(recording: Recording, stale: StaleRead): Recording
 }
 
 function requestOf({ client, node, request, msgId, sentMs }: Call): Message {
-  const words = packetWords(packetOf({ from: client, to: node }, { ...request, msg_id: msgId }));
+  const words = describePacket(packetOf({ from: client, to: node }, { ...request, msg_id: msgId }));
   return { kind: 'message', atMs: sentMs, heardMs: sentMs, from: laneOf(client), to: node, ...words };
 }
 
 function responseOf(call: Call): Message {
   if (call.answer === undefined) return requestOf(call);
   const { from, body, atMs } = call.answer;
-  const words = packetWords(packetOf({ from, to: call.client }, body));
+  const words = describePacket(packetOf({ from, to: call.client }, body));
   return { kind: 'message', atMs, heardMs: atMs, from, to: laneOf(call.client), ...words };
 }
 

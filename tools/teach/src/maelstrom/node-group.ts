@@ -8,8 +8,8 @@ import { Recorder } from '@toystore/simulate/recording/recorder';
 import type { GroupView } from './aim-fault.js';
 import { LeaderGuess } from './leader-guess.js';
 import { NodeProcess, starterOf, type Program } from './node-process.js';
-import { clientLane, laneOf, packetWords, type Packet } from './packet.js';
-import type { Fail } from './promises.js';
+import { clientLane, laneOf, describePacket, type Packet } from './packet.js';
+import type { Fail } from './guarantees.js';
 import { unknownRequest } from './response-check.js';
 import type { ScheduleLogs } from './schedule-logs.js';
 import { serviceNames, Services } from './services/services.js';
@@ -108,7 +108,7 @@ export class NodeGroup {
       const names = [...this.nodes, ...this.listeners.keys()].join(', ');
       return this.fail('Protocol', `${from} sent ${what}; there are ${names}`, from);
     }
-    const heard = this.recorder.send(laneOf(from), laneOf(to), packetWords(packet));
+    const heard = this.recorder.send(laneOf(from), laneOf(to), describePacket(packet));
     if (listener !== undefined) {
       heard();
       listener(packet);

@@ -3,7 +3,7 @@ import { mkdirSync } from 'node:fs';
 import type { VirtualClock } from '@quorumkit/raft/internal/testing';
 import { Inbox } from './inbox.js';
 import { packetOf, parsePacket, type Packet } from './packet.js';
-import type { Fail } from './promises.js';
+import type { Fail } from './guarantees.js';
 import { secondResponse, unknownRequest } from './response-check.js';
 import type { Warn } from './warnings.js';
 

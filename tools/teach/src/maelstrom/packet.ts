@@ -1,4 +1,4 @@
-import type { MessageWords } from '@toystore/simulate/recording/recorder';
+import type { MessageDescription } from '@toystore/simulate/recording/recorder';
 
 export interface Body {
   readonly [field: string]: unknown;
@@ -74,7 +74,7 @@ export function isResponse({ type, in_reply_to: request }: Body): boolean {
  * Describes a message for the diagram. Messages between nodes have no fixed format, so the topic is guessed from common
  * Raft names.
  */
-export function packetWords({ from, to, body }: Packet): MessageWords {
+export function describePacket({ from, to, body }: Packet): MessageDescription {
   const { type, msg_id: _id, in_reply_to: _request, ...fields } = body;
   const name = typeof type === 'string' ? type : 'message';
   const values = Object.entries(fields).map(([field, value]) =>

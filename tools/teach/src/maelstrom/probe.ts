@@ -24,13 +24,13 @@ export class Probe {
   constructor(private readonly newKey: () => number) {}
 
   /** The value is 0 because programs tend to mistake it for a missing value. */
-  draw(client: string): Request {
+  generate(client: string): Request {
     const next = this.nextOf.get(client);
     this.nextOf.delete(client);
     return next ?? { type: 'write', key: this.newKey(), value: 0 };
   }
 
-  /** Takes the response to a request from `draw`, however late. After an unknown outcome, the client starts over. */
+  /** Takes the response to a request from `generate`, however late. After an unknown outcome, the client starts over. */
   observe(call: Call): void {
     const request = call.request as Request;
     const { type, key } = request;

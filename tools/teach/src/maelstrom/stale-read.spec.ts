@@ -3,7 +3,7 @@ import { readRecording, writeRecording } from '@toystore/contracts/recording';
 import { Recorder } from '@toystore/simulate/recording/recorder';
 import type { Call } from './history.js';
 import { markStaleRead } from './marked-recording.js';
-import { packetOf, packetWords, type Body } from './packet.js';
+import { packetOf, describePacket, type Body } from './packet.js';
 import { explainStaleRead, type StaleRead } from './stale-read.js';
 
 function call(request: Body, body: Body, [sentMs = 0, atMs]: readonly number[]): Call {
@@ -39,7 +39,7 @@ describe('a stale read', () => {
     const stale = explain([write(1, 0, 1), write(2, 2, 3), read(1, 4, 5)]) as StaleRead;
     const recorder = new Recorder();
     recorder.now = () => 5;
-    recorder.send('n0', 'clients', packetWords(packetOf({ from: 'n0', to: 'c3' }, { type: 'read_ok', value: 1 })))();
+    recorder.send('n0', 'clients', describePacket(packetOf({ from: 'n0', to: 'c3' }, { type: 'read_ok', value: 1 })))();
 
     const text = writeRecording(markStaleRead(recorder.finish({ title: 'A run', world: 'live' }), stale));
 

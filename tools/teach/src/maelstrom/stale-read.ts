@@ -62,7 +62,7 @@ export function labelsOf({ read, olderWrite, newerWrite, witness }: StaleRead): 
 }
 
 /** Explains the stale read in one self-contained sentence. */
-export function staleReadSentence({ read, newerWrite, witness }: StaleRead): string {
+export function describeStaleRead({ read, newerWrite, witness }: StaleRead): string {
   const stale = shownBy(read);
   const newer = writtenBy(newerWrite);
   const leadMs = read.sentMs - (witness.answer?.atMs ?? 0);

@@ -1,7 +1,7 @@
 import { PropertyViolation } from '@quorumkit/raft/testing';
-import type { OwnRaftPromise } from './promises.js';
+import type { OwnRaftGuarantee } from './guarantees.js';
 
 /** Ends the schedule with a verdict. */
-export function broken(promise: OwnRaftPromise, detail: string): never {
+export function broken(promise: OwnRaftGuarantee, detail: string): never {
   throw new PropertyViolation(promise, detail);
 }

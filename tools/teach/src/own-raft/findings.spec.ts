@@ -1,9 +1,9 @@
 import { expect, it } from '@jest/globals';
 import { mostSpecific } from './findings.js';
 
-const stage = (...promises: string[]) => ({
+const stage = (...guarantees: string[]) => ({
   ...({ stage: 'replication', schedules: 9, committed: 0, cutShort: undefined } as const),
-  failures: promises.map((promise, offset) => ({ seed: offset + 1, promise, detail: '' })),
+  failures: guarantees.map((promise, offset) => ({ seed: offset + 1, promise, detail: '' })),
 });
 const scenario = (name: string, promise: string) => ({ name, promise, rule: '', result: 'failed' as const });
 

@@ -37,7 +37,7 @@ export function mostSpecific(
 }
 
 function rankOf(finding: Finding): number {
-  const level = consequences.findIndex((promises) => promises.includes(finding.promise));
+  const level = consequences.findIndex((guarantees) => guarantees.includes(finding.promise));
   // A scenario tests one rule, whatever property it is filed under.
   return 'scenario' in finding && level < 2 ? -1 : level;
 }

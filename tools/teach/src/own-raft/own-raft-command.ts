@@ -17,7 +17,7 @@ import { runScenarios } from './run-scenarios.js';
 import { explain, runStage, type StageVerdict } from './run-stage.js';
 import { Sandbox } from './sandbox/sandbox.js';
 import { scenarios } from './scenarios/all-scenarios.js';
-import { defaultSchedules, drawStage, schedulesOf, stages, type Stage } from './stages.js';
+import { defaultSchedules, generateStage, schedulesOf, stages, type Stage } from './stages.js';
 import { commandLine } from './verdict-text.js';
 
 interface Options extends RecordingOptions {
@@ -68,7 +68,7 @@ async function run(typed: string, options: Options): Promise<void> {
   const job =
     'scenario' in shown
       ? { scenario: shown.scenario }
-      : { stage: shown.stage, plan: drawStage(shown.stage, shown.seed) };
+      : { stage: shown.stage, plan: generateStage(shown.stage, shown.seed) };
   const isShown = wantsRecording(options) || (finding !== undefined && !options.json);
   const explained = isShown ? await explain(sandbox, job) : undefined;
   sandbox.close();

@@ -2,7 +2,7 @@ import { describeFault } from '@quorumkit/raft/internal/testing';
 import type { RecordedEvent } from '@toystore/contracts/recording';
 import { timeOf, wordsOf } from '../player/event-lines.js';
 import type { Finding } from './findings.js';
-import { ownRaftPromises, type OwnRaftPromise } from './promises.js';
+import { ownRaftGuarantees, type OwnRaftGuarantee } from './guarantees.js';
 import type { ScenarioVerdict } from './run-scenarios.js';
 import type { StageVerdict } from './run-stage.js';
 import type { JobResult } from './sandbox/run-job.js';
@@ -29,20 +29,20 @@ export function findingText(finding: Finding, explained: JobResult | undefined, 
       breachText(
         'Your Raft',
         { seed: finding.seed, promise, detail, ...(atMs !== undefined && { atMs }) },
-        ownRaftPromises,
+        ownRaftGuarantees,
       ) + steps
     );
   // A scenario can also fail because of a rule other than its own.
   const isOwn = scenarios.some((each) => each.name === finding.scenario && each.promise === promise);
-  const rule = isOwn ? finding.rule : ownRaftPromises[promise as OwnRaftPromise];
+  const rule = isOwn ? finding.rule : ownRaftGuarantees[promise as OwnRaftGuarantee];
   return `${section(`Your Raft broke "${promise}" (scenario ${finding.scenario})`, detail.split('\n'))}The rule: ${rule}${steps}`;
 }
 
 export function stageLine({ stage, schedules, failures, cutShort }: StageVerdict): string {
-  const promises = [...new Set(failures.map(({ promise }) => promise))].join(', ');
+  const guarantees = [...new Set(failures.map(({ promise }) => promise))].join(', ');
   const all = schedules === 1 ? '1 schedule' : `${schedules} schedules`;
   const result =
-    failures.length === 0 ? `passed  ${all}: ${stages[stage]}` : `FAILED  ${failures.length} of ${all}: ${promises}`;
+    failures.length === 0 ? `passed  ${all}: ${stages[stage]}` : `FAILED  ${failures.length} of ${all}: ${guarantees}`;
   return `${stage.padEnd(34)}${result}${cutShort === undefined ? '' : ` (stopped: ${cutShort})`}`;
 }
 

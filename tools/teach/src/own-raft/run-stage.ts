@@ -2,7 +2,7 @@ import type { FailedSeed } from '@toystore/simulate/campaign/campaign';
 import { isConsequence } from './findings.js';
 import type { Job, JobResult } from './sandbox/run-job.js';
 import type { Sandbox } from './sandbox/sandbox.js';
-import { drawStage, type Stage } from './stages.js';
+import { generateStage, type Stage } from './stages.js';
 
 export interface StageVerdict {
   readonly stage: Stage;
@@ -31,7 +31,7 @@ export async function runStage(
   let sandboxesLost = 0;
   for (let schedules = 1; ; schedules += 1) {
     const seed = first + schedules - 1;
-    const job = { stage, plan: drawStage(stage, seed) };
+    const job = { stage, plan: generateStage(stage, seed) };
     const answer = await sandbox.run(job);
     if ('call' in answer) {
       sandboxesLost += 1;

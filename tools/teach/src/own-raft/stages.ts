@@ -34,7 +34,7 @@ const beyondFigure2: readonly FaultKind[] = [
 const recoveryMs = 120_000;
 
 /** Generates the `raft` campaign's schedule for this seed, without the faults that the stage excludes. */
-export function drawStage(stage: Stage, seed: number): SchedulePlan {
+export function generateStage(stage: Stage, seed: number): SchedulePlan {
   const drawn = drawPlan(seed, { recoveryMs });
   const timeoutMs = drawn.group.raft.electionTimeoutMaxMs ?? 1000;
   const faults = drawn.faults.flatMap(({ atMs, fault }): TimedFault[] => {

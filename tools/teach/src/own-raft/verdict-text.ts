@@ -3,10 +3,10 @@ import type { FailedSeed } from '@toystore/simulate/campaign/campaign';
 import { printable } from '../player/event-lines.js';
 
 /** Describes a violation in a student's program, with the values involved and the rule. */
-export function breachText(who: string, failure: FailedSeed, promises: Readonly<Record<string, string>>): string {
+export function breachText(who: string, failure: FailedSeed, guarantees: Readonly<Record<string, string>>): string {
   const { promise, detail, seed, atMs } = failure;
   const when = atMs === undefined ? '' : `, at ${atMs.toFixed(1)} ms`;
-  const rule = promises[promise] === undefined ? '' : `The rule: ${promises[promise]}`;
+  const rule = guarantees[promise] === undefined ? '' : `The rule: ${guarantees[promise]}`;
   return section(`${who} broke "${promise}" (seed ${seed}${when})`, detail.split('\n')) + rule;
 }
 

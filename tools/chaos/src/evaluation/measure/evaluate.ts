@@ -6,13 +6,13 @@ import { type LocalStore, startStore, type VerifyReport } from '@toystore/lab';
 import { isRunOk, isWrong, type RunReport, verdict } from '@toystore/report';
 import { recordLiveStore } from '../../record-live-store.js';
 import type { Recorder } from '@toystore/simulate/recording/recorder';
-import { harass } from '../../faults/nemesis.js';
+import { injectFaults } from '../../faults/nemesis.js';
 import type { Outage } from '../../faults/outage.js';
 import type { CalmPair, Evaluation, Sighting } from '../evaluation.js';
-import { describeKill, drawKills } from './kills.js';
+import { describeKill, generateKills } from './kills.js';
 import { thisMachine } from './machine.js';
-import { letShop } from './shoppers.js';
-import { firstLookUp, keepLooking, look } from './sightings.js';
+import { runShoppers } from './shoppers.js';
+import { firstLookUp, pollStatus, look } from './sightings.js';
 
 export interface EvaluationOptions {
   readonly seed: number;
@@ -123,7 +123,7 @@ async function compare(
 ): Promise<readonly CalmPair[]> {
   const { clients, seed, calmSeconds, stop } = options;
   const shopAt = async (store: LocalStore, prob: number, seconds = calmSeconds): Promise<RunReport | undefined> =>
-    (await letShop({ url: store.url, clients, prob, seconds, seed, stop }))[0];
+    (await runShoppers({ url: store.url, clients, prob, seconds, seed, stop }))[0];
   steps.begin('warming up both stores');
   for (const store of [withCache, withoutCache]) await shopAt(store, 0.5, warmUpSeconds);
   const pairs: CalmPair[] = [];
@@ -149,11 +149,11 @@ async function disturb(
   steps: Steps,
 ): Promise<Evaluation['disturbed']> {
   const over = new AbortController();
-  const looking = keepLooking(store.url, over.signal);
+  const looking = pollStatus(store.url, over.signal);
   const end = new AbortController();
   // Do not kill a replica before the first shopper has sent a query.
   const killing = firstLookUp(store.url, end.signal).then(() =>
-    harass(store, drawKills(seed, meanGapMs), { stop: end.signal }),
+    injectFaults(store, generateKills(seed, meanGapMs), { stop: end.signal }),
   );
   // The promise is awaited after the workload. This prevents an unhandled rejection until then.
   killing.catch(() => undefined);
@@ -163,7 +163,7 @@ async function disturb(
     for (const prob of probs.toReversed()) {
       if (stop.aborted) break;
       steps.begin(`the same while replicas are killed: ${percent(prob)}`);
-      runs.push(...(await letShop({ url: store.url, clients, prob, seconds: disturbedSeconds, seed, stop })));
+      runs.push(...(await runShoppers({ url: store.url, clients, prob, seconds: disturbedSeconds, seed, stop })));
     }
   } finally {
     end.abort();

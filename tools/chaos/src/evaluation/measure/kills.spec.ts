@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import type { Fault } from '../../faults/fault-plan.js';
 import { CourseRecorder, type RunReport } from '@toystore/report';
 import type { Sighting } from '../evaluation.js';
-import { describeKill, drawKills } from './kills.js';
+import { describeKill, generateKills } from './kills.js';
 
 const now = performance.now();
 const epochMs = (sinceNow: number): number => performance.timeOrigin + now + sinceNow;
@@ -46,7 +46,7 @@ describe('the report of a killed replica', () => {
 
   it('begins with the leader, and the kills are the same for the same seed', () => {
     const firstOf = (seed: number) => {
-      const kills = drawKills(seed, 1_000);
+      const kills = generateKills(seed, 1_000);
       return Array.from({ length: 5 }, () => kills.next().value);
     };
 

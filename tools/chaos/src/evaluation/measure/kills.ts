@@ -1,5 +1,5 @@
 import { lengthOf, type RunReport } from '@toystore/report';
-import { drawFaults, type Fault } from '../../faults/fault-plan.js';
+import { generateFaults, type Fault } from '../../faults/fault-plan.js';
 import type { Outage } from '../../faults/outage.js';
 import { Prng } from '@toystore/simulate/world/prng';
 import type { Kill, Sighting } from '../evaluation.js';
@@ -8,8 +8,8 @@ import type { Kill, Sighting } from '../evaluation.js';
  * Generates random kills of single replicas. The first victim is the leader, because shoppers do not notice the loss of
  * a follower.
  */
-export function* drawKills(seed: number, meanGapMs: number): Generator<Fault, never> {
-  const faults = drawFaults(Prng.fromState(seed), {
+export function* generateKills(seed: number, meanGapMs: number): Generator<Fault, never> {
+  const faults = generateFaults(Prng.fromState(seed), {
     meanGapMs,
     victims: ['leader', 'follower'],
     pauseShare: 0,

@@ -24,7 +24,7 @@ export class ShoppingFailedError extends Error {
  * Runs shoppers in a separate process, which verifies every order before it exits. The signal stops them early, like
  * Ctrl-C, and the result may then be empty. Rejects with a {@link ShoppingFailedError} if they could not shop.
  */
-export async function letShop({ url, clients, prob, seconds, seed, stop }: Shopping): Promise<readonly RunReport[]> {
+export async function runShoppers({ url, clients, prob, seconds, seed, stop }: Shopping): Promise<readonly RunReport[]> {
   const numbers = Object.entries({ clients, prob, seconds, seed, requests: requestsOfEach });
   const args = [
     ...numbers.flatMap(([name, value]) => [`--${name}`, String(value)]),
@@ -43,12 +43,12 @@ export async function letShop({ url, clients, prob, seconds, seed, stop }: Shopp
   stop.addEventListener('abort', interrupt, { once: true });
   if (stop.aborted) interrupt();
   try {
-    const [output, complaints] = await Promise.all([textOf(child.stdout), textOf(child.stderr), ended(child)]);
+    const [output, errorOutput] = await Promise.all([textOf(child.stdout), textOf(child.stderr), ended(child)]);
     const report = output === '' ? undefined : (JSON.parse(output) as FleetReport | { readonly error: object });
     if (report !== undefined && 'runs' in report) return report.runs;
     // A client that is stopped during startup has no results.
     if (stop.aborted) return [];
-    throw new ShoppingFailedError(`The shoppers failed, so there is no report. ${complaints.trim()}`);
+    throw new ShoppingFailedError(`The shoppers failed, so there is no report. ${errorOutput.trim()}`);
   } finally {
     stop.removeEventListener('abort', interrupt);
   }

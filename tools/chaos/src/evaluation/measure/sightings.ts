@@ -33,7 +33,7 @@ export async function firstLookUp(url: string, stop: AbortSignal): Promise<void>
 }
 
 /** Polls the frontend's status until the signal fires. */
-export async function keepLooking(url: string, stop: AbortSignal): Promise<readonly Sighting[]> {
+export async function pollStatus(url: string, stop: AbortSignal): Promise<readonly Sighting[]> {
   const seen: Sighting[] = [];
   while (!stop.aborted) {
     // A poll can fail on a busy machine. That loses one sample and must not end the workload.

@@ -15,7 +15,7 @@ import {
 } from '@quorumkit/cache/internal/testing';
 import type { Recorder } from '../../recording/recorder.js';
 import type { Breach } from '../../campaign/campaign.js';
-import type { modulePromises } from '../promises.js';
+import type { moduleGuarantees } from '../guarantees.js';
 import { PooledNetwork } from './pooled-network.js';
 import { Revisions } from './revisions.js';
 import { names as productNames } from './themes.js';
@@ -42,14 +42,14 @@ interface OwnChange {
   readonly version: Version;
 }
 
-interface OwnerLife {
+interface OwnerIncarnation {
   readonly epoch: number;
   readonly publisher: ReturnType<typeof createPublisherInMemory>['publisher'];
   readonly endpoint: Endpoint;
   sequence: number;
 }
 
-interface FrontendLife {
+interface FrontendIncarnation {
   readonly name: string;
   readonly subscriber: ReturnType<typeof createSubscriberInMemory>;
   readonly interceptor: CacheInterceptor;
@@ -71,8 +71,8 @@ export class RealStore {
   private readonly revisionAt = new Map<string, number>();
   /** The revision that the owner returned for each product and version. */
   private readonly revisionsRead = new Map<string, number>();
-  private readonly frontends = new Map<string, FrontendLife>();
-  private owner: OwnerLife | undefined;
+  private readonly frontends = new Map<string, FrontendIncarnation>();
+  private owner: OwnerIncarnation | undefined;
   private lives = 0;
   private own: OwnChange | undefined;
 
@@ -181,7 +181,7 @@ export class RealStore {
   async checkRecovery(): Promise<void> {
     await this.quiet();
     for (const name of this.frontends.keys()) {
-      const { cache } = (this.frontends.get(name) as FrontendLife).subscriber;
+      const { cache } = (this.frontends.get(name) as FrontendIncarnation).subscriber;
       const hits = () => cache.stats().hits + cache.stats().negativeHits;
       this.get(name, 'tux');
       await settled();
@@ -193,7 +193,7 @@ export class RealStore {
     }
   }
 
-  private violate(promise: keyof typeof modulePromises, detail: string): void {
+  private violate(promise: keyof typeof moduleGuarantees, detail: string): void {
     this.broken.push({ promise, detail, atMs: this.scheduler.now() });
     this.recorder?.broken(promise, detail);
   }
@@ -262,7 +262,7 @@ export class RealStore {
       adapterHost as unknown as HttpAdapterHost,
       new Reflector(),
     );
-    const life: FrontendLife = { name, subscriber, interceptor, dead: false };
+    const life: FrontendIncarnation = { name, subscriber, interceptor, dead: false };
     this.frontends.set(name, life);
     subscriber.lease.start();
   }
@@ -282,7 +282,7 @@ export class RealStore {
   }
 
   /** Reads a value and its version atomically at the owner. The request and the response both cross the network. */
-  private readAtOwner(frontend: FrontendLife, name: string): Promise<CachedResult> {
+  private readAtOwner(frontend: FrontendIncarnation, name: string): Promise<CachedResult> {
     return new Promise((resolve) => {
       const arrive = (): void => {
         const { owner } = this;
@@ -311,7 +311,7 @@ export class RealStore {
     });
   }
 
-  private shown({ name: who, dead }: FrontendLife, name: string, owed: number, shown: unknown): void {
+  private shown({ name: who, dead }: FrontendIncarnation, name: string, owed: number, shown: unknown): void {
     if (dead) return;
     this.reads += 1;
     const body = (typeof shown === 'string' ? JSON.parse(shown) : shown) as { readonly revision: number };
@@ -323,7 +323,7 @@ export class RealStore {
       );
   }
 
-  private failed({ name: who, dead }: FrontendLife, name: string, owed: number, error: unknown): void {
+  private failed({ name: who, dead }: FrontendIncarnation, name: string, owed: number, error: unknown): void {
     const status = error instanceof HttpException ? error.getStatus() : 500;
     if (!dead) this.tell(who, 'shoppers', status === 404 ? `No ${name}` : `${name} cannot be shown now`);
     // The owner did not respond in time, so there is no value to check.

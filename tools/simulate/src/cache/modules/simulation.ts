@@ -18,13 +18,13 @@ export interface History {
 }
 
 export const simulation: Simulation<History> = {
-  draw(seed) {
+  generate(seed) {
     const random = Prng.fromState(seed);
     // Discard the first number, because it is similar for consecutive seeds.
     random.next();
     const theme = random.pick(themes);
     const steps = [...theme.opening(random)];
-    for (let left = random.integer(stepsMin, stepsMax); left > 0; left -= 1) steps.push(drawStep(theme, random));
+    for (let left = random.integer(stepsMin, stepsMax); left > 0; left -= 1) steps.push(generateStep(theme, random));
     return { theme: theme.name, steps };
   },
   run,
@@ -52,11 +52,11 @@ async function run({ theme, steps }: History, { recorder }: RunOptions = {}): Pr
   return { breach: store.broken[0], digest: digestOf([store.broken, counts]), counts };
 }
 
-function drawStep({ weights }: Theme, random: Prng): Step {
+function generateStep({ weights }: Theme, random: Prng): Step {
   let left = random.next() * weights.reduce((sum, [weight]) => sum + weight, 0);
-  for (const [weight, draw] of weights) {
+  for (const [weight, generate] of weights) {
     left -= weight;
-    if (left < 0) return draw(random);
+    if (left < 0) return generate(random);
   }
   return (weights.at(-1) as Theme['weights'][number])[1](random);
 }

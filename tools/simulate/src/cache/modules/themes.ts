@@ -5,47 +5,47 @@ import type { Step } from './step.js';
 export const names = ['tux', 'fox', 'owl'] as const;
 export const frontends = ['f1', 'f2'] as const;
 
-type Draw = (random: Prng) => Step;
+type StepGenerator = (random: Prng) => Step;
 
 /** A family of schedules: their opening steps, and the weights of the random steps that follow. */
 export interface Theme {
   readonly name: string;
   readonly opening: (random: Prng) => readonly Step[];
-  readonly weights: readonly (readonly [weight: number, draw: Draw])[];
+  readonly weights: readonly (readonly [weight: number, generate: StepGenerator])[];
 }
 
-const get: Draw = (random) => ({
+const get: StepGenerator = (random) => ({
   kind: 'get',
   frontend: random.pick(frontends),
   name: random.pick(names),
   asBuyer: random.chance(0.5),
 });
-const sell: Draw = (random) => ({
+const sell: StepGenerator = (random) => ({
   kind: 'sell',
   names: random.chance(0.2) ? names : [random.pick(names)],
   mode: random.pick(['strict', 'strict', 'background']),
   present: random.chance(0.75),
 });
-const message = (kind: 'deliver' | 'duplicate' | 'drop', of?: Traffic): Draw => {
+const message = (kind: 'deliver' | 'duplicate' | 'drop', of?: Traffic): StepGenerator => {
   return (random) => ({ kind, which: random.integer(0, 1_000), ...(of && { of }) });
 };
-const calm: Draw = () => ({ kind: 'calm' });
-const advance: Draw = (random) => ({ kind: 'advance', ms: random.pick([20, 100, 250, 500, 1_100]) });
-const pass: Draw = (random) => ({ kind: 'pass', ms: random.pick([100, 250, 500, 1_000]) });
-const cut: Draw = (random) => ({
+const calm: StepGenerator = () => ({ kind: 'calm' });
+const advance: StepGenerator = (random) => ({ kind: 'advance', ms: random.pick([20, 100, 250, 500, 1_100]) });
+const pass: StepGenerator = (random) => ({ kind: 'pass', ms: random.pick([100, 250, 500, 1_000]) });
+const cut: StepGenerator = (random) => ({
   kind: 'cut',
   frontend: random.pick(frontends),
   direction: random.pick(['to', 'from', 'both']),
 });
-const hinder: Draw = (random) => ({
+const hinder: StepGenerator = (random) => ({
   kind: 'hinder',
   frontend: random.pick(frontends),
   traffic: { what: random.pick(messageKinds), leg: random.pick(['request', 'answer']) },
   how: random.pick(['lost', 'held']),
 });
-const heal: Draw = () => ({ kind: 'heal' });
-const restartOwner: Draw = (random) => ({ kind: 'restart owner', leaseMs: random.pick([1_000, 2_000]) });
-const restartFrontend: Draw = (random) => ({
+const heal: StepGenerator = () => ({ kind: 'heal' });
+const restartOwner: StepGenerator = (random) => ({ kind: 'restart owner', leaseMs: random.pick([1_000, 2_000]) });
+const restartFrontend: StepGenerator = (random) => ({
   kind: 'restart frontend',
   frontend: random.pick(frontends),
   crashes: random.chance(0.5),
@@ -54,16 +54,16 @@ const restartFrontend: Draw = (random) => ({
 /** The frontend and the product that most steps use. */
 const here = frontends[0];
 const it = names[0];
-const getHere: Draw = (random) => ({ kind: 'get', frontend: here, name: it, asBuyer: random.chance(0.2) });
-const getAsBuyer: Draw = () => ({ kind: 'get', frontend: here, name: it, asBuyer: true });
+const getHere: StepGenerator = (random) => ({ kind: 'get', frontend: here, name: it, asBuyer: random.chance(0.2) });
+const getAsBuyer: StepGenerator = () => ({ kind: 'get', frontend: here, name: it, asBuyer: true });
 const sellInBackground: Step = { kind: 'sell', names: [it], mode: 'background', present: true };
-const sellIt: Draw = (random) => ({ kind: 'sell', names: [it], mode: 'strict', present: random.chance(0.8) });
+const sellIt: StepGenerator = (random) => ({ kind: 'sell', names: [it], mode: 'strict', present: random.chance(0.8) });
 const hinderHere = (what: Traffic['what'], leg: Traffic['leg'], how: Hindrance): Step => {
   return { kind: 'hinder', frontend: here, traffic: { what, leg }, how };
 };
 const readRequest: Traffic = { what: 'read', leg: 'request' };
-const readAnswer: Traffic = { what: 'read', leg: 'answer' };
-const heartbeatAnswer: Traffic = { what: 'heartbeat', leg: 'answer' };
+const readResponse: Traffic = { what: 'read', leg: 'answer' };
+const heartbeatResponse: Traffic = { what: 'heartbeat', leg: 'answer' };
 
 const getIt: Step = { kind: 'get', frontend: here, name: it, asBuyer: false };
 
@@ -127,7 +127,7 @@ export const themes: readonly Theme[] = [
       [8, getHere],
       [4, sellIt],
       [5, message('deliver', readRequest)],
-      [4, message('deliver', readAnswer)],
+      [4, message('deliver', readResponse)],
       [4, calm],
       [1, pass],
       [1, advance],
@@ -142,7 +142,7 @@ export const themes: readonly Theme[] = [
       [4, sellIt],
       [3, sell],
       [4, message('deliver', readRequest)],
-      [6, message('deliver', readAnswer)],
+      [6, message('deliver', readResponse)],
       [6, calm],
       [1, advance],
       [1, restartOwner],
@@ -160,13 +160,13 @@ export const themes: readonly Theme[] = [
       { kind: 'calm' },
       { kind: 'sell', names: ['owl'], mode: 'strict', present: true },
       { kind: 'calm' },
-      { kind: 'deliver', which: 0, of: readAnswer },
+      { kind: 'deliver', which: 0, of: readResponse },
     ],
     weights: [
       [8, getHere],
       [3, sell],
       [2, sellIt],
-      [4, message('deliver', readAnswer)],
+      [4, message('deliver', readResponse)],
       [2, message('deliver', readRequest)],
       [6, calm],
       [1, advance],
@@ -188,7 +188,7 @@ export const themes: readonly Theme[] = [
       [6, getHere],
       [1, sellIt],
       [4, calm],
-      [4, message('deliver', readAnswer)],
+      [4, message('deliver', readResponse)],
       [1, pass],
     ],
   },
@@ -212,7 +212,7 @@ export const themes: readonly Theme[] = [
       [6, getHere],
       [3, sellIt],
       [4, calm],
-      [3, message('deliver', readAnswer)],
+      [3, message('deliver', readResponse)],
       [3, message('deliver', { what: 'registration', leg: 'answer' })],
       [3, message('deliver', { what: 'heartbeat', leg: 'request' })],
       [1, pass],
@@ -253,7 +253,7 @@ export const themes: readonly Theme[] = [
       [2, getHere],
       [4, () => sellInBackground],
       [4, message('deliver', readRequest)],
-      [6, message('deliver', readAnswer)],
+      [6, message('deliver', readResponse)],
       [3, calm],
       [1, message('deliver', { what: 'DELETE', leg: 'request' })],
       [1, advance],
@@ -270,7 +270,7 @@ export const themes: readonly Theme[] = [
       // This delay is within the lease renewer's timeout.
       { kind: 'advance', ms: 200 },
       sellIt(random),
-      { kind: 'deliver', which: 0, of: heartbeatAnswer },
+      { kind: 'deliver', which: 0, of: heartbeatResponse },
       hinderHere('heartbeat', 'request', 'lost'),
       { kind: 'pass', ms: random.pick([1_500, 1_800, 1_850, 1_900]) },
       getIt,
@@ -281,7 +281,7 @@ export const themes: readonly Theme[] = [
       [5, pass],
       [2, (random) => ({ kind: 'pass', ms: random.pick([1_300, 1_600]) })],
       [1, calm],
-      [1, message('deliver', heartbeatAnswer)],
+      [1, message('deliver', heartbeatResponse)],
       [1, advance],
     ],
   },

@@ -1,7 +1,7 @@
 import { Logger } from '@nestjs/common';
 import type { RunOptions } from '../../campaign/campaign.js';
 import { Freshness } from '../checks/freshness.js';
-import { drawWishes } from '../schedule/draw-order-plan.js';
+import { generateWishes } from '../schedule/generate-order-plan.js';
 import { keysOfADay } from '../schedule/order-plan.js';
 import type { PlanOutcome } from '../schedule/plan-outcome.js';
 import { comeToRest, recoveryMsMax } from '../schedule/run-order-plan.js';
@@ -117,7 +117,7 @@ export async function runAtPoint(
     await world.runUntil(3_000, () => store.leader !== undefined && store.catalog.isOpen);
     // Let the frontends get leases before the first order. Otherwise, no sale would wait for an invalidation.
     await world.runUntil(world.now + 300);
-    for (let count = 0; count < 3; count++) shoppers.begin(drawWishes(random, 5), { pauseMsMax: 60, impatience: 0 });
+    for (let count = 0; count < 3; count++) shoppers.begin(generateWishes(random, 5), { pauseMsMax: 60, impatience: 0 });
     await world.runUntil(world.now + recoveryMsMax, () => shoppers.busy === 0);
     await world.runUntil(world.now + timing.orderDeadlineMs + troubleMs);
     await comeToRest(store, shoppers);

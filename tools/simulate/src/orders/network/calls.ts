@@ -1,5 +1,5 @@
 import { CallAbortedError, ConnectionFailedError, DeadlineExceededError } from '@toystore/contracts';
-import { answerWords, callWords } from '../../recording/call-words.js';
+import { describeCallResponse, describeCall } from '../../recording/describe-call.js';
 import type { VirtualProcess } from '../../world/virtual-process.js';
 import { type Network, refusalMs } from './network.js';
 
@@ -37,7 +37,7 @@ export function carry<T>(network: Network, call: Call<T>): Promise<T> {
     return Promise.reject(new CallAbortedError(target, { definite: true, cause: signal.reason }));
   if (deadlineMs <= 0) return Promise.reject(new DeadlineExceededError(target, { deadlineMs, definite: true }));
   return new Promise<T>((resolve, reject) => {
-    const heard = world.recorder?.send(from.name, to.name, callWords(what, call.says));
+    const heard = world.recorder?.send(from.name, to.name, describeCall(what, call.says));
     let isOver = false;
     const life = from.life;
     const end = (finish: () => void): void => {
@@ -73,28 +73,28 @@ export function carry<T>(network: Network, call: Call<T>): Promise<T> {
     };
     const fail = (definite: boolean, why: string): void =>
       backTo(undefined, () => reject(new ConnectionFailedError(target, { definite, cause: new Error(why) })));
-    const arrive = (isHeard: boolean): void => {
+    const arrive = (isDelivered: boolean): void => {
       if (!to.isAlive) {
-        if (isHeard) fail(true, 'connection refused');
+        if (isDelivered) fail(true, 'connection refused');
         return;
       }
-      world.schedule(world.now, `serve ${what} at ${to.name}`, () => serve(isHeard), to);
-      if (isHeard) stopWatching = to.onKilled(() => fail(false, 'connection reset'));
+      world.schedule(world.now, `serve ${what} at ${to.name}`, () => serve(isDelivered), to);
+      if (isDelivered) stopWatching = to.onKilled(() => fail(false, 'connection reset'));
     };
     let stopWatching: () => void = () => undefined;
-    const serve = (isHeard: boolean): void => {
+    const serve = (isDelivered: boolean): void => {
       heard?.();
       const servedIn = to.life;
       void Promise.resolve()
         .then(() => call.serve())
         .then(
           (answer) => {
-            if (!isHeard || to.life !== servedIn) return;
+            if (!isDelivered || to.life !== servedIn) return;
             stopWatching();
-            if (isTold(path)) world.note(() => `${to.name} → ${from.name} ${what}: ${shortJson(answer)}`);
-            const answerHeard = world.recorder?.send(to.name, from.name, answerWords(what, answer, from.name));
+            if (isRecorded(path)) world.note(() => `${to.name} → ${from.name} ${what}: ${shortJson(answer)}`);
+            const responseReceived = world.recorder?.send(to.name, from.name, describeCallResponse(what, answer, from.name));
             backTo(to, () => {
-              answerHeard?.();
+              responseReceived?.();
               resolve(answer);
             });
           },
@@ -110,7 +110,7 @@ export function carry<T>(network: Network, call: Call<T>): Promise<T> {
 
     if (network.isRefused(from.name, to.name)) return breakOff(true, 'connection refused');
     const delay = network.transmit(from, to.name);
-    if (isTold(path)) world.note(() => `${from.name} → ${to.name} ${what}${delay === undefined ? ' (lost)' : ''}`);
+    if (isRecorded(path)) world.note(() => `${from.name} → ${to.name} ${what}${delay === undefined ? ' (lost)' : ''}`);
     if (delay === undefined) return;
     world.schedule(world.now + delay, `arrive ${what}`, () => arrive(true));
     if (call.mayRepeat === false || !network.repeats()) return;
@@ -120,7 +120,7 @@ export function carry<T>(network: Network, call: Call<T>): Promise<T> {
 }
 
 /** Status polls are left out, because they would drown out the other messages. */
-function isTold(path: string): boolean {
+function isRecorded(path: string): boolean {
   return path !== '/leader/status';
 }
 

@@ -1,7 +1,7 @@
 import type { PeerTransport } from '@quorumkit/leader';
 import type { PeerReceiver } from '@quorumkit/leader/internal';
 import type { Message, ReplicaId } from '@quorumkit/raft';
-import { raftWords } from '../../recording/raft-words.js';
+import { describeRaftMessage } from '../../recording/describe-raft-message.js';
 import type { VirtualProcess } from '../../world/virtual-process.js';
 import { type Network, refusalMs } from './network.js';
 
@@ -32,7 +32,7 @@ export class PeerLinks {
         // Heartbeats are left out, because they would drown out the other messages.
         if (!message.kind.startsWith('heartbeat'))
           this.network.world.note(() => `${from} → ${to} ${describeMessage(message)}`);
-        const heard = this.network.world.recorder?.send(from, to, raftWords(message));
+        const heard = this.network.world.recorder?.send(from, to, describeRaftMessage(message));
         const deliver = (): void => {
           heard?.();
           this.receivers.get(to)?.receiver.message(from, message);

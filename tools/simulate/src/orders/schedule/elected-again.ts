@@ -2,12 +2,12 @@ import { calmGroup } from '../store/group-tuning.js';
 import { catalogNames } from '../store/process-names.js';
 import { timing } from '../store/timing.js';
 import { Prng } from '../../world/prng.js';
-import { drawWishes } from './draw-order-plan.js';
+import { generateWishes } from './generate-order-plan.js';
 import type { OrderFault, TimedOrderFault } from './order-fault.js';
 import { keysOfADay, type OrderPlan } from './order-plan.js';
 
 const [first, second, third] = catalogNames;
-const [longMs, shortMs] = timing.leaseMsOfLives;
+const [longMs, shortMs] = timing.leaseMsChoices;
 
 /** When the first catalog becomes the leader, and when it is re-elected: just before one long lease has passed. */
 const electedMs = 700;
@@ -35,7 +35,7 @@ export function electedAgain(seed: number): OrderPlan {
     keys: keysOfADay,
     standBys: { leaseMs: { [first]: shortMs, [second]: longMs, [third]: shortMs } },
     // Shoppers arrive continuously and read before they order, so caches are filled while orders wait.
-    shoppers: { wishes: Array.from({ length: 16 }, () => drawWishes(random, 2)), pauseMsMax: 1_400, impatience: 0 },
+    shoppers: { wishes: Array.from({ length: 16 }, () => generateWishes(random, 2)), pauseMsMax: 1_400, impatience: 0 },
     faultsMs: 3_500,
     faults: [
       handOver(0, second),

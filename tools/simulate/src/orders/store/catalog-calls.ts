@@ -8,10 +8,10 @@ import {
   type SalesBatchResult,
   type SessionResult,
 } from '@toystore/contracts';
-import { describeOrder } from '../../recording/call-words.js';
+import { describeOrder } from '../../recording/describe-call.js';
 import type { VirtualProcess } from '../../world/virtual-process.js';
 import type { Catalog } from './catalog.js';
-import { CatalogWay, type Misdirected } from './catalog-way.js';
+import { CatalogRoute, type Misdirected } from './catalog-route.js';
 import type { ProtocolPoint } from './protocol-points.js';
 import type { SentToCatalog, Store } from './store.js';
 import { timing } from './timing.js';
@@ -23,7 +23,7 @@ interface CallOptions {
 
 /** The order replica's catalog client, on the simulated network. */
 export class CatalogCalls extends CatalogClient {
-  private readonly way: CatalogWay;
+  private readonly way: CatalogRoute;
 
   constructor(
     private readonly store: Store,
@@ -33,7 +33,7 @@ export class CatalogCalls extends CatalogClient {
       request: () => Promise.reject(new Error('there is no HTTP here')),
       close: () => Promise.resolve(),
     } as unknown as ConstructorParameters<typeof CatalogClient>[0]);
-    this.way = new CatalogWay(store, from, timing.toCatalogOfReplicas);
+    this.way = new CatalogRoute(store, from, timing.toCatalogOfReplicas);
   }
 
   override debit(batch: DebitBatch, options: CallOptions = {}): Promise<DebitBatchResult> {

@@ -38,7 +38,7 @@ import type { LogVersion } from '@toystore/domain/upgrade';
 import { carry } from '../network/calls.js';
 import type { VirtualProcess } from '../../world/virtual-process.js';
 import type { ProtocolPoint } from './protocol-points.js';
-import { type Misdirected, misdirected } from './catalog-way.js';
+import { type Misdirected, misdirected } from './catalog-route.js';
 import { Disk } from './disk.js';
 import { type Hosted, hostGroup } from './group-host.js';
 import { calmTuning } from './group-tuning.js';
@@ -134,8 +134,8 @@ export class Catalog implements Service {
       for (const { key, intent } of store.truth.stockApplied(entry, result, machine.ledger.list()))
         store.keyWatch.taken(key, intent);
     };
-    const { leaseMsOfLives, heartbeatsPerLease, deliveryTimeoutMs } = timing;
-    const leaseMs = store.options.standBys?.leaseMs[name] ?? process.random.pick(leaseMsOfLives);
+    const { leaseMsChoices, heartbeatsPerLease, deliveryTimeoutMs } = timing;
+    const leaseMs = store.options.standBys?.leaseMs[name] ?? process.random.pick(leaseMsChoices);
     const { publisher, endpoint } = createPublisherInMemory(
       { leaseMs, heartbeatMs: leaseMs / heartbeatsPerLease, deliveryTimeoutMs },
       { scheduler: process.scheduler(), callerOf: (id) => this.callerOf(id) },

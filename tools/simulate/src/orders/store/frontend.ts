@@ -9,10 +9,10 @@ import type { LeaderDirectory } from '@quorumkit/leader';
 import type { OrderNumber, OrderOutcome, OrderRequest } from '@toystore/contracts';
 import { productKey } from '@toystore/domain/products';
 import { LookUpOrder, type FoundOrder, type OrderGroup, SubmitOrder } from '@toystore/domain/frontend';
-import { describeOrder } from '../../recording/call-words.js';
+import { describeOrder } from '../../recording/describe-call.js';
 import { carry } from '../network/calls.js';
 import type { VirtualProcess } from '../../world/virtual-process.js';
-import { CatalogWay } from './catalog-way.js';
+import { CatalogRoute } from './catalog-route.js';
 import { groupDirectory } from './group-directory.js';
 import type { Service } from './service.js';
 import type { Store } from './store.js';
@@ -24,16 +24,16 @@ export interface ProductSeen {
   readonly sequence: number;
 }
 
-export type ReadAnswer =
+export type ReadResponse =
   | { readonly kind: 'product'; readonly seen: ProductSeen }
   | { readonly kind: 'absent' }
   | { readonly kind: 'unavailable' };
 
 /** How long after its deadline a response may arrive. */
-const answerSlackMs = 20;
+const responseSlackMs = 20;
 
 interface Run {
-  readonly catalog: CatalogWay;
+  readonly catalog: CatalogRoute;
   readonly cache: CoherentCache;
   readonly lease: LeaseRenewer;
   readonly invalidations: Endpoint;
@@ -56,7 +56,7 @@ export class Frontend implements Service {
 
   begin(): void {
     const { store, process, name } = this;
-    const catalog = new CatalogWay(store, process, timing.toCatalogOfFrontends);
+    const catalog = new CatalogRoute(store, process, timing.toCatalogOfFrontends);
     const owner = {
       call: (call: HttpCall): Promise<HttpAnswer> => catalog.callLeading(call),
       close: () => Promise.resolve(),
@@ -105,7 +105,7 @@ export class Frontend implements Service {
   }
 
   /** `GET /products/:name`. */
-  async read(product: string): Promise<ReadAnswer> {
+  async read(product: string): Promise<ReadResponse> {
     const { run } = this;
     if (run === undefined) return { kind: 'unavailable' };
     try {
@@ -122,7 +122,7 @@ export class Frontend implements Service {
     const { run, store, name } = this;
     if (run === undefined) return { kind: 'no_leader', detail: 'starting' };
     store.points.reach('order arrived at frontend', name);
-    const answered = this.expectAnswer(order.key);
+    const answered = this.expectResponse(order.key);
     const { outcome } = await run.placeOrder.execute(order);
     answered();
     if (outcome.kind === 'placed') store.points.reach('shopper answered', name);
@@ -130,16 +130,16 @@ export class Frontend implements Service {
   }
 
   /** Reports a violation if an order gets no response by its deadline, regardless of faults. */
-  private expectAnswer(key: string): () => void {
+  private expectResponse(key: string): () => void {
     const { process, store, name } = this;
-    let isAnswered = false;
+    let hasResponded = false;
     const check = (): void => {
-      if (!isAnswered) store.world.violate('Liveness', `${name} has not answered the order of ${key} by its deadline`);
+      if (!hasResponded) store.world.violate('Liveness', `${name} has not answered the order of ${key} by its deadline`);
     };
     // Wait in two steps, because after a pause all overdue timers fire at the same moment.
-    process.after(timing.orderDeadlineMs + answerSlackMs / 2, () => void process.after(answerSlackMs / 2, check));
+    process.after(timing.orderDeadlineMs + responseSlackMs / 2, () => void process.after(responseSlackMs / 2, check));
     return () => {
-      isAnswered = true;
+      hasResponded = true;
     };
   }
 
@@ -150,7 +150,7 @@ export class Frontend implements Service {
     return (await run.findOrder.execute(number as OrderNumber)).found;
   }
 
-  private async load(way: CatalogWay, product: string): ReturnType<Load<ProductSeen>> {
+  private async load(way: CatalogRoute, product: string): ReturnType<Load<ProductSeen>> {
     const answer = await way.ask({
       what: `GET /products/${product}`,
       deadlineMs: 400,

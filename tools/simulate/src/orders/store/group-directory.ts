@@ -6,7 +6,7 @@ import { memberOptions } from './group-host.js';
 import type { Store } from './store.js';
 
 /** A group member as the leader directory queries it. Its status is undefined while it starts. */
-export interface AskedMember {
+export interface QueriedMember {
   readonly process: VirtualProcess;
   status(): ReplicaStatus | undefined;
   /** Returns the reason why the nomination is rejected, or undefined. */
@@ -16,7 +16,7 @@ export interface AskedMember {
 export interface FoundGroup {
   readonly group: string;
   readonly members: readonly { readonly id: string; readonly priority: number }[];
-  readonly find: (id: string) => AskedMember;
+  readonly find: (id: string) => QueriedMember;
   readonly heartbeatIntervalMs: number;
   readonly attemptTimeoutMs: number;
 }
@@ -24,7 +24,7 @@ export interface FoundGroup {
 /** Creates the package's real leader directory for one process, on the simulated network. */
 export function groupDirectory(store: Store, process: VirtualProcess, found: FoundGroup): LeaderDirectory {
   const { find, members, ...options } = found;
-  const ask = <T>(id: string, what: string, deadlineMs: number, serve: (member: AskedMember) => T): Promise<T> => {
+  const ask = <T>(id: string, what: string, deadlineMs: number, serve: (member: QueriedMember) => T): Promise<T> => {
     const member = find(id);
     return carry(store.network, { from: process, to: member.process, what, deadlineMs, serve: () => serve(member) });
   };

@@ -5,7 +5,7 @@ import type { Store } from './store.js';
 
 /** Observes one replica to determine why it gives up leadership. */
 export class LeadershipWatch {
-  private isAskedTo = false;
+  private isRequested = false;
   /** The target of the leadership transfer at the last state change. */
   private successor: string | undefined;
 
@@ -17,23 +17,23 @@ export class LeadershipWatch {
   watch(election: Election): void {
     const { process } = this.replica;
     const { life } = process;
-    this.isAskedTo = false;
+    this.isRequested = false;
     this.successor = undefined;
     election.state$.subscribe(({ role, term, transferringTo }) => {
       if (process.life !== life) return;
       const isNew = transferringTo !== undefined && this.successor === undefined;
       this.successor = transferringTo;
-      if (isNew && role === 'leader' && !this.isAskedTo) this.makesWay(transferringTo, term);
+      if (isNew && role === 'leader' && !this.isRequested) this.countTransfer(transferringTo, term);
     });
   }
 
   /** Requests a leadership transfer, as a shutdown does. */
   handOver(election: Election, to: string | undefined): void {
-    this.isAskedTo = true;
+    this.isRequested = true;
     election
       .transferLeadership(to)
       .catch((error: unknown) => this.store.world.note(() => `no hand-over: ${String(error)}`))
-      .finally(() => (this.isAskedTo = false));
+      .finally(() => (this.isRequested = false));
   }
 
   elected(fence: Fence): void {
@@ -41,21 +41,21 @@ export class LeadershipWatch {
     const { name } = replica;
     store.world.trace(`${name} begins to lead in term ${fence.term}`);
     if (name === spareName) store.count('spare led');
-    if (store.makingWay?.successor === name && store.makingWay.term === fence.term - 1)
+    if (store.priorityTransfer?.successor === name && store.priorityTransfer.term === fence.term - 1)
       store.count('priority took over');
-    store.makingWay = undefined;
+    store.priorityTransfer = undefined;
   }
 
   /**
    * Classifies a transfer that the replica started itself: for a slow or full disk, its removal, or a higher priority.
    */
-  private makesWay(successor: string, term: number): void {
+  private countTransfer(successor: string, term: number): void {
     const { store, replica } = this;
     const { disk, raft, name } = replica;
     if (disk.isSlow) return store.count('slow disk handed over');
     const priorityOf = (id: string): number => raft?.members.find((member) => member.id === id)?.priority ?? 0;
     if (disk.isFull || priorityOf(successor) <= priorityOf(name)) return;
-    store.makingWay = { successor, term };
+    store.priorityTransfer = { successor, term };
     store.count('way made for a priority');
   }
 }

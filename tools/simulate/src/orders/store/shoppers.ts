@@ -11,14 +11,14 @@ import type { Store } from './store.js';
 export type Wish = OrderRequest;
 
 /** The definite response that a shopper received. */
-export type Told =
+export type FinalResponse =
   { readonly kind: 'placed'; readonly number: number } | { readonly kind: 'refused'; readonly why: string };
 
 /** A shopper's own record of one order. */
 export interface OrderRecord {
   readonly wish: Wish;
   /** Undefined until there is a definite response, or if the shopper gave up without one. */
-  told: Told | undefined;
+  told: FinalResponse | undefined;
   /** Whether every response so far guaranteed that nothing was placed. */
   nothingPlaced: boolean;
   walkedAway: boolean;
@@ -197,7 +197,7 @@ export class Shoppers {
       );
   }
 
-  private hear(record: OrderRecord, told: Told): void {
+  private hear(record: OrderRecord, told: FinalResponse): void {
     const { wish } = record;
     this.store.world.trace(`${wish.key} told ${JSON.stringify(told)}`);
     if (record.told !== undefined && JSON.stringify(record.told) !== JSON.stringify(told)) {

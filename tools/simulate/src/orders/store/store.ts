@@ -64,7 +64,7 @@ export class Store {
   /** Whether the period of faults is over. */
   hasHealed = false;
   /** The target and the term of a running leadership transfer to a replica with a higher priority. */
-  makingWay: { readonly successor: string; readonly term: number } | undefined;
+  priorityTransfer: { readonly successor: string; readonly term: number } | undefined;
   /** Every request that a leader has sent to the catalog. The network may deliver any of them again. */
   readonly sentToCatalog: SentToCatalog[] = [];
   readonly replicas: readonly OrderReplica[];

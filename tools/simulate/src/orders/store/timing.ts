@@ -4,7 +4,7 @@
  */
 export const timing = {
   /** Each incarnation of the catalog uses one of these lease durations. */
-  leaseMsOfLives: [800, 400],
+  leaseMsChoices: [800, 400],
   /** The frontends' own setting. A catalog with shorter leases requests more frequent heartbeats. */
   leaseHeartbeatMs: 200,
   heartbeatsPerLease: 4,

@@ -1,5 +1,5 @@
 import type { Message, RaftNode } from '../starter/raft-node.js';
-import { entriesText, paperWords } from './paper-words.js';
+import { entriesText, describePaperMessage } from './describe-paper-message.js';
 
 type Named = readonly [id: string, node: RaftNode];
 
@@ -68,7 +68,7 @@ export class ProgressWatch {
       .flatMap((other) => [`${id} → ${other}`, `${other} → ${id}`])
       .map((link) => {
         const json = this.lastSent.get(link);
-        return `  ${link}: ${json === undefined ? 'nothing' : paperWords(JSON.parse(json) as Message).text}`;
+        return `  ${link}: ${json === undefined ? 'nothing' : describePaperMessage(JSON.parse(json) as Message).text}`;
       });
   }
 }

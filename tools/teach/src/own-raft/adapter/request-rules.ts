@@ -1,6 +1,6 @@
 import { broken } from '../broken.js';
 import type { Message, RaftNode } from '../starter/raft-node.js';
-import { paperWords } from './paper-words.js';
+import { describePaperMessage } from './describe-paper-message.js';
 
 /**
  * Checks that a message describes its sender's state. A wrong field would otherwise show much later, as a follower
@@ -8,7 +8,7 @@ import { paperWords } from './paper-words.js';
  */
 export function checkAccurate(id: string, message: Message, node: RaftNode): void {
   const problem = problemOf(message, node);
-  if (problem !== undefined) broken('Accurate Messages', `${id} sends ${paperWords(message).text}, but ${problem}`);
+  if (problem !== undefined) broken('Accurate Messages', `${id} sends ${describePaperMessage(message).text}, but ${problem}`);
 }
 
 function problemOf(message: Message, { currentTerm, role, log, commitIndex }: RaftNode): string | undefined {

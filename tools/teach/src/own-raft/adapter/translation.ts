@@ -97,7 +97,7 @@ export class Translation {
 }
 
 /** Rewrites a finding of the library's checkers with the names used in raft-node.ts. */
-export function inStudentWords(detail: string): string {
+export function withStudentNames(detail: string): string {
   return detail
     .replace(
       /^(\w+) calls (\d+) \(term (\d+)\) committed, but it is only on the disks of (.+)/,

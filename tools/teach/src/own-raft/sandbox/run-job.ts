@@ -4,10 +4,10 @@ import type { Recording } from '@toystore/contracts/recording';
 import type { Breach } from '@toystore/simulate/campaign/campaign';
 import { recordCluster } from '@toystore/simulate/recording/record-cluster';
 import { Recorder } from '@toystore/simulate/recording/recorder';
-import { paperWords } from '../adapter/paper-words.js';
+import { describePaperMessage } from '../adapter/describe-paper-message.js';
 import { ProgressWatch } from '../adapter/progress-watch.js';
 import { StudentCore } from '../adapter/student-core.js';
-import { inStudentWords, Translation } from '../adapter/translation.js';
+import { withStudentNames, Translation } from '../adapter/translation.js';
 import { scenarios } from '../scenarios/all-scenarios.js';
 import { Group } from '../scenarios/group.js';
 import type { Scenario } from '../scenarios/scenario.js';
@@ -70,7 +70,7 @@ export function runJob(files: StudentFiles, job: Job, onCall: (call: number) => 
   const { failure, report } = runSchedule(program, { ...job, plan }, recorder);
   const breach = failure && {
     promise: failure.property,
-    detail: inStudentWords(failure.detail.replace(`${failure.property}: `, '')),
+    detail: withStudentNames(failure.detail.replace(`${failure.property}: `, '')),
     atMs: failure.atMs,
   };
   return finish(`${job.stage}, seed ${plan.seed}`, { plan, breach, committed: report.committed });
@@ -105,7 +105,7 @@ function runSchedule(program: GuardedProgram, { stage, plan }: Schedule, recorde
           if (core !== undefined) progress.observe(id, core.node, cluster.clock.now);
         },
       });
-      if (recorder) recordCluster(cluster, recorder, (message) => paperWords(translation.fromCoreMessage(message)));
+      if (recorder) recordCluster(cluster, recorder, (message) => describePaperMessage(translation.fromCoreMessage(message)));
     },
   });
   const { failure, report } = outcome;

@@ -1,5 +1,5 @@
 import { fork, type ChildProcess } from 'node:child_process';
-import type { OwnRaftPromise } from '../promises.js';
+import type { OwnRaftGuarantee } from '../guarantees.js';
 import type { Job, JobResult } from './run-job.js';
 
 export interface SandboxOptions {
@@ -10,7 +10,7 @@ export interface SandboxOptions {
 
 /** Why the process of the sandbox ended. */
 export interface Stopped {
-  readonly promise: OwnRaftPromise;
+  readonly promise: OwnRaftGuarantee;
   readonly detail: string;
   /** Which call into the student's code was running, counted from 1 in its schedule; 0 for none. */
   readonly call: number;

@@ -1,10 +1,10 @@
 // The main thread of the sandbox. The student's code runs on a worker thread, so this one can still report a hang.
 import { Worker } from 'node:worker_threads';
-import type { OwnRaftPromise } from '../promises.js';
+import type { OwnRaftGuarantee } from '../guarantees.js';
 import type { SandboxOptions, Stopped } from './sandbox.js';
 
 const { file, hangSeconds, memoryMb } = JSON.parse(process.argv[2] ?? '') as SandboxOptions;
-const lookEveryMs = 50;
+const pollEveryMs = 50;
 /** The time limit for a whole job, as a multiple of the limit for one call. */
 const hangsPerJob = 20;
 
@@ -20,7 +20,7 @@ let job: { ms: number; call: number; callMs: number } | undefined;
 /** `process.exit` would wait for a thread that is stuck in native code. */
 const end = (): void => void process.kill(process.pid, 'SIGKILL');
 
-function stop(promise: OwnRaftPromise, detail: string, call = Atomics.load(runningCall, 0)): void {
+function stop(promise: OwnRaftGuarantee, detail: string, call = Atomics.load(runningCall, 0)): void {
   process.send?.({ promise, detail, call } satisfies Stopped, end);
 }
 
@@ -30,11 +30,11 @@ setInterval(() => {
   if (process.memoryUsage.rss() > memoryMb * 2 ** 20) return stopForMemory();
   if (job === undefined) return;
   const call = Atomics.load(runningCall, 0);
-  job = { ms: job.ms + lookEveryMs, call, callMs: call !== 0 && call === job.call ? job.callMs + lookEveryMs : 0 };
+  job = { ms: job.ms + pollEveryMs, call, callMs: call !== 0 && call === job.call ? job.callMs + pollEveryMs : 0 };
   if (job.callMs >= hangSeconds * 1000) return stop('No Hang', `the program hung for ${hangSeconds} s`);
   const jobSeconds = Math.max(60, hangsPerJob * hangSeconds);
   if (job.ms >= jobSeconds * 1000) stop('No Hang', `one schedule took more than ${jobSeconds} s`, 0);
-}, lookEveryMs);
+}, pollEveryMs);
 
 process.on('disconnect', end);
 process.on('message', (message) => {

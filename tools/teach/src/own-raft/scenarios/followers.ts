@@ -1,4 +1,4 @@
-import { entriesText } from '../adapter/paper-words.js';
+import { entriesText } from '../adapter/describe-paper-message.js';
 import type { Group } from './group.js';
 import { appendRequest, commits, elect, hasLogOf, isSuccess, replicate, requestFor } from './moves.js';
 import type { Scenario } from './scenario.js';

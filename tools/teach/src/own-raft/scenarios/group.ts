@@ -1,10 +1,10 @@
 import { Prng } from '@quorumkit/raft/testing';
 import type { Recorder } from '@toystore/simulate/recording/recorder';
-import { paperWords } from '../adapter/paper-words.js';
+import { describePaperMessage } from '../adapter/describe-paper-message.js';
 import { ProgressWatch } from '../adapter/progress-watch.js';
 import type { StudentProgram } from '../adapter/student-core.js';
 import { broken } from '../broken.js';
-import type { OwnRaftPromise } from '../promises.js';
+import type { OwnRaftGuarantee } from '../guarantees.js';
 import type { Message, PersistentState, RaftNode } from '../starter/raft-node.js';
 import { electionTimeoutMs, heartbeatMs, Machine, tickMs } from './machine.js';
 
@@ -36,7 +36,7 @@ export class Group {
 
   constructor(
     private readonly program: StudentProgram,
-    private readonly promise: OwnRaftPromise,
+    private readonly promise: OwnRaftGuarantee,
     private readonly recorder: Recorder | undefined,
   ) {
     if (recorder !== undefined) recorder.now = () => this.elapsedMs;
@@ -130,7 +130,7 @@ export class Group {
     this.elapsedMs += latencyMs;
     noteArrival();
     if (this.elapsedMs - sentAtMs > lateMs)
-      this.note(`${to} receives a late message from ${from}: ${paperWords(message).text}`);
+      this.note(`${to} receives a late message from ${from}: ${describePaperMessage(message).text}`);
     this.machine(to).receive(from, structuredClone(message));
   }
 
@@ -186,7 +186,7 @@ export class Group {
       to,
       message,
       sentAtMs: this.elapsedMs,
-      noteArrival: this.recorder?.send(from, to, paperWords(message)) ?? (() => undefined),
+      noteArrival: this.recorder?.send(from, to, describePaperMessage(message)) ?? (() => undefined),
     };
   }
 

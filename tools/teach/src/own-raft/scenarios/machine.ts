@@ -1,6 +1,6 @@
 import type { Prng } from '@quorumkit/raft/testing';
 import { NodeRules } from '../adapter/node-rules.js';
-import { entriesText, paperWords } from '../adapter/paper-words.js';
+import { entriesText, describePaperMessage } from '../adapter/describe-paper-message.js';
 import { checkEntry, checkMessage, checkNode, checkProposed, checkState, shown } from '../adapter/shapes.js';
 import type { StudentProgram } from '../adapter/student-core.js';
 import { broken } from '../broken.js';
@@ -67,7 +67,7 @@ export class Machine {
   receive(from: string, message: Message): void {
     if (message.type === 'AppendEntries') this.heardLeaderAt = this.now;
     this.rules.receiving(this.node, from, message);
-    this.call(`receive('${from}', ${paperWords(message).text})`, () => this.node.receive(from, message));
+    this.call(`receive('${from}', ${describePaperMessage(message).text})`, () => this.node.receive(from, message));
   }
 
   propose(command: string): void {
@@ -99,7 +99,7 @@ export class Machine {
     if (unsaved !== undefined)
       broken(
         'Persisted Before Sent',
-        `${id} sends ${paperWords(message).text}, but has not saved ${unsaved}. Its disk has term ${this.disk.currentTerm}, votedFor ${this.disk.votedFor} and the log ${entriesText(this.disk.log)}`,
+        `${id} sends ${describePaperMessage(message).text}, but has not saved ${unsaved}. Its disk has term ${this.disk.currentTerm}, votedFor ${this.disk.votedFor} and the log ${entriesText(this.disk.log)}`,
       );
   }
 

@@ -1,4 +1,4 @@
-import { entriesText } from '../adapter/paper-words.js';
+import { entriesText } from '../adapter/describe-paper-message.js';
 import {
   appendRequest,
   ask,

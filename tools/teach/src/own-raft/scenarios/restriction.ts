@@ -1,4 +1,4 @@
-import { entriesText } from '../adapter/paper-words.js';
+import { entriesText } from '../adapter/describe-paper-message.js';
 import type { Group } from './group.js';
 import { ask, campaign, isGrant } from './moves.js';
 import type { Scenario } from './scenario.js';

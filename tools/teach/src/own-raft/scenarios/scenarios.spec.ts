@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from '@jest/globals';
 import { correctVariants, emptyHeartbeats } from '../../testing/correct-rafts.js';
-import { manual, mends, starterWith, type Change } from '../../testing/exercise.js';
+import { manual, solutions, starterWith, type Change } from '../../testing/exercise.js';
 import { runJob } from '../sandbox/run-job.js';
 import { StudentFiles } from '../sandbox/student-files.js';
 import { scenarios } from './all-scenarios.js';
@@ -13,7 +13,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 /** The first scenario that the solved exercise fails after these changes. A blocked one counts only if none fails. */
 function firstFailure(changes: readonly Change[], from = scenarios) {
-  writeFileSync(join(folder, 'raft.ts'), starterWith([...mends, ...changes]));
+  writeFileSync(join(folder, 'raft.ts'), starterWith([...solutions, ...changes]));
   const files = new StudentFiles(join(folder, 'raft.ts'));
   let blocked;
   for (const { name } of from) {

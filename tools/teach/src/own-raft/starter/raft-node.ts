@@ -9,7 +9,7 @@ export interface RaftNode {
   readonly currentTerm: number;
   /** `log[0]` is the entry at index 1. */
   readonly log: readonly LogEntry[];
-  /** The host applies the entries through this index, and answers their clients. */
+  /** The host applies the entries through this index, and responds to their clients. */
   readonly commitIndex: number;
   /** Called about every 10 ms. */
   tick(): void;
@@ -80,7 +80,7 @@ export interface AppendEntriesReply {
   readonly term: number;
   readonly success: boolean;
   /**
-   * With success: `prevLogIndex + entries.length` of the request, since a reply does not say which request it answers.
+   * With success: `prevLogIndex + entries.length` of the request, since a reply does not identify its request.
    * Without: yours to use, or to leave at 0.
    */
   readonly matchIndex: number;

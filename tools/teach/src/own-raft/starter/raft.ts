@@ -140,7 +140,7 @@ class Server implements RaftNode {
 
   private append(leader: string, request: AppendEntries): void {
     const reply = { type: 'AppendEntriesReply', term: this.currentTerm } as const;
-    // A refusal tells the leader where to go on: committed entries are certain to match.
+    // A rejection gives the leader an index to resume from: committed entries always match.
     const refusal = { ...reply, success: false, matchIndex: this.commitIndex };
     if (request.term < this.currentTerm) return this.host.send(leader, refusal);
     this.role = 'follower';

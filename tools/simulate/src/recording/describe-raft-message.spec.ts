@@ -1,6 +1,6 @@
 import type { Message } from '@quorumkit/raft';
 import { bytesOf, textOf } from '@quorumkit/raft/internal/testing';
-import { raftWords } from './raft-words.js';
+import { describeRaftMessage } from './describe-raft-message.js';
 
 const messageOf = (fields: object): Message => ({ requestId: 1, term: 3, ...fields }) as Message;
 const append = messageOf({
@@ -33,11 +33,11 @@ describe('the description of a Raft message', () => {
       'vote denied, t3',
     ],
   ])('uses the names and fields of the paper (%#)', (message, text, label) => {
-    expect(raftWords(message)).toMatchObject({ text, label });
+    expect(describeRaftMessage(message)).toMatchObject({ text, label });
   });
 
   it('lists every entry in the text, and only the commands in the label', () => {
-    expect(raftWords(append, ({ data }) => textOf(data))).toMatchObject({
+    expect(describeRaftMessage(append, ({ data }) => textOf(data))).toMatchObject({
       text: expect.stringContaining('entries=[no-op, x=1]'),
       label: 'AppendEntries [x=1] t3, prev 4/t2',
     });

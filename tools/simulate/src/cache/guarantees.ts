@@ -1,12 +1,12 @@
-export const modulePromises = {
+export const moduleGuarantees = {
   'Fresh Reads': 'no read returns a value from before an acknowledged write',
   'Bounded Wait': 'a write waits for a cache no longer than one lease plus its renewal guard',
   Bounds: 'entries, floors and pending writes stay within their limits',
   Liveness: 'after the faults end, the cache is used again',
 };
 
-export const cachePromises = {
-  ...modulePromises,
+export const cacheGuarantees = {
+  ...moduleGuarantees,
   'One Wait a Cut': 'a partitioned cache delays writes for one lease, not repeatedly',
   'Newest Kept': 'an older value or invalidation never displaces a newer value',
   'One Session': 'the owner keeps one session for each process',

@@ -2,7 +2,7 @@
  * The guarantees of the Raft core. Those before `Stable Leader` are checked in every schedule, and the rest by
  * scenarios.
  */
-export const raftPromises = {
+export const raftGuarantees = {
   'Election Safety': 'a term has at most one leader',
   'One Vote a Term': 'a replica votes for at most one candidate in a term, even across restarts',
   'Terms Are Adopted': 'a replica that sees a later term adopts it',

@@ -1,5 +1,5 @@
 import type { OrderRequest } from '@toystore/contracts';
-import type { MessageWords } from './recorder.js';
+import type { MessageDescription } from './recorder.js';
 
 /** The response fields that a recording shows, for all calls between the simulated processes. */
 interface Answer {
@@ -13,12 +13,12 @@ interface Answer {
 }
 
 /** @param what `METHOD /path` */
-export function callWords(what: string, says: string | undefined): MessageWords {
+export function describeCall(what: string, says: string | undefined): MessageDescription {
   return { topic: topicOf(what), isAnswer: false, text: says ?? what.replace(/\?.*/, '') };
 }
 
-export function answerWords(what: string, answer: unknown, caller: string): MessageWords {
-  const text = describeAnswer(answer ?? {});
+export function describeCallResponse(what: string, answer: unknown, caller: string): MessageDescription {
+  const text = describeResponse(answer ?? {});
   const isFinalNo = caller === 'shoppers' && what === 'POST /orders' && ['No leader', 'Unavailable'].includes(text);
   return { topic: topicOf(what), isAnswer: true, text: isFinalNo ? `${text}: nothing was placed` : text };
 }
@@ -27,13 +27,13 @@ export function describeOrder({ key, name, quantity }: OrderRequest): string {
   return `${quantity} ${name} under ${key}`;
 }
 
-function topicOf(what: string): MessageWords['topic'] {
+function topicOf(what: string): MessageDescription['topic'] {
   if (/^PUT \/subscribers|\/leader\/status|\/audit/.test(what)) return 'heartbeat';
   if (/\/products|\/subscribers/.test(what)) return 'cache';
   return /\/orders|\/sales|\/tills|\/debits/.test(what) ? 'order' : 'other';
 }
 
-function describeAnswer({ kind, status, orderNumber, results, till, seen, stock = seen }: Answer): string {
+function describeResponse({ kind, status, orderNumber, results, till, seen, stock = seen }: Answer): string {
   if (status === 201 || status === 204) return 'Done';
   if (orderNumber !== undefined) return `Placed as order ${orderNumber}`;
   if (stock !== undefined) return `${stock.quantity} in stock`;

@@ -9,7 +9,7 @@ export const firstSeedWithRefusals = 1_000_000;
  * Generates one or two faults that refuse connections. Half of them isolate the leader from the other replicas, while
  * frontends and the catalog still reach it.
  */
-export function drawRefusals(random: Prng, faultsMs: number): readonly TimedOrderFault[] {
+export function generateRefusals(random: Prng, faultsMs: number): readonly TimedOrderFault[] {
   const all = ['catalog', ...replicaNames, ...frontendNames];
   return Array.from({ length: random.integer(1, 2) }, () => {
     const atMs = random.integer(0, Math.floor(faultsMs / 2));

@@ -1,4 +1,4 @@
-export const jobPromises = {
+export const jobGuarantees = {
   'One Outcome': 'Every due time has exactly one final outcome, and no other time has any.',
   'True Outcome': 'Each history row matches what the method did.',
   'Recorded Start': 'Only the serving leader calls a method, and only after its start is committed.',

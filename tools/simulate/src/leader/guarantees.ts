@@ -1,4 +1,4 @@
-export const leaderPromises = {
+export const leaderGuarantees = {
   Durability: 'acknowledged data survives a crash, and corrupt data is never read as valid',
   'One Leader': 'at most one member acts as the leader, and only after it has applied every committed entry',
   'Same State': 'all members reach the same state, in which each command took effect once',

@@ -1,5 +1,5 @@
 import type { Entry, Message } from '@quorumkit/raft';
-import type { MessageWords } from './recorder.js';
+import type { MessageDescription } from './recorder.js';
 
 type Of<Kind extends Message['kind']> = Extract<Message, { kind: Kind }>;
 
@@ -9,7 +9,7 @@ type Of<Kind extends Message['kind']> = Extract<Message, { kind: Kind }>;
  *
  * @param valueOf names an entry's command; without it, entries are listed by index.
  */
-export function raftWords(message: Message, valueOf?: (entry: Entry) => string): MessageWords {
+export function describeRaftMessage(message: Message, valueOf?: (entry: Entry) => string): MessageDescription {
   const { term } = message;
   switch (message.kind) {
     case 'preVoteRequest':
@@ -48,7 +48,7 @@ export function raftWords(message: Message, valueOf?: (entry: Entry) => string):
         label: `my term is ${term}`,
       };
     case 'appendRequest':
-      return appendWords(message, valueOf);
+      return describeAppend(message, valueOf);
     case 'appendResponse': {
       const { matchIndex, conflict } = message;
       const outcome = matchIndex === undefined ? 'success=false' : `success=true matchIndex=${matchIndex}`;
@@ -68,10 +68,10 @@ export function raftWords(message: Message, valueOf?: (entry: Entry) => string):
   }
 }
 
-function appendWords(
+function describeAppend(
   { term, prevLogIndex, prevLogTerm, entries, commitIndex }: Of<'appendRequest'>,
   valueOf: ((entry: Entry) => string) | undefined,
-): MessageWords {
+): MessageDescription {
   const indexes =
     entries.length > 1 ? [`${prevLogIndex + 1}–${prevLogIndex + entries.length}`] : entries.map(({ index }) => index);
   const all = valueOf ? entries.map(valueOf) : indexes;

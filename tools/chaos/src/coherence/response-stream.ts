@@ -1,7 +1,7 @@
 import { type CatalogVersion, parseVersion } from '../verdict/catalog-version.js';
 
 /** The parts of an HTTP response that a product reader needs. */
-export interface ReadAnswer {
+export interface ReadResponse {
   readonly status: number;
   /** Whether `Cache-Status` reports a hit in the frontend's cache. */
   readonly hit: boolean;
@@ -25,14 +25,14 @@ const bodyBytesMax = 64 * 1024;
  * Parses the responses on one connection, however they are split into chunks. To handle a million responses quickly, it
  * requires `Content-Length`, which frontends always send, and ignores the headers that the checks do not use.
  */
-export class AnswerStream {
+export class ResponseStream {
   // Decoded as Latin-1, so that byte lengths can be used as string offsets.
   private pending = '';
 
   /** @throws UnreadableAnswerError */
-  push(chunk: Buffer): ReadAnswer[] {
+  push(chunk: Buffer): ReadResponse[] {
     this.pending += chunk.toString('latin1');
-    const answers: ReadAnswer[] = [];
+    const answers: ReadResponse[] = [];
     let at = 0;
     for (;;) {
       const bodyAt = this.pending.indexOf(headEnd, at) + headEnd.length;

@@ -14,10 +14,10 @@ interface Cast {
 }
 
 /** Refused connections and faults for standby catalogs are generated in separate files. */
-type DrawnKind = Exclude<OrderFaultKind, 'refuse' | 'hand the catalog over'>;
+type GeneratedKind = Exclude<OrderFaultKind, 'refuse' | 'hand the catalog over'>;
 
 type Recipes = {
-  readonly [K in DrawnKind]: (random: Prng, cast: Cast) => Omit<Extract<OrderFault, { kind: K }>, 'kind'>;
+  readonly [K in GeneratedKind]: (random: Prng, cast: Cast) => Omit<Extract<OrderFault, { kind: K }>, 'kind'>;
 };
 
 /** A generator for each kind of fault. */
@@ -79,25 +79,25 @@ const recipes: Recipes = {
   remove: (random, { movers }) => ({ member: random.pick(movers) }),
 };
 
-export const orderFaultKinds = Object.keys(recipes) as readonly DrawnKind[];
+export const orderFaultKinds = Object.keys(recipes) as readonly GeneratedKind[];
 
-const membershipKinds: readonly DrawnKind[] = ['add learner', 'promote', 'demote', 'remove'];
+const membershipKinds: readonly GeneratedKind[] = ['add learner', 'promote', 'demote', 'remove'];
 
 /**
  * Picks a few kinds of fault per schedule, so that each occurs often. Membership changes are enabled all together or
  * not at all.
  */
-export function drawKinds(random: Prng): readonly DrawnKind[] {
+export function generateKinds(random: Prng): readonly GeneratedKind[] {
   const others = orderFaultKinds.filter((kind) => !membershipKinds.includes(kind)).filter(() => random.chance(0.3));
   // Adding and promoting are weighted higher, because a group that only shrinks soon runs out of possible changes.
-  const growing: readonly DrawnKind[] = ['add learner', 'promote', 'add learner', 'promote'];
+  const growing: readonly GeneratedKind[] = ['add learner', 'promote', 'add learner', 'promote'];
   const membership = random.chance(0.3) ? [...membershipKinds, ...growing] : [];
   const kinds = [...others, ...membership];
   return kinds.length > 0 ? kinds : [random.pick(orderFaultKinds)];
 }
 
 /** Generates faults at random times, `everyMs` apart on average. */
-export function drawOrderFaults(random: Prng, about: FaultScript): readonly TimedOrderFault[] {
+export function generateOrderFaults(random: Prng, about: FaultScript): readonly TimedOrderFault[] {
   const { kinds, everyMs, faultsMs, spares } = about;
   const replicas = [...replicaNames, ...spares];
   const cast = {
@@ -108,13 +108,13 @@ export function drawOrderFaults(random: Prng, about: FaultScript): readonly Time
   };
   const faults: TimedOrderFault[] = [];
   for (let atMs = random.between(0, 2 * everyMs); atMs < faultsMs; atMs += random.between(0, 2 * everyMs)) {
-    faults.push({ atMs: ms(atMs), fault: drawFault(random, random.pick(kinds), cast) });
+    faults.push({ atMs: ms(atMs), fault: generateFault(random, random.pick(kinds), cast) });
   }
   return faults;
 }
 
 export interface FaultScript {
-  readonly kinds: readonly DrawnKind[];
+  readonly kinds: readonly GeneratedKind[];
   /** Mean time between two faults. */
   readonly everyMs: number;
   readonly faultsMs: number;
@@ -122,7 +122,7 @@ export interface FaultScript {
   readonly spares: readonly string[];
 }
 
-function drawFault<K extends DrawnKind>(random: Prng, kind: K, cast: Cast): OrderFault {
+function generateFault<K extends GeneratedKind>(random: Prng, kind: K, cast: Cast): OrderFault {
   return { kind, ...recipes[kind](random, cast) } as OrderFault;
 }
 

@@ -1,4 +1,4 @@
-export const instancePromises = {
+export const instanceGuarantees = {
   Acknowledged: 'After a write is acknowledged on any instance, no response contains data from before it.',
   Abandoned: 'A write whose instance crashed is visible on every instance within changeMs plus one lease.',
   'Told Later': 'A write that no leader confirmed is visible on every instance after its instance reaches a leader.',

@@ -3,7 +3,7 @@ import { earlierChanges, openings } from './openings.js';
 import { manners, toys, type InstancesPlan, type Step } from './plan.js';
 
 /** @param variant `interleaved`, or the name of an opening to use as the whole plan */
-export function drawPlan(seed: number, variant?: string): InstancesPlan {
+export function generatePlan(seed: number, variant?: string): InstancesPlan {
   const random = new Prng(seed);
   const isInterleaved = variant === 'interleaved';
   const named = openings[variant ?? ''];
@@ -22,7 +22,7 @@ export function drawPlan(seed: number, variant?: string): InstancesPlan {
   const earlier = random.chance(0.6) ? earlierChanges([...instances.keys()], random.pick([0, 1.5, 10])) : [];
   // Some plans are short, because a later fault can empty the caches and hide an earlier bug.
   const steps = Array.from({ length: random.pick([5, 10, 20, 50]) }).flatMap((): Step[] => [
-    drawStep(random, instances.length),
+    generateStep(random, instances.length),
     isInterleaved && random.chance(0.8)
       ? { kind: 'release', places: Array.from({ length: random.integer(1, 12) }, () => random.integer(0, 63)) }
       : { kind: 'wait', ms: random.integer(0, random.pick([1, 5, 50, 600, 3_000])) },
@@ -31,7 +31,7 @@ export function drawPlan(seed: number, variant?: string): InstancesPlan {
   return { seed, isInterleaved, instances, sharesAddress, steps: [...(opening?.steps ?? earlier), ...steps] };
 }
 
-function drawStep(random: Prng, count: number): Step {
+function generateStep(random: Prng, count: number): Step {
   const at = random.integer(0, count - 1);
   const toy = random.pick(toys);
   const lot = random.next();

@@ -12,20 +12,20 @@ export const firstSeedWithStandBys = 2_000_000;
 
 const serving = 'serving catalog';
 
-export function drawStandBys(random: Prng): StandByPlan {
-  return { leaseMs: Object.fromEntries(catalogNames.map((name) => [name, random.pick(timing.leaseMsOfLives)])) };
+export function generateStandBys(random: Prng): StandByPlan {
+  return { leaseMs: Object.fromEntries(catalogNames.map((name) => [name, random.pick(timing.leaseMsChoices)])) };
 }
 
 /** Generates faults that move the catalog's leadership back and forth within one lease, sometimes on slow disks. */
-export function drawTurns(random: Prng, faultsMs: number): readonly TimedOrderFault[] {
+export function generateTransfers(random: Prng, faultsMs: number): readonly TimedOrderFault[] {
   const everyMs = random.pick([100, 250, 600]);
   const faults: TimedOrderFault[] = [];
   for (let atMs = random.integer(0, everyMs); atMs < faultsMs; atMs += random.integer(1, 2 * everyMs))
-    faults.push({ atMs, fault: drawTurn(random) });
+    faults.push({ atMs, fault: generateTransfer(random) });
   return faults;
 }
 
-function drawTurn(random: Prng): OrderFault {
+function generateTransfer(random: Prng): OrderFault {
   const forMs = random.pick([30, 150, 600]);
   const to = random.pick(catalogNames);
   switch (random.integer(1, 8)) {

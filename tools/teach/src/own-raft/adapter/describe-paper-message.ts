@@ -1,4 +1,4 @@
-import type { MessageWords } from '@toystore/simulate/recording/recorder';
+import type { MessageDescription } from '@toystore/simulate/recording/recorder';
 import type { LogEntry, Message } from '../starter/raft-node.js';
 import { shown } from './shapes.js';
 
@@ -12,7 +12,7 @@ const ownFieldsMax = 4;
 const termsShown = 12;
 
 /** A student's message with the names and fields of figure 2, followed by the student's own fields. */
-export function paperWords(message: Message): MessageWords {
+export function describePaperMessage(message: Message): MessageDescription {
   const { type } = message;
   const values = message as unknown as Readonly<Record<string, unknown>>;
   const own = Object.keys(values).filter((name) => name !== 'type' && !fields[type].includes(name));

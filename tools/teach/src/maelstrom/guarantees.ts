@@ -1,5 +1,5 @@
 /** The guarantees that a verdict can name. */
-export const maelstromPromises = {
+export const maelstromGuarantees = {
   Linearizability:
     'Each operation takes effect at one moment between its request and its response. A rejected operation has no effect.',
   Checkable: 'Few enough operations are pending concurrently for the checker to decide the history.',
@@ -14,4 +14,4 @@ export const maelstromPromises = {
 } as const;
 
 /** Ends the schedule with a verdict. @param node the node whose stderr may explain the failure */
-export type Fail = (promise: keyof typeof maelstromPromises, detail: string, node?: string) => void;
+export type Fail = (promise: keyof typeof maelstromGuarantees, detail: string, node?: string) => void;

@@ -1,13 +1,13 @@
 import { orderRules } from '@toystore/simulate/orders/checks/order-rule';
 
 /** The guarantees that are checked once a live store is idle. */
-export const storedPromises = {
+export const storedGuarantees = {
   'Acknowledged Stays': orderRules['Acknowledged Stays'],
   'Adds Up': orderRules['Adds Up'],
 };
 
-export const livePromises = {
-  ...storedPromises,
+export const liveGuarantees = {
+  ...storedGuarantees,
   'Fresh Reads': orderRules['Fresh Reads'],
   'Bounded Wait': 'a sale waits for a cache no longer than one lease plus its renewal guard',
 };

@@ -2,7 +2,7 @@
  * The guarantees that a verdict can name, each with the rule that upholds it. Sections and figures refer to the Raft
  * paper.
  */
-export const ownRaftPromises = {
+export const ownRaftGuarantees = {
   'Election Safety': 'A term has at most one leader (§5.2).',
   'Majority of Votes':
     'A candidate leads once more than half of all nodes have voted for it in its current term; a repeated reply counts once (§5.2).',
@@ -54,4 +54,4 @@ export const ownRaftPromises = {
   'Bounded Memory': 'The program stays within its memory limit.',
 } as const;
 
-export type OwnRaftPromise = keyof typeof ownRaftPromises;
+export type OwnRaftGuarantee = keyof typeof ownRaftGuarantees;

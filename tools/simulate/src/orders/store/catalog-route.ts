@@ -13,7 +13,7 @@ export const misdirected = { kind: 'misdirected' } as const;
 export type Misdirected = typeof misdirected;
 
 /** A call to the catalog whose response is passed as a value, without serialization. */
-export interface CatalogQuestion<T> {
+export interface CatalogRequest<T> {
   /** `METHOD /path`. */
   readonly what: string;
   readonly says?: string | undefined;
@@ -22,14 +22,14 @@ export interface CatalogQuestion<T> {
   readonly serve: (catalog: Catalog) => T | Misdirected | Promise<T | Misdirected>;
 }
 
-type AskedCall = TransportCall & Pick<CatalogQuestion<unknown>, 'serve'>;
-type GivenAnswer = TransportAnswer & { readonly value: unknown };
+type RoutedCall = TransportCall & Pick<CatalogRequest<unknown>, 'serve'>;
+type RoutedResponse = TransportAnswer & { readonly value: unknown };
 
 /**
  * Connects one process to the catalog. If there are several catalogs, it finds their leader with the store's real
  * transport.
  */
-export class CatalogWay {
+export class CatalogRoute {
   private readonly directory: LeaderDirectory | undefined;
   private readonly group: CatalogGroupTransport | undefined;
   /** The last known leader. It is kept while no leader is known, because it may only have been slow. */
@@ -52,7 +52,7 @@ export class CatalogWay {
     this.group = new CatalogGroupTransport({
       directory,
       connect: ({ id }) => ({
-        request: (call) => this.request(id, call as AskedCall),
+        request: (call) => this.request(id, call as RoutedCall),
         close: () => Promise.resolve(),
       }),
     });
@@ -63,7 +63,7 @@ export class CatalogWay {
     this.directory?.start();
   }
 
-  async ask<T>(question: CatalogQuestion<T>): Promise<T> {
+  async ask<T>(question: CatalogRequest<T>): Promise<T> {
     const { store, from, group } = this;
     const { what, says, deadlineMs, signal, serve } = question;
     if (group === undefined) {
@@ -72,8 +72,8 @@ export class CatalogWay {
       return (await carry(store.network, call)) as T;
     }
     const [method, path] = what.split(' ') as [TransportCall['method'], string];
-    const call: AskedCall = { method, path, deadlineMs, serve, ...(signal && { signal }) };
-    return ((await group.request(call)) as GivenAnswer).value as T;
+    const call: RoutedCall = { method, path, deadlineMs, serve, ...(signal && { signal }) };
+    return ((await group.request(call)) as RoutedResponse).value as T;
   }
 
   /** Sends a lease request to the last known leader, even if it has since been deposed. */
@@ -89,7 +89,7 @@ export class CatalogWay {
     });
   }
 
-  private async request(id: string, { method, path, deadlineMs, signal, serve }: AskedCall): Promise<GivenAnswer> {
+  private async request(id: string, { method, path, deadlineMs, signal, serve }: RoutedCall): Promise<RoutedResponse> {
     const catalog = this.store.catalogNamed(id);
     const value = await carry(this.store.network, {
       from: this.from,

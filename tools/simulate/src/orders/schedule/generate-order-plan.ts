@@ -3,9 +3,9 @@ import type { OrderGroupPlan } from '../store/group-tuning.js';
 import type { Wish } from '../store/shoppers.js';
 import { replicaNames, spareName } from '../store/process-names.js';
 import { Prng } from '../../world/prng.js';
-import { drawKinds, drawOrderFaults } from './draw-order-faults.js';
-import { drawRefusals, firstSeedWithRefusals } from './draw-refusals.js';
-import { drawStandBys, drawTurns, firstSeedWithStandBys } from './draw-stand-bys.js';
+import { generateKinds, generateOrderFaults } from './generate-order-faults.js';
+import { generateRefusals, firstSeedWithRefusals } from './generate-refusals.js';
+import { generateStandBys, generateTransfers, firstSeedWithStandBys } from './generate-stand-bys.js';
 import { type KeyPlan, keysOfADay, type OrderPlan, type ReleasePlan } from './order-plan.js';
 
 /** How soon a follower of higher priority may take over, in the schedules that allow it. */
@@ -16,12 +16,12 @@ const products = ['tux', 'fox'] as const;
 /**
  * Generates the plan for a seed. Each concern has its own generator, so that changing one does not affect the others.
  */
-export function drawOrderPlan(seed: number, host: HostKind = 'bare'): OrderPlan {
+export function generateOrderPlan(seed: number, host: HostKind = 'bare'): OrderPlan {
   const source = new Prng(seed * 7 + 3);
   const [ofStock, ofShoppers, ofMix, ofFaults] = [source.fork(), source.fork(), source.fork(), source.fork()];
-  const [group, keys] = [drawGroup(source.fork()), drawKeys(source.fork())];
+  const [group, keys] = [generateGroup(source.fork()), generateKeys(source.fork())];
   const ofRefusals = source.fork();
-  const releases = drawReleases(source.fork());
+  const releases = generateReleases(source.fork());
   const ofStandBys = source.fork();
   const hasStandBys = seed >= firstSeedWithStandBys;
   const spares = group.sparePriority === undefined ? [] : [spareName];
@@ -33,23 +33,23 @@ export function drawOrderPlan(seed: number, host: HostKind = 'bare'): OrderPlan 
     group,
     keys,
     ...(releases && { releases }),
-    ...(hasStandBys && { standBys: drawStandBys(ofStandBys) }),
-    shoppers: withNotes(drawShoppers(ofShoppers), source.fork()),
+    ...(hasStandBys && { standBys: generateStandBys(ofStandBys) }),
+    shoppers: withNotes(generateShoppers(ofShoppers), source.fork()),
     faultsMs,
     faults: [
-      ...drawOrderFaults(ofFaults, {
-        kinds: drawKinds(ofMix),
+      ...generateOrderFaults(ofFaults, {
+        kinds: generateKinds(ofMix),
         everyMs: ofMix.pick([60, 200, 500]),
         faultsMs,
         spares,
       }),
-      ...(seed >= firstSeedWithRefusals && !hasStandBys ? drawRefusals(ofRefusals, faultsMs) : []),
-      ...(hasStandBys ? drawTurns(ofStandBys, faultsMs) : []),
+      ...(seed >= firstSeedWithRefusals && !hasStandBys ? generateRefusals(ofRefusals, faultsMs) : []),
+      ...(hasStandBys ? generateTransfers(ofStandBys, faultsMs) : []),
     ].sort((left, right) => left.atMs - right.atMs),
   };
 }
 
-export function drawWishes(random: Prng, count: number): readonly Omit<Wish, 'key'>[] {
+export function generateWishes(random: Prng, count: number): readonly Omit<Wish, 'key'>[] {
   return Array.from({ length: count }, () => ({
     name: random.chance(0.05) ? 'ant' : random.pick(products),
     quantity: random.integer(1, 3),
@@ -57,19 +57,19 @@ export function drawWishes(random: Prng, count: number): readonly Omit<Wish, 'ke
 }
 
 /** A third of the schedules begin during a rolling upgrade. Killed processes restart on the current release. */
-function drawReleases(random: Prng): ReleasePlan | undefined {
+function generateReleases(random: Prng): ReleasePlan | undefined {
   if (!random.chance(0.35)) return undefined;
   const share = random.pick([0.4, 0.9]);
   const earlier = ['catalog', ...replicaNames].filter(() => random.chance(share));
   return { earlier, upgradedByRestart: random.chance(0.8) };
 }
 
-function drawShoppers(random: Prng): OrderPlan['shoppers'] {
+function generateShoppers(random: Prng): OrderPlan['shoppers'] {
   const ordersEach = random.integer(2, 5);
   return {
     impatience: random.pick([0, 0, 0.1]),
     pauseMsMax: 250,
-    wishes: Array.from({ length: random.integer(2, 4) }, () => drawWishes(random, ordersEach)),
+    wishes: Array.from({ length: random.integer(2, 4) }, () => generateWishes(random, ordersEach)),
   };
 }
 
@@ -83,7 +83,7 @@ function withNotes(shoppers: OrderPlan['shoppers'], random: Prng): OrderPlan['sh
 }
 
 /** Each timeout and limit is either small or normal, so that some schedule reaches it. */
-function drawGroup(random: Prng): OrderGroupPlan {
+function generateGroup(random: Prng): OrderGroupPlan {
   const heartbeatMs = random.chance(0.5) ? 100 : random.integer(40, 100);
   const electionMs = heartbeatMs * random.pick([4, 5]);
   return {
@@ -129,11 +129,11 @@ function drawGroup(random: Prng): OrderGroupPlan {
  * Some schedules shorten the key retention to 20 seconds, so that keys expire. Simulating a whole day would take
  * minutes.
  */
-function drawKeys(random: Prng): KeyPlan {
+function generateKeys(random: Prng): KeyPlan {
   if (!random.chance(0.06)) return keysOfADay;
   const visit = (afterMs: number): KeyPlan['visits'][number] => ({
     afterMs,
-    wishes: drawWishes(random, random.integer(1, 4)),
+    wishes: generateWishes(random, random.integer(1, 4)),
   });
   // The first visit is within the retention period, when no key may be forgotten yet. The second is after it.
   return { retentionMs: 20_000, clientLifeMs: 18_500, visits: [visit(random.integer(11_000, 14_000)), visit(12_000)] };

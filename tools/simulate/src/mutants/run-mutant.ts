@@ -5,7 +5,7 @@ import { inWorkspace } from '../workspace.js';
 import type { Mutant } from './mutant.js';
 import { plant } from './plant.js';
 
-export interface HuntLimits {
+export interface MutantLimits {
   /** The maximum number of random schedules, starting at `seed`. */
   readonly schedules: number;
   readonly seed: number;
@@ -19,22 +19,22 @@ export interface HuntLimits {
  * Runs the campaign against one mutant. Resolves to undefined if the mutant survives, and rejects if nothing was
  * tested.
  */
-export async function hunt(campaign: Campaign, mutant: Mutant, limits: HuntLimits): Promise<Catch | undefined> {
-  if (campaign.hunt !== undefined) return campaign.hunt(mutant);
+export async function runMutant(campaign: Campaign, mutant: Mutant, limits: MutantLimits): Promise<Catch | undefined> {
+  if (campaign.runMutant !== undefined) return campaign.runMutant(mutant);
   const { stdout } = await promisify(execFile)(
     process.execPath,
-    [inWorkspace('tools/simulate/dist/mutants/hunt-process.js'), JSON.stringify([campaign.name, mutant, limits])],
+    [inWorkspace('tools/simulate/dist/mutants/mutant-process.js'), JSON.stringify([campaign.name, mutant, limits])],
     { env: { ...process.env, ...plant(mutant) } },
   );
   return (JSON.parse(stdout.slice(stdout.lastIndexOf('\n') + 1)) as Catch | null) ?? undefined;
 }
 
 /** Runs in the process that has the bug. Tries scenarios, then random schedules, then the last-resort scenarios. */
-export async function search(simulation: Simulation, mutant: Mutant, limits: HuntLimits): Promise<Catch | undefined> {
+export async function search(simulation: Simulation, mutant: Mutant, limits: MutantLimits): Promise<Catch | undefined> {
   const bySchedules = async (first: number, count: number): Promise<Catch | undefined> => {
     for (let schedules = 1; schedules <= count; schedules++) {
       const seed = first + schedules - 1;
-      const { breach } = await simulation.run(simulation.draw(seed, mutant.where), { sought: mutant.breaks });
+      const { breach } = await simulation.run(simulation.generate(seed, mutant.where), { sought: mutant.breaks });
       if (breach !== undefined) return { ...breach, schedules, seed };
     }
     return undefined;
