@@ -10,7 +10,16 @@ const seed = process.env['SIMULATE_SEED'] ?? '1';
 
 describe('the raft campaign', () => {
   it(`finds no violation in ${schedules} schedules that have many faults and operations`, async () => {
-    const { exitCode, output } = await runTool(['run', '--schedules', String(schedules), '--seed', seed, '--workers', '2', '--json']);
+    const { exitCode, output } = await runTool([
+      'run',
+      '--schedules',
+      String(schedules),
+      '--seed',
+      seed,
+      '--workers',
+      '2',
+      '--json',
+    ]);
     const { totals, failures } = JSON.parse(output.split('\n')[0] ?? '') as { totals: Totals; failures: unknown };
     const faults = Object.values(totals.faults).reduce((sum, count) => sum + count, 0);
 

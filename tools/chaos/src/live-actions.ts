@@ -96,8 +96,8 @@ export async function coherence(options: CoherenceArguments): Promise<void> {
     if (without === undefined) return { ok: report.ok, again };
     // Only a stale read counts as catching the bug. Other violations do not.
     const found = report.stale > 0;
-    const say = options.json === true ? console.error : console.log;
-    say(`  without ${without}: ${found ? 'found' : 'NOT FOUND'}, ${report.stale} of ${report.checked} reads wrong`);
+    const log = options.json === true ? console.error : console.log;
+    log(`  without ${without}: ${found ? 'found' : 'NOT FOUND'}, ${report.stale} of ${report.checked} reads wrong`);
     return { ok: found, again: `${again} --without ${without}` };
   });
   const title = `coherence, seed ${seed}${without === undefined ? '' : `, without ${without}`}`;
@@ -138,10 +138,10 @@ async function inDataDir(
 ): Promise<void> {
   const dataDir = await mkdtemp(join(tmpdir(), `toystore-chaos-${seed}-`));
   const { ok, again } = await run(dataDir);
-  const say = json === true ? console.error : console.log;
+  const log = json === true ? console.error : console.log;
   if (!ok) {
     process.exitCode = 1;
-    say(`  The data and logs are in ${dataDir}. To repeat the run: ${again}`);
-  } else if (keep === true) say(`  The data and logs are in ${dataDir}.`);
+    log(`  The data and logs are in ${dataDir}. To repeat the run: ${again}`);
+  } else if (keep === true) log(`  The data and logs are in ${dataDir}.`);
   else await rm(dataDir, { recursive: true, force: true });
 }

@@ -4,16 +4,16 @@ import { coherenceMutants } from './coherence/coherence-mutants.js';
 import { defineChaos } from './live-commands.js';
 
 async function parse(...args: string[]): Promise<unknown[]> {
-  const asked: unknown[] = [];
+  const requested: unknown[] = [];
   const program = defineChaos(new Command('chaos'), {
-    shopping: (options) => Promise.resolve(void asked.push({ what: 'shopping', ...options })),
-    coherence: (options) => Promise.resolve(void asked.push({ what: 'coherence', ...options })),
+    shopping: (options) => Promise.resolve(void requested.push({ what: 'shopping', ...options })),
+    coherence: (options) => Promise.resolve(void requested.push({ what: 'coherence', ...options })),
   });
   for (const command of [program, ...program.commands]) {
     command.exitOverride().configureOutput({ writeErr: () => undefined });
   }
   await program.parseAsync(['node', 'chaos', ...args]);
-  return asked;
+  return requested;
 }
 
 describe('chaos command line', () => {

@@ -87,10 +87,10 @@ export async function runLive(
     const shopping = Promise.all(campaign.shoppers({ frontends, bound, journal, stop: stop.signal }, random));
     // A failing shopper ends the run. Its error is thrown below.
     shopping.catch(() => stop.abort());
-    const looking = setInterval(() => {
+    const polling = setInterval(() => {
       if (signal?.aborted === true || campaign.isDone(secondsSoFar(), journal)) stop.abort();
     }, pollEveryMs);
-    stop.signal.addEventListener('abort', () => clearInterval(looking));
+    stop.signal.addEventListener('abort', () => clearInterval(polling));
     const { result: faults, readings } = await watchingCacheWaits(store, async () => {
       const outages = await injectFaults(store, plan, { stop: stop.signal, server }).finally(() => stop.abort());
       await shopping;

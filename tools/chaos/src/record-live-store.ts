@@ -25,10 +25,10 @@ export function recordLiveStore(store: LocalStore, recorder: Recorder): () => Pr
   const isRunning = (node: string) => store.services.some(({ name, state }) => name === node && state === 'running');
 
   let isOver = false;
-  const every = async (pauseMs: number, look: () => void | Promise<void>): Promise<void> => {
-    while (!isOver) await Promise.all([look(), sleep(pauseMs)]);
+  const every = async (pauseMs: number, poll: () => void | Promise<void>): Promise<void> => {
+    while (!isOver) await Promise.all([poll(), sleep(pauseMs)]);
   };
-  const looks = Promise.all([
+  const polls = Promise.all([
     every(faultsEveryMs, () => recordFaults(store, recorder)),
     every(traceEveryMs, async () => {
       for (const { replica, entries, commitIndex } of messages.add(await store.messageTraces(messages.sinceMs))) {
@@ -53,7 +53,7 @@ export function recordLiveStore(store: LocalStore, recorder: Recorder): () => Pr
   ]).catch((error: unknown) => recorder.note(`From here on the recording is incomplete: ${String(error)}`));
   return async () => {
     isOver = true;
-    await looks;
+    await polls;
   };
 }
 
@@ -89,18 +89,21 @@ class MessagePairs {
     return traces;
   }
 
-  private pair({ from, to, kind: topic, isAnswer, request, isSent, text, ...note }: TracedMessage): void {
+  private pair({ from, to, kind: topic, isAnswer: isResponse, request, isSent, text, ...note }: TracedMessage): void {
     const atMs = note.atMs - this.startMs;
     // A trace has no vote events, so votes are parsed from the message text.
     const term = Number(/vote for term (\d+)/.exec(text)?.[1] ?? 0);
     if (isSent && term > 0 && this.recorder.hasChanged(from, 'term of its vote', term)) {
-      this.recorder.add({ kind: 'vote', node: from, candidate: isAnswer ? to : from, term }, atMs);
+      this.recorder.add({ kind: 'vote', node: from, candidate: isResponse ? to : from, term }, atMs);
     }
     const key = `${from} ${to} ${request} ${text}`;
     const half = this.halves.get(key);
     if (half === undefined || isSent === (half.heardMs === null)) {
       const heardMs = isSent ? null : atMs;
-      this.halves.set(key, this.recorder.add({ kind: 'message', from, to, topic, isAnswer, text, heardMs }, atMs));
+      this.halves.set(
+        key,
+        this.recorder.add({ kind: 'message', from, to, topic, isAnswer: isResponse, text, heardMs }, atMs),
+      );
       return;
     }
     this.halves.delete(key);

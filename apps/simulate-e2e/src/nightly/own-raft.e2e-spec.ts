@@ -61,7 +61,14 @@ describe('the results for a teacher', () => {
       `if (!voteGranted) throw new Error('</failure>\\0 & "'); if (voteGranted) {`,
     ];
 
-    const { output, exitCode } = await judge([...solutions, thrower], '--stage', 'scenarios', '--json', '--junit', file);
+    const { output, exitCode } = await judge(
+      [...solutions, thrower],
+      '--stage',
+      'scenarios',
+      '--json',
+      '--junit',
+      file,
+    );
 
     const { score, scenarios, mostSpecific, notRun } = JSON.parse(output);
     const passed = scenarios.filter(({ result }: { result: string }) => result === 'passed').length;

@@ -87,8 +87,8 @@ describe('readProducts', () => {
 
   it('keeps sending requests to a stalled frontend, and requires their responses to reflect the sales made meanwhile', async () => {
     const held: ServerResponse[] = [];
-    let still = true;
-    await readFrom((response) => (still ? held.push(response) : show(response, 97)));
+    let isStalled = true;
+    await readFrom((response) => (isStalled ? held.push(response) : show(response, 97)));
     await until(() => held.length >= depth);
     bound.attempted('tux', 3);
     bound.sold('tux', 3);
@@ -96,7 +96,7 @@ describe('readProducts', () => {
     // At most one of these two requests was already in flight.
     await until(() => held.length >= before + 2);
 
-    still = false;
+    isStalled = false;
     for (const response of held) show(response, 100);
     await until(() => tally.checked >= held.length);
 

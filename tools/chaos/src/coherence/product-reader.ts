@@ -61,7 +61,7 @@ class ReaderConnection {
   /** Resolves when the connection has ended. */
   readonly done: Promise<void>;
   private readonly socket: Socket;
-  private readonly answers = new ResponseStream();
+  private readonly responses = new ResponseStream();
   private readonly inFlight: ReadInFlight[] = [];
   private readonly stallCheck: NodeJS.Timeout;
   private resting: NodeJS.Timeout | undefined;
@@ -108,12 +108,12 @@ class ReaderConnection {
 
   private take(chunk: Buffer): void {
     let refused = false;
-    for (const answer of this.answers.push(chunk)) {
+    for (const response of this.responses.push(chunk)) {
       const read = this.inFlight.shift();
       if (read === undefined)
         throw new Error(`${this.options.frontend.name} responded to a request that was not sent.`);
-      if (answer.status === 200) {
-        this.judge(read, answer);
+      if (response.status === 200) {
+        this.judge(read, response);
         continue;
       }
       refused = true;

@@ -32,11 +32,11 @@ describe('ResponseStream', () => {
     const fox = Buffer.from('{"data":{"name":"füchse"}}');
     const stream = new ResponseStream();
 
-    const answers = stream.push(
+    const responses = stream.push(
       Buffer.concat([Buffer.from(`HTTP/1.1 200 OK\r\ncontent-length: ${fox.length}\r\n\r\n`), fox, Buffer.from(down)]),
     );
 
-    expect(answers.map(({ status }) => status)).toEqual([200, 503]);
+    expect(responses.map(({ status }) => status)).toEqual([200, 503]);
   });
 
   it.each([

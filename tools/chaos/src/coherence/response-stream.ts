@@ -32,7 +32,7 @@ export class ResponseStream {
   /** @throws UnreadableAnswerError */
   push(chunk: Buffer): ReadResponse[] {
     this.pending += chunk.toString('latin1');
-    const answers: ReadResponse[] = [];
+    const responses: ReadResponse[] = [];
     let at = 0;
     for (;;) {
       const bodyAt = this.pending.indexOf(headEnd, at) + headEnd.length;
@@ -41,14 +41,14 @@ export class ResponseStream {
       const length = contentLengthOf(head);
       if (this.pending.length < bodyAt + length) break;
       const body = this.pending.slice(bodyAt, bodyAt + length);
-      answers.push({ status: statusOf(head), hit: isHit(head), version: parseVersion(fieldOf(head, 'etag')), body });
+      responses.push({ status: statusOf(head), hit: isHit(head), version: parseVersion(fieldOf(head, 'etag')), body });
       at = bodyAt + length;
     }
     this.pending = this.pending.slice(at);
     if (this.pending.length > headBytesMax + bodyBytesMax) {
       throw new UnreadableAnswerError(`A response is longer than ${headBytesMax + bodyBytesMax} bytes.`);
     }
-    return answers;
+    return responses;
   }
 }
 

@@ -9,7 +9,7 @@ import { watchRestocks } from './restock-watch.js';
  * A frontend's reaction to one poll: the product list at a catalog sequence number, an error response, or a dropped
  * connection.
  */
-type Look = { readonly sequence: number; readonly stock: Readonly<Record<string, number>> } | 'refused' | 'cut';
+type Poll = { readonly sequence: number; readonly stock: Readonly<Record<string, number>> } | 'refused' | 'cut';
 
 const servers: Server[] = [];
 afterEach(async () => {
@@ -17,16 +17,16 @@ afterEach(async () => {
 });
 
 /** Starts a fake frontend that gives these responses in order, and stops the watcher at the last one. */
-async function frontend(looks: readonly Look[], told: AbortController): Promise<string> {
-  let asked = 0;
+async function frontend(polls: readonly Poll[], stop: AbortController): Promise<string> {
+  let requested = 0;
   const server = createServer((request, response) => {
-    const look = looks[asked++] ?? 'refused';
-    if (asked >= looks.length) told.abort();
-    if (look === 'cut') request.socket.destroy();
-    else if (look === 'refused') response.writeHead(503).end();
+    const poll = polls[requested++] ?? 'refused';
+    if (requested >= polls.length) stop.abort();
+    if (poll === 'cut') request.socket.destroy();
+    else if (poll === 'refused') response.writeHead(503).end();
     else {
-      const data = Object.entries(look.stock).map(([name, quantity]) => ({ name, price: 1, quantity }));
-      response.writeHead(200, { etag: `"1.${look.sequence}"` }).end(JSON.stringify({ data }));
+      const data = Object.entries(poll.stock).map(([name, quantity]) => ({ name, price: 1, quantity }));
+      response.writeHead(200, { etag: `"1.${poll.sequence}"` }).end(JSON.stringify({ data }));
     }
   });
   servers.push(server);
@@ -45,23 +45,23 @@ function soldOut(): StockBound {
   return bound;
 }
 
-async function watch(looks: readonly Look[], bound: StockBound) {
-  const told = new AbortController();
+async function watch(polls: readonly Poll[], bound: StockBound) {
+  const stop = new AbortController();
   const changeClock = new ChangeClock();
   const restocks = await watchRestocks({
-    frontends: [{ name: 'frontend', url: await frontend(looks, told) }],
+    frontends: [{ name: 'frontend', url: await frontend(polls, stop) }],
     products: ['tux', 'fox'],
     bound,
     changeClock,
-    stop: told.signal,
+    stop: stop.signal,
   });
   return { restocks, isFresh: (name: string) => changeClock.isFresh(name, performance.now() - 1_000) };
 }
 
 describe('watchRestocks', () => {
-  const before: Look = { sequence: 10, stock: { tux: 0, fox: 0 } };
-  const oneRound: Look = { sequence: 12, stock: { tux: 3, fox: 0 } };
-  const twoRounds: Look = { sequence: 14, stock: { tux: 3, fox: 3 } };
+  const before: Poll = { sequence: 10, stock: { tux: 0, fox: 0 } };
+  const oneRound: Poll = { sequence: 12, stock: { tux: 3, fox: 0 } };
+  const twoRounds: Poll = { sequence: 14, stock: { tux: 3, fox: 3 } };
 
   it('reports a restock to the stock bound once a later round is observed', async () => {
     const bound = soldOut();

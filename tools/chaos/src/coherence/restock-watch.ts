@@ -29,8 +29,8 @@ export async function watchRestocks(options: RestockWatchOptions): Promise<numbe
   );
   let restocks = 0;
   try {
-    for (let look = 0; !stop.aborted; look += 1) {
-      const list = await lookAt(transports[look % transports.length] as UndiciTransport, options);
+    for (let poll = 0; !stop.aborted; poll += 1) {
+      const list = await lookAt(transports[poll % transports.length] as UndiciTransport, options);
       for (const { name, known } of list === undefined ? [] : evidence.note(list)) {
         bound.restocked(name, known);
         changeClock.noteChange(name, performance.now());
@@ -50,18 +50,18 @@ async function lookAt(
   { bound, products }: RestockWatchOptions,
 ): Promise<SeenList | undefined> {
   const knownBefore = new Map(products.map((name) => [name, bound.known(name)]));
-  const answer = await transport
+  const response = await transport
     .request({ method: 'GET', path: publicRoutes.products, deadlineMs })
     .catch((error: unknown) => {
       if (error instanceof Error) return undefined;
       throw error;
     });
-  if (answer?.status !== 200) return undefined;
-  const { etag } = answer.headers;
+  if (response?.status !== 200) return undefined;
+  const { etag } = response.headers;
   const version = parseVersion(typeof etag === 'string' ? etag : undefined);
   if (version === undefined)
     throw new TypeError(`A list of products has no version: its entity tag is ${String(etag)}.`);
-  const { data } = JSON.parse(answer.body.toString('utf8')) as { data: { name: string; quantity: number }[] };
+  const { data } = JSON.parse(response.body.toString('utf8')) as { data: { name: string; quantity: number }[] };
   const positions = new Map<string, number>();
   for (const { name, quantity } of data) {
     const known = knownBefore.get(name);

@@ -50,14 +50,16 @@ describe('generateFaults', () => {
 
   it('injects only applicable in-process faults, and none into frontends or the server', () => {
     const faults = first(4000, 4, { victims, pauseShare: 0, cutShare: 0, sufferShare: 1 });
-    const ailments = faults.flatMap((fault) => (fault.kind === 'suffer' ? [fault] : []));
+    const processFaults = faults.flatMap((fault) => (fault.kind === 'suffer' ? [fault] : []));
 
     const onlyKilled = faults.filter(({ victim }) => victim === 'frontend' || victim === 'server');
     expect(onlyKilled.every(({ kind }) => kind === 'kill')).toBe(true);
-    expect(new Set(ailments.flatMap(({ ailment }) => ailment.map(({ kind }) => kind)))).toEqual(new Set(faultKinds));
+    expect(new Set(processFaults.flatMap(({ ailment }) => ailment.map(({ kind }) => kind)))).toEqual(
+      new Set(faultKinds),
+    );
     const pointsOf = (leads: boolean) =>
       new Set(
-        ailments
+        processFaults
           .filter(({ victim }) => (victim === 'leader') === leads)
           .flatMap(({ ailment }) => ailment.flatMap((fault) => (fault.kind === 'kill' ? [fault.at] : []))),
       );

@@ -74,9 +74,9 @@ async function inflict(store: LocalStore, fault: Fault, { names, counterparts, s
       for (const name of names) store.resume(name);
       return;
     case 'suffer':
-      await Promise.all(names.map((name) => suffer(store, name, fault.ailment)));
+      await Promise.all(names.map((name) => armFaults(store, name, fault.ailment)));
       await pass(fault.downMs, stop);
-      await Promise.all(names.map((name) => relieve(store, name)));
+      await Promise.all(names.map((name) => disarmFaults(store, name)));
       return;
     case 'cut': {
       const { loss, refuse } = fault;
@@ -94,14 +94,14 @@ async function inflict(store: LocalStore, fault: Fault, { names, counterparts, s
 }
 
 /** Arms the faults in the process. Stops early if the process dies. */
-async function suffer(store: LocalStore, name: string, faults: ProcessFaults): Promise<void> {
+async function armFaults(store: LocalStore, name: string, faults: ProcessFaults): Promise<void> {
   for (const fault of faults) if (!(await unlessItDies(() => store.fault(name, fault)))) return;
 }
 
 /**
  * Restarts the process if it has died, or else disarms its faults as soon as it responds. Resolves when it is ready.
  */
-async function relieve(store: LocalStore, name: string): Promise<void> {
+async function disarmFaults(store: LocalStore, name: string): Promise<void> {
   const isDead = (): boolean => store.services.some((service) => service.name === name && service.state === 'dead');
   const ready = (): Promise<void> => store.waitUntilReady({ limitMs: recoveryLimitMs, names: [name] });
   while (!isDead()) {
@@ -114,9 +114,9 @@ async function relieve(store: LocalStore, name: string): Promise<void> {
 }
 
 /** Returns false if the process has died, or does not respond because it has stalled or is about to die. */
-async function unlessItDies(tell: () => Promise<unknown>): Promise<boolean> {
+async function unlessItDies(request: () => Promise<unknown>): Promise<boolean> {
   try {
-    await tell();
+    await request();
     return true;
   } catch (error) {
     if (error instanceof LabError && signsOfDeath.has(error.code)) return false;
@@ -167,9 +167,9 @@ async function namesOf(store: LocalStore, { victim, which }: Fault): Promise<str
   }
 }
 
-type Cut = Extract<Fault, { readonly kind: 'cut' }>;
+type Partition = Extract<Fault, { readonly kind: 'cut' }>;
 
-function counterpartsOf(store: LocalStore, { victim, from }: Cut, names: readonly string[]): string[] {
+function counterpartsOf(store: LocalStore, { victim, from }: Partition, names: readonly string[]): string[] {
   const kinds = { orders: 'order', catalog: 'catalog', frontends: 'frontend' } as const;
   // The leading catalog is also partitioned from its standbys, while caches can still request leases from it.
   const standBys = victim === 'catalog' && from === 'orders' ? namesOfKind(store, 'catalog') : [];

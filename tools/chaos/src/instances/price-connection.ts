@@ -9,7 +9,7 @@ export type PriceResponse = { readonly price: number; readonly isHit: boolean } 
  */
 export class PriceConnection {
   private socket: Socket | undefined;
-  private readonly waiting: ((answer: PriceResponse) => void)[] = [];
+  private readonly waiting: ((response: PriceResponse) => void)[] = [];
   private unsent = '';
 
   constructor(private readonly port: number) {}
@@ -33,23 +33,23 @@ export class PriceConnection {
     const socket = connect({ port: this.port, host: '127.0.0.1', noDelay: true }).setEncoding('latin1');
     let rest = '';
     socket.on('data', (text: string) => {
-      const answers = (rest + text).split('}');
-      rest = answers.pop() ?? '';
-      for (const answer of answers) this.waiting.shift()?.(parse(answer));
+      const responses = (rest + text).split('}');
+      rest = responses.pop() ?? '';
+      for (const response of responses) this.waiting.shift()?.(parse(response));
     });
     socket.on('error', () => socket.destroy());
     socket.on('close', () => {
       this.socket = undefined;
       this.unsent = '';
-      for (const answered of this.waiting.splice(0)) answered(undefined);
+      for (const onResponse of this.waiting.splice(0)) onResponse(undefined);
     });
     return socket;
   }
 }
 
-function parse(answer: string): PriceResponse {
-  if (!answer.startsWith('HTTP/1.1 200')) return undefined;
-  const price = Number(answer.slice(answer.lastIndexOf(':') + 1));
-  if (!Number.isInteger(price)) throw new Error(`There is no price in this response: ${answer}`);
-  return { price, isHit: answer.includes('; hit') };
+function parse(response: string): PriceResponse {
+  if (!response.startsWith('HTTP/1.1 200')) return undefined;
+  const price = Number(response.slice(response.lastIndexOf(':') + 1));
+  if (!Number.isInteger(price)) throw new Error(`There is no price in this response: ${response}`);
+  return { price, isHit: response.includes('; hit') };
 }

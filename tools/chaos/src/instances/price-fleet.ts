@@ -95,8 +95,8 @@ export class PriceFleet {
   async leader(): Promise<PriceInstance | undefined> {
     const headers = { 'x-leader-secret': this.secret };
     for (const instance of this.instances) {
-      const answer = await fetch(`http://127.0.0.1:${instance.port}/leader/status`, { headers });
-      if (((await answer.json()) as { role?: string }).role === 'leader') return instance;
+      const response = await fetch(`http://127.0.0.1:${instance.port}/leader/status`, { headers });
+      if (((await response.json()) as { role?: string }).role === 'leader') return instance;
     }
     return undefined;
   }
@@ -144,7 +144,7 @@ export class PriceFleet {
 }
 
 async function isHit(port: number): Promise<boolean> {
-  const answer = await fetch(`http://127.0.0.1:${port}/toys/0`);
-  await answer.arrayBuffer();
-  return answer.headers.get('cache-status')?.includes('; hit') === true;
+  const response = await fetch(`http://127.0.0.1:${port}/toys/0`);
+  await response.arrayBuffer();
+  return response.headers.get('cache-status')?.includes('; hit') === true;
 }

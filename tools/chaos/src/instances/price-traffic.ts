@@ -58,11 +58,11 @@ export class PriceTraffic {
     for (let turn = writer; !this.isStopped; turn += 1) {
       const toy = Math.floor(Math.random() * toyCount);
       const beganAt = performance.now();
-      const answer = await writing[turn % writing.length]?.ask('PUT', `${path}/${toy}`);
-      this.counts[answer === undefined ? 'failedChanges' : 'changes'] += 1;
-      if (answer !== undefined) {
+      const response = await writing[turn % writing.length]?.ask('PUT', `${path}/${toy}`);
+      this.counts[response === undefined ? 'failedChanges' : 'changes'] += 1;
+      if (response !== undefined) {
         this.changeMs.push(performance.now() - beganAt);
-        this.acknowledged[toy] = Math.max(this.acknowledged[toy] ?? 0, answer.price);
+        this.acknowledged[toy] = Math.max(this.acknowledged[toy] ?? 0, response.price);
         // Send these reads immediately and do not await them, so that a paused instance handles them first when it
         // resumes.
         lastReads = reading.map((connection) => this.read(connection, toy));
@@ -74,13 +74,13 @@ export class PriceTraffic {
 
   private async read(connection: PriceConnection, toy: number): Promise<boolean> {
     const due = this.acknowledged[toy] ?? 0;
-    const answer = await connection.ask('GET', `${this.options.path}/${toy}`);
-    this.counts[answer === undefined ? 'failedReads' : 'reads'] += 1;
-    if (answer === undefined) return false;
-    if (answer.isHit) this.counts.hits += 1;
-    if (answer.price < due) {
+    const response = await connection.ask('GET', `${this.options.path}/${toy}`);
+    this.counts[response === undefined ? 'failedReads' : 'reads'] += 1;
+    if (response === undefined) return false;
+    if (response.isHit) this.counts.hits += 1;
+    if (response.price < due) {
       this.counts.stale += 1;
-      this.firstStale ??= `toy ${toy} was shown at ${answer.price} after ${due} was acknowledged`;
+      this.firstStale ??= `toy ${toy} was shown at ${response.price} after ${due} was acknowledged`;
     }
     return true;
   }

@@ -41,19 +41,19 @@ export async function placeOrder(
     const { name: frontend, store } = frontends.own;
     if (!via.includes(frontend)) via.push(frontend);
     try {
-      const answer = await store.placeOrder({ ...order, deadlineMs: callDeadlineMs });
-      if (answer.kind === 'placed') {
-        bound.sold(order.name, order.quantity, parseVersion(answer.version));
+      const response = await store.placeOrder({ ...order, deadlineMs: callDeadlineMs });
+      if (response.kind === 'placed') {
+        bound.sold(order.name, order.quantity, parseVersion(response.version));
         journal.sales.push({ sentAtMs, acknowledgedAtMs: performance.now(), via });
-        journal.records.push({ kind: 'acknowledged', ...order, number: answer.orderNumber });
+        journal.records.push({ kind: 'acknowledged', ...order, number: response.orderNumber });
         return;
       }
-      if (!worthAnotherTry.has(answer.kind)) {
+      if (!worthAnotherTry.has(response.kind)) {
         bound.refused(order.name, order.quantity);
-        journal.records.push({ kind: 'refused', ...order, why: answer.detail });
+        journal.records.push({ kind: 'refused', ...order, why: response.detail });
         return;
       }
-      why = answer.detail;
+      why = response.detail;
     } catch (error) {
       why = error instanceof Error ? error.message : String(error);
     }

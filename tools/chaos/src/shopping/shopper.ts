@@ -34,8 +34,7 @@ export async function shop(options: ShopperOptions): Promise<void> {
   const frontends = new FrontendClients(options.frontends, { first: id, sessionId: `chaos-${id}` });
   try {
     while (!stop.aborted) {
-      const name =
-        habit.kind === 'buys' ? habit.product : await lookAt(random.pick(habit.products), frontends, options);
+      const name = habit.kind === 'buys' ? habit.product : await poll(random.pick(habit.products), frontends, options);
       const salesBefore = journal.sales.length;
       await placeOrder({ name, quantity: random.integer(1, 2), key: randomUUID() }, { ...options, frontends });
       if (habit.kind === 'browses') continue;
@@ -48,7 +47,7 @@ export async function shop(options: ShopperOptions): Promise<void> {
   }
 }
 
-async function lookAt(name: string, frontends: FrontendClients, options: ShopperOptions): Promise<string> {
+async function poll(name: string, frontends: FrontendClients, options: ShopperOptions): Promise<string> {
   if (frontends.other !== frontends.own) await readOnce(frontends.other, name, glanceDeadlineMs, options);
   if (!(await readOnce(frontends.own, name, callDeadlineMs, options))) {
     frontends.moveOn();
@@ -68,13 +67,13 @@ async function readOnce(
 ): Promise<boolean> {
   const known = bound.known(name);
   try {
-    const answer = await store.product(name, { deadlineMs });
-    if (answer.kind !== 'product') {
+    const response = await store.product(name, { deadlineMs });
+    if (response.kind !== 'product') {
       journal.failedReads++;
       return false;
     }
     journal.reads++;
-    const wrong = bound.judge(name, answer.product, known);
+    const wrong = bound.judge(name, response.product, known);
     if (wrong !== undefined) journal.noteStaleRead(`Shopper ${id} at ${frontend}: ${wrong}`);
     return true;
   } catch {

@@ -23,17 +23,17 @@ export function judgeCacheWaits(
   const boundMs = leaseMs + renewGuardMs + timerAllowanceMs;
   return {
     waits: lives.reduce((sum, { waits }) => sum + waits, 0),
-    longestMs: Math.round(Math.max(0, ...lives.map((life) => life.longestMs))),
-    longestRunningMs: Math.round(Math.max(0, ...lives.map((life) => life.longestRunningMs))),
+    longestMs: Math.round(Math.max(0, ...lives.map((incarnation) => incarnation.longestMs))),
+    longestRunningMs: Math.round(Math.max(0, ...lives.map((incarnation) => incarnation.longestRunningMs))),
     boundMs,
     violations: [
       ...(lives.length === 0 ? ['The catalog never reported how long sales waited for caches.'] : []),
       ...lives
-        .filter((life) => life.longestRunningMs > boundMs)
+        .filter((incarnation) => incarnation.longestRunningMs > boundMs)
         .map(
-          (life) =>
-            `A sale waited ${Math.round(life.longestRunningMs)} ms for caches in the catalog of pid ${life.pid}, excluding ` +
-            `stalls of the catalog (${Math.round(life.longestMs)} ms with them); at most ${boundMs} ms are guaranteed.`,
+          (incarnation) =>
+            `A sale waited ${Math.round(incarnation.longestRunningMs)} ms for caches in the catalog of pid ${incarnation.pid}, excluding ` +
+            `stalls of the catalog (${Math.round(incarnation.longestMs)} ms with them); at most ${boundMs} ms are guaranteed.`,
         ),
     ],
   };

@@ -39,10 +39,10 @@ async function readOrder(client: StoreClient, number: number): Promise<StoredOrd
   const giveUpAt = performance.now() + patienceMs;
   for (;;) {
     try {
-      const answer = await client.order(number, { deadlineMs });
-      if (answer.kind === 'order') return answer.order;
-      if (answer.kind === 'absent') return undefined;
-      if (performance.now() > giveUpAt) throw new Error(`Order ${number} cannot be read: ${answer.detail}`);
+      const response = await client.order(number, { deadlineMs });
+      if (response.kind === 'order') return response.order;
+      if (response.kind === 'absent') return undefined;
+      if (performance.now() > giveUpAt) throw new Error(`Order ${number} cannot be read: ${response.detail}`);
     } catch (error) {
       if (performance.now() > giveUpAt) throw error;
     }

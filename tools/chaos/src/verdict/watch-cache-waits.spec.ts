@@ -12,18 +12,18 @@ const reading = (pid: number, waits: number): CacheWaits => ({
 
 describe('watchingCacheWaits', () => {
   it('keeps the last reading of every catalog process, including one taken after the run', async () => {
-    const answers = [reading(1, 3), reading(1, 4), undefined];
+    const responses = [reading(1, 3), reading(1, 4), undefined];
     let polledOften: () => void = () => undefined;
-    const looked = new Promise<void>((resolve) => (polledOften = resolve));
+    const polled = new Promise<void>((resolve) => (polledOften = resolve));
     let isOver = false;
     const cacheWaits = (): Promise<CacheWaits | undefined> => {
       if (isOver) return Promise.resolve(reading(2, 9));
-      if (answers.length === 1) polledOften();
-      return Promise.resolve(answers.length > 1 ? answers.shift() : answers[0]);
+      if (responses.length === 1) polledOften();
+      return Promise.resolve(responses.length > 1 ? responses.shift() : responses[0]);
     };
 
     const { result, readings } = await watchingCacheWaits({ cacheWaits }, async () => {
-      await looked;
+      await polled;
       isOver = true;
       return 'done';
     });

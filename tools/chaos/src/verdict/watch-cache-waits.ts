@@ -4,14 +4,14 @@ import type { CacheWaits, LocalStore } from '@toystore/lab';
 /** The poll interval. If a catalog is killed, its measurements since the last poll are lost. */
 const pollEveryMs = 250;
 
-type Asked = Pick<LocalStore, 'cacheWaits'>;
+type Polled = Pick<LocalStore, 'cacheWaits'>;
 
 /**
  * Runs a workload, and polls the catalog during and after it for how long sales waited for caches. The figures reset
  * with each catalog process, so the last reading of each process is kept.
  */
 export async function watchingCacheWaits<T>(
-  store: Asked,
+  store: Polled,
   run: () => Promise<T>,
 ): Promise<{ readonly result: T; readonly readings: readonly CacheWaits[] }> {
   const over = new AbortController();
@@ -21,17 +21,17 @@ export async function watchingCacheWaits<T>(
   return { result: ran.value, readings: watched.value };
 }
 
-async function watch(store: Asked, over: AbortSignal): Promise<readonly CacheWaits[]> {
+async function watch(store: Polled, over: AbortSignal): Promise<readonly CacheWaits[]> {
   const lastOf = new Map<number, CacheWaits>();
-  const look = async (): Promise<void> => {
+  const poll = async (): Promise<void> => {
     const reading = await store.cacheWaits();
     if (reading !== undefined) lastOf.set(reading.pid, reading);
   };
   while (!over.aborted) {
-    await look();
+    await poll();
     await pause(over);
   }
-  await look();
+  await poll();
   return [...lastOf.values()];
 }
 

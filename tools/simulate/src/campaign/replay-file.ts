@@ -32,18 +32,18 @@ export async function writeReplayFile<Plan>(
 
 /** @param campaign the campaign that the file must belong to. By default, any is accepted. @throws UsageError */
 export async function readReplayFile(path: string, campaign?: string): Promise<ReplayFile> {
-  const refusal = (why: string): UsageError =>
+  const rejection = (why: string): UsageError =>
     new UsageError(
       `${path} is not a schedule written by \`simulate${campaign ? ` ${campaign}` : ''}\`: ${why}. Nothing was run.`,
     );
   const file = await readFile(path, 'utf8')
     .then((text) => (JSON.parse(text) ?? {}) as Record<string, unknown>)
-    .catch((error: Error) => Promise.reject(refusal(error.message)));
+    .catch((error: Error) => Promise.reject(rejection(error.message)));
   // Files from earlier releases of the `raft` campaign have no campaign name.
   const { version, of = 'raft', plan, digest, hash, traceDigest } = file;
-  if (plan === undefined) throw refusal('it has no plan');
-  if (version !== 1) throw refusal(`its format is ${String(version)}, and only 1 is known`);
+  if (plan === undefined) throw rejection('it has no plan');
+  if (version !== 1) throw rejection(`its format is ${String(version)}, and only 1 is known`);
   if (campaign !== undefined && of !== campaign)
-    throw refusal(`it belongs to the campaign ${String(of)}; run it with \`simulate replay\``);
+    throw rejection(`it belongs to the campaign ${String(of)}; run it with \`simulate replay\``);
   return { of: String(of), plan, digest: digest ?? hash ?? traceDigest };
 }

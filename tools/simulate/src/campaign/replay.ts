@@ -43,8 +43,12 @@ export function replayCommand(): Command {
 export async function replay(source: string, options: ReplayOptions): Promise<boolean> {
   const file = /^\d+$/.test(source) ? undefined : await readReplayFile(source, options.campaign);
   const simulation = await simulationCalled(file?.of ?? options.campaign ?? 'raft');
-  const drawn = file === undefined ? simulation.generate(Number(source), options.variant) : file.plan;
-  const { plan, outcome, story } = await runAndDescribe(simulation, drawn, options).catch((cause: unknown) => {
+  const generated = file === undefined ? simulation.generate(Number(source), options.variant) : file.plan;
+  const {
+    plan,
+    outcome,
+    story: description,
+  } = await runAndDescribe(simulation, generated, options).catch((cause: unknown) => {
     if (file === undefined) throw cause;
     throw new UsageError(`The plan in ${source} cannot be run: ${String(cause)}. Was it edited?`, { cause });
   });
@@ -55,7 +59,7 @@ export async function replay(source: string, options: ReplayOptions): Promise<bo
 
   // Omit the faults from the JSON, because they are described below.
   console.log(JSON.stringify(plan, (key, value: unknown) => (key === 'faults' || key === 'steps' ? undefined : value)));
-  console.log([...story, `trace ${digest}; ${sums.join(', ')}`].join('\n'));
+  console.log([...description, `trace ${digest}; ${sums.join(', ')}`].join('\n'));
   if (file !== undefined && options.shrink !== true && file.digest !== digest) {
     console.log(
       `It was ${String(file.digest)} when the file was written: the code or the simulator has changed since.`,
@@ -72,13 +76,13 @@ export async function replay(source: string, options: ReplayOptions): Promise<bo
 /** Runs a plan and describes its faults and its last messages. With `shrink`, a failing plan is shrunk first. */
 export async function runAndDescribe(
   simulation: Simulation,
-  drawn: unknown,
+  generated: unknown,
   { shrink = false, lines }: ReplayOptions,
 ): Promise<{ readonly plan: unknown; readonly outcome: Outcome; readonly story: readonly string[] }> {
-  const shrinks = shrink && (await simulation.run(drawn)).breach !== undefined;
-  const plan = shrinks ? ((await simulation.shrink?.(drawn)) ?? drawn) : drawn;
+  const shrinks = shrink && (await simulation.run(generated)).breach !== undefined;
+  const plan = shrinks ? ((await simulation.shrink?.(generated)) ?? generated) : generated;
   const outcome = await simulation.run(plan, { record: true });
   const { sequence = [] } = outcome;
-  const story = [...(simulation.describe?.(plan) ?? []), ...sequence.slice(Math.max(0, sequence.length - lines))];
-  return { plan, outcome, story };
+  const description = [...(simulation.describe?.(plan) ?? []), ...sequence.slice(Math.max(0, sequence.length - lines))];
+  return { plan, outcome, story: description };
 }

@@ -5,7 +5,10 @@ import { runSeeds } from './run-seeds.js';
 const breach = { promise: 'Sold Once', detail: 'twice' };
 const run = (count: number, outcomeOf: (seed: number) => Partial<Outcome>) =>
   runSeeds<number>(
-    { generate: (seed) => seed, run: (seed) => ({ breach: undefined, digest: 'same', counts: {}, ...outcomeOf(seed) }) },
+    {
+      generate: (seed) => seed,
+      run: (seed) => ({ breach: undefined, digest: 'same', counts: {}, ...outcomeOf(seed) }),
+    },
     { first: 1, count, repeatEvery: 3 },
   );
 

@@ -112,10 +112,15 @@ async function explain(simulation: Simulation, { failures }: Verdict, options: S
     console.error(`seed ${seed}: ${promise}\n  ${detail}\n  ${again}${flag} --replay ${seed}`);
   }
   for (const { seed } of failures.filter(({ promise }) => promise !== 'Determinism').slice(0, failuresExplained)) {
-    const { story, ...run } = await runAndDescribe(simulation, simulation.generate(seed, variant), { shrink: true, lines: 40 });
+    const { story: description, ...run } = await runAndDescribe(simulation, simulation.generate(seed, variant), {
+      shrink: true,
+      lines: 40,
+    });
     const path = await writeReplayFile(options.failures, simulation, { of, seed, ...run });
     console.error(
-      [`\nseed ${seed}, shrunk to the steps that cause the failure:`, ...story, `${again} --replay ${path}`].join('\n'),
+      [`\nseed ${seed}, shrunk to the steps that cause the failure:`, ...description, `${again} --replay ${path}`].join(
+        '\n',
+      ),
     );
   }
 }

@@ -10,12 +10,12 @@ const typedLengthMax = 200;
 /** Creates an error that lists the valid names. The closest match comes last, because the list may be long. */
 export function unknown(what: string, typed: string, names: readonly string[]): UsageError {
   const shown = typed.slice(0, typedLengthMax);
-  const meant = nearest(shown, names);
+  const suggestion = nearest(shown, names);
   return new UsageError(
     [
       `There is no ${what} '${shown}'. There are${names.length === 0 ? ' none.' : ':'}`,
       ...names.map((name) => `  ${name}`),
-      `${meant === undefined ? '' : `Did you mean '${meant}'? `}Nothing was run.`,
+      `${suggestion === undefined ? '' : `Did you mean '${suggestion}'? `}Nothing was run.`,
     ].join('\n'),
   );
 }

@@ -8,7 +8,9 @@ export function listCommand(campaigns: readonly Campaign[]): Command {
     .description('Lists the campaigns.')
     .argument('[campaign]', 'show only this campaign, with its guarantees and planted bugs')
     .action((name: string | undefined) => {
-      console.log((name === undefined ? campaigns.flatMap(summaryOf) : detailsOf(campaignCalled(name, campaigns))).join('\n'));
+      console.log(
+        (name === undefined ? campaigns.flatMap(summaryOf) : detailsOf(campaignCalled(name, campaigns))).join('\n'),
+      );
     });
 }
 

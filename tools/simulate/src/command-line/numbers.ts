@@ -37,8 +37,8 @@ export function seedUpTo(max: number): (text: string) => number {
   return (text) => {
     if (isSeed(text)) return Number(text);
     const digits = /\d[\d,_ ]*/.exec(text)?.[0].replaceAll(/\D/g, '') ?? '';
-    const meant = isSeed(digits) ? `Did you mean ${Number(digits)}? ` : '';
-    throw new InvalidArgumentError(`A seed is a whole number from 0 to ${max}. ${meant}Nothing was run.`);
+    const suggestion = isSeed(digits) ? `Did you mean ${Number(digits)}? ` : '';
+    throw new InvalidArgumentError(`A seed is a whole number from 0 to ${max}. ${suggestion}Nothing was run.`);
   };
 }
 

@@ -21,7 +21,8 @@ export async function pluginsFor([name = '']: readonly string[]): Promise<readon
 export async function programFor(args: readonly string[], plugins: readonly Plugin[] = []): Promise<Command> {
   const campaigns = [...ownCampaigns, ...plugins.flatMap((plugin) => plugin.campaigns)];
   const requested = args[0] === 'help' ? args[1] : args[0];
-  const isRequested = (command: Command): boolean => [command.name(), ...command.aliases()].some((name) => name === requested);
+  const isRequested = (command: Command): boolean =>
+    [command.name(), ...command.aliases()].some((name) => name === requested);
   const program = new Command('simulate')
     .description(
       'Runs the code under injected faults. Exit code 1 if a guarantee was violated, 2 for an invalid command line.',

@@ -89,12 +89,12 @@ export class Fleet {
 
   /** Simulates one network hop. Never resolves if the member restarts meanwhile. */
   hop({ process }: Member): Promise<void> {
-    const { life } = process;
+    const { life: incarnation } = process;
     const { prng } = this.world;
     return new Promise((arrive) => {
       const go = () => {
         const delayMs = this.held === undefined ? prng.between(0.02, prng.chance(0.05) ? 300 : 0.5) : 0;
-        if (process.life === life) process.after(delayMs, arrive);
+        if (process.life === incarnation) process.after(delayMs, arrive);
       };
       if (this.held === undefined) go();
       else this.held.push(go);
@@ -112,20 +112,20 @@ export class Fleet {
     for (const go of held) go();
   }
 
-  private record(from: Member, to: Member, call: string, answer?: string): (() => void) | undefined {
+  private record(from: Member, to: Member, call: string, response?: string): (() => void) | undefined {
     return this.world.recorder?.send(from.process.name, to.process.name, {
       topic: call === 'heartbeat' ? 'heartbeat' : 'cache',
-      isAnswer: answer !== undefined,
-      text: answer === undefined ? call : `${call}: ${answer}`,
+      isAnswer: response !== undefined,
+      text: response === undefined ? call : `${call}: ${response}`,
     });
   }
 
   private groupOf(member: Member): InstanceGroup {
-    const { life } = member.process;
+    const { life: incarnation } = member.process;
     return {
       leader: () => {
         const { follows } = member;
-        return follows && { term: follows.term, isSelf: follows.member === member && follows.life === life };
+        return follows && { term: follows.term, isSelf: follows.member === member && follows.life === incarnation };
       },
       proveLeadership: async () => {
         await this.hop(member);
@@ -136,13 +136,13 @@ export class Fleet {
       },
       call: (term, call) =>
         this.exchange(
-          { from: member, life, to: (member.follows as Leadership).member, call: call.kind },
+          { from: member, life: incarnation, to: (member.follows as Leadership).member, call: call.kind },
           (instance) => instance.answer(term, call),
           ({ kind }) => `${kind} in term ${term}`,
         ),
       hangUp: () => undefined,
       url: () => this.urlOf(member),
-      connect: (url) => this.connect(member, life, url),
+      connect: (url) => this.connect(member, incarnation, url),
     };
   }
 
@@ -151,13 +151,13 @@ export class Fleet {
   }
 
   /** Each call reaches a random one of the processes that share the address. */
-  private connect(from: Member, life: number, url: string): PeerConnection {
+  private connect(from: Member, incarnation: number, url: string): PeerConnection {
     return {
-      call: (call, answered) => {
+      call: (call, onResponse) => {
         const to = this.world.prng.pick(this.members.filter((other) => this.urlOf(other) === url));
-        const route = { from, life, to, call: call.kind };
+        const route = { from, life: incarnation, to, call: call.kind };
         const describe = (isDone: boolean) => (isDone ? 'done' : 'not for this process');
-        void this.exchange(route, (instance) => instance.answerPeer(call), describe).then(answered);
+        void this.exchange(route, (instance) => instance.answerPeer(call), describe).then(onResponse);
       },
       close: () => undefined,
     };
@@ -165,24 +165,24 @@ export class Fleet {
 
   /** Simulates a request and its response. Never settles if either is lost. */
   private async exchange<Answer>(
-    { from, life, to, call }: Route,
+    { from, life: incarnation, to, call }: Route,
     serve: (instance: InstanceInMemory['instance']) => Answer | Promise<Answer>,
-    describe: (answer: Answer) => string,
+    describe: (response: Answer) => string,
   ): Promise<Answer> {
     const lost = new Promise<never>(() => undefined);
     const isLost = () =>
-      from.process.life !== life ||
+      from.process.life !== incarnation ||
       this.world.now < Math.max(from.cutUntil, to.cutUntil, from.severedUntil.get(to) ?? 0);
     const called = this.record(from, to, call);
     await this.hop(to);
     if (isLost() || to.running === undefined) return lost;
     called?.();
-    const answer = await serve(to.running.instance);
-    const answered = this.record(to, from, call, describe(answer));
+    const response = await serve(to.running.instance);
+    const onResponse = this.record(to, from, call, describe(response));
     if (isLost()) return lost;
     await this.hop(from);
-    answered?.();
-    this.world.note(() => `${from.process.name}: ${call} to ${to.process.name} is answered ${describe(answer)}`);
-    return answer;
+    onResponse?.();
+    this.world.note(() => `${from.process.name}: ${call} to ${to.process.name} is answered ${describe(response)}`);
+    return response;
   }
 }

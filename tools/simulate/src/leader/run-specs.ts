@@ -87,7 +87,7 @@ async function runSpecs(files: readonly string[], flags: readonly string[] = [],
   // This process may itself be a Jest worker, and the child must not inherit that.
   const { JEST_WORKER_ID: _worker, ...env } = process.env;
   const timeout = specMsMax * files.length;
-  const said: { readonly killed?: boolean; readonly stderr: string } = await promisify(execFile)(
+  const result: { readonly killed?: boolean; readonly stderr: string } = await promisify(execFile)(
     process.execPath,
     jest,
     {
@@ -97,12 +97,12 @@ async function runSpecs(files: readonly string[], flags: readonly string[] = [],
       killSignal: 'SIGKILL',
       maxBuffer: 64 * 1024 * 1024,
     },
-  ).catch((error: typeof said) => error);
+  ).catch((error: typeof result) => error);
   const written = await readFile(output, 'utf8').catch(() => undefined);
   await rm(folder, { recursive: true, force: true });
   if (written !== undefined) return judge(JSON.parse(written) as JestResult);
   throw new Error(
-    said.killed === true ? `did not finish within ${timeout} ms` : `no result: ${said.stderr.slice(-2000)}`,
+    result.killed === true ? `did not finish within ${timeout} ms` : `no result: ${result.stderr.slice(-2000)}`,
   );
 }
 

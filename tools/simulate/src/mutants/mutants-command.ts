@@ -46,7 +46,10 @@ export function mutantsCommands(campaigns: readonly Campaign[]): readonly Comman
         const only = text ?? options.only;
         if (what === 'modules') return test(['cache-modules'], { ...options, only });
         const schedules = Number(what ?? options.schedules);
-        if (Number.isSafeInteger(schedules) && schedules > 0) return test(['cache'], { ...options, only, schedules }).then(() => checkUnchangedCache({ ...options, schedules }));
+        if (Number.isSafeInteger(schedules) && schedules > 0)
+          return test(['cache'], { ...options, only, schedules }).then(() =>
+            checkUnchangedCache({ ...options, schedules }),
+          );
         throw new UsageError(`"modules" or a number of schedules from 1 is needed, got ${what}. Nothing was run.`);
       }),
   ];
@@ -82,9 +85,9 @@ async function runMutants(targets: readonly Target[], options: MutantsOptions): 
   const waiting = targets.entries();
   const work = async (): Promise<void> => {
     for (const [offset, target] of waiting) {
-      const fate = await runMutant(target.campaign, target.mutant, options).catch((error: unknown) => String(error));
-      if (typeof fate === 'object') caught += 1;
-      lines[offset] = lineOf(target, fate, options);
+      const result = await runMutant(target.campaign, target.mutant, options).catch((error: unknown) => String(error));
+      if (typeof result === 'object') caught += 1;
+      lines[offset] = lineOf(target, result, options);
       while (printed in lines) console.log(lines[printed++]);
     }
   };
@@ -105,29 +108,35 @@ async function checkUnchangedCache(options: MutantsOptions): Promise<void> {
 }
 
 function targetsOf(campaigns: readonly Campaign[], names: readonly string[], only: string): readonly Target[] {
-  const hunting = campaigns.filter(({ mutants }) => mutants.length > 0);
+  const candidates = campaigns.filter(({ mutants }) => mutants.length > 0);
   const chosen = new Set(
-    names.flatMap((name) => (name === 'all' ? hunting : campaignCalled(name, hunting, 'campaign with planted bugs'))),
+    names.flatMap((name) =>
+      name === 'all' ? candidates : campaignCalled(name, candidates, 'campaign with planted bugs'),
+    ),
   );
-  const homes = hunting.filter(({ mutants }) => mutants.some(({ name, alias }) => only === name || only === alias));
+  const homes = candidates.filter(({ mutants }) => mutants.some(({ name, alias }) => only === name || only === alias));
   const all = [...chosen].flatMap((campaign) => campaign.mutants.map((mutant) => ({ campaign, mutant })));
   const mutants = all.map(({ mutant }) => mutant);
   if (homes[0] !== undefined && !mutants.some(({ name, alias }) => name.includes(only) || alias?.includes(only))) {
-    const meant = `mutants ${homes[0].name} --only '${only}'`;
-    throw new UsageError(`That bug is planted in another campaign. Did you mean: ${meant}? Nothing was run.`);
+    const suggestion = `mutants ${homes[0].name} --only '${only}'`;
+    throw new UsageError(`That bug is planted in another campaign. Did you mean: ${suggestion}? Nothing was run.`);
   }
   const wanted = chooseMutants(mutants, only);
   return all.filter(({ mutant }) => wanted.includes(mutant));
 }
 
 /** @param result if it is a string, the reason why the mutant could not be run */
-function lineOf({ campaign, mutant }: Target, fate: Catch | string | undefined, { markdown }: MutantsOptions): string {
+function lineOf(
+  { campaign, mutant }: Target,
+  result: Catch | string | undefined,
+  { markdown }: MutantsOptions,
+): string {
   const how =
-    fate === undefined
+    result === undefined
       ? `SURVIVES: ${mutant.sentence}`
-      : typeof fate === 'string'
-        ? `NOT RUN: ${fate}`
-        : howCaught(fate);
+      : typeof result === 'string'
+        ? `NOT RUN: ${result}`
+        : howCaught(result);
   return markdown
     ? `| ${[campaign.name, `\`${mutant.name}\``, mutant.rule, mutant.breaks, how].join(' | ')} |`
     : `${campaign.name.padEnd(13)}  ${mutant.name.padEnd(48)}  ${how}`;

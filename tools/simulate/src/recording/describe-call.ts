@@ -13,12 +13,12 @@ interface Answer {
 }
 
 /** @param what `METHOD /path` */
-export function describeCall(what: string, says: string | undefined): MessageDescription {
-  return { topic: topicOf(what), isAnswer: false, text: says ?? what.replace(/\?.*/, '') };
+export function describeCall(what: string, summary: string | undefined): MessageDescription {
+  return { topic: topicOf(what), isAnswer: false, text: summary ?? what.replace(/\?.*/, '') };
 }
 
-export function describeCallResponse(what: string, answer: unknown, caller: string): MessageDescription {
-  const text = describeResponse(answer ?? {});
+export function describeCallResponse(what: string, response: unknown, caller: string): MessageDescription {
+  const text = describeResponse(response ?? {});
   const isFinalNo = caller === 'shoppers' && what === 'POST /orders' && ['No leader', 'Unavailable'].includes(text);
   return { topic: topicOf(what), isAnswer: true, text: isFinalNo ? `${text}: nothing was placed` : text };
 }
@@ -39,6 +39,6 @@ function describeResponse({ kind, status, orderNumber, results, till, seen, stoc
   if (stock !== undefined) return `${stock.quantity} in stock`;
   if (till !== undefined)
     return `Sold, and perhaps not recorded: ${till.open.map(describeOrder).join(', ') || 'nothing'}`;
-  const words = results?.map(({ outcome }) => outcome).join(', ') ?? kind ?? String(status ?? 'answered');
-  return words.charAt(0).toUpperCase() + words.slice(1).replaceAll('_', ' ');
+  const description = results?.map(({ outcome }) => outcome).join(', ') ?? kind ?? String(status ?? 'answered');
+  return description.charAt(0).toUpperCase() + description.slice(1).replaceAll('_', ' ');
 }

@@ -62,8 +62,8 @@ export function describeRaftMessage(message: Message, valueOf?: (entry: Entry) =
     }
     default: {
       const name = message.kind.startsWith('snapshot') ? 'InstallSnapshot' : 'TimeoutNow';
-      const isAnswer = message.kind.endsWith('Response');
-      return { topic: 'other', isAnswer, text: `${name}${isAnswer ? ' response' : ''} term=${term}` };
+      const isResponse = message.kind.endsWith('Response');
+      return { topic: 'other', isAnswer: isResponse, text: `${name}${isResponse ? ' response' : ''} term=${term}` };
     }
   }
 }

@@ -13,14 +13,14 @@ const entriesSeen = 256;
 export function recordCluster(
   { clock, network, replicas, listeners }: RecordedCluster,
   recorder: Recorder,
-  wordsOf: typeof describeRaftMessage = describeRaftMessage,
+  describe: typeof describeRaftMessage = describeRaftMessage,
 ): void {
   const names = replicas.map(({ id }) => id);
   recorder.now = () => clock.now;
   recorder.declare('replica', names);
   recorder.watch(() => {
     recorder.links(names, (from, to) => network.isCut(from, to));
-    for (const replica of replicas) lookAt(replica, recorder);
+    for (const replica of replicas) recordState(replica, recorder);
   });
   recorder.look();
   clock.afterEvent = () => recorder.look();
@@ -30,7 +30,7 @@ export function recordCluster(
   const { onSend, rewrite } = network;
   network.onSend = (envelope) => {
     onSend(envelope);
-    inFlight.set(envelope, recorder.send(envelope.from, envelope.to, wordsOf(envelope.message)));
+    inFlight.set(envelope, recorder.send(envelope.from, envelope.to, describe(envelope.message)));
   };
   network.rewrite = (envelope) => {
     if (replicas.some(({ id, isUp }) => id === envelope.to && isUp)) inFlight.get(envelope)?.();
@@ -38,7 +38,7 @@ export function recordCluster(
   };
 }
 
-function lookAt(replica: SimulatedReplica, recorder: Recorder): void {
+function recordState(replica: SimulatedReplica, recorder: Recorder): void {
   const { id, isUp, isRunning } = replica;
   recorder.process(id, isRunning ? 'running' : isUp ? 'paused' : 'dead');
   if (!isUp) return;

@@ -2,7 +2,7 @@ import { describeEvent, readRecording, recordingLimits, writeRecording } from '@
 import { Recorder } from './recorder.js';
 
 const header = { title: 'A run', world: 'virtual' } as const;
-const told = (recorder: Recorder): string[] => recorder.finish(header).events.slice(0, -1).map(describeEvent);
+const response = (recorder: Recorder): string[] => recorder.finish(header).events.slice(0, -1).map(describeEvent);
 
 describe('a recorder', () => {
   it('records only the changed part of a log', () => {
@@ -10,7 +10,7 @@ describe('a recorder', () => {
 
     for (const terms of [[1, 1], [1, 1], [1, 2, 2], [1]]) recorder.log('a', 1, terms);
 
-    expect(told(recorder)).toEqual([
+    expect(response(recorder)).toEqual([
       'a has entries 1–2 of term 1',
       'a has entries 2–3 of term 2',
       'a loses its entries from 2 on',
@@ -23,19 +23,19 @@ describe('a recorder', () => {
     recorder.links(['a', 'b'], () => true);
     recorder.links(['a', 'b'], (from) => from === 'a');
 
-    expect(told(recorder)).toEqual(['The link a ↔ b is cut', 'The link b → a is restored']);
+    expect(response(recorder)).toEqual(['The link a ↔ b is cut', 'The link b → a is restored']);
   });
 
   it('distinguishes lost, delivered and duplicated messages', () => {
     const recorder = new Recorder();
-    const words = { topic: 'other', isAnswer: false, text: 'Hello' } as const;
+    const description = { topic: 'other', isAnswer: false, text: 'Hello' } as const;
 
-    recorder.send('a', 'b', words);
-    const heard = recorder.send('a', 'c', words);
-    heard();
-    heard();
+    recorder.send('a', 'b', description);
+    const onReceived = recorder.send('a', 'c', description);
+    onReceived();
+    onReceived();
 
-    expect(told(recorder)).toEqual(['a → b: Hello (not received)', 'a → c: Hello', 'a → c: Hello (a copy)']);
+    expect(response(recorder)).toEqual(['a → b: Hello (not received)', 'a → c: Hello', 'a → c: Hello (a copy)']);
   });
 
   it('truncates a long run to the format’s limits, keeping its faults and the events before the violation', () => {
@@ -48,7 +48,7 @@ describe('a recorder', () => {
       if (count === eventsMax) recorder.broken('Once', 'Twice.');
     }
 
-    const lines = new Set(told(recorder));
+    const lines = new Set(response(recorder));
     expect(
       ['a dies', `b commits up to entry ${eventsMax - 1}`, 'Broken: Once. Twice.'].filter((line) => !lines.has(line)),
     ).toEqual([]);

@@ -35,7 +35,7 @@ export class Recorder {
   private readonly nodes = new Map<string, RecordedNode>();
   private readonly seen = new Map<string, Map<string, unknown>>();
   private readonly logs = new Map<string, Map<number, number>>();
-  private readonly looks: (() => void)[] = [];
+  private readonly polls: (() => void)[] = [];
 
   get isEmpty(): boolean {
     return this.events.length === 0;
@@ -47,12 +47,12 @@ export class Recorder {
   }
 
   /** Registers a callback that reports state. It is called before each message and after each step of the world. */
-  watch(look: () => void): void {
-    this.looks.push(look);
+  watch(poll: () => void): void {
+    this.polls.push(poll);
   }
 
   look(): void {
-    for (const look of this.looks) look();
+    for (const poll of this.polls) poll();
   }
 
   add<H extends Happening>(happening: H, atMs = this.now()): H & { atMs: number } {
@@ -76,13 +76,13 @@ export class Recorder {
   }
 
   /** @returns a function to call when the message arrives. A second call records a duplicate. */
-  send(from: string, to: string, words: MessageDescription): () => void {
+  send(from: string, to: string, description: MessageDescription): () => void {
     this.look();
     const sentMs = this.now();
-    const message = this.add({ kind: 'message' as const, from, to, ...words, heardMs: null as number | null });
+    const message = this.add({ kind: 'message' as const, from, to, ...description, heardMs: null as number | null });
     return () => {
       if (message.heardMs === null) message.heardMs = this.now();
-      else this.add({ ...message, text: `${words.text} (a copy)`, heardMs: this.now() }, sentMs);
+      else this.add({ ...message, text: `${description.text} (a copy)`, heardMs: this.now() }, sentMs);
     };
   }
 
@@ -161,8 +161,8 @@ export class Recorder {
     const past = this.events.slice(0, count);
     const latest = new Map(past.map((event) => [stateOf(event), event]));
     latest.delete(undefined);
-    const kept = new Set([...latest.values(), ...past.filter(isMilestone).slice(-eventsMax / 10)]);
-    this.events = [...past.filter((event) => kept.has(event)), ...this.events.slice(count)];
+    const retained = new Set([...latest.values(), ...past.filter(isMilestone).slice(-eventsMax / 10)]);
+    this.events = [...past.filter((event) => retained.has(event)), ...this.events.slice(count)];
     return past.at(-1)?.atMs ?? 0;
   }
 

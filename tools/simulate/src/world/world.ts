@@ -75,7 +75,7 @@ export class World<Rule extends string = string> {
   }
 
   schedule(at: number, label: string, run: () => void, process?: VirtualProcess): Cancel {
-    const life = process?.life ?? 0;
+    const incarnation = process?.life ?? 0;
     if (process !== undefined && !process.isAlive) return () => undefined;
     const event: Event = {
       at,
@@ -83,7 +83,7 @@ export class World<Rule extends string = string> {
       label,
       run,
       process,
-      life,
+      life: incarnation,
       cancelled: false,
       isHeldBack: false,
     };
@@ -103,8 +103,8 @@ export class World<Rule extends string = string> {
   }
 
   /** Adds a line for readers of a replay. It is not part of the digest, and is computed only during a replay. */
-  note(tell: () => string): void {
-    this.lines?.push(`${this.now.toFixed(3)} ${tell()}`);
+  note(describe: () => string): void {
+    this.lines?.push(`${this.now.toFixed(3)} ${describe()}`);
   }
 
   get traceDigest(): string {

@@ -93,8 +93,8 @@ export async function findLesson(typed: string, signal?: AbortSignal): Promise<L
   };
   const { schedule, found, recording: withoutRule } = await run(mutant.edits);
   const { recording: withRule } = await run([], JSON.stringify(schedule));
-  const told = chapter && { why: chapter.why, leftOut: subject.leftOut(chapter.detail) };
-  return { rule: ruleOf(taught), ...told, found, withoutRule, withRule };
+  const explanation = chapter && { why: chapter.why, leftOut: subject.leftOut(chapter.detail) };
+  return { rule: ruleOf(taught), ...explanation, found, withoutRule, withRule };
 }
 
 function ruleOf({ subject, campaign, mutant: { name, rule, source, sentence, breaks, edits }, chapter }: Taught): Rule {

@@ -30,8 +30,8 @@ export class RaftClient {
 
   private respond({ replica, effects }: Observation): void {
     for (const command of effects.committed.map(valueOf)) {
-      const asked = this.waiting.get(command);
-      if (asked?.replica !== replica || asked.incarnation !== replica.incarnation) continue;
+      const requested = this.waiting.get(command);
+      if (requested?.replica !== replica || requested.incarnation !== replica.incarnation) continue;
       this.waiting.delete(command);
       this.record(replica.id, clientName, `OK, ${command} is committed`);
     }

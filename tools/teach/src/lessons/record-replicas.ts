@@ -13,12 +13,12 @@ type IsShown = (entry: Entry) => boolean;
  */
 export function recordReplicas(group: ThreeReplicas, recorder: Recorder, isShown: IsShown): void {
   const { clock, network, replicas, listeners } = group;
-  const looks = replicas.map((replica) => watchReplica(replica, recorder, isShown));
+  const polls = replicas.map((replica) => watchReplica(replica, recorder, isShown));
   recorder.now = () => clock.now;
   recorder.declare('replica', replicaNames);
   recorder.watch(() => {
     recorder.links(replicaNames, (from, to) => network.isCut(from, to));
-    for (const look of looks) look();
+    for (const poll of polls) poll();
   });
   recorder.look();
   clock.afterEvent = () => recorder.look();
@@ -38,8 +38,8 @@ function recordMessages(group: ThreeReplicas, recorder: Recorder, isShown: IsSho
   const topics = new Map<string, MessageDescription['topic']>();
   group.network.onSend = (envelope) => {
     const { from, to, message } = envelope;
-    const words = describeRaftMessage(message, valueOf);
-    const key = `${words.isAnswer ? to : from} ${message.requestId}`;
+    const description = describeRaftMessage(message, valueOf);
+    const key = `${description.isAnswer ? to : from} ${message.requestId}`;
     // A heartbeat with a new commit index announces it, even while a read is waiting.
     const isReadRound =
       message.kind === 'heartbeatRequest' &&
@@ -47,14 +47,15 @@ function recordMessages(group: ThreeReplicas, recorder: Recorder, isShown: IsSho
       group.readingAt === from;
     // Players hide the topic `heartbeat`. No heartbeat is periodic here: each confirms a read or announces a commit.
     if (isReadRound) topics.set(key, 'other');
-    else if (!words.isAnswer) {
-      if (concerns(group, envelope, isShown)) topics.set(key, words.topic === 'heartbeat' ? 'entries' : words.topic);
+    else if (!description.isAnswer) {
+      if (concerns(group, envelope, isShown))
+        topics.set(key, description.topic === 'heartbeat' ? 'entries' : description.topic);
       else topics.delete(key);
     }
     const topic = topics.get(key);
     if (topic === undefined) return;
     const purpose = isReadRound && { label: `Heartbeat t${message.term}: quorum check for the read` };
-    inFlight.set(envelope, recorder.send(from, to, { ...words, topic, ...purpose }));
+    inFlight.set(envelope, recorder.send(from, to, { ...description, topic, ...purpose }));
   };
   group.network.rewrite = (envelope) => {
     if (group.replica(envelope.to).isUp) inFlight.get(envelope)?.();

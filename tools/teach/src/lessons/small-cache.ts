@@ -5,18 +5,18 @@ import type { SmallWorld } from './small-world.js';
 
 const frontend = 'f1';
 const name = 'tux';
-const look: Step = { kind: 'get', frontend, name, asBuyer: false };
+const poll: Step = { kind: 'get', frontend, name, asBuyer: false };
 const sell: Step = { kind: 'sell', names: [name], mode: 'strict', present: true };
 const outlastLease: Step = { kind: 'pass', ms: 2_500 };
 const stockResponse = { what: 'read', leg: 'answer' } as const;
 
 const actions = {
-  look: [`a shopper views ${name}`, look],
+  look: [`a shopper views ${name}`, poll],
   sale: [`a shopper buys a ${name}`, sell],
   'slow look': [
     `a shopper views ${name}, and the owner's responses about stock are delayed from now on`,
     { kind: 'hinder', frontend, traffic: stockResponse, how: 'held' },
-    look,
+    poll,
   ],
   heal: ['the network recovers, and the delayed messages arrive', { kind: 'heal' }],
   cut: [`${frontend} is partitioned from the owner`, { kind: 'cut', frontend, direction: 'both' }],

@@ -82,7 +82,7 @@ export const smallStore: SmallWorld<StoreMove> = {
 class Visit {
   readonly store: Store;
   private readonly shopper: VirtualProcess;
-  private readonly answers: OrderOutcome['kind'][] = [];
+  private readonly responses: OrderOutcome['kind'][] = [];
   private waiting = 0;
 
   constructor(private readonly recorder: Recorder | undefined) {
@@ -151,8 +151,8 @@ class Visit {
       deadlineMs: endMs,
       serve: () => frontend.placeOrder(order),
     }).then(({ kind }) => {
-      this.answers.push(kind);
-      const isInDoubt = kind !== 'placed' && this.answers.includes('outcome_unknown');
+      this.responses.push(kind);
+      const isInDoubt = kind !== 'placed' && this.responses.includes('outcome_unknown');
       this.shopper.after(isInDoubt ? 2_000 : 100, () => {
         this.waiting -= 1;
         if (isInDoubt) this.ask(frontendOffset);
@@ -172,7 +172,7 @@ class Visit {
     if (placed > 1)
       return ['Placed If Sold', `One ${order.name} was ordered and sold, and the log has ${placed} orders.`];
     if (!this.isOver) return undefined;
-    if (sold > 0 && !this.answers.includes('placed')) {
+    if (sold > 0 && !this.responses.includes('placed')) {
       return [
         'Nothing Placed',
         `The shopper was told that nothing was placed, and has left. The ${order.name} was sold anyway.`,

@@ -5,8 +5,8 @@ import type { Call } from './history.js';
 const isolation = { atMs: 100, fault: { kind: 'isolate', victim: 'n0', direction: 'both', forMs: 100 } } as const;
 
 function write(node: string, sentMs: number, atMs: number): Call {
-  const answer = { body: { type: 'write_ok' }, atMs, from: node };
-  return { client: 'c3', node, msgId: 1, request: { type: 'write' }, sentMs, answer };
+  const response = { body: { type: 'write_ok' }, atMs, from: node };
+  return { client: 'c3', node, msgId: 1, request: { type: 'write' }, sentMs, answer: response };
 }
 
 it.each<[boolean, string, Call[], number]>([

@@ -24,15 +24,15 @@ function clientsOf(
   const [clock, prng, values] = [new VirtualClock(), new Prng(seed), new Map<unknown, unknown>()];
   const [warnings, sent] = [new Warnings(), [] as Packet[]];
   const apply = (body: Body): Body => {
-    const { next, answer } = applyRequest(values.get(body['key']), body);
+    const { next, answer: response } = applyRequest(values.get(body['key']), body);
     values.set(body['key'], next);
-    return answer;
+    return response;
   };
   const send = (packet: Packet): void => {
     sent.push(packet);
-    const answer = program(packet, apply, clock.now);
-    const reply = packetOf({ from: packet.to, to: packet.from }, { in_reply_to: packet.body['msg_id'], ...answer });
-    if (answer !== undefined) clock.after(prng.between(...delayMs), () => clients.receive(reply));
+    const response = program(packet, apply, clock.now);
+    const reply = packetOf({ from: packet.to, to: packet.from }, { in_reply_to: packet.body['msg_id'], ...response });
+    if (response !== undefined) clock.after(prng.between(...delayMs), () => clients.receive(reply));
   };
   const fail = (_promise: string, detail: string): never => {
     throw new Error(detail);
@@ -144,8 +144,8 @@ describe('a probe', () => {
 
   it('is contradicted by a program that takes 0 for a missing value', () => {
     const { isContradicted } = probe(({ body }, apply) => {
-      const answer = apply(body);
-      return answer['value'] === 0 ? { type: 'error', code: 20 } : answer;
+      const response = apply(body);
+      return response['value'] === 0 ? { type: 'error', code: 20 } : response;
     });
 
     expect(isContradicted).toBe(true);

@@ -80,7 +80,7 @@ export class Clients {
   }
 
   start(): void {
-    for (const client of this.all) this.ask(client);
+    for (const client of this.all) this.request(client);
   }
 
   /** Enters a phase in which the clients try every kind of operation. Earlier successes do not count. */
@@ -108,24 +108,28 @@ export class Clients {
   }
 
   private learnFrom(call: Call): void {
-    const { request, answer } = call;
+    const { request, answer: response } = call;
     const probe = this.probes.get(call);
     probe?.observe(call);
     if (outcomeOf(call) === 'answered') this.unread.delete(this.lastReads.get(call) ?? -1);
     if (!hasSucceeded(call)) return;
-    const value = request['value'] ?? request['to'] ?? answer?.body['value'];
+    const value = request['value'] ?? request['to'] ?? response?.body['value'];
     if (probe === undefined) {
       if (typeof value === 'number' && value !== this.seen.latest)
         this.seen = { latest: value, previous: this.seen.latest };
     } else if (probe === this.phase) this.unread.add(Number(request['key']));
   }
 
-  private ask(client: Client): void {
+  private request(client: Client): void {
     const { name, node } = client;
     const { clock, prng, send } = this.around;
     const { phase } = this;
     const request =
-      phase === 'mixed' ? this.generateMixed(client) : phase === 'last' ? this.generateLastRead() : phase.generate(name);
+      phase === 'mixed'
+        ? this.generateMixed(client)
+        : phase === 'last'
+          ? this.generateLastRead()
+          : phase.generate(name);
     const call: Call = { client: name, node, request, msgId: client.calls.length + 1, sentMs: clock.now };
     this.calls.push(call);
     client.calls.push(call);
@@ -136,7 +140,7 @@ export class Clients {
     else this.probes.set(call, phase);
     const goOn = (): void => {
       const pauseMsMax = outcomeOf(call) === 'refused' ? backOffMsMax : thinkMsMax;
-      if (this.waiting.delete(call)) clock.after(prng.between(1, pauseMsMax), () => this.ask(client));
+      if (this.waiting.delete(call)) clock.after(prng.between(1, pauseMsMax), () => this.request(client));
     };
     this.waiting.set(call, goOn);
     clock.after(timeoutMs, goOn);
@@ -149,9 +153,9 @@ export class Clients {
 
   private generateMixed({ onlyReads }: Client): Request {
     const { prng } = this.around;
-    const answers = this.callsOfKey.filter((call) => outcomeOf(call) === 'answered');
+    const responses = this.callsOfKey.filter((call) => outcomeOf(call) === 'answered');
     const open = this.callsOfKey.filter((call) => outcomeOf(call) === 'unknown');
-    if (answers.length >= limitsPerKey.answers || open.length >= limitsPerKey.open) {
+    if (responses.length >= limitsPerKey.answers || open.length >= limitsPerKey.open) {
       this.key = this.nextKey++;
       this.callsOfKey = [];
     }

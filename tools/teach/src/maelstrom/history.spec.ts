@@ -5,9 +5,9 @@ import type { Body } from './packet.js';
 type Step = readonly [request: Body, answer: Body | undefined];
 
 const error = (code: number): Body => ({ type: 'error', code });
-const write = (value: number, answer: Body = { type: 'write_ok' }): Step => [{ type: 'write', value }, answer];
+const write = (value: number, response: Body = { type: 'write_ok' }): Step => [{ type: 'write', value }, response];
 const read = (value: unknown): Step => [{ type: 'read' }, { type: 'read_ok', value }];
-const cas = (from: number, answer: Body = { type: 'cas_ok' }): Step => [{ type: 'cas', from, to: 9 }, answer];
+const cas = (from: number, response: Body = { type: 'cas_ok' }): Step => [{ type: 'cas', from, to: 9 }, response];
 const missing: Step = [{ type: 'read' }, error(20)];
 
 function inTurn(steps: readonly Step[]): Call[] {

@@ -24,10 +24,10 @@ const callsShown = 8;
 /**
  * `answered` reveals the key's state. `refused` had no effect. `unknown` may take effect at any later time, or never.
  */
-export function outcomeOf({ request: { type }, answer }: Call): 'answered' | 'refused' | 'unknown' {
-  if (answer === undefined) return 'unknown';
-  if (answer.body['type'] !== 'error') return 'answered';
-  const { code } = answer.body;
+export function outcomeOf({ request: { type }, answer: response }: Call): 'answered' | 'refused' | 'unknown' {
+  if (response === undefined) return 'unknown';
+  if (response.body['type'] !== 'error') return 'answered';
+  const { code } = response.body;
   if (code === keyMissing) return type === 'write' ? 'refused' : 'answered';
   if (code === preconditionFailed) return type === 'cas' ? 'answered' : 'refused';
   return refusals.includes(code) ? 'refused' : 'unknown';
@@ -38,9 +38,9 @@ export function checkHistory(calls: readonly Call[]): HistoryBreach | undefined 
     const outcome = outcomeOf(call);
     const { request: input, sentMs: invoked } = call;
     if (outcome === 'refused' || (outcome === 'unknown' && input['type'] === 'read')) return [];
-    const answer = outcome === 'answered' ? call.answer : undefined;
+    const response = outcome === 'answered' ? call.answer : undefined;
     // Each call is modelled as a separate client, because a call that timed out overlaps with the next one.
-    return [{ client, key: String(input['key']), input, invoked, returned: answer?.atMs, output: answer?.body }];
+    return [{ client, key: String(input['key']), input, invoked, returned: response?.atMs, output: response?.body }];
   });
   const verdict = checkLinearizable(register, operations, { configurationsMax: 2_000_000 });
   if (verdict.kind === 'linearizable') return undefined;
@@ -59,12 +59,14 @@ export function checkHistory(calls: readonly Call[]): HistoryBreach | undefined 
     (call) => call !== culprit && call.request['key'] === culprit.request['key'] && call.sentMs <= atMs,
   );
   const seen = body['value'] ?? culprit.request['from'];
-  const telling = new Set([
+  const relevant = new Set([
     earlier.find(({ request }) => seen !== undefined && (request['value'] ?? request['to']) === seen),
-    earlier.findLast(({ answer }) => answer?.body['type'] === 'write_ok' || answer?.body['type'] === 'cas_ok'),
+    earlier.findLast(
+      ({ answer: response }) => response?.body['type'] === 'write_ok' || response?.body['type'] === 'cas_ok',
+    ),
     ...earlier.filter((call) => outcomeOf(call) === 'answered').slice(-callsShown),
   ]);
-  const lines = earlier.filter((call) => telling.has(call)).map((call) => describeCall(call));
+  const lines = earlier.filter((call) => relevant.has(call)).map((call) => describeCall(call));
   const detail = [
     `no order of the operations on key ${verdict.key} explains`,
     describeCall(culprit),
@@ -73,13 +75,13 @@ export function checkHistory(calls: readonly Call[]): HistoryBreach | undefined 
   return { promise: 'Linearizability', detail: detail.join('\n'), atMs };
 }
 
-export function describeCall({ client, node, request, sentMs, answer }: Call, label?: string): string {
+export function describeCall({ client, node, request, sentMs, answer: response }: Call, label?: string): string {
   const mark = label === undefined ? '' : `  <-- ${label}`;
   const { type, value, from, to } = request;
-  const asked = type === 'read' ? 'read' : type === 'write' ? `write ${value}` : `cas ${from} to ${to}`;
-  const start = `  ${client} asks ${node} at ${sentMs.toFixed(0)} ms: ${asked}`;
-  if (answer === undefined) return `${start} → no answer${mark}`;
-  const { body, atMs } = answer;
+  const requested = type === 'read' ? 'read' : type === 'write' ? `write ${value}` : `cas ${from} to ${to}`;
+  const start = `  ${client} asks ${node} at ${sentMs.toFixed(0)} ms: ${requested}`;
+  if (response === undefined) return `${start} → no answer${mark}`;
+  const { body, atMs } = response;
   const got =
     body['type'] === 'error'
       ? `error ${JSON.stringify(body['code']) ?? 'without a code'} ${JSON.stringify(body['text'] ?? '')}`

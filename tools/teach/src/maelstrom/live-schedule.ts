@@ -193,17 +193,17 @@ export class LiveSchedule {
     await this.probe('after the faults');
   }
 
-  private async awaitNodes(complaint: string, isDone: (node: NodeProcess) => boolean): Promise<void> {
+  private async awaitNodes(problem: string, isDone: (node: NodeProcess) => boolean): Promise<void> {
     const { hangSeconds } = this.options;
     await this.pass(hangSeconds, () => this.group.replicas.every(isDone));
     const late = this.group.replicas.find((node) => !isDone(node));
     if (late === undefined) return;
     const rest = late.unfinishedLine.slice(0, 200);
     const hint = rest === '' ? '' : `\nIts last output does not end with a newline: ${rest}`;
-    this.fail('No Hang', `${late.id} ${complaint} within ${hangSeconds} s${hint}`, late.id);
+    this.fail('No Hang', `${late.id} ${problem} within ${hangSeconds} s${hint}`, late.id);
   }
 
-  private async awaitClients(complaint: string, kind: OperationKind, isDone: () => boolean): Promise<void> {
+  private async awaitClients(problem: string, kind: OperationKind, isDone: () => boolean): Promise<void> {
     const { hangSeconds } = this.options;
     await this.pass(hangSeconds, isDone);
     if (isDone()) return;
@@ -212,7 +212,7 @@ export class LiveSchedule {
       return this.fail('No Hang', `${mute} sent nothing after init within ${hangSeconds} s`, mute);
     const attempts = this.clients.calls.filter(({ request }) => request['type'] === kind);
     const last = attempts.slice(-6).map((call) => describeCall(call));
-    this.fail('Liveness', [`${complaint} within ${hangSeconds} s`, ...last].join('\n'), this.group.leader?.id);
+    this.fail('Liveness', [`${problem} within ${hangSeconds} s`, ...last].join('\n'), this.group.leader?.id);
   }
 
   /** Waits in real time until the condition holds or a guarantee is violated. */

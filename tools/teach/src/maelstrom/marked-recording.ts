@@ -10,8 +10,8 @@ export function markStaleRead(recording: Recording, stale: StaleRead): Recording
   const events = [...recording.events];
   for (const [call, label] of labelsOf(stale)) {
     if (call === stale.olderWrite) continue;
-    const { request, answer } = call;
-    const value = request['value'] ?? request['to'] ?? answer?.body['value'] ?? 'no value';
+    const { request, answer: response } = call;
+    const value = request['value'] ?? request['to'] ?? response?.body['value'] ?? 'no value';
     // A write that was not acknowledged in time is marked at its request.
     const message = call === stale.read || call === stale.witness ? responseOf(call) : requestOf(call);
     const marked = { ...message, mark: `${label}: ${value}` };
@@ -29,15 +29,15 @@ export function markStaleRead(recording: Recording, stale: StaleRead): Recording
 }
 
 function requestOf({ client, node, request, msgId, sentMs }: Call): Message {
-  const words = describePacket(packetOf({ from: client, to: node }, { ...request, msg_id: msgId }));
-  return { kind: 'message', atMs: sentMs, heardMs: sentMs, from: laneOf(client), to: node, ...words };
+  const description = describePacket(packetOf({ from: client, to: node }, { ...request, msg_id: msgId }));
+  return { kind: 'message', atMs: sentMs, heardMs: sentMs, from: laneOf(client), to: node, ...description };
 }
 
 function responseOf(call: Call): Message {
   if (call.answer === undefined) return requestOf(call);
   const { from, body, atMs } = call.answer;
-  const words = describePacket(packetOf({ from, to: call.client }, body));
-  return { kind: 'message', atMs, heardMs: atMs, from, to: laneOf(call.client), ...words };
+  const description = describePacket(packetOf({ from, to: call.client }, body));
+  return { kind: 'message', atMs, heardMs: atMs, from, to: laneOf(call.client), ...description };
 }
 
 function isSame(event: RecordedEvent, { atMs, from, text }: Message): boolean {

@@ -108,13 +108,13 @@ export class NodeGroup {
       const names = [...this.nodes, ...this.listeners.keys()].join(', ');
       return this.fail('Protocol', `${from} sent ${what}; there are ${names}`, from);
     }
-    const heard = this.recorder.send(laneOf(from), laneOf(to), describePacket(packet));
+    const onReceived = this.recorder.send(laneOf(from), laneOf(to), describePacket(packet));
     if (listener !== undefined) {
-      heard();
+      onReceived();
       listener(packet);
     } else if (from !== to && this.nodes.includes(from)) {
-      this.network.send({ ...packet, heard });
-    } else if (this.replica(to).deliver(packet)) heard();
+      this.network.send({ ...packet, heard: onReceived });
+    } else if (this.replica(to).deliver(packet)) onReceived();
   }
 
   close(): void {

@@ -27,9 +27,9 @@ export function applyRequest(value: unknown, request: Body): { readonly next: un
 export const register: Model<unknown, Body, Body> = {
   init: undefined,
   step(value, { input, output }) {
-    const { next, answer } = applyRequest(value, input);
+    const { next, answer: response } = applyRequest(value, input);
     const field = input['type'] === 'read' ? 'value' : 'type';
-    return { next, ok: output === undefined || (output[field] ?? null) === (answer[field] ?? null) };
+    return { next, ok: output === undefined || (output[field] ?? null) === (response[field] ?? null) };
   },
   identity: String,
 };

@@ -50,9 +50,7 @@ export function define(command: Command): void {
 async function run(typed: string, options: Options): Promise<void> {
   const file = typedPath(typed);
   if (!statSync(file, { throwIfNoEntry: false })?.isFile()) {
-    throw new UsageError(
-      `There is no file ${file}. Nothing was run. To begin, copy tools/teach/src/own-raft/starter.`,
-    );
+    throw new UsageError(`There is no file ${file}. Nothing was run. To begin, copy tools/teach/src/own-raft/starter.`);
   }
   const chosen = choose(options);
   const sandbox = new Sandbox({ file, hangSeconds: options.hangSeconds, memoryMb: options.memoryMb });

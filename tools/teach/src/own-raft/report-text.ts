@@ -23,7 +23,7 @@ export function scenarioLine({ name, result, promise }: ScenarioVerdict): string
 export function findingText(finding: Finding, explained: JobResult | undefined, again: string): string {
   const same = explained?.breach?.promise === finding.promise ? explained : undefined;
   const { promise, detail, atMs } = { ...finding, ...same?.breach };
-  const steps = same === undefined || promise === 'Loads' ? '' : `\n${story(same)}\nWatch it: ${again} --watch`;
+  const steps = same === undefined || promise === 'Loads' ? '' : `\n${description(same)}\nWatch it: ${again} --watch`;
   if ('stage' in finding)
     return (
       breachText(
@@ -46,7 +46,7 @@ export function stageLine({ stage, schedules, failures, cutShort }: StageVerdict
   return `${stage.padEnd(34)}${result}${cutShort === undefined ? '' : ` (stopped: ${cutShort})`}`;
 }
 
-function story({ plan, recording, printed }: JobResult): string {
+function description({ plan, recording, printed }: JobResult): string {
   const events = (recording?.events ?? []).filter(({ kind }) => kind !== 'broken' && kind !== 'end');
   const lines = (steps: readonly RecordedEvent[]): string[] =>
     steps.map((event) => `${timeOf(event)}  ${wordsOf(event)}`);

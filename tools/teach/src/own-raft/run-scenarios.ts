@@ -22,9 +22,9 @@ export async function runScenarios(sandbox: Sandbox, chosen: readonly Scenario[]
       verdicts.push({ name, rule, result: 'blocked', promise: 'Scenario Setup', detail });
       continue;
     }
-    const answer = await sandbox.run({ scenario: name });
-    if ('call' in answer) sandboxesLost += 1;
-    const breach = 'call' in answer ? answer : answer.breach;
+    const response = await sandbox.run({ scenario: name });
+    if ('call' in response) sandboxesLost += 1;
+    const breach = 'call' in response ? response : response.breach;
     if (breach === undefined) verdicts.push({ name, rule, result: 'passed' });
     else {
       const { promise, detail } = breach;

@@ -32,13 +32,13 @@ export async function runStage(
   for (let schedules = 1; ; schedules += 1) {
     const seed = first + schedules - 1;
     const job = { stage, plan: generateStage(stage, seed) };
-    const answer = await sandbox.run(job);
-    if ('call' in answer) {
+    const response = await sandbox.run(job);
+    if ('call' in response) {
       sandboxesLost += 1;
-      failures.push({ seed, promise: answer.promise, detail: answer.detail });
+      failures.push({ seed, promise: response.promise, detail: response.detail });
     } else {
-      committed += answer.committed;
-      if (answer.breach !== undefined) failures.push({ seed, ...answer.breach });
+      committed += response.committed;
+      if (response.breach !== undefined) failures.push({ seed, ...response.breach });
     }
     const end = (cutShort?: string): StageVerdict => ({ stage, schedules, committed, failures, cutShort });
     if (schedules === wanted) return end();

@@ -35,16 +35,16 @@ const recoveryMs = 120_000;
 
 /** Generates the `raft` campaign's schedule for this seed, without the faults that the stage excludes. */
 export function generateStage(stage: Stage, seed: number): SchedulePlan {
-  const drawn = drawPlan(seed, { recoveryMs });
-  const timeoutMs = drawn.group.raft.electionTimeoutMaxMs ?? 1000;
-  const faults = drawn.faults.flatMap(({ atMs, fault }): TimedFault[] => {
+  const generated = drawPlan(seed, { recoveryMs });
+  const timeoutMs = generated.group.raft.electionTimeoutMaxMs ?? 1000;
+  const faults = generated.faults.flatMap(({ atMs, fault }): TimedFault[] => {
     // A clock that jumps past the election timeout makes any Raft a candidate.
     if (fault.kind === 'nominate')
       return [{ atMs, fault: { kind: 'jumpClock', victim: fault.victim, byMs: timeoutMs } }];
     return beyondFigure2.includes(fault.kind) ? [] : [{ atMs, fault }];
   });
-  const group = { ...drawn.group, spares: 0, snapshotEvery: 0, noticesGoneProcesses: false };
-  const plan = { ...drawn, group, faults };
+  const group = { ...generated.group, spares: 0, snapshotEvery: 0, noticesGoneProcesses: false };
+  const plan = { ...generated, group, faults };
   if (stage === 'replication') return plan;
   const idle = { ...plan, clients: { ...plan.clients, count: 0 } };
   if (stage === 'elections') return idle;

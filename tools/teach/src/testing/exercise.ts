@@ -18,7 +18,7 @@ export const steps = [...manual.matchAll(/^### (\d)\. (.+)$/gm)].map(([, number 
   return { promise, mend: [side('-'), side('+')] as Change };
 });
 
-export const solutions = steps.map(({ mend }) => mend);
+export const solutions = steps.map(({ mend: solution }) => solution);
 
 /** The source of the starter after these changes. */
 export function starterWith(changes: readonly Change[]): string {

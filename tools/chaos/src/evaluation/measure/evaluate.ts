@@ -12,7 +12,7 @@ import type { CalmPair, Evaluation, Sighting } from '../evaluation.js';
 import { describeKill, generateKills } from './kills.js';
 import { thisMachine } from './machine.js';
 import { runShoppers } from './shoppers.js';
-import { firstLookUp, pollStatus, look } from './sightings.js';
+import { firstLookUp, pollStatus, fetchStatus } from './sightings.js';
 
 export interface EvaluationOptions {
   readonly seed: number;
@@ -130,9 +130,9 @@ async function compare(
   for (const prob of options.probs) {
     if (stop.aborted) break;
     steps.begin(`${clients} shoppers, ${percent(prob)} of their queries followed by an order`);
-    const before = await look(withCache.url);
+    const before = await fetchStatus(withCache.url);
     const cached = await shopAt(withCache, prob);
-    const after = await look(withCache.url);
+    const after = await fetchStatus(withCache.url);
     const uncached = await shopAt(withoutCache, prob);
     if (cached !== undefined && uncached !== undefined)
       pairs.push({ prob, withCache: cached, withoutCache: uncached, ...cacheUse(before, after) });
@@ -149,7 +149,7 @@ async function disturb(
   steps: Steps,
 ): Promise<Evaluation['disturbed']> {
   const over = new AbortController();
-  const looking = pollStatus(store.url, over.signal);
+  const polling = pollStatus(store.url, over.signal);
   const end = new AbortController();
   // Do not kill a replica before the first shopper has sent a query.
   const killing = firstLookUp(store.url, end.signal).then(() =>
@@ -170,7 +170,7 @@ async function disturb(
     outages = await killing;
     over.abort();
   }
-  const sightings = await looking;
+  const sightings = await polling;
   return { runs, kills: outages.map((outage) => describeKill(outage, { runs, sightings })), sightings };
 }
 

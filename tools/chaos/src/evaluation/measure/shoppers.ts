@@ -24,7 +24,14 @@ export class ShoppingFailedError extends Error {
  * Runs shoppers in a separate process, which verifies every order before it exits. The signal stops them early, like
  * Ctrl-C, and the result may then be empty. Rejects with a {@link ShoppingFailedError} if they could not shop.
  */
-export async function runShoppers({ url, clients, prob, seconds, seed, stop }: Shopping): Promise<readonly RunReport[]> {
+export async function runShoppers({
+  url,
+  clients,
+  prob,
+  seconds,
+  seed,
+  stop,
+}: Shopping): Promise<readonly RunReport[]> {
   const numbers = Object.entries({ clients, prob, seconds, seed, requests: requestsOfEach });
   const args = [
     ...numbers.flatMap(([name, value]) => [`--${name}`, String(value)]),

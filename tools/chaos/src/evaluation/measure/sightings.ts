@@ -7,16 +7,17 @@ const everyMs = 250;
 const deadlineMs = 5_000;
 
 /** Fetches what the frontend's status page would show now: its view of the replicas, and its cache. */
-export async function look(url: string): Promise<Sighting> {
-  const answer = await fetch(new URL('/lab/cluster', url), { signal: AbortSignal.timeout(deadlineMs) });
-  if (!answer.ok) throw new Error(`GET ${url}/lab/cluster returned status ${answer.status}.`);
-  const { data } = (await answer.json()) as { readonly data: ClusterView };
+export async function fetchStatus(url: string): Promise<Sighting> {
+  const response = await fetch(new URL('/lab/cluster', url), { signal: AbortSignal.timeout(deadlineMs) });
+  if (!response.ok) throw new Error(`GET ${url}/lab/cluster returned status ${response.status}.`);
+  const { data } = (await response.json()) as { readonly data: ClusterView };
   const { hits, misses, joined, passed, entries } = data.cache;
   return {
     atMs: Date.now(),
     leader:
-      data.replicas.find(({ id, answer, role }) => id === data.leader?.id && answer === 'status' && role === 'leader')
-        ?.id ?? null,
+      data.replicas.find(
+        ({ id, answer: response, role }) => id === data.leader?.id && response === 'status' && role === 'leader',
+      )?.id ?? null,
     held: entries.map(({ name }) => name),
     hits,
     lookUps: hits + misses + joined + passed,
@@ -28,8 +29,8 @@ export async function look(url: string): Promise<Sighting> {
 
 /** Resolves after the first product query, or when the signal fires. */
 export async function firstLookUp(url: string, stop: AbortSignal): Promise<void> {
-  const { lookUps } = await look(url);
-  while (!stop.aborted && (await look(url)).lookUps === lookUps) await sleep(everyMs);
+  const { lookUps } = await fetchStatus(url);
+  while (!stop.aborted && (await fetchStatus(url)).lookUps === lookUps) await sleep(everyMs);
 }
 
 /** Polls the frontend's status until the signal fires. */
@@ -37,7 +38,7 @@ export async function pollStatus(url: string, stop: AbortSignal): Promise<readon
   const seen: Sighting[] = [];
   while (!stop.aborted) {
     // A poll can fail on a busy machine. That loses one sample and must not end the workload.
-    const sighting = await look(url).catch(() => undefined);
+    const sighting = await fetchStatus(url).catch(() => undefined);
     if (sighting !== undefined) seen.push(sighting);
     await sleep(everyMs);
   }

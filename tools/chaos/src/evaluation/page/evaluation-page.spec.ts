@@ -136,8 +136,8 @@ describe('the page of an evaluation', () => {
   const html = evaluationPage(evaluation);
 
   it('compares latencies with and without the cache, and reports the savings', () => {
-    for (const said of ['p50 at 0: 1 ms', 'p50 at 0: 4 ms', 'p99 at 1: 15 ms', 'hits at 0: 60 %']) {
-      expect(html).toContain(said);
+    for (const result of ['p50 at 0: 1 ms', 'p50 at 0: 4 ms', 'p99 at 1: 15 ms', 'hits at 0: 60 %']) {
+      expect(html).toContain(result);
     }
   });
 
@@ -145,8 +145,8 @@ describe('the page of an evaluation', () => {
     expect(html).toMatch(
       /order-2<\/th><td>0.2<\/td><td>the leader<\/td><td>450<\/td><td>20<\/td><td>0.7<\/td><td>1.0<\/td><td>12</,
     );
-    for (const said of ['order-2 leads', 'order-2 is dead', 'order-2 restarts', 'order-1 leads']) {
-      expect(html).toContain(said);
+    for (const result of ['order-2 leads', 'order-2 is dead', 'order-2 restarts', 'order-1 leads']) {
+      expect(html).toContain(result);
     }
   });
 

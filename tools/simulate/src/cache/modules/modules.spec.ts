@@ -4,9 +4,9 @@ import { themes } from './themes.js';
 
 describe('the schedules of the cache’s real modules', () => {
   it('cover every theme within the 300 seeds that CI runs, and are the same for the same seed', () => {
-    const drawn = Array.from({ length: 300 }, (_, offset) => simulation.generate(1 + offset));
+    const generated = Array.from({ length: 300 }, (_, offset) => simulation.generate(1 + offset));
 
-    expect(new Set(drawn.map(({ theme }) => theme))).toEqual(new Set(themes.map(({ name }) => name)));
-    expect(simulation.generate(1)).toEqual(drawn[0]);
+    expect(new Set(generated.map(({ theme }) => theme))).toEqual(new Set(themes.map(({ name }) => name)));
+    expect(simulation.generate(1)).toEqual(generated[0]);
   });
 });

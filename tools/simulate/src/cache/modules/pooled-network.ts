@@ -45,9 +45,9 @@ export class PooledNetwork {
   send(message: Message): void {
     const { from, to, what, leg, text } = message;
     const topic = what === 'heartbeat' ? what : 'cache';
-    const heard = this.recorder?.send(from, to, { topic, isAnswer: leg === 'answer', text });
+    const onReceived = this.recorder?.send(from, to, { topic, isAnswer: leg === 'answer', text });
     if (this.hindranceOf(message) === 'lost') return;
-    this.messages.push({ ...message, heard });
+    this.messages.push({ ...message, heard: onReceived });
     if (this.messages.length > messagesMax) this.messages.shift();
   }
 
@@ -58,18 +58,18 @@ export class PooledNetwork {
         new Promise<HttpAnswer>((resolve, reject) => {
           const what = kindOf(call);
           this.scheduler.after(call.timeoutMs, () => reject(new Error(`${call.method} ${call.path} timed out`)));
-          const answered = (answer: HttpAnswer): void =>
+          const onResponse = (response: HttpAnswer): void =>
             this.send({
               from: to,
               to: from,
               what,
               leg: 'answer',
-              text: answer.status < 300 ? 'Done' : `Refused (${answer.status})`,
-              arrive: () => resolve(answer),
+              text: response.status < 300 ? 'Done' : `Refused (${response.status})`,
+              arrive: () => resolve(response),
             });
           const arrive = (): void => {
-            const answer = endpointOf()?.(call);
-            if (answer !== undefined) answered(answer);
+            const response = endpointOf()?.(call);
+            if (response !== undefined) onResponse(response);
           };
           this.send({ from, to, what, leg: 'request', text: textOf(call), arrive });
         }),
@@ -143,12 +143,12 @@ function kindOf({ method, path }: HttpCall): Traffic['what'] {
 }
 
 function textOf(call: HttpCall): string {
-  const words: Partial<Record<Traffic['what'], string>> = {
+  const description: Partial<Record<Traffic['what'], string>> = {
     registration: 'Register me',
     heartbeat: 'Renew my lease',
     farewell: 'Farewell',
   };
-  return words[kindOf(call)] ?? `DELETE ${call.path.replace(/\?.*/, '').split('/').at(-1)}`;
+  return description[kindOf(call)] ?? `DELETE ${call.path.replace(/\?.*/, '').split('/').at(-1)}`;
 }
 
 function linkOf(from: string, to: string): string {

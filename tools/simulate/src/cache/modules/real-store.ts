@@ -104,7 +104,7 @@ export class RealStore {
   sell(names: readonly string[], how: { readonly mode: 'strict' | 'background'; readonly present: boolean }): void {
     const { owner } = this;
     if (owner === undefined) return;
-    this.tell('shoppers', 'owner', `Buy ${names.join(', ')}`);
+    this.recordMessage('shoppers', 'owner', `Buy ${names.join(', ')}`);
     let revision = 0;
     const commit = () => {
       revision = this.revisions.commit(names, how.present);
@@ -116,7 +116,7 @@ export class RealStore {
     owner.publisher.mutate(keys, commit, { mode: how.mode }).then(
       ({ version, waitedMs }) => {
         if (how.mode === 'strict') this.revisions.acknowledge(names, revision);
-        this.tell('owner', 'shoppers', `Sale ${revision} is acknowledged`);
+        this.recordMessage('owner', 'shoppers', `Sale ${revision} is acknowledged`);
         this.own = { name: names[0] as string, revision, version };
         if (waitedMs > longestLeaseMs + renewGuardMs + 1) this.violate('Bounded Wait', `a sale waited ${waitedMs} ms`);
       },
@@ -129,7 +129,7 @@ export class RealStore {
   get(frontendName: string, name: string, { asBuyer = false } = {}): void {
     const frontend = this.frontends.get(frontendName);
     if (frontend === undefined) return;
-    this.tell('shoppers', frontendName, `Show me ${name}`);
+    this.recordMessage('shoppers', frontendName, `Show me ${name}`);
     const own = asBuyer && this.own?.name === name ? this.own : undefined;
     const owed = Math.max(this.revisions.owed(frontendName, name), own?.revision ?? 0);
     const headers = own === undefined ? {} : { 'min-version': formatMinimumVersion(own.version) };
@@ -199,7 +199,7 @@ export class RealStore {
   }
 
   /** Records a shopper's message. Shoppers call directly, so their messages take no time. */
-  private tell(from: string, to: string, text: string): void {
+  private recordMessage(from: string, to: string, text: string): void {
     const topic = from === 'owner' || to === 'owner' ? 'order' : 'cache';
     this.recorder?.send(from, to, { topic, isAnswer: to === 'shoppers', text })();
   }
@@ -249,7 +249,7 @@ export class RealStore {
     const negative = { capacity: limits.negativeCapacity };
     const owner = {
       call: (call: Parameters<typeof toOwner.call>[0]) =>
-        life.dead ? Promise.reject(new Error('this process has crashed')) : toOwner.call(call),
+        incarnation.dead ? Promise.reject(new Error('this process has crashed')) : toOwner.call(call),
       close: async () => undefined,
     };
     const subscriber = createSubscriberInMemory(
@@ -262,8 +262,8 @@ export class RealStore {
       adapterHost as unknown as HttpAdapterHost,
       new Reflector(),
     );
-    const life: FrontendIncarnation = { name, subscriber, interceptor, dead: false };
-    this.frontends.set(name, life);
+    const incarnation: FrontendIncarnation = { name, subscriber, interceptor, dead: false };
+    this.frontends.set(name, incarnation);
     subscriber.lease.start();
   }
 
@@ -272,12 +272,12 @@ export class RealStore {
     const frontend = this.frontends.get(name);
     if (frontend === undefined) return undefined;
     return (call) => {
-      const answer = frontend.subscriber.endpoint(call);
+      const response = frontend.subscriber.endpoint(call);
       const url = new URL(call.path, 'http://x');
       const revision = this.revisionAt.get(`${url.searchParams.get('epoch')}.${url.searchParams.get('sequence')}`);
       const product = url.pathname.split('/').at(-1) as string;
-      if (answer.status === 204 && revision !== undefined) this.revisions.invalidate(name, product, revision);
-      return answer;
+      if (response.status === 204 && revision !== undefined) this.revisions.invalidate(name, product, revision);
+      return response;
     };
   }
 
@@ -290,14 +290,14 @@ export class RealStore {
         const { revision, present } = this.revisions.now(name);
         this.revisionsRead.set(`${name} ${owner.epoch}.${owner.sequence}`, revision);
         const version = { epoch: owner.epoch, sequence: owner.sequence };
-        const answered = (): void => resolve(present ? versioned({ revision }, version) : absent(version));
+        const onResponse = (): void => resolve(present ? versioned({ revision }, version) : absent(version));
         this.network.send({
           from: 'owner',
           to: frontend.name,
           what: 'read',
           leg: 'answer',
           text: `${name} ${asOf(revision)}`,
-          arrive: answered,
+          arrive: onResponse,
         });
       };
       this.network.send({
@@ -315,7 +315,7 @@ export class RealStore {
     if (dead) return;
     this.reads += 1;
     const body = (typeof shown === 'string' ? JSON.parse(shown) : shown) as { readonly revision: number };
-    this.tell(who, 'shoppers', `${name} ${asOf(body.revision)}`);
+    this.recordMessage(who, 'shoppers', `${name} ${asOf(body.revision)}`);
     if (body.revision < owed)
       this.violate(
         'Fresh Reads',
@@ -325,7 +325,7 @@ export class RealStore {
 
   private failed({ name: who, dead }: FrontendIncarnation, name: string, owed: number, error: unknown): void {
     const status = error instanceof HttpException ? error.getStatus() : 500;
-    if (!dead) this.tell(who, 'shoppers', status === 404 ? `No ${name}` : `${name} cannot be shown now`);
+    if (!dead) this.recordMessage(who, 'shoppers', status === 404 ? `No ${name}` : `${name} cannot be shown now`);
     // The owner did not respond in time, so there is no value to check.
     if (dead || status >= 500) return;
     this.reads += 1;

@@ -1,5 +1,5 @@
 /** The writes to one product, oldest first. A revision numbers the commits across all runs of the owner. */
-type History = { readonly revision: number; readonly present: boolean }[];
+type RevisionHistory = { readonly revision: number; readonly present: boolean }[];
 
 /**
  * A reference model of the stock, and of the oldest revision that each reader may see. It does not use the cache's
@@ -7,7 +7,7 @@ type History = { readonly revision: number; readonly present: boolean }[];
  */
 export class Revisions {
   commits = 0;
-  private readonly histories = new Map<string, History>();
+  private readonly histories = new Map<string, RevisionHistory>();
   private readonly acknowledged = new Map<string, number>();
   private readonly invalidated = new Map<string, number>();
 
@@ -43,10 +43,10 @@ export class Revisions {
     return history.some(({ revision, present }) => revision >= atLeast && !present);
   }
 
-  private historyOf(name: string): History {
+  private historyOf(name: string): RevisionHistory {
     const known = this.histories.get(name);
     if (known !== undefined) return known;
-    const history: History = [];
+    const history: RevisionHistory = [];
     this.histories.set(name, history);
     return history;
   }

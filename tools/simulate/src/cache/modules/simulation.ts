@@ -4,7 +4,7 @@ import { digestOf } from '../../campaign/digest.js';
 import { shrinkList } from '../../campaign/shrink-list.js';
 import { Prng } from '../../world/prng.js';
 import { RealStore } from './real-store.js';
-import { type Step, take, tell } from './step.js';
+import { type Step, take, describeStep } from './step.js';
 import { type Theme, themes } from './themes.js';
 
 const stepsMin = 10;
@@ -12,12 +12,12 @@ const stepsMax = 60;
 const shrinkRunsMax = 300;
 
 /** The plan of one schedule. */
-export interface History {
+export interface Plan {
   readonly theme: string;
   readonly steps: readonly Step[];
 }
 
-export const simulation: Simulation<History> = {
+export const simulation: Simulation<Plan> = {
   generate(seed) {
     const random = Prng.fromState(seed);
     // Discard the first number, because it is similar for consecutive seeds.
@@ -35,10 +35,10 @@ export const simulation: Simulation<History> = {
       ++runs <= shrinkRunsMax && (await run({ ...history, steps })).breach?.promise === breach?.promise;
     return { ...history, steps: await shrinkList(history.steps, fails) };
   },
-  describe: ({ steps }) => steps.map((step, offset) => `${String(offset + 1).padStart(3)}. ${tell(step)}`),
+  describe: ({ steps }) => steps.map((step, offset) => `${String(offset + 1).padStart(3)}. ${describeStep(step)}`),
 };
 
-async function run({ theme, steps }: History, { recorder }: RunOptions = {}): Promise<Outcome> {
+async function run({ theme, steps }: Plan, { recorder }: RunOptions = {}): Promise<Outcome> {
   Logger.overrideLogger(false);
   const store = new RealStore({ recorder });
   await store.start();

@@ -80,7 +80,7 @@ export async function take(step: Step, store: RealStore): Promise<void> {
 }
 
 /** Describes a step as one line of a counterexample. */
-export function tell(step: Step): string {
+export function describeStep(step: Step): string {
   switch (step.kind) {
     case 'get':
       return `get ${step.name} at ${step.frontend}${step.asBuyer ? ' as the buyer' : ''}`;

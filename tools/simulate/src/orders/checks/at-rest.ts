@@ -32,22 +32,22 @@ export function checkAtRest(store: Store, records: readonly OrderRecord[]): void
   }
 
   const numbers = new Map<number, string>();
-  for (const { wish, told, nothingPlaced, walkedAway } of records) {
+  for (const { wish, told: response, nothingPlaced, walkedAway } of records) {
     const intent = truth.intentOfKey.get(wish.key);
-    if (walkedAway && told === undefined && nothingPlaced && intent !== undefined) {
+    if (walkedAway && response === undefined && nothingPlaced && intent !== undefined) {
       world.violate(
         'Nothing Placed',
         `${wish.key} was told each time that nothing was placed, and it has intent ${intent}`,
       );
     }
-    if (told?.kind !== 'placed') continue;
-    const other = numbers.get(told.number);
+    if (response?.kind !== 'placed') continue;
+    const other = numbers.get(response.number);
     if (other !== undefined && other !== wish.key)
-      world.violate('Acknowledged Stays', `order ${told.number} was acknowledged to ${other} and to ${wish.key}`);
-    numbers.set(told.number, wish.key);
-    const order = ledger.findOrder(told.number);
+      world.violate('Acknowledged Stays', `order ${response.number} was acknowledged to ${other} and to ${wish.key}`);
+    numbers.set(response.number, wish.key);
+    const order = ledger.findOrder(response.number);
     if (order === undefined || !isSameContent(order, wish))
-      world.violate('Acknowledged Stays', `order ${told.number} of ${wish.key} is ${JSON.stringify(order)}`);
+      world.violate('Acknowledged Stays', `order ${response.number} of ${wish.key} is ${JSON.stringify(order)}`);
   }
 
   const placed = [...truth.settlements].flatMap(([intent, settlement]) =>

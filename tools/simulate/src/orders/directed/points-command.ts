@@ -90,11 +90,11 @@ async function all(options: PointsOptions): Promise<boolean> {
     if (failure === undefined) continue;
     broken += 1;
     firstBroken ??= run;
-    complain(`${what}, seed ${run.seed}: ${failure.detail}`, run);
+    reportFailure(`${what}, seed ${run.seed}: ${failure.detail}`, run);
   }
   const idle = [...tallies].filter(([, { struck }]) => struck === 0);
   for (const [what, { run, runs: count }] of idle)
-    complain(`${what}: the fault was not injected in any of ${count} runs`, run);
+    reportFailure(`${what}: the fault was not injected in any of ${count} runs`, run);
   report([...tallies.values()]);
   console.log(
     `${runs.length} runs (${choice.host}), ${broken} violated a guarantee, ${idle.length} faults were never injected.`,
@@ -125,7 +125,7 @@ function sum(numbers: readonly number[]): number {
   return numbers.reduce((total, number) => total + number, 0);
 }
 
-function complain(about: string, { point, fault, seed, host, visit }: DirectedRun): void {
+function reportFailure(about: string, { point, fault, seed, host, visit }: DirectedRun): void {
   const module = host === 'module' ? ' --module' : '';
   console.error(about);
   console.error(

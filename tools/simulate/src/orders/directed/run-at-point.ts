@@ -117,7 +117,8 @@ export async function runAtPoint(
     await world.runUntil(3_000, () => store.leader !== undefined && store.catalog.isOpen);
     // Let the frontends get leases before the first order. Otherwise, no sale would wait for an invalidation.
     await world.runUntil(world.now + 300);
-    for (let count = 0; count < 3; count++) shoppers.begin(generateWishes(random, 5), { pauseMsMax: 60, impatience: 0 });
+    for (let count = 0; count < 3; count++)
+      shoppers.begin(generateWishes(random, 5), { pauseMsMax: 60, impatience: 0 });
     await world.runUntil(world.now + recoveryMsMax, () => shoppers.busy === 0);
     await world.runUntil(world.now + timing.orderDeadlineMs + troubleMs);
     await comeToRest(store, shoppers);

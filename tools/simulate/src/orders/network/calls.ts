@@ -37,9 +37,9 @@ export function carry<T>(network: Network, call: Call<T>): Promise<T> {
     return Promise.reject(new CallAbortedError(target, { definite: true, cause: signal.reason }));
   if (deadlineMs <= 0) return Promise.reject(new DeadlineExceededError(target, { deadlineMs, definite: true }));
   return new Promise<T>((resolve, reject) => {
-    const heard = world.recorder?.send(from.name, to.name, describeCall(what, call.says));
+    const onReceived = world.recorder?.send(from.name, to.name, describeCall(what, call.says));
     let isOver = false;
-    const life = from.life;
+    const incarnation = from.life;
     const end = (finish: () => void): void => {
       if (isOver) return;
       isOver = true;
@@ -68,7 +68,7 @@ export function carry<T>(network: Network, call: Call<T>): Promise<T> {
 
     const backTo = (sender: VirtualProcess | undefined, finish: () => void): void => {
       const delay = sender === undefined ? network.transmit(to, from.name) : network.transmit(sender, from.name);
-      if (delay === undefined || from.life !== life) return;
+      if (delay === undefined || from.life !== incarnation) return;
       world.schedule(world.now + delay, `answer ${what}`, () => end(finish), from);
     };
     const fail = (definite: boolean, why: string): void =>
@@ -83,19 +83,23 @@ export function carry<T>(network: Network, call: Call<T>): Promise<T> {
     };
     let stopWatching: () => void = () => undefined;
     const serve = (isDelivered: boolean): void => {
-      heard?.();
+      onReceived?.();
       const servedIn = to.life;
       void Promise.resolve()
         .then(() => call.serve())
         .then(
-          (answer) => {
+          (response) => {
             if (!isDelivered || to.life !== servedIn) return;
             stopWatching();
-            if (isRecorded(path)) world.note(() => `${to.name} → ${from.name} ${what}: ${shortJson(answer)}`);
-            const responseReceived = world.recorder?.send(to.name, from.name, describeCallResponse(what, answer, from.name));
+            if (isRecorded(path)) world.note(() => `${to.name} → ${from.name} ${what}: ${shortJson(response)}`);
+            const responseReceived = world.recorder?.send(
+              to.name,
+              from.name,
+              describeCallResponse(what, response, from.name),
+            );
             backTo(to, () => {
               responseReceived?.();
-              resolve(answer);
+              resolve(response);
             });
           },
           (error: unknown) => {
@@ -124,8 +128,8 @@ function isRecorded(path: string): boolean {
   return path !== '/leader/status';
 }
 
-function shortJson(answer: unknown): string {
-  const json = JSON.stringify(answer, (name, value: unknown) =>
+function shortJson(response: unknown): string {
+  const json = JSON.stringify(response, (name, value: unknown) =>
     name === 'headers' || name === 'body' ? undefined : value,
   );
   return (json ?? 'accepted').slice(0, 200);

@@ -20,21 +20,21 @@ export class PeerLinks {
   }
 
   transport(process: VirtualProcess): PeerTransport {
-    const life = process.life;
+    const incarnation = process.life;
     return {
       open: (receiver) => void this.receivers.set(process.name, { process, receiver }),
       send: ({ from, to, message }) => {
-        if (process.life !== life) return;
+        if (process.life !== incarnation) return;
         // A response uses the connection on which its request arrived.
-        const isAnswer = message.kind.endsWith('Response');
-        if (isAnswer && this.network.isRefused(to, from)) return;
-        if (!isAnswer && this.network.isRefused(from, to)) return this.suspect(from, to);
+        const isResponse = message.kind.endsWith('Response');
+        if (isResponse && this.network.isRefused(to, from)) return;
+        if (!isResponse && this.network.isRefused(from, to)) return this.suspect(from, to);
         // Heartbeats are left out, because they would drown out the other messages.
         if (!message.kind.startsWith('heartbeat'))
           this.network.world.note(() => `${from} → ${to} ${describeMessage(message)}`);
-        const heard = this.network.world.recorder?.send(from, to, describeRaftMessage(message));
+        const onReceived = this.network.world.recorder?.send(from, to, describeRaftMessage(message));
         const deliver = (): void => {
-          heard?.();
+          onReceived?.();
           this.receivers.get(to)?.receiver.message(from, message);
         };
         this.carry(process, to, deliver);
@@ -65,9 +65,9 @@ export class PeerLinks {
   /** After a connection has failed, `by` probes the peer's port as the real transport does. */
   private suspect(by: string, peer: string): void {
     const { network } = this;
-    const asking = this.receivers.get(by);
-    if (asking === undefined || !network.isRefused(by, peer)) return;
-    asking.process.after(refusalMs, () => asking.receiver.peerGone(peer as ReplicaId), `${peer} refuses`);
+    const prober = this.receivers.get(by);
+    if (prober === undefined || !network.isRefused(by, peer)) return;
+    prober.process.after(refusalMs, () => prober.receiver.peerGone(peer as ReplicaId), `${peer} refuses`);
   }
 
   private carry(from: VirtualProcess, to: string, deliver: () => void): void {

@@ -42,15 +42,15 @@ class Shrinking {
   }
 
   async execute(): Promise<void> {
-    await this.cutTail();
+    await this.trimTail();
     await this.dropFaults();
     await this.dropOrders();
     await this.dropFaults();
-    await this.cutTail();
+    await this.trimTail();
   }
 
   /** Removes the faults after the failure, which cannot have caused it, and shortens the fault period. */
-  private async cutTail(): Promise<void> {
+  private async trimTail(): Promise<void> {
     const { plan, outcome } = this;
     const faults = plan.faults.filter(({ atMs }) => atMs <= (outcome.failure?.atMs ?? Infinity));
     const lastMs = faults.at(-1)?.atMs ?? 0;

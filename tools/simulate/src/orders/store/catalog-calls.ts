@@ -45,8 +45,8 @@ export class CatalogCalls extends CatalogClient {
   override async openSession(term: number, options: CallOptions = {}): Promise<SessionResult> {
     const { store, from } = this;
     const serve = (catalog: Catalog) => catalog.openSession(term);
-    const says = `Open a session for term ${term}`;
-    const reply = await this.call({ what: 'POST /tills', says, term, serve }, options, {
+    const summary = `Open a session for term ${term}`;
+    const reply = await this.call({ what: 'POST /tills', says: summary, term, serve }, options, {
       before: 'session not opened',
     });
     if (reply.kind === 'till')
@@ -56,8 +56,8 @@ export class CatalogCalls extends CatalogClient {
 
   override sell(batch: SalesBatch, options: CallOptions = {}): Promise<SalesBatchResult> {
     const serve = (catalog: Catalog) => catalog.sell(batch);
-    const says = `Sale ${batch.first}: ${batch.orders.map(describeOrder).join(', ')}`;
-    const call = { what: 'POST /sales', says, term: batch.term, serve };
+    const summary = `Sale ${batch.first}: ${batch.orders.map(describeOrder).join(', ')}`;
+    const call = { what: 'POST /sales', says: summary, term: batch.term, serve };
     return this.call(call, options, { before: 'sale not sent', after: 'sale answer received' });
   }
 
@@ -67,10 +67,10 @@ export class CatalogCalls extends CatalogClient {
     { before, after }: { readonly before: ProtocolPoint; readonly after?: ProtocolPoint },
   ): Promise<T> {
     const { store, from } = this;
-    const { what, says, serve } = sent;
+    const { what, says: summary, serve } = sent;
     store.points.reach(before, from.name);
     store.sentToCatalog.push(sent);
-    const reply = await this.way.ask<T>({ what, says, deadlineMs, signal, serve });
+    const reply = await this.way.ask<T>({ what, says: summary, deadlineMs, signal, serve });
     if (after !== undefined) store.points.reach(after, from.name);
     return reply;
   }

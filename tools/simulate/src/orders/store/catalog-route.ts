@@ -65,10 +65,10 @@ export class CatalogRoute {
 
   async ask<T>(question: CatalogRequest<T>): Promise<T> {
     const { store, from, group } = this;
-    const { what, says, deadlineMs, signal, serve } = question;
+    const { what, says: summary, deadlineMs, signal, serve } = question;
     if (group === undefined) {
       const { catalog } = store;
-      const call = { from, to: catalog.process, what, says, deadlineMs, signal, serve: () => serve(catalog) };
+      const call = { from, to: catalog.process, what, says: summary, deadlineMs, signal, serve: () => serve(catalog) };
       return (await carry(store.network, call)) as T;
     }
     const [method, path] = what.split(' ') as [TransportCall['method'], string];

@@ -127,9 +127,9 @@ export class Catalog implements Service {
   begin(): void {
     const { store, process, name } = this;
     const machine = new WatchedStock(store.versionOf(process));
-    const life = process.life;
+    const incarnation = process.life;
     machine.onApplied = (entry, result) => {
-      if (process.life !== life) return;
+      if (process.life !== incarnation) return;
       if (entry.command.kind === 'sales') store.expectKnown(process, entry.command.orders);
       for (const { key, intent } of store.truth.stockApplied(entry, result, machine.ledger.list()))
         store.keyWatch.taken(key, intent);
@@ -160,7 +160,7 @@ export class Catalog implements Service {
         elected: (fence, signal) => this.run?.opening.open(fence, signal),
         deposed: () => this.run?.leadership.leave(),
         fatal: (error) => {
-          if (process.life === life) store.ends(this, `cannot go on: ${error.stack ?? error.message}`);
+          if (process.life === incarnation) store.ends(this, `cannot go on: ${error.stack ?? error.message}`);
         },
       },
       (hosted) => {
@@ -190,7 +190,7 @@ export class Catalog implements Service {
         };
       },
     ).catch((error: unknown) => {
-      if (process.life === life) store.ends(this, `does not start: ${String(error)}`);
+      if (process.life === incarnation) store.ends(this, `does not start: ${String(error)}`);
     });
     const restockAgain = (): void => {
       void this.restock();
@@ -310,9 +310,9 @@ export class Catalog implements Service {
   /** `POST /subscribers` and the heartbeats. */
   subscribers(call: HttpCall): HttpAnswer | Promise<HttpAnswer> {
     const nothing = { headers: {}, body: Buffer.from('{}') };
-    const answer = (): HttpAnswer => this.run?.subscribers(call) ?? { status: 503, ...nothing };
-    if (!this.store.hasStandBys) return answer();
-    return this.isConfirmed().then((isLeader) => (isLeader ? answer() : { status: 421, ...nothing }));
+    const response = (): HttpAnswer => this.run?.subscribers(call) ?? { status: 503, ...nothing };
+    if (!this.store.hasStandBys) return response();
+    return this.isConfirmed().then((isLeader) => (isLeader ? response() : { status: 421, ...nothing }));
   }
 
   status(): ReplicaStatus | undefined {
@@ -353,9 +353,10 @@ export class Catalog implements Service {
 
   /** Runs one restock round. */
   private async restock(): Promise<void> {
-    const { life } = this.process;
+    const { life: incarnation } = this.process;
     const round = await this.run?.restock.round(restockLevel);
-    if (round?.kind === 'restocked' && this.process.life === life) this.store.truth.restockAcknowledged(round.names);
+    if (round?.kind === 'restocked' && this.process.life === incarnation)
+      this.store.truth.restockAcknowledged(round.names);
     if (round?.kind !== 'failed') return;
     const { error } = round;
     if (!(error instanceof LeaderError || error instanceof PublisherOverloadedError))
@@ -389,7 +390,7 @@ export class Catalog implements Service {
         const frontend = store.frontends.find(({ name }) => name === subscriberId);
         if (frontend === undefined) throw new Error(`there is no subscriber ${subscriberId}`);
         const what = `${call.method} ${call.path}`;
-        const answer = await carry(store.network, {
+        const response = await carry(store.network, {
           from: process,
           to: frontend.process,
           what,
@@ -399,7 +400,7 @@ export class Catalog implements Service {
         const acknowledgements = (this.acknowledged.get(call.path) ?? 0) + 1;
         this.acknowledged.set(call.path, acknowledgements);
         store.points.reach(acknowledgements === 1 ? 'invalidation half done' : 'invalidation done', this.name);
-        return answer;
+        return response;
       },
       close: () => Promise.resolve(),
     };

@@ -66,7 +66,7 @@ export class Disk {
   /** Creates the log store for a new incarnation. */
   store(listener: DiskListener): LogStore {
     const { process, log } = this;
-    const { life } = process;
+    const { life: incarnation } = process;
     this.listener = listener;
     this.failure = undefined;
     return {
@@ -79,7 +79,7 @@ export class Disk {
         return { ...stored, storeId };
       },
       identify: () => log.identify(),
-      append: (batch) => (process.life === life ? this.append(batch) : new Promise<never>(() => undefined)),
+      append: (batch) => (process.life === incarnation ? this.append(batch) : new Promise<never>(() => undefined)),
       close: () => log.close(),
     };
   }
@@ -117,12 +117,12 @@ export class Disk {
   }
 
   private async append(batch: PersistBatch): Promise<void> {
-    if (this.failure !== undefined) throw this.refusal();
+    if (this.failure !== undefined) throw this.rejection();
     await this.log.append(batch);
     const { syncError } = this;
     if (syncError !== undefined) {
       this.fail(syncError);
-      throw this.refusal();
+      throw this.rejection();
     }
     const first = batch.entries[0]?.index ?? batch.truncateFrom;
     if (first !== undefined)
@@ -152,7 +152,7 @@ export class Disk {
     this.failure = error;
   }
 
-  private refusal(): StorageFailedError {
+  private rejection(): StorageFailedError {
     return new StorageFailedError('sync', this.process.name, { cause: new Error('EIO'), duringSync: true });
   }
 

@@ -122,9 +122,9 @@ export class Frontend implements Service {
     const { run, store, name } = this;
     if (run === undefined) return { kind: 'no_leader', detail: 'starting' };
     store.points.reach('order arrived at frontend', name);
-    const answered = this.expectResponse(order.key);
+    const onResponse = this.expectResponse(order.key);
     const { outcome } = await run.placeOrder.execute(order);
-    answered();
+    onResponse();
     if (outcome.kind === 'placed') store.points.reach('shopper answered', name);
     return outcome;
   }
@@ -134,7 +134,8 @@ export class Frontend implements Service {
     const { process, store, name } = this;
     let hasResponded = false;
     const check = (): void => {
-      if (!hasResponded) store.world.violate('Liveness', `${name} has not answered the order of ${key} by its deadline`);
+      if (!hasResponded)
+        store.world.violate('Liveness', `${name} has not answered the order of ${key} by its deadline`);
     };
     // Wait in two steps, because after a pause all overdue timers fire at the same moment.
     process.after(timing.orderDeadlineMs + responseSlackMs / 2, () => void process.after(responseSlackMs / 2, check));
@@ -151,20 +152,20 @@ export class Frontend implements Service {
   }
 
   private async load(way: CatalogRoute, product: string): ReturnType<Load<ProductSeen>> {
-    const answer = await way.ask({
+    const response = await way.ask({
       what: `GET /products/${product}`,
       deadlineMs: 400,
       serve: (catalog) => catalog.product(product),
     });
-    switch (answer.kind) {
+    switch (response.kind) {
       case 'stock': {
-        const { quantity, epoch, sequence } = answer.stock;
+        const { quantity, epoch, sequence } = response.stock;
         return { value: { quantity, sequence }, epoch, sequence };
       }
       case 'absent':
-        return { absent: true, epoch: answer.epoch, sequence: answer.sequence };
+        return { absent: true, epoch: response.epoch, sequence: response.sequence };
       case 'unavailable':
-        throw new Error(answer.detail);
+        throw new Error(response.detail);
     }
   }
 
@@ -177,7 +178,7 @@ export class Frontend implements Service {
         return {
           placeOrder: async (order) => {
             const { deadlineMs, signal } = order;
-            const answer = await carry(store.network, {
+            const response = await carry(store.network, {
               from: process,
               to: replica.process,
               what: 'POST /orders',
@@ -187,8 +188,8 @@ export class Frontend implements Service {
               signal,
               serve: () => replica.placeOrderHere(order),
             });
-            if (answer.kind === 'placed') store.points.reach('answer received', name);
-            return answer;
+            if (response.kind === 'placed') store.points.reach('answer received', name);
+            return response;
           },
           getOrder: (number, { deadlineMs = 1_000, signal } = {}) =>
             carry(store.network, {

@@ -24,14 +24,19 @@ export interface FoundGroup {
 /** Creates the package's real leader directory for one process, on the simulated network. */
 export function groupDirectory(store: Store, process: VirtualProcess, found: FoundGroup): LeaderDirectory {
   const { find, members, ...options } = found;
-  const ask = <T>(id: string, what: string, deadlineMs: number, serve: (member: QueriedMember) => T): Promise<T> => {
+  const request = <T>(
+    id: string,
+    what: string,
+    deadlineMs: number,
+    serve: (member: QueriedMember) => T,
+  ): Promise<T> => {
     const member = find(id);
     return carry(store.network, { from: process, to: member.process, what, deadlineMs, serve: () => serve(member) });
   };
   const calls: DirectoryPorts['calls'] = {
     status: async ({ id }, timeoutMs) => {
       try {
-        const status = await ask(id, 'GET /leader/status', timeoutMs, (member) => member.status());
+        const status = await request(id, 'GET /leader/status', timeoutMs, (member) => member.status());
         if (status === undefined) return { kind: 'silent', why: 'starting' };
         const { leader, leaderContactAgeMs, ...rest } = status;
         return {
@@ -45,7 +50,7 @@ export function groupDirectory(store: Store, process: VirtualProcess, found: Fou
     },
     nominate: async ({ id }, nomination, timeoutMs) => {
       try {
-        const why = await ask(id, 'POST /leader/nominations', timeoutMs, (member) => member.nominated(nomination));
+        const why = await request(id, 'POST /leader/nominations', timeoutMs, (member) => member.nominated(nomination));
         return why === undefined ? { kind: 'accepted' } : { kind: 'refused', why };
       } catch (error) {
         return { kind: 'failed', why: (error as Error).message };

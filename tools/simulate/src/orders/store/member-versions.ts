@@ -6,7 +6,7 @@ import type { Store } from './store.js';
 
 /** Creates the tracker of a member's log version, which queries the other members over the simulated network. */
 export function logVersionOf(store: Store, from: VirtualProcess, { group, log }: Hosted): LogVersion {
-  const ask = async (id: string): Promise<{ readonly id: string; readonly commands: number | undefined }> => {
+  const request = async (id: string): Promise<{ readonly id: string; readonly commands: number | undefined }> => {
     const { process: to } = store.service(id);
     const call = { from, to, what: 'GET /leader/status', deadlineMs: 300, serve: () => store.versionOf(to) };
     return { id, commands: await carry(store.network, call).catch(() => undefined) };
@@ -17,6 +17,6 @@ export function logVersionOf(store: Store, from: VirtualProcess, { group, log }:
       return group.commandsNeeded;
     },
     commandsOfOthers: () =>
-      Promise.all((group.replica?.status?.members ?? []).flatMap(({ id }) => (id === from.name ? [] : ask(id)))),
+      Promise.all((group.replica?.status?.members ?? []).flatMap(({ id }) => (id === from.name ? [] : request(id)))),
   });
 }

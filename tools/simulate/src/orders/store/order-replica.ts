@@ -135,11 +135,11 @@ export class OrderReplica implements Service {
   begin(): void {
     const { store, process, name } = this;
     const machine = new WatchedLedger(store.options.keys.retentionMs, store.versionOf(process));
-    const life = process.life;
+    const incarnation = process.life;
     const isLeader = (): boolean =>
       this.run?.service.leadership.isServing === true || this.run?.twoRounds !== undefined;
     machine.onApplied = (entry, result) => {
-      if (process.life !== life) return;
+      if (process.life !== incarnation) return;
       const { ledger } = machine;
       if (entry.command.kind === 'sales') store.expectKnown(process, entry.command.sales);
       if (store.truth.orderApplied(name, entry, { result, hash: ledger.hash }))
@@ -164,7 +164,7 @@ export class OrderReplica implements Service {
         elected: (fence) => this.elected(fence),
         deposed: () => this.deposed(),
         fatal: (error) => {
-          if (process.life !== life) return;
+          if (process.life !== incarnation) return;
           if (error.name === 'LaterCommandError' && store.isEarlier(process)) return store.upgrade(name);
           store.ends(this, `cannot go on: ${error.stack ?? error.message}`);
         },
@@ -191,10 +191,10 @@ export class OrderReplica implements Service {
         this.leadership.watch(hosted.election);
       },
     ).catch((error: unknown) => {
-      if (process.life === life) store.ends(this, `does not start: ${String(error)}`);
+      if (process.life === incarnation) store.ends(this, `does not start: ${String(error)}`);
     });
     machine.changes$.subscribe((change) => {
-      if (process.life !== life) return;
+      if (process.life !== incarnation) return;
       if (change.kind === 'restored' && this.state?.role !== 'stopped') store.count('snapshot installed');
       if (change.kind === 'settled') store.truth.orderSettled(name, change.intent, change.settlement);
       if (isLeader() && change.kind === 'settled')

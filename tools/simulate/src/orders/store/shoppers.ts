@@ -78,7 +78,7 @@ export class Shoppers {
     this.records.push(record);
     const isDouble = this.random.chance(0.15);
     if (isDouble) record.nothingPlaced = false;
-    await Promise.all([this.ask(record, impatience), ...(isDouble ? [this.ask(record, impatience)] : [])]);
+    await Promise.all([this.request(record, impatience), ...(isDouble ? [this.request(record, impatience)] : [])]);
     return record;
   }
 
@@ -86,8 +86,8 @@ export class Shoppers {
     this.reads += 1;
     const mark = this.freshness.begin(name);
     try {
-      const answer = await this.call(frontend, `GET /products/${name}`, () => frontend.read(name));
-      if (answer.kind === 'product') this.freshness.end(mark, answer.seen, frontend.name);
+      const response = await this.call(frontend, `GET /products/${name}`, () => frontend.read(name));
+      if (response.kind === 'product') this.freshness.end(mark, response.seen, frontend.name);
     } catch (error) {
       noticed(error);
     }
@@ -95,8 +95,8 @@ export class Shoppers {
 
   /** Reads back every acknowledged order and compares it with the shopper's record. */
   async verify(): Promise<void> {
-    for (const { wish, told } of this.records) {
-      if (told?.kind === 'placed') await this.compare(wish, told.number);
+    for (const { wish, told: response } of this.records) {
+      if (response?.kind === 'placed') await this.compare(wish, response.number);
     }
   }
 
@@ -139,7 +139,7 @@ export class Shoppers {
   }
 
   /** Retries with the same key, at any frontend, until there is a definite response. */
-  private async ask(record: OrderRecord, impatience: number): Promise<void> {
+  private async request(record: OrderRecord, impatience: number): Promise<void> {
     const { wish } = record;
     const until = this.store.world.now + this.store.options.keys.clientLifeMs - lateMsMax;
     for (;;) {
@@ -148,11 +148,11 @@ export class Shoppers {
         const outcome = await this.call(frontend, 'POST /orders', () => frontend.placeOrder(wish));
         if (outcome.kind === 'placed') {
           const { orderNumber: number, cost } = outcome;
-          this.hear(record, { kind: 'placed', number });
+          this.receive(record, { kind: 'placed', number });
           return checkCost(this.store, `the response to ${wish.key}`, { number, cost });
         }
         if (outcome.kind === 'insufficient_stock' || outcome.kind === 'unknown_product')
-          return this.hear(record, { kind: 'refused', why: outcome.kind });
+          return this.receive(record, { kind: 'refused', why: outcome.kind });
         if (outcome.kind === 'key_reused' || outcome.kind === 'invalid')
           return this.store.world.violate('Known Answers', `${wish.key} is answered with ${outcome.kind}`);
         this.unanswered += 1;
@@ -178,16 +178,19 @@ export class Shoppers {
   }
 
   /** Checks that a response which guarantees that nothing was placed is true when it arrives. */
-  private expectNothing({ wish, nothingPlaced }: OrderRecord, answer: string): void {
+  private expectNothing({ wish, nothingPlaced }: OrderRecord, response: string): void {
     const intent = this.store.truth.intentOfKey.get(wish.key);
     if (nothingPlaced && intent !== undefined)
-      this.store.world.violate('Nothing Placed', `${wish.key} is answered with ${answer}, and it has intent ${intent}`);
+      this.store.world.violate(
+        'Nothing Placed',
+        `${wish.key} is answered with ${response}, and it has intent ${intent}`,
+      );
   }
 
   /** Checks that a lookup never reports an acknowledged order as missing, regardless of faults. */
-  private async lookUp({ told }: OrderRecord): Promise<void> {
-    if (told?.kind !== 'placed') return;
-    const { number } = told;
+  private async lookUp({ told: response }: OrderRecord): Promise<void> {
+    if (response?.kind !== 'placed') return;
+    const { number } = response;
     const frontend = this.random.pick(this.store.frontends);
     const found = await this.call(frontend, `GET /orders/${number}`, () => frontend.findOrder(number)).catch(noticed);
     if (found?.kind === 'absent')
@@ -197,17 +200,17 @@ export class Shoppers {
       );
   }
 
-  private hear(record: OrderRecord, told: FinalResponse): void {
+  private receive(record: OrderRecord, response: FinalResponse): void {
     const { wish } = record;
-    this.store.world.trace(`${wish.key} told ${JSON.stringify(told)}`);
-    if (record.told !== undefined && JSON.stringify(record.told) !== JSON.stringify(told)) {
+    this.store.world.trace(`${wish.key} told ${JSON.stringify(response)}`);
+    if (record.told !== undefined && JSON.stringify(record.told) !== JSON.stringify(response)) {
       this.store.world.violate(
         'Same Outcome',
-        `${wish.key} is told ${JSON.stringify(told)}, before ${JSON.stringify(record.told)}`,
+        `${wish.key} is told ${JSON.stringify(response)}, before ${JSON.stringify(record.told)}`,
       );
     }
-    record.told = told;
-    if (told.kind === 'placed') this.freshness.acknowledged(wish);
+    record.told = response;
+    if (response.kind === 'placed') this.freshness.acknowledged(wish);
     else if (this.settled(wish.key) !== 'refused')
       this.store.world.violate(
         'Known Answers',

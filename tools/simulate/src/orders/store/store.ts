@@ -137,9 +137,9 @@ export class Store {
   }
 
   /** Whether a process runs the previous release. */
-  isEarlier({ name, life }: VirtualProcess): boolean {
+  isEarlier({ name, life: incarnation }: VirtualProcess): boolean {
     const { earlier, upgradedByRestart } = this.options.releases ?? { earlier: [], upgradedByRestart: false };
-    return earlier.includes(name) && !(upgradedByRestart && life > 1) && !this.upgraded.has(name);
+    return earlier.includes(name) && !(upgradedByRestart && incarnation > 1) && !this.upgraded.has(name);
   }
 
   /** The newest log version that a process supports. */

@@ -38,13 +38,13 @@ export class LastWriteWinsStore {
     this.gossip(copies, nowMs);
     const replica = this.anyReplica();
     const current = copies.versions[replica];
-    const { next, answer } = applyRequest(current?.value, request);
-    if (answer['type'] === 'write_ok' || answer['type'] === 'cas_ok') {
+    const { next, answer: response } = applyRequest(current?.value, request);
+    if (response['type'] === 'write_ok' || response['type'] === 'cas_ok') {
       // The random fraction prevents ties, which would keep replicas from converging.
       const earliest = Math.max(nowMs + (this.skewsMs[replica] ?? 0), current?.timestamp ?? 0);
       copies.versions[replica] = { value: next, timestamp: earliest + this.prng.between(0.001, 0.002) };
     }
-    return answer;
+    return response;
   }
 
   /** Gossip is simulated on access: one exchange per request, plus those that were due since the previous request. */

@@ -31,12 +31,12 @@ export class SequentialStore {
       return attempt.answer;
     }
     const value = this.values.get(key);
-    const { next, answer } = applyRequest(value, request);
+    const { next, answer: response } = applyRequest(value, request);
     this.version += 1;
     this.values.set(key, next);
     if (this.replaced.push({ version: this.version, key, value }) > lagMax) this.replaced.shift();
     this.observed.set(caller, this.version);
-    return answer;
+    return response;
   }
 
   private valueAt(key: string, version: number): unknown {

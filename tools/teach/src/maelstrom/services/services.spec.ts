@@ -3,9 +3,9 @@ import { Prng } from '@quorumkit/raft/testing';
 import { packetOf, type Body } from '../packet.js';
 import { Services } from './services.js';
 
-type Ask = (from: string, body: Body, nowMs?: number) => Body;
+type SendRequest = (from: string, body: Body, nowMs?: number) => Body;
 
-function open(to: string, seed = 1): Ask {
+function open(to: string, seed = 1): SendRequest {
   const services = new Services(new Prng(seed));
   return (from, body, nowMs = 0) => services.serve(packetOf({ from, to }, { key: 'x', ...body }), nowMs).body;
 }
@@ -16,61 +16,61 @@ const write = (value: unknown): Body => ({ type: 'write', value });
 const cas = (from: unknown, to: unknown): Body => ({ type: 'cas', from, to });
 
 /** The distinct results of a script over all seeds. */
-function resultsOf(service: string, script: (ask: Ask) => unknown): Set<unknown> {
+function resultsOf(service: string, script: (request: SendRequest) => unknown): Set<unknown> {
   return new Set(seeds.map((seed) => script(open(service, seed))));
 }
 
 describe('lin-kv', () => {
   it('creates a missing key on cas only on request, and never on read', () => {
-    const ask = open('lin-kv');
+    const request = open('lin-kv');
 
-    expect(ask('n0', cas(0, 1))['code']).toBe(20);
-    expect(ask('n0', { ...read, create_if_not_exists: true })['code']).toBe(20);
-    expect(ask('n0', { ...cas(0, 1), create_if_not_exists: true })['type']).toBe('cas_ok');
-    expect(ask('n1', { ...cas(0, 2), create_if_not_exists: true })['code']).toBe(22);
+    expect(request('n0', cas(0, 1))['code']).toBe(20);
+    expect(request('n0', { ...read, create_if_not_exists: true })['code']).toBe(20);
+    expect(request('n0', { ...cas(0, 1), create_if_not_exists: true })['type']).toBe('cas_ok');
+    expect(request('n1', { ...cas(0, 2), create_if_not_exists: true })['code']).toBe(22);
   });
 
   it('ignores the order of fields in a key, and distinguishes 1 from "1"', () => {
-    const ask = open('lin-kv');
+    const request = open('lin-kv');
 
-    ask('n0', { ...write(5), key: { a: 1, b: 2 } });
+    request('n0', { ...write(5), key: { a: 1, b: 2 } });
 
-    expect(ask('n1', { ...read, key: { b: 2, a: 1 } })['value']).toBe(5);
-    expect(ask('n1', { ...read, key: { b: 2, a: '1' } })['code']).toBe(20);
+    expect(request('n1', { ...read, key: { b: 2, a: 1 } })['value']).toBe(5);
+    expect(request('n1', { ...read, key: { b: 2, a: '1' } })['code']).toBe(20);
   });
 
   it('does not round 64-bit integers', () => {
     const services = new Services(new Prng(1));
-    const ask = (fields: string): string => {
+    const request = (fields: string): string => {
       const line = `{"body":{"key":1,"msg_id":9007199254740993,${fields}}}`;
       return services.serve({ from: 'n0', src: 'n0', to: 'lin-kv', body: {}, line }, 0).line;
     };
     const value = '[1700000000000000001,"1700000000000000001",0.1234567890123456]';
 
-    ask(`"type":"write","value":${value}`);
+    request(`"type":"write","value":${value}`);
 
-    expect(ask('"type":"read"')).toContain(`"value":${value},"in_reply_to":9007199254740993`);
-    expect(ask(`"type":"cas","from":${value.replace('01,', '02,')},"to":1`)).toContain('"code":22');
+    expect(request('"type":"read"')).toContain(`"value":${value},"in_reply_to":9007199254740993`);
+    expect(request(`"type":"cas","from":${value.replace('01,', '02,')},"to":1`)).toContain('"code":22');
   });
 });
 
 describe('seq-kv', () => {
   it('serves past states to another node', () => {
-    const values = resultsOf('seq-kv', (ask) => {
-      for (const value of [1, 2]) ask('n0', write(value));
-      return ask('n1', read)['value'];
+    const values = resultsOf('seq-kv', (request) => {
+      for (const value of [1, 2]) request('n0', write(value));
+      return request('n1', read)['value'];
     });
 
     expect(values).toEqual(new Set([undefined, 1, 2]));
   });
 
   it('may order a write in the past, where it changes nothing', () => {
-    const values = resultsOf('seq-kv', (ask) => {
-      ask('n0', write(1));
-      if (ask('n1', cas(1, 2))['type'] !== 'cas_ok') return 1;
-      ask('n0', write(1));
-      ask('n1', { ...write(1), key: 'barrier' });
-      return ask('n1', read)['value'];
+    const values = resultsOf('seq-kv', (request) => {
+      request('n0', write(1));
+      if (request('n1', cas(1, 2))['type'] !== 'cas_ok') return 1;
+      request('n0', write(1));
+      request('n1', { ...write(1), key: 'barrier' });
+      return request('n1', read)['value'];
     });
 
     expect(values).toEqual(new Set([1, 2]));
@@ -78,11 +78,12 @@ describe('seq-kv', () => {
 
   it('never takes a node back in time, across keys too, and lets it catch up', () => {
     for (const seed of seeds) {
-      const ask = open('seq-kv', seed);
-      for (let value = 1; value <= 20; value += 1) for (const key of ['x', 'y']) ask('n0', { ...write(value), key });
+      const request = open('seq-kv', seed);
+      for (let value = 1; value <= 20; value += 1)
+        for (const key of ['x', 'y']) request('n0', { ...write(value), key });
 
       const seen = seeds.map((turn) => {
-        const value = Number(ask('n1', { ...read, key: turn % 2 === 0 ? 'y' : 'x' })['value']);
+        const value = Number(request('n1', { ...read, key: turn % 2 === 0 ? 'y' : 'x' })['value']);
         return turn % 2 === 0 ? [2 * value, 2 * value + 1] : [2 * value - 1, 2 * value];
       });
 
@@ -90,15 +91,15 @@ describe('seq-kv', () => {
         expect(last).toBeGreaterThanOrEqual(floor);
         return Math.max(floor, first);
       }, 0);
-      expect(ask('n1', read)['value']).toBe(20);
+      expect(request('n1', read)['value']).toBe(20);
     }
   });
 
   it('lets a node read its own write, and only one of two equal cas requests succeed', () => {
-    const results = resultsOf('seq-kv', (ask) => {
-      ask('n0', write(1));
-      ask('n1', { ...write(1), key: 'barrier' });
-      return [ask('n0', cas(1, 2))['type'], ask('n1', cas(1, 3))['code'], ask('n0', read)['value']].join();
+    const results = resultsOf('seq-kv', (request) => {
+      request('n0', write(1));
+      request('n1', { ...write(1), key: 'barrier' });
+      return [request('n0', cas(1, 2))['type'], request('n1', cas(1, 3))['code'], request('n0', read)['value']].join();
     });
 
     expect(results).toEqual(new Set(['cas_ok,22,2']));
@@ -107,28 +108,28 @@ describe('seq-kv', () => {
 
 describe('lww-kv', () => {
   it("may miss the caller's own write", () => {
-    const values = resultsOf('lww-kv', (ask) => {
-      ask('n0', write(1));
-      return ask('n0', read)['value'];
+    const values = resultsOf('lww-kv', (request) => {
+      request('n0', write(1));
+      return request('n0', read)['value'];
     });
 
     expect(values).toEqual(new Set([undefined, 1]));
   });
 
   it('may let two equal cas requests succeed', () => {
-    const results = resultsOf('lww-kv', (ask) => {
-      ask('n0', write(1));
-      return [ask('n0', cas(1, 2), 9000)['type'], ask('n1', cas(1, 3), 9000)['type']].join();
+    const results = resultsOf('lww-kv', (request) => {
+      request('n0', write(1));
+      return [request('n0', cas(1, 2), 9000)['type'], request('n1', cas(1, 3), 9000)['type']].join();
     });
 
     expect(results).toContain('cas_ok,cas_ok');
   });
 
   it('converges on one of two close writes, not always the later one', () => {
-    const results = resultsOf('lww-kv', (ask) => {
-      ask('n0', write(1), 0);
-      ask('n0', write(2), 1);
-      return [...new Set(seeds.map(() => ask('n1', read, 9000)['value']))].join();
+    const results = resultsOf('lww-kv', (request) => {
+      request('n0', write(1), 0);
+      request('n0', write(2), 1);
+      return [...new Set(seeds.map(() => request('n1', read, 9000)['value']))].join();
     });
 
     expect(results).toEqual(new Set(['1', '2']));
@@ -136,8 +137,8 @@ describe('lww-kv', () => {
 });
 
 it('lin-tso returns increasing timestamps to all nodes, and rejects other requests', () => {
-  const ask = open('lin-tso');
+  const request = open('lin-tso');
 
-  expect(['n0', 'n1', 'n0'].map((node) => ask(node, { type: 'ts' })['ts'])).toEqual([0, 1, 2]);
-  expect(ask('n0', read)['code']).toBe(10);
+  expect(['n0', 'n1', 'n0'].map((node) => request(node, { type: 'ts' })['ts'])).toEqual([0, 1, 2]);
+  expect(request('n0', read)['code']).toBe(10);
 });

@@ -39,8 +39,8 @@ export class Services {
       return { type: 'error', code: notSupported, text: 'only ts is supported' };
     }
     const key = identityOf(request['key']);
-    const { next, answer } = applyRequest(this.linearizable.get(key), request);
+    const { next, answer: response } = applyRequest(this.linearizable.get(key), request);
     this.linearizable.set(key, next);
-    return answer;
+    return response;
   }
 }

@@ -8,7 +8,8 @@ import { describePaperMessage } from './describe-paper-message.js';
  */
 export function checkAccurate(id: string, message: Message, node: RaftNode): void {
   const problem = problemOf(message, node);
-  if (problem !== undefined) broken('Accurate Messages', `${id} sends ${describePaperMessage(message).text}, but ${problem}`);
+  if (problem !== undefined)
+    broken('Accurate Messages', `${id} sends ${describePaperMessage(message).text}, but ${problem}`);
 }
 
 function problemOf(message: Message, { currentTerm, role, log, commitIndex }: RaftNode): string | undefined {

@@ -200,20 +200,20 @@ export class StudentCore implements SimulatedCore {
     const differs = saved.log.findIndex(
       ({ term, command }, at) => term !== log[at]?.term || command !== log[at].command,
     );
-    const kept = differs === -1 ? saved.log.length : differs;
-    if (differs === -1 && kept === log.length && currentTerm === saved.currentTerm && votedFor === saved.votedFor)
+    const retained = differs === -1 ? saved.log.length : differs;
+    if (differs === -1 && retained === log.length && currentTerm === saved.currentTerm && votedFor === saved.votedFor)
       return;
     this.spend('a save', 0);
-    const entries = this.entries(log, { after: kept, through: log.length });
+    const entries = this.entries(log, { after: retained, through: log.length });
     this.actions.push({
       sequence: (this.sequence += 1),
       hardState: { term: toTerm(currentTerm), votedFor: (votedFor ?? undefined) as ReplicaId | undefined },
-      truncateFrom: differs === -1 ? undefined : toLogIndex(kept + 1),
+      truncateFrom: differs === -1 ? undefined : toLogIndex(retained + 1),
       entries,
       snapshot: undefined,
     });
     Object.assign(saved, { currentTerm, votedFor });
-    saved.log.length = kept;
+    saved.log.length = retained;
     for (const entry of entries) saved.log.push(this.translation.fromCoreEntry(entry));
   }
 
@@ -244,8 +244,8 @@ export class StudentCore implements SimulatedCore {
     const role = isElected && this.isBlocked ? 'candidate' : node.role;
     // Taken literally, figure 2 lets a late request lower commitIndex. That is harmless.
     const commitIndex = toLogIndex(Math.max(before.commitIndex, this.isBlocked ? 0 : node.commitIndex));
-    const kept = persist?.truncateFrom === undefined ? before.lastLogIndex : persist.truncateFrom - 1;
-    const lastLogIndex = toLogIndex(kept + (persist?.entries.length ?? 0));
+    const retained = persist?.truncateFrom === undefined ? before.lastLogIndex : persist.truncateFrom - 1;
+    const lastLogIndex = toLogIndex(retained + (persist?.entries.length ?? 0));
     if (role === 'leader') this.leader = { id: before.id, term };
     this.visible = {
       ...before,

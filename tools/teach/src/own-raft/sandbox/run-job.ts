@@ -105,7 +105,8 @@ function runSchedule(program: GuardedProgram, { stage, plan }: Schedule, recorde
           if (core !== undefined) progress.observe(id, core.node, cluster.clock.now);
         },
       });
-      if (recorder) recordCluster(cluster, recorder, (message) => describePaperMessage(translation.fromCoreMessage(message)));
+      if (recorder)
+        recordCluster(cluster, recorder, (message) => describePaperMessage(translation.fromCoreMessage(message)));
     },
   });
   const { failure, report } = outcome;

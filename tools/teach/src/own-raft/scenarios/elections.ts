@@ -2,7 +2,7 @@ import type { Group } from './group.js';
 import { electionTimeoutMs, heartbeatMs, tickMs } from './machine.js';
 import {
   appendRequest,
-  ask,
+  requestVote,
   awaitLeadership,
   campaign,
   elect,
@@ -91,8 +91,8 @@ export const elections: readonly Scenario[] = [
       group.startEmpty(3);
       for (const id of ['r1', 'r2']) campaign(group, id);
       vote(group, 'r1', 'r3');
-      group.expect(!isGrant(ask(group, 'r2', 'r3')), 'r3 votes for both r1 and r2 in term 1');
-      group.expect(!isGrant(ask(group, 'r1', 'r2')), 'r2 is a candidate in term 1, and also votes for r1');
+      group.expect(!isGrant(requestVote(group, 'r2', 'r3')), 'r3 votes for both r1 and r2 in term 1');
+      group.expect(!isGrant(requestVote(group, 'r1', 'r2')), 'r2 is a candidate in term 1, and also votes for r1');
     },
   },
   {
@@ -105,7 +105,10 @@ export const elections: readonly Scenario[] = [
       vote(group, 'r1', 'r3');
       for (const _term of [1, 2]) campaign(group, 'r2');
       for (const voter of ['r3', 'r1'])
-        group.expect(isGrant(ask(group, 'r2', voter)), `${voter} voted in term 1, and so denies r2 its vote in term 2`);
+        group.expect(
+          isGrant(requestVote(group, 'r2', voter)),
+          `${voter} voted in term 1, and so denies r2 its vote in term 2`,
+        );
     },
   },
   {
@@ -130,7 +133,7 @@ export const elections: readonly Scenario[] = [
     run(group) {
       group.startEmpty(5);
       for (const id of ['r1', 'r2']) campaign(group, id);
-      const [granted, denied] = [vote(group, 'r1', 'r3'), ask(group, 'r1', 'r2')];
+      const [granted, denied] = [vote(group, 'r1', 'r3'), requestVote(group, 'r1', 'r2')];
       for (const reply of [granted, granted, denied]) if (reply !== undefined) group.deliver(reply);
       group.expect(group.node('r1').role !== 'leader', 'r1 becomes the leader with the votes of only r1 and r3');
     },
@@ -237,7 +240,7 @@ export const elections: readonly Scenario[] = [
       for (const voter of ['r4', 'r2']) {
         group.request(appendRequest(group, 'r1', voter));
         group.expect(
-          !isGrant(ask(group, 'r3', voter)),
+          !isGrant(requestVote(group, 'r3', voter)),
           `${voter} votes a second time in term 1 after it has heard from the leader`,
         );
       }
@@ -260,7 +263,7 @@ export const elections: readonly Scenario[] = [
 
       group.start([1], [], []);
       for (const id of ['r1', 'r2', 'r2']) campaign(group, id);
-      ask(group, 'r2', 'r1');
+      requestVote(group, 'r2', 'r1');
       const node = group.node('r1');
       group.expect(
         node.role === 'follower' && node.currentTerm === 3,
@@ -310,7 +313,9 @@ export const elections: readonly Scenario[] = [
         if (kind === 'RequestVoteReply') campaign(group, 'r1');
         else elect(group, 'r1', 'r3');
         const reply =
-          kind === 'RequestVoteReply' ? ask(group, 'r1', 'r2') : group.request(appendRequest(group, 'r1', 'r2'));
+          kind === 'RequestVoteReply'
+            ? requestVote(group, 'r1', 'r2')
+            : group.request(appendRequest(group, 'r1', 'r2'));
         if (reply?.message.term !== 2) return group.blocked(`r2 sends no ${kind} with its term 2`);
         group.deliver(reply);
         const { role, currentTerm } = group.node('r1');

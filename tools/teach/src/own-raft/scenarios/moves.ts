@@ -24,7 +24,7 @@ export function voteRequest(group: Group, candidate: string, voter: string): Sen
 }
 
 /** Returns the voter's reply without delivering it. */
-export function ask(group: Group, candidate: string, voter: string): Sent<RequestVoteReply> | undefined {
+export function requestVote(group: Group, candidate: string, voter: string): Sent<RequestVoteReply> | undefined {
   return group.request(voteRequest(group, candidate, voter));
 }
 
@@ -34,7 +34,7 @@ export function isGrant(reply: Sent<RequestVoteReply> | undefined): reply is Sen
 
 /** Returns the vote without delivering it. */
 export function vote(group: Group, candidate: string, voter: string): Sent<RequestVoteReply> {
-  const reply = ask(group, candidate, voter);
+  const reply = requestVote(group, candidate, voter);
   return isGrant(reply) ? reply : group.blocked(`${voter} does not vote for ${candidate}`);
 }
 

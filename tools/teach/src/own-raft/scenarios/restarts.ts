@@ -1,7 +1,7 @@
 import { entriesText } from '../adapter/describe-paper-message.js';
 import {
   appendRequest,
-  ask,
+  requestVote,
   campaign,
   commits,
   elect,
@@ -25,7 +25,7 @@ export const restarts: readonly Scenario[] = [
       for (const id of ['r3', 'r1']) {
         group.restart(id);
         group.expect(
-          !isGrant(ask(group, 'r2', id)),
+          !isGrant(requestVote(group, 'r2', id)),
           `${id} voted for r1 in term 1, and after a restart votes for r2 in the same term`,
         );
       }

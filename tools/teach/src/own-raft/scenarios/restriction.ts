@@ -1,6 +1,6 @@
 import { entriesText } from '../adapter/describe-paper-message.js';
 import type { Group } from './group.js';
-import { ask, campaign, isGrant } from './moves.js';
+import { requestVote, campaign, isGrant } from './moves.js';
 import type { Scenario } from './scenario.js';
 
 type Logs = readonly [candidate: readonly number[], voter: readonly number[]];
@@ -11,7 +11,7 @@ function expectVotes(group: Group, isExpected: boolean, cases: readonly Logs[]):
     campaign(group, 'r1');
     const [theirs, own] = ['r1', 'r2'].map((id) => entriesText(group.node(id).log));
     group.expect(
-      isGrant(ask(group, 'r1', 'r2')) === isExpected,
+      isGrant(requestVote(group, 'r1', 'r2')) === isExpected,
       `r2, with the log ${own}, ${isExpected ? 'denies its vote to' : 'votes for'} r1, whose log ${theirs} is ${isExpected ? 'more' : 'less'} up to date`,
     );
   }
