@@ -1,7 +1,7 @@
 import { describe, expect, it, jest } from '@jest/globals';
 import { NestFactory } from '@nestjs/core';
-import { protocolPoints } from '../store/protocol-points.js';
-import { allDirectedRuns, directedFaults, runAtPoint } from './run-at-point.js';
+import { protocolPoints } from '@toystore/simulate/orders/store/protocol-points';
+import { allDirectedRuns, directedFaults, runAtPoint } from '@toystore/simulate/orders/directed/run-at-point';
 
 const pairs = protocolPoints.length * directedFaults.length;
 

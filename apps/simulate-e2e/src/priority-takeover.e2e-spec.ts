@@ -1,10 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
-import { generateWishes, takeoverStableMs } from './schedule/generate-order-plan.js';
-import { keysOfADay } from './schedule/order-plan.js';
-import type { OrderReport } from './schedule/plan-outcome.js';
-import { runOrderPlan } from './schedule/run-order-plan.js';
-import { calmGroup } from './store/group-tuning.js';
-import { Prng } from '../world/prng.js';
+import { generateWishes, takeoverStableMs } from '@toystore/simulate/orders/schedule/generate-order-plan';
+import { keysOfADay } from '@toystore/simulate/orders/schedule/order-plan';
+import type { OrderReport } from '@toystore/simulate/orders/schedule/plan-outcome';
+import { runOrderPlan } from '@toystore/simulate/orders/schedule/run-order-plan';
+import { calmGroup } from '@toystore/simulate/orders/store/group-tuning';
+import { Prng } from '@toystore/simulate/world/prng';
 
 const seeds = Array.from({ length: 6 }, (_, offset) => offset + 1);
 

@@ -1,16 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
-import { generateOrderPlan } from './schedule/generate-order-plan.js';
-import { runOrderPlan } from './schedule/run-order-plan.js';
-import { runTool } from '../testing/run-tool.js';
+import { generateOrderPlan } from '@toystore/simulate/orders/schedule/generate-order-plan';
+import { runOrderPlan } from '@toystore/simulate/orders/schedule/run-order-plan';
 
-// apps/simulate-e2e runs hundreds of schedules of every variant, and the faults at named points.
 describe('random schedules', () => {
-  it('uphold every guarantee for the first 20 seeds', async () => {
-    const { exitCode, errorOutput } = await runTool(['orders', '--schedules', '20']);
-
-    expect({ exitCode, errorOutput }).toEqual({ exitCode: 0, errorOutput: '' });
-  });
-
   it.each(['bare', 'module'] as const)('are deterministic for a given seed (%s)', async (host) => {
     for (const seed of [3, 17]) {
       const plan = generateOrderPlan(seed, host);
