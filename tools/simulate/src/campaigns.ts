@@ -1,26 +1,21 @@
 import { cacheMutants } from './cache/cache-mutants.js';
 import { moduleMutants } from './cache/modules/module-mutants.js';
-import { cachePromises, modulePromises } from './cache/promises.js';
+import { cacheGuarantees, moduleGuarantees } from './cache/guarantees.js';
 import type { Campaign, Simulation } from './campaign/campaign.js';
 import { unknown } from './command-line/choices.js';
 import { instanceMutants } from './instances/mutants.js';
-import { instancePromises } from './instances/promises.js';
+import { instanceGuarantees } from './instances/guarantees.js';
 import { jobMutants } from './jobs/job-mutants.js';
-import { jobPromises } from './jobs/promises.js';
+import { jobGuarantees } from './jobs/guarantees.js';
 import { requestMutants } from './jobs/request-mutants.js';
-import { knownLeaderBugs, knownOrderBugs, knownRaftBugs } from './known-bugs/subjects.js';
 import { leaderMutants } from './leader/mutants/leader-mutants.js';
-import { leaderPromises } from './leader/promises.js';
-import { coherenceMutants } from './live/coherence/coherence-mutants.js';
-import { livePromises, storedPromises } from './live/promises.js';
+import { leaderGuarantees } from './leader/guarantees.js';
 import { orderRules } from './orders/checks/order-rule.js';
 import { orderMutants } from './orders/mutants/order-mutants.js';
 import { raftMutants } from './raft/mutants/raft-mutants.js';
-import { maelstromPromises } from './maelstrom/promises.js';
-import { ownRaftPromises } from './own-raft/promises.js';
-import { raftPromises } from './raft/promises.js';
+import { raftGuarantees } from './raft/guarantees.js';
 
-/** Every way in which the code is put under faults. A new campaign is a new entry: see docs/testing.md. */
+/** The campaigns of this project. docs/testing.md explains how to add one. */
 export const campaigns: readonly Campaign[] = [
   {
     name: 'raft',
@@ -29,9 +24,8 @@ export const campaigns: readonly Campaign[] = [
     world: 'virtual',
     faults: 'crashes, partitions, lost and delayed messages, faulty disks and clocks, new members',
     shoppers: 'clients that append and read',
-    promises: raftPromises,
+    guarantees: raftGuarantees,
     mutants: raftMutants,
-    knownBugs: knownRaftBugs,
     simulation: async () => (await import('./raft/simulation.js')).simulation,
   },
   {
@@ -40,11 +34,10 @@ export const campaigns: readonly Campaign[] = [
     world: 'live',
     faults: 'torn writes, failed syncs, full disks, lost folders, wrong clocks',
     shoppers: 'the callers in each spec',
-    promises: leaderPromises,
+    guarantees: leaderGuarantees,
     mutants: leaderMutants,
-    knownBugs: knownLeaderBugs,
     command: async (command) => (await import('./leader/run-specs.js')).defineLeader(command),
-    hunt: async (mutant) => (await import('./leader/run-specs.js')).huntWithSpecs(mutant),
+    runMutant: async (mutant) => (await import('./leader/run-specs.js')).runMutantSpecs(mutant),
     control: async (mutants) => (await import('./leader/run-specs.js')).passesUnchanged(mutants),
   },
   {
@@ -53,7 +46,7 @@ export const campaigns: readonly Campaign[] = [
     world: 'virtual',
     faults: 'kills, pauses, partitions, clock jumps, full disks, leadership transfers, mixed releases',
     shoppers: 'operators who run, pause and resume jobs',
-    promises: jobPromises,
+    guarantees: jobGuarantees,
     mutants: [...jobMutants, ...requestMutants],
     simulation: async () => (await import('./jobs/simulation.js')).simulation,
   },
@@ -63,9 +56,8 @@ export const campaigns: readonly Campaign[] = [
     world: 'virtual',
     faults: 'crashes, pauses, partitions, slow and lost disks, clock jumps, upgrades',
     shoppers: 'read, order, and retry with the same idempotency key',
-    promises: orderRules,
+    guarantees: orderRules,
     mutants: orderMutants,
-    knownBugs: knownOrderBugs,
     simulation: async () => (await import('./orders/simulation.js')).simulation,
   },
   {
@@ -74,7 +66,7 @@ export const campaigns: readonly Campaign[] = [
     world: 'virtual',
     faults: 'one per run, at a named point',
     shoppers: 'read, order, and retry with the same idempotency key',
-    promises: orderRules,
+    guarantees: orderRules,
     mutants: [],
     command: async (command) => (await import('./orders/directed/points-command.js')).definePoints(command),
   },
@@ -84,7 +76,7 @@ export const campaigns: readonly Campaign[] = [
     world: 'virtual',
     faults: 'lost, delayed and duplicated messages, partitions, restarts, pauses, clock drift',
     shoppers: 'read and order',
-    promises: cachePromises,
+    guarantees: cacheGuarantees,
     mutants: cacheMutants,
     simulation: async () => (await import('./cache/simulation.js')).simulation,
   },
@@ -94,7 +86,7 @@ export const campaigns: readonly Campaign[] = [
     world: 'virtual',
     faults: 'lost, delayed and duplicated messages, partitions, restarts',
     shoppers: 'read and order',
-    promises: modulePromises,
+    guarantees: moduleGuarantees,
     mutants: moduleMutants,
     simulation: async () => (await import('./cache/modules/simulation.js')).simulation,
   },
@@ -104,71 +96,9 @@ export const campaigns: readonly Campaign[] = [
     world: 'virtual',
     faults: 'crashes around the commit, leader changes, partitions, pauses, delayed messages',
     shoppers: 'read, write, roll back, and nest writes',
-    promises: instancePromises,
+    guarantees: instanceGuarantees,
     mutants: instanceMutants,
     simulation: async () => (await import('./instances/simulation.js')).simulation,
-  },
-  {
-    name: 'instances-live',
-    sentence: 'Checks every response of five instances on one PostgreSQL database for a stale price.',
-    world: 'live',
-    faults: 'crashes, pauses and partitions of leaders and followers',
-    shoppers: 'four writers, and readers at every instance',
-    promises: { Acknowledged: instancePromises.Acknowledged },
-    mutants: [],
-    command: async (command) => (await import('./instances/live/live-command.js')).define(command),
-  },
-  {
-    name: 'chaos',
-    sentence: 'Shoppers order from a store whose processes are killed.',
-    world: 'live',
-    faults: 'crashes; optionally pauses, partitions and faulty disks',
-    shoppers: 'read, order, and retry with the same idempotency key',
-    promises: livePromises,
-    mutants: [],
-    command: async (command) => (await import('./live/live-commands.js')).defineChaos(command),
-  },
-  {
-    name: 'coherence',
-    sentence: 'Checks every response of every frontend for stale stock.',
-    world: 'live',
-    faults: 'crashes, pauses and partitions of the catalog and the frontends',
-    shoppers: 'one buyer per product, and readers at every frontend',
-    promises: livePromises,
-    mutants: coherenceMutants,
-    command: async (command) => (await import('./live/live-commands.js')).defineCoherence(command),
-    hunt: async (mutant) => (await import('./live/live-actions.js')).huntWithReaders(mutant),
-  },
-  {
-    name: 'evaluate',
-    sentence:
-      'Measures latency with and without the cache and while replicas are killed. Writes an HTML report and JSON.',
-    world: 'live',
-    faults: 'crashes of order replicas',
-    shoppers: 'the same as in `npm run client`',
-    promises: storedPromises,
-    mutants: [],
-    command: async (command) => (await import('./evaluation/cli/evaluate-command.js')).defineEvaluate(command),
-  },
-  {
-    name: 'own-raft',
-    sentence: 'Your own Raft in TypeScript; the verdict names the rule that broke.',
-    world: 'virtual',
-    faults: 'directed scenarios for figure 2 of the paper, and the faults of `raft` that it has to survive',
-    shoppers: 'the same as in `raft`, without reads',
-    promises: ownRaftPromises,
-    mutants: [],
-    command: async (command) => (await import('./own-raft/own-raft-command.js')).define(command),
-  },
-  {
-    name: 'maelstrom',
-    sentence: "Your own program in any language that speaks Maelstrom's protocol (lin-kv).",
-    world: 'live',
-    faults: 'partitions, pauses, lost and delayed messages; optionally duplicates and crashes',
-    shoppers: 'three clients per node that read, write and compare-and-set',
-    promises: maelstromPromises,
-    mutants: [],
-    command: async (command) => (await import('./maelstrom/maelstrom-command.js')).define(command),
   },
 ];
 

@@ -14,10 +14,10 @@ import type { Outcome, Simulation } from './campaign.js';
 import { readReplayFile } from './replay-file.js';
 
 export interface ReplayOptions extends RecordingOptions {
-  /** How many lines of the sequence are printed, from its end. */
+  /** How many of the last lines of the sequence to print. */
   readonly lines: number;
   readonly shrink?: boolean;
-  /** Default: the file's, and `raft` for a seed. */
+  /** Defaults to the campaign in the file, or to `raft` for a seed. */
   readonly campaign?: string;
   readonly variant?: string | undefined;
 }
@@ -39,12 +39,16 @@ export function replayCommand(): Command {
     });
 }
 
-/** Runs the schedule of a seed or a file and tells what happened. Resolves with whether every promise held. */
+/** Runs the schedule of a seed or a file and prints its events. Resolves to whether every guarantee held. */
 export async function replay(source: string, options: ReplayOptions): Promise<boolean> {
   const file = /^\d+$/.test(source) ? undefined : await readReplayFile(source, options.campaign);
   const simulation = await simulationCalled(file?.of ?? options.campaign ?? 'raft');
-  const drawn = file === undefined ? simulation.draw(Number(source), options.variant) : file.plan;
-  const { plan, outcome, story } = await retell(simulation, drawn, options).catch((cause: unknown) => {
+  const generated = file === undefined ? simulation.generate(Number(source), options.variant) : file.plan;
+  const {
+    plan,
+    outcome,
+    story: description,
+  } = await runAndDescribe(simulation, generated, options).catch((cause: unknown) => {
     if (file === undefined) throw cause;
     throw new UsageError(`The plan in ${source} cannot be run: ${String(cause)}. Was it edited?`, { cause });
   });
@@ -53,9 +57,9 @@ export async function replay(source: string, options: ReplayOptions): Promise<bo
     typeof sum === 'number' ? `${name} ${Math.round(sum)}` : [],
   );
 
-  // The faults follow in words.
+  // Omit the faults from the JSON, because they are described below.
   console.log(JSON.stringify(plan, (key, value: unknown) => (key === 'faults' || key === 'steps' ? undefined : value)));
-  console.log([...story, `trace ${digest}; ${sums.join(', ')}`].join('\n'));
+  console.log([...description, `trace ${digest}; ${sums.join(', ')}`].join('\n'));
   if (file !== undefined && options.shrink !== true && file.digest !== digest) {
     console.log(
       `It was ${String(file.digest)} when the file was written: the code or the simulator has changed since.`,
@@ -69,16 +73,16 @@ export async function replay(source: string, options: ReplayOptions): Promise<bo
   return breach === undefined;
 }
 
-/** Runs a plan, shrunk on request if it fails, for its story: its faults, then its last messages. */
-export async function retell(
+/** Runs a plan and describes its faults and its last messages. With `shrink`, a failing plan is shrunk first. */
+export async function runAndDescribe(
   simulation: Simulation,
-  drawn: unknown,
+  generated: unknown,
   { shrink = false, lines }: ReplayOptions,
 ): Promise<{ readonly plan: unknown; readonly outcome: Outcome; readonly story: readonly string[] }> {
-  const shrinks = shrink && (await simulation.run(drawn)).breach !== undefined;
-  const plan = shrinks ? ((await simulation.shrink?.(drawn)) ?? drawn) : drawn;
+  const shrinks = shrink && (await simulation.run(generated)).breach !== undefined;
+  const plan = shrinks ? ((await simulation.shrink?.(generated)) ?? generated) : generated;
   const outcome = await simulation.run(plan, { record: true });
   const { sequence = [] } = outcome;
-  const story = [...(simulation.describe?.(plan) ?? []), ...sequence.slice(Math.max(0, sequence.length - lines))];
-  return { plan, outcome, story };
+  const description = [...(simulation.describe?.(plan) ?? []), ...sequence.slice(Math.max(0, sequence.length - lines))];
+  return { plan, outcome, story: description };
 }

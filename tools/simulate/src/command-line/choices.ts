@@ -7,15 +7,15 @@ import { UsageError } from './usage-error.js';
 
 const typedLengthMax = 200;
 
-/** Says what there is and, last because the list may be long, what was probably meant. */
+/** Creates an error that lists the valid names. The closest match comes last, because the list may be long. */
 export function unknown(what: string, typed: string, names: readonly string[]): UsageError {
   const shown = typed.slice(0, typedLengthMax);
-  const meant = nearest(shown, names);
+  const suggestion = nearest(shown, names);
   return new UsageError(
     [
       `There is no ${what} '${shown}'. There are${names.length === 0 ? ' none.' : ':'}`,
       ...names.map((name) => `  ${name}`),
-      `${meant === undefined ? '' : `Did you mean '${meant}'? `}Nothing was run.`,
+      `${suggestion === undefined ? '' : `Did you mean '${suggestion}'? `}Nothing was run.`,
     ].join('\n'),
   );
 }
@@ -30,7 +30,7 @@ function nearest(typed: string, names: readonly string[]): string | undefined {
   return ranked.find(isClose)?.name;
 }
 
-/** Reads a seed or the path of a written failure. */
+/** Parses a seed or the path of a failure file. */
 export function seedOrFile(text: string): string {
   if (statOf(text)?.isFile() === true) return text;
   if (!/[/\\]|\.json/.test(text)) return String(seedNumber(text));

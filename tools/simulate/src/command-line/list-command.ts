@@ -1,24 +1,27 @@
 import { Command } from 'commander';
 import type { Campaign } from '../campaign/campaign.js';
-import { campaignCalled, campaigns } from '../campaigns.js';
+import { campaignCalled } from '../campaigns.js';
+import { knownBugsOf } from '../known-bugs/known-bug.js';
 
-export function listCommand(): Command {
+export function listCommand(campaigns: readonly Campaign[]): Command {
   return new Command('list')
     .description('Lists the campaigns.')
     .argument('[campaign]', 'show only this campaign, with its guarantees and planted bugs')
     .action((name: string | undefined) => {
-      console.log((name === undefined ? campaigns.flatMap(summaryOf) : detailsOf(campaignCalled(name))).join('\n'));
+      console.log(
+        (name === undefined ? campaigns.flatMap(summaryOf) : detailsOf(campaignCalled(name, campaigns))).join('\n'),
+      );
     });
 }
 
-function summaryOf({ name, sentence, world, faults, shoppers, promises, mutants, knownBugs = {} }: Campaign): string[] {
-  const known = Object.values(knownBugs).flat().length;
+function summaryOf({ name, sentence, world, faults, shoppers, guarantees, mutants }: Campaign): string[] {
+  const known = Object.values(knownBugsOf(name)).flat().length;
   return [
     `${name}: ${sentence}`,
     `  world       ${world}`,
     `  faults      ${faults}`,
     `  shoppers    ${shoppers}`,
-    `  guarantees  ${Object.keys(promises).join(', ')}`,
+    `  guarantees  ${Object.keys(guarantees).join(', ')}`,
     `  bugs        ${mutants.length} planted${known === 0 ? '' : `, ${known} known from other systems (see known-bugs)`}`,
     '',
   ];
@@ -27,7 +30,7 @@ function summaryOf({ name, sentence, world, faults, shoppers, promises, mutants,
 function detailsOf(campaign: Campaign): string[] {
   return [
     ...summaryOf(campaign),
-    ...Object.entries(campaign.promises).map(([name, promise]) => `${name}: ${promise}`),
+    ...Object.entries(campaign.guarantees).map(([name, promise]) => `${name}: ${promise}`),
     ...campaign.mutants.map(
       ({ name, sentence, rule, source, breaks }) =>
         `\n${name}\n  ${sentence}\n  rule    ${rule}\n  source  ${source}\n  breaks  ${breaks}`,

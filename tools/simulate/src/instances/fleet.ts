@@ -16,7 +16,7 @@ interface Leadership {
 
 interface Route {
   readonly from: Member;
-  /** Of the caller. */
+  /** The incarnation of the calling process. */
   readonly life: number;
   readonly to: Member;
   readonly call: string;
@@ -28,17 +28,18 @@ export interface Member {
   running: InstanceInMemory | undefined;
   follows: Leadership | undefined;
   cutUntil: number;
-  /** Until when this member and another one do not reach each other. */
+  /** For each other member, the time until which the link to it is down. */
   readonly severedUntil: Map<Member, number>;
 }
 
 /**
- * Real caches on a network that delays, reorders and loses. Elections are a model that allows all that an engine may do:
- * anybody leads at any time, the others hear of it late, and only a proof of leadership tells the truth.
+ * Runs real caches on a network that delays, reorders and drops messages. The election model allows everything that an
+ * engine may do: any member can become the leader at any time, the others learn of it late, and only a leadership
+ * confirmation is reliable.
  */
 export class Fleet {
   readonly members: readonly Member[];
-  /** Undefined: everything goes on by itself after a random delay. */
+  /** Pending operations that wait for a `release` step. If undefined, operations proceed after a random delay. */
   held: (() => void)[] | undefined;
   private readonly lives: InstanceInMemory[] = [];
   private leadership: Leadership | undefined;
@@ -54,7 +55,7 @@ export class Fleet {
     for (const member of this.members) this.restart(member);
   }
 
-  /** Kills it, if it runs. */
+  /** Starts the member, after killing it if it is running. */
   restart(member: Member): void {
     const { process, role } = member;
     const wasLeader = this.leadership?.member === member;
@@ -86,21 +87,21 @@ export class Fleet {
     );
   }
 
-  /** One way over the network: resolves in this life of the member, or never. */
+  /** Simulates one network hop. Never resolves if the member restarts meanwhile. */
   hop({ process }: Member): Promise<void> {
-    const { life } = process;
+    const { life: incarnation } = process;
     const { prng } = this.world;
     return new Promise((arrive) => {
       const go = () => {
         const delayMs = this.held === undefined ? prng.between(0.02, prng.chance(0.05) ? 300 : 0.5) : 0;
-        if (process.life === life) process.after(delayMs, arrive);
+        if (process.life === incarnation) process.after(delayMs, arrive);
       };
       if (this.held === undefined) go();
       else this.held.push(go);
     });
   }
 
-  /** Also the killed ones: the async context of each would slow all later schedules. */
+  /** Stops all instances, including killed ones, whose async contexts would otherwise slow down later schedules. */
   stop(): void {
     for (const { instance } of this.lives) instance.stop();
   }
@@ -111,20 +112,20 @@ export class Fleet {
     for (const go of held) go();
   }
 
-  private record(from: Member, to: Member, call: string, answer?: string): (() => void) | undefined {
+  private record(from: Member, to: Member, call: string, response?: string): (() => void) | undefined {
     return this.world.recorder?.send(from.process.name, to.process.name, {
       topic: call === 'heartbeat' ? 'heartbeat' : 'cache',
-      isAnswer: answer !== undefined,
-      text: answer === undefined ? call : `${call}: ${answer}`,
+      isAnswer: response !== undefined,
+      text: response === undefined ? call : `${call}: ${response}`,
     });
   }
 
   private groupOf(member: Member): InstanceGroup {
-    const { life } = member.process;
+    const { life: incarnation } = member.process;
     return {
       leader: () => {
         const { follows } = member;
-        return follows && { term: follows.term, isSelf: follows.member === member && follows.life === life };
+        return follows && { term: follows.term, isSelf: follows.member === member && follows.life === incarnation };
       },
       proveLeadership: async () => {
         await this.hop(member);
@@ -135,13 +136,13 @@ export class Fleet {
       },
       call: (term, call) =>
         this.exchange(
-          { from: member, life, to: (member.follows as Leadership).member, call: call.kind },
+          { from: member, life: incarnation, to: (member.follows as Leadership).member, call: call.kind },
           (instance) => instance.answer(term, call),
           ({ kind }) => `${kind} in term ${term}`,
         ),
       hangUp: () => undefined,
       url: () => this.urlOf(member),
-      connect: (url) => this.connect(member, life, url),
+      connect: (url) => this.connect(member, incarnation, url),
     };
   }
 
@@ -149,39 +150,39 @@ export class Fleet {
     return this.plan.sharesAddress === true && this.members.indexOf(member) % 2 === 0 ? 'shared' : member.process.name;
   }
 
-  /** Each call ends at any process behind the address. */
-  private connect(from: Member, life: number, url: string): PeerConnection {
+  /** Each call reaches a random one of the processes that share the address. */
+  private connect(from: Member, incarnation: number, url: string): PeerConnection {
     return {
-      call: (call, answered) => {
+      call: (call, onResponse) => {
         const to = this.world.prng.pick(this.members.filter((other) => this.urlOf(other) === url));
-        const route = { from, life, to, call: call.kind };
+        const route = { from, life: incarnation, to, call: call.kind };
         const describe = (isDone: boolean) => (isDone ? 'done' : 'not for this process');
-        void this.exchange(route, (instance) => instance.answerPeer(call), describe).then(answered);
+        void this.exchange(route, (instance) => instance.answerPeer(call), describe).then(onResponse);
       },
       close: () => undefined,
     };
   }
 
-  /** A call and its answer. Never settles if either is lost. */
+  /** Simulates a request and its response. Never settles if either is lost. */
   private async exchange<Answer>(
-    { from, life, to, call }: Route,
+    { from, life: incarnation, to, call }: Route,
     serve: (instance: InstanceInMemory['instance']) => Answer | Promise<Answer>,
-    describe: (answer: Answer) => string,
+    describe: (response: Answer) => string,
   ): Promise<Answer> {
     const lost = new Promise<never>(() => undefined);
     const isLost = () =>
-      from.process.life !== life ||
+      from.process.life !== incarnation ||
       this.world.now < Math.max(from.cutUntil, to.cutUntil, from.severedUntil.get(to) ?? 0);
     const called = this.record(from, to, call);
     await this.hop(to);
     if (isLost() || to.running === undefined) return lost;
     called?.();
-    const answer = await serve(to.running.instance);
-    const answered = this.record(to, from, call, describe(answer));
+    const response = await serve(to.running.instance);
+    const onResponse = this.record(to, from, call, describe(response));
     if (isLost()) return lost;
     await this.hop(from);
-    answered?.();
-    this.world.note(() => `${from.process.name}: ${call} to ${to.process.name} is answered ${describe(answer)}`);
-    return answer;
+    onResponse?.();
+    this.world.note(() => `${from.process.name}: ${call} to ${to.process.name} is answered ${describe(response)}`);
+    return response;
   }
 }

@@ -1,50 +1,55 @@
 import { Command } from 'commander';
 import type { Campaign, Catch } from '../campaign/campaign.js';
 import { runCampaign } from '../campaign/run-campaign.js';
-import { campaignCalled, campaigns } from '../campaigns.js';
+import { campaignCalled } from '../campaigns.js';
 import { seedNumber, wholeNumber } from '../command-line/numbers.js';
 import { UsageError } from '../command-line/usage-error.js';
 import { chooseMutants } from './choose.js';
-import { hunt, type HuntLimits } from './hunt.js';
+import { runMutant, type MutantLimits } from './run-mutant.js';
 import type { Mutant } from './mutant.js';
 
-interface MutantsOptions extends HuntLimits {
+interface MutantsOptions extends MutantLimits {
   readonly workers: number;
   readonly control: boolean;
   readonly only?: string | undefined;
   readonly markdown?: true;
 }
 
-interface Quarry {
+interface Target {
   readonly campaign: Campaign;
   readonly mutant: Mutant;
 }
 
-/** `mutants`, and its short forms for single campaigns. */
-export function mutantsCommands(): readonly Command[] {
+/** Creates the `mutants` command and its shorthands for single campaigns. */
+export function mutantsCommands(campaigns: readonly Campaign[]): readonly Command[] {
+  const test = (names: readonly string[], options: MutantsOptions): Promise<void> =>
+    runMutants(targetsOf(campaigns, names, options.only ?? ''), options);
   return [
     withOptions('mutants', 300)
       .alias('zoo')
       .description('Plants bugs one at a time and lists what catches each. Exit code 1 if a bug is not caught.')
       .argument('[campaigns...]', 'names of campaigns, or "all"', ['raft'])
-      .action(huntAll),
+      .action(test),
     withOptions('leader-mutants', 300)
       .alias('leader-zoo')
       .description('Short for: mutants leader')
-      .action((options: MutantsOptions) => huntAll(['leader'], options)),
+      .action((options: MutantsOptions) => test(['leader'], options)),
     withOptions('order-mutants', 200)
       .alias('order-zoo')
       .description('Short for: mutants orders')
-      .action((options: MutantsOptions) => huntAll(['orders'], options)),
+      .action((options: MutantsOptions) => test(['orders'], options)),
     withOptions('cache-mutants', 400)
       .description('Short for: mutants cache, or mutants cache-modules')
       .argument('[what]', 'a number of schedules, or "modules"')
       .argument('[text]', 'as --only')
       .action((what: string | undefined, text: string | undefined, options: MutantsOptions) => {
         const only = text ?? options.only;
-        if (what === 'modules') return huntAll(['cache-modules'], { ...options, only });
+        if (what === 'modules') return test(['cache-modules'], { ...options, only });
         const schedules = Number(what ?? options.schedules);
-        if (Number.isSafeInteger(schedules) && schedules > 0) return huntInCache({ ...options, only, schedules });
+        if (Number.isSafeInteger(schedules) && schedules > 0)
+          return test(['cache'], { ...options, only, schedules }).then(() =>
+            checkUnchangedCache({ ...options, schedules }),
+          );
         throw new UsageError(`"modules" or a number of schedules from 1 is needed, got ${what}. Nothing was run.`);
       }),
   ];
@@ -65,36 +70,34 @@ function withOptions(name: string, schedules: number): Command {
     .option('--markdown', 'print a Markdown table');
 }
 
-async function huntAll(names: readonly string[], options: MutantsOptions): Promise<void> {
-  const quarries = quarriesOf(names, options.only ?? '');
+async function runMutants(targets: readonly Target[], options: MutantsOptions): Promise<void> {
   process.exitCode = 1;
-  for (const campaign of new Set(options.control ? quarries.map((each) => each.campaign) : [])) {
-    const mutants = quarries.filter((each) => each.campaign === campaign).map(({ mutant }) => mutant);
+  for (const campaign of new Set(options.control ? targets.map((each) => each.campaign) : [])) {
+    const mutants = targets.filter((each) => each.campaign === campaign).map(({ mutant }) => mutant);
     if ((await campaign.control?.(mutants)) === false) return;
   }
   if (options.markdown)
     console.log('| campaign | mutant | the rule | breaks | caught by |\n' + '| --- '.repeat(5) + '|');
 
-  // Lines keep the order of the table and name no durations, so that two lists can be compared with `diff`.
+  // The lines keep the table's order and contain no durations, so that two outputs can be compared with `diff`.
   const lines: string[] = [];
   let [printed, caught] = [0, 0];
-  const waiting = quarries.entries();
+  const waiting = targets.entries();
   const work = async (): Promise<void> => {
-    for (const [offset, quarry] of waiting) {
-      const fate = await hunt(quarry.campaign, quarry.mutant, options).catch((error: unknown) => String(error));
-      if (typeof fate === 'object') caught += 1;
-      lines[offset] = lineOf(quarry, fate, options);
+    for (const [offset, target] of waiting) {
+      const result = await runMutant(target.campaign, target.mutant, options).catch((error: unknown) => String(error));
+      if (typeof result === 'object') caught += 1;
+      lines[offset] = lineOf(target, result, options);
       while (printed in lines) console.log(lines[printed++]);
     }
   };
-  await Promise.all(Array.from({ length: Math.min(Math.max(1, options.workers), quarries.length) }, work));
-  console.log(`\n${caught} of ${quarries.length} mutants caught.`);
-  if (caught === quarries.length) process.exitCode = 0;
+  await Promise.all(Array.from({ length: Math.min(Math.max(1, options.workers), targets.length) }, work));
+  console.log(`\n${caught} of ${targets.length} mutants caught.`);
+  if (caught === targets.length) process.exitCode = 0;
 }
 
-/** The unchanged cache must pass the same schedules, in both of its models. */
-async function huntInCache(options: MutantsOptions): Promise<void> {
-  await huntAll(['cache'], options);
+/** The control run: the unchanged cache must pass the same schedules in both of its models. */
+async function checkUnchangedCache(options: MutantsOptions): Promise<void> {
   for (const variant of options.control ? ['store', 'ledger'] : []) {
     const range = { first: options.seed, count: options.schedules, repeatEvery: Infinity, variant };
     const [failure] = (await runCampaign('cache', range, options)).failures;
@@ -104,30 +107,36 @@ async function huntInCache(options: MutantsOptions): Promise<void> {
   }
 }
 
-function quarriesOf(names: readonly string[], only: string): readonly Quarry[] {
-  const hunting = campaigns.filter(({ mutants }) => mutants.length > 0);
+function targetsOf(campaigns: readonly Campaign[], names: readonly string[], only: string): readonly Target[] {
+  const candidates = campaigns.filter(({ mutants }) => mutants.length > 0);
   const chosen = new Set(
-    names.flatMap((name) => (name === 'all' ? hunting : campaignCalled(name, hunting, 'campaign with planted bugs'))),
+    names.flatMap((name) =>
+      name === 'all' ? candidates : campaignCalled(name, candidates, 'campaign with planted bugs'),
+    ),
   );
-  const homes = hunting.filter(({ mutants }) => mutants.some(({ name, alias }) => only === name || only === alias));
+  const homes = candidates.filter(({ mutants }) => mutants.some(({ name, alias }) => only === name || only === alias));
   const all = [...chosen].flatMap((campaign) => campaign.mutants.map((mutant) => ({ campaign, mutant })));
   const mutants = all.map(({ mutant }) => mutant);
   if (homes[0] !== undefined && !mutants.some(({ name, alias }) => name.includes(only) || alias?.includes(only))) {
-    const meant = `mutants ${homes[0].name} --only '${only}'`;
-    throw new UsageError(`That bug is planted in another campaign. Did you mean: ${meant}? Nothing was run.`);
+    const suggestion = `mutants ${homes[0].name} --only '${only}'`;
+    throw new UsageError(`That bug is planted in another campaign. Did you mean: ${suggestion}? Nothing was run.`);
   }
   const wanted = chooseMutants(mutants, only);
   return all.filter(({ mutant }) => wanted.includes(mutant));
 }
 
-/** @param fate a text says why the mutant could not be run */
-function lineOf({ campaign, mutant }: Quarry, fate: Catch | string | undefined, { markdown }: MutantsOptions): string {
+/** @param result if it is a string, the reason why the mutant could not be run */
+function lineOf(
+  { campaign, mutant }: Target,
+  result: Catch | string | undefined,
+  { markdown }: MutantsOptions,
+): string {
   const how =
-    fate === undefined
+    result === undefined
       ? `SURVIVES: ${mutant.sentence}`
-      : typeof fate === 'string'
-        ? `NOT RUN: ${fate}`
-        : howCaught(fate);
+      : typeof result === 'string'
+        ? `NOT RUN: ${result}`
+        : howCaught(result);
   return markdown
     ? `| ${[campaign.name, `\`${mutant.name}\``, mutant.rule, mutant.breaks, how].join(' | ')} |`
     : `${campaign.name.padEnd(13)}  ${mutant.name.padEnd(48)}  ${how}`;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { drawWishes } from './schedule/draw-order-plan.js';
+import { generateWishes } from './schedule/generate-order-plan.js';
 import { keysOfADay } from './schedule/order-plan.js';
 import { runOrderPlan } from './schedule/run-order-plan.js';
 import { calmGroup } from './store/group-tuning.js';
@@ -8,9 +8,9 @@ import { Prng } from '../world/prng.js';
 
 const refusedMs = 10 * timing.orderDeadlineMs;
 
-describe('a leader that is refused by every follower and refuses them, while frontends and catalog reach it', () => {
+describe('a leader whose connections to and from all followers are refused, while frontends and the catalog still reach it', () => {
   it.each([1, 2, 3, 4])(
-    'keeps no shopper waiting: every order is placed while it is still cut off (seed %i)',
+    'blocks no shopper: every order is placed before the partition heals (seed %i)',
     async (seed) => {
       const random = new Prng(seed);
 
@@ -20,7 +20,7 @@ describe('a leader that is refused by every follower and refuses them, while fro
         stock: { tux: 200, fox: 200 },
         group: calmGroup,
         keys: keysOfADay,
-        shoppers: { wishes: Array.from({ length: 3 }, () => drawWishes(random, 4)), pauseMsMax: 40, impatience: 0 },
+        shoppers: { wishes: Array.from({ length: 3 }, () => generateWishes(random, 4)), pauseMsMax: 40, impatience: 0 },
         faultsMs: refusedMs,
         faults: [
           { atMs: 100, fault: { kind: 'refuse', from: 'leader', to: 'replicas', isMutual: true, forMs: refusedMs } },

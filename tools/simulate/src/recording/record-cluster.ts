@@ -1,44 +1,44 @@
 import type { Envelope } from '@quorumkit/raft';
 import type { SimulatedCluster } from '@quorumkit/raft/testing';
 import type { Observation, SimulatedReplica } from '@quorumkit/raft/internal/testing';
-import { raftWords } from './raft-words.js';
+import { describeRaftMessage } from './describe-raft-message.js';
 import type { Recorder } from './recorder.js';
 
 export type RecordedCluster = Pick<SimulatedCluster, 'clock' | 'network' | 'replicas' | 'listeners'>;
 
-/** How far back a log is compared with what was recorded of it. */
+/** How many of a log's last entries are compared with the recorded ones. */
 const entriesSeen = 256;
 
 /** Records a simulated group whose replicas have been started. */
 export function recordCluster(
   { clock, network, replicas, listeners }: RecordedCluster,
   recorder: Recorder,
-  wordsOf: typeof raftWords = raftWords,
+  describe: typeof describeRaftMessage = describeRaftMessage,
 ): void {
   const names = replicas.map(({ id }) => id);
   recorder.now = () => clock.now;
   recorder.declare('replica', names);
   recorder.watch(() => {
     recorder.links(names, (from, to) => network.isCut(from, to));
-    for (const replica of replicas) lookAt(replica, recorder);
+    for (const replica of replicas) recordState(replica, recorder);
   });
   recorder.look();
   clock.afterEvent = () => recorder.look();
   listeners.push({ observe: (observation) => noteDecisions(observation, recorder) });
 
-  const underWay = new WeakMap<Envelope, () => void>();
+  const inFlight = new WeakMap<Envelope, () => void>();
   const { onSend, rewrite } = network;
   network.onSend = (envelope) => {
     onSend(envelope);
-    underWay.set(envelope, recorder.send(envelope.from, envelope.to, wordsOf(envelope.message)));
+    inFlight.set(envelope, recorder.send(envelope.from, envelope.to, describe(envelope.message)));
   };
   network.rewrite = (envelope) => {
-    if (replicas.some(({ id, isUp }) => id === envelope.to && isUp)) underWay.get(envelope)?.();
+    if (replicas.some(({ id, isUp }) => id === envelope.to && isUp)) inFlight.get(envelope)?.();
     return rewrite(envelope);
   };
 }
 
-function lookAt(replica: SimulatedReplica, recorder: Recorder): void {
+function recordState(replica: SimulatedReplica, recorder: Recorder): void {
   const { id, isUp, isRunning } = replica;
   recorder.process(id, isRunning ? 'running' : isUp ? 'paused' : 'dead');
   if (!isUp) return;

@@ -2,43 +2,43 @@ import { describeEvent, readRecording, recordingLimits, writeRecording } from '@
 import { Recorder } from './recorder.js';
 
 const header = { title: 'A run', world: 'virtual' } as const;
-const told = (recorder: Recorder): string[] => recorder.finish(header).events.slice(0, -1).map(describeEvent);
+const response = (recorder: Recorder): string[] => recorder.finish(header).events.slice(0, -1).map(describeEvent);
 
 describe('a recorder', () => {
-  it('notes only what has changed in a log', () => {
+  it('records only the changed part of a log', () => {
     const recorder = new Recorder();
 
     for (const terms of [[1, 1], [1, 1], [1, 2, 2], [1]]) recorder.log('a', 1, terms);
 
-    expect(told(recorder)).toEqual([
+    expect(response(recorder)).toEqual([
       'a has entries 1–2 of term 1',
       'a has entries 2–3 of term 2',
       'a loses its entries from 2 on',
     ]);
   });
 
-  it('tells a cut of both directions as one', () => {
+  it('records a partition in both directions as one event', () => {
     const recorder = new Recorder();
 
     recorder.links(['a', 'b'], () => true);
     recorder.links(['a', 'b'], (from) => from === 'a');
 
-    expect(told(recorder)).toEqual(['The link a ↔ b is cut', 'The link b → a is restored']);
+    expect(response(recorder)).toEqual(['The link a ↔ b is cut', 'The link b → a is restored']);
   });
 
-  it('tells lost messages from those that arrive, and from their copies', () => {
+  it('distinguishes lost, delivered and duplicated messages', () => {
     const recorder = new Recorder();
-    const words = { topic: 'other', isAnswer: false, text: 'Hello' } as const;
+    const description = { topic: 'other', isAnswer: false, text: 'Hello' } as const;
 
-    recorder.send('a', 'b', words);
-    const heard = recorder.send('a', 'c', words);
-    heard();
-    heard();
+    recorder.send('a', 'b', description);
+    const onReceived = recorder.send('a', 'c', description);
+    onReceived();
+    onReceived();
 
-    expect(told(recorder)).toEqual(['a → b: Hello (not received)', 'a → c: Hello', 'a → c: Hello (a copy)']);
+    expect(response(recorder)).toEqual(['a → b: Hello (not received)', 'a → c: Hello', 'a → c: Hello (a copy)']);
   });
 
-  it('keeps the faults of a long run and what led to its broken promise, within the limits of a reader', () => {
+  it('truncates a long run to the format’s limits, keeping its faults and the events before the violation', () => {
     const recorder = new Recorder();
     const { eventsMax } = recordingLimits;
 
@@ -48,14 +48,14 @@ describe('a recorder', () => {
       if (count === eventsMax) recorder.broken('Once', 'Twice.');
     }
 
-    const lines = new Set(told(recorder));
+    const lines = new Set(response(recorder));
     expect(
       ['a dies', `b commits up to entry ${eventsMax - 1}`, 'Broken: Once. Twice.'].filter((line) => !lines.has(line)),
     ).toEqual([]);
     expect(lines.size).toBeLessThan(eventsMax);
   });
 
-  it('declares the nodes that events name', () => {
+  it('declares the nodes that its events refer to', () => {
     const recorder = new Recorder();
 
     recorder.note('Hello.', 'a');

@@ -4,8 +4,8 @@ import { dirname, resolve } from 'node:path';
 import { type Recording, writeRecording } from '@toystore/contracts/recording';
 import { type Command, InvalidArgumentError } from 'commander';
 import { UsageError } from '../command-line/usage-error.js';
+import { loadPlugin } from '../plugins.js';
 import { Recorder } from './recorder.js';
-import { watch } from './watch.js';
 
 export interface RecordingOptions {
   readonly record?: string | undefined;
@@ -30,11 +30,14 @@ export function recorderFor(options: RecordingOptions): Recorder | undefined {
   return wantsRecording(options) ? new Recorder() : undefined;
 }
 
-/** Writes the recording and plays it, as far as the options ask. Standard output is left to the campaign. */
+/**
+ * Saves and plays the recording, as the options request. It writes nothing to standard output, which belongs to the
+ * campaign.
+ */
 export async function deliverRecording(recording: Recording, options: RecordingOptions): Promise<void> {
   const text = writeRecording(recording);
   if (options.record !== undefined) await saveRecording(options.record, text);
-  if (options.watch === true) await watch({ recording: text });
+  if (options.watch === true) await (await loadPlugin('teach')).watch({ recording: text });
 }
 
 /** @throws UsageError */
@@ -52,7 +55,7 @@ export async function saveRecording(file: string, text: string): Promise<void> {
   );
 }
 
-/** Checked before the run, which may take minutes. */
+/** Validates the path before the run, which may take minutes. */
 function writableFile(typed: string): string {
   const file = resolve(typed);
   let existing = file;

@@ -6,17 +6,17 @@ const main = fileURLToPath(new URL('../../dist/main.js', import.meta.url));
 export interface Finished {
   readonly exitCode: number | null;
   readonly output: string;
-  readonly complaints: string;
-  /** Output and complaints. */
+  readonly errorOutput: string;
+  /** Standard output followed by standard error. */
   readonly text: string;
 }
 
-/** Runs the built tool as a process of its own: inside a test environment the same takes twice the time. */
+/** Runs the built tool in a child process, because schedules take twice as long inside Jest. */
 export function runTool(args: readonly string[], planted: Record<string, string> = {}): Promise<Finished> {
   const env = { ...process.env, ...planted };
   return new Promise((resolve) => {
-    const child = execFile(process.execPath, [main, ...args], { env }, (_error, output, complaints) => {
-      resolve({ exitCode: child.exitCode, output, complaints, text: output + complaints });
+    const child = execFile(process.execPath, [main, ...args], { env }, (_error, output, errorOutput) => {
+      resolve({ exitCode: child.exitCode, output, errorOutput, text: output + errorOutput });
     });
   });
 }

@@ -15,7 +15,7 @@ import {
 } from '@quorumkit/cache/internal/testing';
 import type { Recorder } from '../../recording/recorder.js';
 import type { Breach } from '../../campaign/campaign.js';
-import type { modulePromises } from '../promises.js';
+import type { moduleGuarantees } from '../guarantees.js';
 import { PooledNetwork } from './pooled-network.js';
 import { Revisions } from './revisions.js';
 import { names as productNames } from './themes.js';
@@ -26,7 +26,7 @@ const longestLeaseMs = 2_000;
 const asOf = (revision: number): string => (revision === 0 ? 'as before any sale' : `as after sale ${revision}`);
 const keyOf = (name: string): `${string}/${string}` => `products/${name}`;
 
-/** The handler of a cached route: all that the interceptor sees of it is what `@Cached` has noted. */
+/** A cached route handler. The interceptor reads only its `@Cached` metadata. */
 class Products {
   @Cached({ key: ({ name }) => `products/${name}` })
   product(): CachedResult {
@@ -35,21 +35,21 @@ class Products {
 }
 const handler = Products.prototype.product;
 
-/** A change that somebody has made: the revision outside, the version that the owner told. */
+/** A shopper's own write, with its revision in the model and the version that the owner returned. */
 interface OwnChange {
   readonly name: string;
   readonly revision: number;
   readonly version: Version;
 }
 
-interface OwnerLife {
+interface OwnerIncarnation {
   readonly epoch: number;
   readonly publisher: ReturnType<typeof createPublisherInMemory>['publisher'];
   readonly endpoint: Endpoint;
   sequence: number;
 }
 
-interface FrontendLife {
+interface FrontendIncarnation {
   readonly name: string;
   readonly subscriber: ReturnType<typeof createSubscriberInMemory>;
   readonly interceptor: CacheInterceptor;
@@ -57,8 +57,8 @@ interface FrontendLife {
 }
 
 /**
- * The real publisher, ledger, lease renewers, handlers, caches and interceptors over a network whose messages arrive
- * when they are told to. Whoever drives it decides what happens next; what is shown is checked against `Revisions`.
+ * Runs the real publisher, ledger, lease renewers, handlers, caches and interceptors on a network that delivers
+ * messages only on request. The caller decides what happens next, and every read is checked against `Revisions`.
  */
 export class RealStore {
   readonly scheduler = new ManualScheduler();
@@ -69,10 +69,10 @@ export class RealStore {
   private readonly revisions = new Revisions();
   private readonly leases = new InMemoryLeaseRecord();
   private readonly revisionAt = new Map<string, number>();
-  /** By product and version: what a cache that holds that version shows. */
+  /** The revision that the owner returned for each product and version. */
   private readonly revisionsRead = new Map<string, number>();
-  private readonly frontends = new Map<string, FrontendLife>();
-  private owner: OwnerLife | undefined;
+  private readonly frontends = new Map<string, FrontendIncarnation>();
+  private owner: OwnerIncarnation | undefined;
   private lives = 0;
   private own: OwnChange | undefined;
 
@@ -91,7 +91,7 @@ export class RealStore {
     await this.quiet();
   }
 
-  /** Everybody has heard of everything, and has a lease. */
+  /** Runs until all messages are delivered and every frontend has a lease. */
   async quiet(): Promise<void> {
     this.network.heal();
     for (let step = 0; step < 12; step += 1) {
@@ -104,7 +104,7 @@ export class RealStore {
   sell(names: readonly string[], how: { readonly mode: 'strict' | 'background'; readonly present: boolean }): void {
     const { owner } = this;
     if (owner === undefined) return;
-    this.tell('shoppers', 'owner', `Buy ${names.join(', ')}`);
+    this.recordMessage('shoppers', 'owner', `Buy ${names.join(', ')}`);
     let revision = 0;
     const commit = () => {
       revision = this.revisions.commit(names, how.present);
@@ -116,20 +116,20 @@ export class RealStore {
     owner.publisher.mutate(keys, commit, { mode: how.mode }).then(
       ({ version, waitedMs }) => {
         if (how.mode === 'strict') this.revisions.acknowledge(names, revision);
-        this.tell('owner', 'shoppers', `Sale ${revision} is acknowledged`);
+        this.recordMessage('owner', 'shoppers', `Sale ${revision} is acknowledged`);
         this.own = { name: names[0] as string, revision, version };
         if (waitedMs > longestLeaseMs + renewGuardMs + 1) this.violate('Bounded Wait', `a sale waited ${waitedMs} ms`);
       },
-      // The owner has crashed meanwhile: nobody was told anything.
+      // The owner has crashed meanwhile, so the write was not acknowledged.
       () => undefined,
     );
   }
 
-  /** @param asBuyer whoever asks has made the latest change that was acknowledged, and says so */
+  /** @param asBuyer whether the reader made the latest acknowledged write, and sends its version */
   get(frontendName: string, name: string, { asBuyer = false } = {}): void {
     const frontend = this.frontends.get(frontendName);
     if (frontend === undefined) return;
-    this.tell('shoppers', frontendName, `Show me ${name}`);
+    this.recordMessage('shoppers', frontendName, `Show me ${name}`);
     const own = asBuyer && this.own?.name === name ? this.own : undefined;
     const owed = Math.max(this.revisions.owed(frontendName, name), own?.revision ?? 0);
     const headers = own === undefined ? {} : { 'min-version': formatMinimumVersion(own.version) };
@@ -177,11 +177,11 @@ export class RealStore {
     if (waiting > limits.mutationsWaitingMax) this.violate('Bounds', `${waiting} sales wait`);
   }
 
-  /** After everything has healed, the second request is a hit. */
+  /** Checks that, after all faults have healed, a repeated request is a cache hit. */
   async checkRecovery(): Promise<void> {
     await this.quiet();
     for (const name of this.frontends.keys()) {
-      const { cache } = (this.frontends.get(name) as FrontendLife).subscriber;
+      const { cache } = (this.frontends.get(name) as FrontendIncarnation).subscriber;
       const hits = () => cache.stats().hits + cache.stats().negativeHits;
       this.get(name, 'tux');
       await settled();
@@ -193,13 +193,13 @@ export class RealStore {
     }
   }
 
-  private violate(promise: keyof typeof modulePromises, detail: string): void {
+  private violate(promise: keyof typeof moduleGuarantees, detail: string): void {
     this.broken.push({ promise, detail, atMs: this.scheduler.now() });
     this.recorder?.broken(promise, detail);
   }
 
-  /** Shoppers call directly, so their messages take no time. */
-  private tell(from: string, to: string, text: string): void {
+  /** Records a shopper's message. Shoppers call directly, so their messages take no time. */
+  private recordMessage(from: string, to: string, text: string): void {
     const topic = from === 'owner' || to === 'owner' ? 'order' : 'cache';
     this.recorder?.send(from, to, { topic, isAnswer: to === 'shoppers', text })();
   }
@@ -249,7 +249,7 @@ export class RealStore {
     const negative = { capacity: limits.negativeCapacity };
     const owner = {
       call: (call: Parameters<typeof toOwner.call>[0]) =>
-        life.dead ? Promise.reject(new Error('this process has crashed')) : toOwner.call(call),
+        incarnation.dead ? Promise.reject(new Error('this process has crashed')) : toOwner.call(call),
       close: async () => undefined,
     };
     const subscriber = createSubscriberInMemory(
@@ -262,27 +262,27 @@ export class RealStore {
       adapterHost as unknown as HttpAdapterHost,
       new Reflector(),
     );
-    const life: FrontendLife = { name, subscriber, interceptor, dead: false };
-    this.frontends.set(name, life);
+    const incarnation: FrontendIncarnation = { name, subscriber, interceptor, dead: false };
+    this.frontends.set(name, incarnation);
     subscriber.lease.start();
   }
 
-  /** DELETEs at the process that is at the address now, seen from outside. */
+  /** Returns the endpoint of the process that now has this address, wrapped to observe its DELETE requests. */
   private endpointOf(name: string): Endpoint | undefined {
     const frontend = this.frontends.get(name);
     if (frontend === undefined) return undefined;
     return (call) => {
-      const answer = frontend.subscriber.endpoint(call);
+      const response = frontend.subscriber.endpoint(call);
       const url = new URL(call.path, 'http://x');
       const revision = this.revisionAt.get(`${url.searchParams.get('epoch')}.${url.searchParams.get('sequence')}`);
       const product = url.pathname.split('/').at(-1) as string;
-      if (answer.status === 204 && revision !== undefined) this.revisions.invalidate(name, product, revision);
-      return answer;
+      if (response.status === 204 && revision !== undefined) this.revisions.invalidate(name, product, revision);
+      return response;
     };
   }
 
-  /** Value and version of one turn, over the network both ways. */
-  private readAtOwner(frontend: FrontendLife, name: string): Promise<CachedResult> {
+  /** Reads a value and its version atomically at the owner. The request and the response both cross the network. */
+  private readAtOwner(frontend: FrontendIncarnation, name: string): Promise<CachedResult> {
     return new Promise((resolve) => {
       const arrive = (): void => {
         const { owner } = this;
@@ -290,14 +290,14 @@ export class RealStore {
         const { revision, present } = this.revisions.now(name);
         this.revisionsRead.set(`${name} ${owner.epoch}.${owner.sequence}`, revision);
         const version = { epoch: owner.epoch, sequence: owner.sequence };
-        const answered = (): void => resolve(present ? versioned({ revision }, version) : absent(version));
+        const onResponse = (): void => resolve(present ? versioned({ revision }, version) : absent(version));
         this.network.send({
           from: 'owner',
           to: frontend.name,
           what: 'read',
           leg: 'answer',
           text: `${name} ${asOf(revision)}`,
-          arrive: answered,
+          arrive: onResponse,
         });
       };
       this.network.send({
@@ -311,11 +311,11 @@ export class RealStore {
     });
   }
 
-  private shown({ name: who, dead }: FrontendLife, name: string, owed: number, shown: unknown): void {
+  private shown({ name: who, dead }: FrontendIncarnation, name: string, owed: number, shown: unknown): void {
     if (dead) return;
     this.reads += 1;
     const body = (typeof shown === 'string' ? JSON.parse(shown) : shown) as { readonly revision: number };
-    this.tell(who, 'shoppers', `${name} ${asOf(body.revision)}`);
+    this.recordMessage(who, 'shoppers', `${name} ${asOf(body.revision)}`);
     if (body.revision < owed)
       this.violate(
         'Fresh Reads',
@@ -323,10 +323,10 @@ export class RealStore {
       );
   }
 
-  private failed({ name: who, dead }: FrontendLife, name: string, owed: number, error: unknown): void {
+  private failed({ name: who, dead }: FrontendIncarnation, name: string, owed: number, error: unknown): void {
     const status = error instanceof HttpException ? error.getStatus() : 500;
-    if (!dead) this.tell(who, 'shoppers', status === 404 ? `No ${name}` : `${name} cannot be shown now`);
-    // The owner did not answer in time: that is no answer.
+    if (!dead) this.recordMessage(who, 'shoppers', status === 404 ? `No ${name}` : `${name} cannot be shown now`);
+    // The owner did not respond in time, so there is no value to check.
     if (dead || status >= 500) return;
     this.reads += 1;
     if (status !== 404) this.violate('Fresh Reads', `${who} answers ${status} for ${name}`);

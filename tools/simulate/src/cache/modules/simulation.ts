@@ -4,27 +4,27 @@ import { digestOf } from '../../campaign/digest.js';
 import { shrinkList } from '../../campaign/shrink-list.js';
 import { Prng } from '../../world/prng.js';
 import { RealStore } from './real-store.js';
-import { type Step, take, tell } from './step.js';
+import { type Step, take, describeStep } from './step.js';
 import { type Theme, themes } from './themes.js';
 
 const stepsMin = 10;
 const stepsMax = 60;
 const shrinkRunsMax = 300;
 
-/** One way things may go. */
-export interface History {
+/** The plan of one schedule. */
+export interface Plan {
   readonly theme: string;
   readonly steps: readonly Step[];
 }
 
-export const simulation: Simulation<History> = {
-  draw(seed) {
+export const simulation: Simulation<Plan> = {
+  generate(seed) {
     const random = Prng.fromState(seed);
-    // Seeds that follow one another begin alike.
+    // Discard the first number, because it is similar for consecutive seeds.
     random.next();
     const theme = random.pick(themes);
     const steps = [...theme.opening(random)];
-    for (let left = random.integer(stepsMin, stepsMax); left > 0; left -= 1) steps.push(drawStep(theme, random));
+    for (let left = random.integer(stepsMin, stepsMax); left > 0; left -= 1) steps.push(generateStep(theme, random));
     return { theme: theme.name, steps };
   },
   run,
@@ -35,10 +35,10 @@ export const simulation: Simulation<History> = {
       ++runs <= shrinkRunsMax && (await run({ ...history, steps })).breach?.promise === breach?.promise;
     return { ...history, steps: await shrinkList(history.steps, fails) };
   },
-  describe: ({ steps }) => steps.map((step, offset) => `${String(offset + 1).padStart(3)}. ${tell(step)}`),
+  describe: ({ steps }) => steps.map((step, offset) => `${String(offset + 1).padStart(3)}. ${describeStep(step)}`),
 };
 
-async function run({ theme, steps }: History, { recorder }: RunOptions = {}): Promise<Outcome> {
+async function run({ theme, steps }: Plan, { recorder }: RunOptions = {}): Promise<Outcome> {
   Logger.overrideLogger(false);
   const store = new RealStore({ recorder });
   await store.start();
@@ -52,11 +52,11 @@ async function run({ theme, steps }: History, { recorder }: RunOptions = {}): Pr
   return { breach: store.broken[0], digest: digestOf([store.broken, counts]), counts };
 }
 
-function drawStep({ weights }: Theme, random: Prng): Step {
+function generateStep({ weights }: Theme, random: Prng): Step {
   let left = random.next() * weights.reduce((sum, [weight]) => sum + weight, 0);
-  for (const [weight, draw] of weights) {
+  for (const [weight, generate] of weights) {
     left -= weight;
-    if (left < 0) return draw(random);
+    if (left < 0) return generate(random);
   }
   return (weights.at(-1) as Theme['weights'][number])[1](random);
 }

@@ -3,7 +3,7 @@ import type { OrderRecord } from '../store/shoppers.js';
 import type { Store } from '../store/store.js';
 import { checkCost } from './order-cost.js';
 
-/** Whether there is a leader, no order is open, and every member has applied the same. */
+/** Whether there is a leader, no order is open, and every member has applied the same entries. */
 export function isAtRest(store: Store): boolean {
   const { leader, catalog } = store;
   const ledger = leader?.machine?.ledger;
@@ -18,7 +18,7 @@ export function isAtRest(store: Store): boolean {
   });
 }
 
-/** Every invariant of the store at rest. */
+/** Checks every invariant that must hold once the store is idle. */
 export function checkAtRest(store: Store, records: readonly OrderRecord[]): void {
   const { world, truth, leader, catalog } = store;
   const ledger = leader?.machine?.ledger;
@@ -32,22 +32,22 @@ export function checkAtRest(store: Store, records: readonly OrderRecord[]): void
   }
 
   const numbers = new Map<number, string>();
-  for (const { wish, told, nothingPlaced, walkedAway } of records) {
+  for (const { wish, told: response, nothingPlaced, walkedAway } of records) {
     const intent = truth.intentOfKey.get(wish.key);
-    if (walkedAway && told === undefined && nothingPlaced && intent !== undefined) {
+    if (walkedAway && response === undefined && nothingPlaced && intent !== undefined) {
       world.violate(
         'Nothing Placed',
         `${wish.key} was told each time that nothing was placed, and it has intent ${intent}`,
       );
     }
-    if (told?.kind !== 'placed') continue;
-    const other = numbers.get(told.number);
+    if (response?.kind !== 'placed') continue;
+    const other = numbers.get(response.number);
     if (other !== undefined && other !== wish.key)
-      world.violate('Acknowledged Stays', `order ${told.number} was acknowledged to ${other} and to ${wish.key}`);
-    numbers.set(told.number, wish.key);
-    const order = ledger.findOrder(told.number);
+      world.violate('Acknowledged Stays', `order ${response.number} was acknowledged to ${other} and to ${wish.key}`);
+    numbers.set(response.number, wish.key);
+    const order = ledger.findOrder(response.number);
     if (order === undefined || !isSameContent(order, wish))
-      world.violate('Acknowledged Stays', `order ${told.number} of ${wish.key} is ${JSON.stringify(order)}`);
+      world.violate('Acknowledged Stays', `order ${response.number} of ${wish.key} is ${JSON.stringify(order)}`);
   }
 
   const placed = [...truth.settlements].flatMap(([intent, settlement]) =>

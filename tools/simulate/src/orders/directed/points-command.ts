@@ -28,7 +28,7 @@ interface PointsOptions extends HostOption, RecordingOptions {
   readonly lines: number;
 }
 
-/** `simulate order-points`: each fault at each point of an order's way. */
+/** Defines `simulate order-points`, which injects each fault at each point of an order's request path. */
 export function definePoints(command: Command): Command {
   return withRecordingOptions(command)
     .option('--seed <number>', 'seed of the first run', seedNumber, 1)
@@ -67,7 +67,7 @@ function problemOf({ point, fault, seeds, visits = [], only }: PointsOptions): s
   return undefined;
 }
 
-/** A fault at a visit of a point, over all seeds. */
+/** The results of one fault at one visit of a point, over all seeds. */
 interface Tally {
   readonly run: DirectedRun;
   runs: number;
@@ -90,11 +90,11 @@ async function all(options: PointsOptions): Promise<boolean> {
     if (failure === undefined) continue;
     broken += 1;
     firstBroken ??= run;
-    complain(`${what}, seed ${run.seed}: ${failure.detail}`, run);
+    reportFailure(`${what}, seed ${run.seed}: ${failure.detail}`, run);
   }
   const idle = [...tallies].filter(([, { struck }]) => struck === 0);
   for (const [what, { run, runs: count }] of idle)
-    complain(`${what}: the fault was not injected in any of ${count} runs`, run);
+    reportFailure(`${what}: the fault was not injected in any of ${count} runs`, run);
   report([...tallies.values()]);
   console.log(
     `${runs.length} runs (${choice.host}), ${broken} violated a guarantee, ${idle.length} faults were never injected.`,
@@ -125,7 +125,7 @@ function sum(numbers: readonly number[]): number {
   return numbers.reduce((total, number) => total + number, 0);
 }
 
-function complain(about: string, { point, fault, seed, host, visit }: DirectedRun): void {
+function reportFailure(about: string, { point, fault, seed, host, visit }: DirectedRun): void {
   const module = host === 'module' ? ' --module' : '';
   console.error(about);
   console.error(

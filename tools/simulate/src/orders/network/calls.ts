@@ -1,43 +1,45 @@
 import { CallAbortedError, ConnectionFailedError, DeadlineExceededError } from '@toystore/contracts';
-import { answerWords, callWords } from '../../recording/call-words.js';
+import { describeCallResponse, describeCall } from '../../recording/describe-call.js';
 import type { VirtualProcess } from '../../world/virtual-process.js';
 import { type Network, refusalMs } from './network.js';
 
-/** A request that expects an answer, as over one HTTP connection. */
+/** A request that expects a response, like one on an HTTP connection. */
 export interface Call<T> {
   readonly from: VirtualProcess;
   readonly to: VirtualProcess;
   /** `METHOD /path`, for messages and the trace. */
   readonly what: string;
-  /** What it asks for, in a recording. Default: `what`. */
+  /** The description of the request in a recording. Default: `what`. */
   readonly says?: string | undefined;
   readonly deadlineMs: number;
   readonly signal?: AbortSignal | undefined;
-  /** May it arrive twice? Default true. HTTP does not do that by itself; what may be repeated at any time must live with it. */
+  /**
+   * Whether the network may deliver the request twice. Default true. HTTP does not duplicate requests, but an
+   * idempotent endpoint must tolerate it.
+   */
   readonly mayRepeat?: boolean;
-  /** Runs in `to`. What it throws is a bug. */
+  /** The handler, which runs in the process `to`. An exception from it is a bug. */
   readonly serve: () => T | Promise<T>;
 }
 
 /**
- * Carries a call. Rejects with the errors of the contracts' transports: refused (the process is dead), broken (it died
- * meanwhile), not answered in time (whatever the reason), given up. The request may arrive twice; the second answer is
- * not heard.
+ * Sends a call over the simulated network. Rejects with the errors of the real transports: connection refused,
+ * connection broken, timeout or abort. If the request is duplicated, the second response is discarded.
  */
 export function carry<T>(network: Network, call: Call<T>): Promise<T> {
   const { from, to, what, deadlineMs, signal } = call;
   const { world } = network;
   const [method = '', path = ''] = what.split(' ');
   const target = { method, path, receiver: to.name };
-  // What a killed process still does in the turn in which it died has no effect, and nobody waits for it.
+  // A killed process can still run until the end of its current event. Its calls have no effect and never settle.
   if (!from.isAlive) return new Promise<T>(() => undefined);
   if (signal?.aborted === true)
     return Promise.reject(new CallAbortedError(target, { definite: true, cause: signal.reason }));
   if (deadlineMs <= 0) return Promise.reject(new DeadlineExceededError(target, { deadlineMs, definite: true }));
   return new Promise<T>((resolve, reject) => {
-    const heard = world.recorder?.send(from.name, to.name, callWords(what, call.says));
+    const onReceived = world.recorder?.send(from.name, to.name, describeCall(what, call.says));
     let isOver = false;
-    const life = from.life;
+    const incarnation = from.life;
     const end = (finish: () => void): void => {
       if (isOver) return;
       isOver = true;
@@ -66,34 +68,38 @@ export function carry<T>(network: Network, call: Call<T>): Promise<T> {
 
     const backTo = (sender: VirtualProcess | undefined, finish: () => void): void => {
       const delay = sender === undefined ? network.transmit(to, from.name) : network.transmit(sender, from.name);
-      if (delay === undefined || from.life !== life) return;
+      if (delay === undefined || from.life !== incarnation) return;
       world.schedule(world.now + delay, `answer ${what}`, () => end(finish), from);
     };
     const fail = (definite: boolean, why: string): void =>
       backTo(undefined, () => reject(new ConnectionFailedError(target, { definite, cause: new Error(why) })));
-    const arrive = (isHeard: boolean): void => {
+    const arrive = (isDelivered: boolean): void => {
       if (!to.isAlive) {
-        if (isHeard) fail(true, 'connection refused');
+        if (isDelivered) fail(true, 'connection refused');
         return;
       }
-      world.schedule(world.now, `serve ${what} at ${to.name}`, () => serve(isHeard), to);
-      if (isHeard) stopWatching = to.onKilled(() => fail(false, 'connection reset'));
+      world.schedule(world.now, `serve ${what} at ${to.name}`, () => serve(isDelivered), to);
+      if (isDelivered) stopWatching = to.onKilled(() => fail(false, 'connection reset'));
     };
     let stopWatching: () => void = () => undefined;
-    const serve = (isHeard: boolean): void => {
-      heard?.();
+    const serve = (isDelivered: boolean): void => {
+      onReceived?.();
       const servedIn = to.life;
       void Promise.resolve()
         .then(() => call.serve())
         .then(
-          (answer) => {
-            if (!isHeard || to.life !== servedIn) return;
+          (response) => {
+            if (!isDelivered || to.life !== servedIn) return;
             stopWatching();
-            if (isTold(path)) world.note(() => `${to.name} → ${from.name} ${what}: ${shortJson(answer)}`);
-            const answerHeard = world.recorder?.send(to.name, from.name, answerWords(what, answer, from.name));
+            if (isRecorded(path)) world.note(() => `${to.name} → ${from.name} ${what}: ${shortJson(response)}`);
+            const responseReceived = world.recorder?.send(
+              to.name,
+              from.name,
+              describeCallResponse(what, response, from.name),
+            );
             backTo(to, () => {
-              answerHeard?.();
-              resolve(answer);
+              responseReceived?.();
+              resolve(response);
             });
           },
           (error: unknown) => {
@@ -108,7 +114,7 @@ export function carry<T>(network: Network, call: Call<T>): Promise<T> {
 
     if (network.isRefused(from.name, to.name)) return breakOff(true, 'connection refused');
     const delay = network.transmit(from, to.name);
-    if (isTold(path)) world.note(() => `${from.name} → ${to.name} ${what}${delay === undefined ? ' (lost)' : ''}`);
+    if (isRecorded(path)) world.note(() => `${from.name} → ${to.name} ${what}${delay === undefined ? ' (lost)' : ''}`);
     if (delay === undefined) return;
     world.schedule(world.now + delay, `arrive ${what}`, () => arrive(true));
     if (call.mayRepeat === false || !network.repeats()) return;
@@ -117,13 +123,13 @@ export function carry<T>(network: Network, call: Call<T>): Promise<T> {
   });
 }
 
-/** Questions that are asked all the time would hide the rest. */
-function isTold(path: string): boolean {
+/** Status polls are left out, because they would drown out the other messages. */
+function isRecorded(path: string): boolean {
   return path !== '/leader/status';
 }
 
-function shortJson(answer: unknown): string {
-  const json = JSON.stringify(answer, (name, value: unknown) =>
+function shortJson(response: unknown): string {
+  const json = JSON.stringify(response, (name, value: unknown) =>
     name === 'headers' || name === 'body' ? undefined : value,
   );
   return (json ?? 'accepted').slice(0, 200);

@@ -8,10 +8,10 @@ import {
   type SalesBatchResult,
   type SessionResult,
 } from '@toystore/contracts';
-import { describeOrder } from '../../recording/call-words.js';
+import { describeOrder } from '../../recording/describe-call.js';
 import type { VirtualProcess } from '../../world/virtual-process.js';
 import type { Catalog } from './catalog.js';
-import { CatalogWay, type Misdirected } from './catalog-way.js';
+import { CatalogRoute, type Misdirected } from './catalog-route.js';
 import type { ProtocolPoint } from './protocol-points.js';
 import type { SentToCatalog, Store } from './store.js';
 import { timing } from './timing.js';
@@ -21,9 +21,9 @@ interface CallOptions {
   readonly signal?: AbortSignal;
 }
 
-/** The order replica's way to the catalog, over the simulated network. */
+/** The order replica's catalog client, on the simulated network. */
 export class CatalogCalls extends CatalogClient {
-  private readonly way: CatalogWay;
+  private readonly way: CatalogRoute;
 
   constructor(
     private readonly store: Store,
@@ -33,7 +33,7 @@ export class CatalogCalls extends CatalogClient {
       request: () => Promise.reject(new Error('there is no HTTP here')),
       close: () => Promise.resolve(),
     } as unknown as ConstructorParameters<typeof CatalogClient>[0]);
-    this.way = new CatalogWay(store, from, timing.toCatalogOfReplicas);
+    this.way = new CatalogRoute(store, from, timing.toCatalogOfReplicas);
   }
 
   override debit(batch: DebitBatch, options: CallOptions = {}): Promise<DebitBatchResult> {
@@ -45,8 +45,8 @@ export class CatalogCalls extends CatalogClient {
   override async openSession(term: number, options: CallOptions = {}): Promise<SessionResult> {
     const { store, from } = this;
     const serve = (catalog: Catalog) => catalog.openSession(term);
-    const says = `Open a session for term ${term}`;
-    const reply = await this.call({ what: 'POST /tills', says, term, serve }, options, {
+    const summary = `Open a session for term ${term}`;
+    const reply = await this.call({ what: 'POST /tills', says: summary, term, serve }, options, {
       before: 'session not opened',
     });
     if (reply.kind === 'till')
@@ -56,8 +56,8 @@ export class CatalogCalls extends CatalogClient {
 
   override sell(batch: SalesBatch, options: CallOptions = {}): Promise<SalesBatchResult> {
     const serve = (catalog: Catalog) => catalog.sell(batch);
-    const says = `Sale ${batch.first}: ${batch.orders.map(describeOrder).join(', ')}`;
-    const call = { what: 'POST /sales', says, term: batch.term, serve };
+    const summary = `Sale ${batch.first}: ${batch.orders.map(describeOrder).join(', ')}`;
+    const call = { what: 'POST /sales', says: summary, term: batch.term, serve };
     return this.call(call, options, { before: 'sale not sent', after: 'sale answer received' });
   }
 
@@ -67,10 +67,10 @@ export class CatalogCalls extends CatalogClient {
     { before, after }: { readonly before: ProtocolPoint; readonly after?: ProtocolPoint },
   ): Promise<T> {
     const { store, from } = this;
-    const { what, says, serve } = sent;
+    const { what, says: summary, serve } = sent;
     store.points.reach(before, from.name);
     store.sentToCatalog.push(sent);
-    const reply = await this.way.ask<T>({ what, says, deadlineMs, signal, serve });
+    const reply = await this.way.ask<T>({ what, says: summary, deadlineMs, signal, serve });
     if (after !== undefined) store.points.reach(after, from.name);
     return reply;
   }

@@ -38,7 +38,7 @@ import type { LogVersion } from '@toystore/domain/upgrade';
 import { carry } from '../network/calls.js';
 import type { VirtualProcess } from '../../world/virtual-process.js';
 import type { ProtocolPoint } from './protocol-points.js';
-import { type Misdirected, misdirected } from './catalog-way.js';
+import { type Misdirected, misdirected } from './catalog-route.js';
 import { Disk } from './disk.js';
 import { type Hosted, hostGroup } from './group-host.js';
 import { calmTuning } from './group-tuning.js';
@@ -47,7 +47,7 @@ import type { Service } from './service.js';
 import type { Store } from './store.js';
 import { timing } from './timing.js';
 
-/** What a product that is out of stock is filled up to. */
+/** The level to which a sold-out product is restocked. */
 const restockLevel = 6;
 
 class WatchedStock extends StockStateMachine {
@@ -64,7 +64,7 @@ class WatchedStock extends StockStateMachine {
   }
 }
 
-/** What the catalog's modules put together, and nothing of its own. */
+/** The objects that the catalog's modules would create. The simulation adds no logic of its own. */
 interface Run {
   readonly machine: StockStateMachine;
   readonly hosted: Hosted;
@@ -81,9 +81,11 @@ interface Run {
 }
 
 /**
- * A catalog: a member of its group, by default the only one, and on it the same opening, debits, restocking and reads that
- * its process runs. Each life has one of two settings for the lease, so that a restart may have to wait for a longer one
- * than its own; stand-bys have settings of their own, as while a setting is changed on one after the other.
+ * One catalog process: a member of the catalog group, by default the only one. It runs the real code for opening,
+ * debits, restocking and reads.
+ *
+ * Each incarnation has one of two lease settings, so that a restart may have to wait for a longer lease than its own.
+ * Standbys have their own settings, as during a rolling configuration change.
  */
 export class Catalog implements Service {
   readonly process: VirtualProcess;
@@ -108,7 +110,7 @@ export class Catalog implements Service {
     return this.raft === undefined ? 0 : (this.run?.hosted.log.commitIndex ?? 0);
   }
 
-  /** The core's own view; undefined while it is not open. */
+  /** The state of the Raft core. Undefined until the group is open. */
   get raft(): NonNullable<Hosted['group']['replica']>['status'] {
     return this.run?.hosted.group.replica?.status;
   }
@@ -117,7 +119,7 @@ export class Catalog implements Service {
     return this.run?.epoch.isOpen === true;
   }
 
-  /** Of the epoch that it is open in; 0 while it is not. */
+  /** The epoch in which this catalog is serving, or 0 if it is not. */
   get epoch(): number {
     return this.run?.epoch.current ?? 0;
   }
@@ -125,15 +127,15 @@ export class Catalog implements Service {
   begin(): void {
     const { store, process, name } = this;
     const machine = new WatchedStock(store.versionOf(process));
-    const life = process.life;
+    const incarnation = process.life;
     machine.onApplied = (entry, result) => {
-      if (process.life !== life) return;
+      if (process.life !== incarnation) return;
       if (entry.command.kind === 'sales') store.expectKnown(process, entry.command.orders);
       for (const { key, intent } of store.truth.stockApplied(entry, result, machine.ledger.list()))
         store.keyWatch.taken(key, intent);
     };
-    const { leaseMsOfLives, heartbeatsPerLease, deliveryTimeoutMs } = timing;
-    const leaseMs = store.options.standBys?.leaseMs[name] ?? process.random.pick(leaseMsOfLives);
+    const { leaseMsChoices, heartbeatsPerLease, deliveryTimeoutMs } = timing;
+    const leaseMs = store.options.standBys?.leaseMs[name] ?? process.random.pick(leaseMsChoices);
     const { publisher, endpoint } = createPublisherInMemory(
       { leaseMs, heartbeatMs: leaseMs / heartbeatsPerLease, deliveryTimeoutMs },
       { scheduler: process.scheduler(), callerOf: (id) => this.callerOf(id) },
@@ -158,7 +160,7 @@ export class Catalog implements Service {
         elected: (fence, signal) => this.run?.opening.open(fence, signal),
         deposed: () => this.run?.leadership.leave(),
         fatal: (error) => {
-          if (process.life === life) store.ends(this, `cannot go on: ${error.stack ?? error.message}`);
+          if (process.life === incarnation) store.ends(this, `cannot go on: ${error.stack ?? error.message}`);
         },
       },
       (hosted) => {
@@ -188,7 +190,7 @@ export class Catalog implements Service {
         };
       },
     ).catch((error: unknown) => {
-      if (process.life === life) store.ends(this, `does not start: ${String(error)}`);
+      if (process.life === incarnation) store.ends(this, `does not start: ${String(error)}`);
     });
     const restockAgain = (): void => {
       void this.restock();
@@ -255,7 +257,7 @@ export class Catalog implements Service {
     });
   }
 
-  /** What a catalog says that does not serve as leader: another one may be, where there is one. */
+  /** The response of a catalog that is not serving. If there are other catalogs, it directs the caller to them. */
   private get notOpen(): Unavailable | Misdirected {
     return this.store.hasStandBys ? misdirected : starting;
   }
@@ -270,7 +272,7 @@ export class Catalog implements Service {
     }
   }
 
-  /** Whether a quorum says that this one leads, where there are others; asked before stock is shown and a lease renewed. */
+  /** Confirms leadership with a quorum. With several catalogs, this precedes every stock read and lease renewal. */
   private async isConfirmed(): Promise<boolean> {
     try {
       await this.run?.leadership.confirm();
@@ -308,29 +310,29 @@ export class Catalog implements Service {
   /** `POST /subscribers` and the heartbeats. */
   subscribers(call: HttpCall): HttpAnswer | Promise<HttpAnswer> {
     const nothing = { headers: {}, body: Buffer.from('{}') };
-    const answer = (): HttpAnswer => this.run?.subscribers(call) ?? { status: 503, ...nothing };
-    if (!this.store.hasStandBys) return answer();
-    return this.isConfirmed().then((isLeader) => (isLeader ? answer() : { status: 421, ...nothing }));
+    const response = (): HttpAnswer => this.run?.subscribers(call) ?? { status: 503, ...nothing };
+    if (!this.store.hasStandBys) return response();
+    return this.isConfirmed().then((isLeader) => (isLeader ? response() : { status: 421, ...nothing }));
   }
 
   status(): ReplicaStatus | undefined {
     return this.run?.hosted.group.status();
   }
 
-  /** `POST /leader/nominations`; why it is not followed, or undefined. */
+  /** `POST /leader/nominations`. Returns the reason for a rejection, or undefined. */
   nominated(nomination: { readonly observedTerm: number; readonly nominee: string }): string | undefined {
     const { run } = this;
     return run?.hosted.group.replica?.status === undefined ? 'starting' : run.hosted.group.nominated(nomination);
   }
 
-  /** Hands leadership over as a shutdown does, and goes on living. */
+  /** Transfers leadership as a shutdown does, but keeps running. */
   transferLeadership(to?: string): void {
     this.run?.hosted.election
       .transferLeadership(to)
       .catch((error: unknown) => this.store.world.note(() => `${this.name} hands nothing over: ${String(error)}`));
   }
 
-  /** The stock of the scenario; the catalog's process reads a file instead. */
+  /** Returns the plan's initial stock. The real catalog reads it from a file. */
   private async initialStock(): Promise<readonly InitialProduct[]> {
     return Object.entries(this.store.options.stock).map(([name, quantity]) => ({ name, quantity, priceCents: 100 }));
   }
@@ -349,18 +351,19 @@ export class Catalog implements Service {
     });
   }
 
-  /** One round of the timer. */
+  /** Runs one restock round. */
   private async restock(): Promise<void> {
-    const { life } = this.process;
+    const { life: incarnation } = this.process;
     const round = await this.run?.restock.round(restockLevel);
-    if (round?.kind === 'restocked' && this.process.life === life) this.store.truth.restockAcknowledged(round.names);
+    if (round?.kind === 'restocked' && this.process.life === incarnation)
+      this.store.truth.restockAcknowledged(round.names);
     if (round?.kind !== 'failed') return;
     const { error } = round;
     if (!(error instanceof LeaderError || error instanceof PublisherOverloadedError))
       this.store.world.violate('No Crash', `the catalog cannot restock: ${String(error)}`);
   }
 
-  /** A log that tells when a command is about to be proposed, and when it is committed. */
+  /** Wraps the log to report when a command is about to be proposed and when it is committed. */
   private watched(
     log: ReplicatedLog<StockCommand, StockResult>,
     {
@@ -387,7 +390,7 @@ export class Catalog implements Service {
         const frontend = store.frontends.find(({ name }) => name === subscriberId);
         if (frontend === undefined) throw new Error(`there is no subscriber ${subscriberId}`);
         const what = `${call.method} ${call.path}`;
-        const answer = await carry(store.network, {
+        const response = await carry(store.network, {
           from: process,
           to: frontend.process,
           what,
@@ -397,7 +400,7 @@ export class Catalog implements Service {
         const acknowledgements = (this.acknowledged.get(call.path) ?? 0) + 1;
         this.acknowledged.set(call.path, acknowledgements);
         store.points.reach(acknowledgements === 1 ? 'invalidation half done' : 'invalidation done', this.name);
-        return answer;
+        return response;
       },
       close: () => Promise.resolve(),
     };

@@ -9,10 +9,10 @@ import type { LeaderDirectory } from '@quorumkit/leader';
 import type { OrderNumber, OrderOutcome, OrderRequest } from '@toystore/contracts';
 import { productKey } from '@toystore/domain/products';
 import { LookUpOrder, type FoundOrder, type OrderGroup, SubmitOrder } from '@toystore/domain/frontend';
-import { describeOrder } from '../../recording/call-words.js';
+import { describeOrder } from '../../recording/describe-call.js';
 import { carry } from '../network/calls.js';
 import type { VirtualProcess } from '../../world/virtual-process.js';
-import { CatalogWay } from './catalog-way.js';
+import { CatalogRoute } from './catalog-route.js';
 import { groupDirectory } from './group-directory.js';
 import type { Service } from './service.js';
 import type { Store } from './store.js';
@@ -24,16 +24,16 @@ export interface ProductSeen {
   readonly sequence: number;
 }
 
-export type ReadAnswer =
+export type ReadResponse =
   | { readonly kind: 'product'; readonly seen: ProductSeen }
   | { readonly kind: 'absent' }
   | { readonly kind: 'unavailable' };
 
-/** What an answer may take beyond its deadline. */
-const answerSlackMs = 20;
+/** How long after its deadline a response may arrive. */
+const responseSlackMs = 20;
 
 interface Run {
-  readonly catalog: CatalogWay;
+  readonly catalog: CatalogRoute;
   readonly cache: CoherentCache;
   readonly lease: LeaseRenewer;
   readonly invalidations: Endpoint;
@@ -56,7 +56,7 @@ export class Frontend implements Service {
 
   begin(): void {
     const { store, process, name } = this;
-    const catalog = new CatalogWay(store, process, timing.toCatalogOfFrontends);
+    const catalog = new CatalogRoute(store, process, timing.toCatalogOfFrontends);
     const owner = {
       call: (call: HttpCall): Promise<HttpAnswer> => catalog.callLeading(call),
       close: () => Promise.resolve(),
@@ -97,7 +97,7 @@ export class Frontend implements Service {
     return this.run?.cache.explain(productKey(product)).version?.sequence;
   }
 
-  /** The owner's DELETE. */
+  /** Handles a DELETE request from the catalog. */
   invalidated(call: HttpCall): HttpAnswer {
     const { run, store, name } = this;
     store.points.reach('DELETE arrived', name);
@@ -105,14 +105,14 @@ export class Frontend implements Service {
   }
 
   /** `GET /products/:name`. */
-  async read(product: string): Promise<ReadAnswer> {
+  async read(product: string): Promise<ReadResponse> {
     const { run } = this;
     if (run === undefined) return { kind: 'unavailable' };
     try {
       const seen = await run.cache.fetch<ProductSeen>(productKey(product), () => this.load(run.catalog, product));
       return seen === undefined ? { kind: 'absent' } : { kind: 'product', seen };
     } catch {
-      // The catalog was not reached, in time: the shopper gets a 503.
+      // The catalog could not be reached in time, so the shopper gets a 503.
       return { kind: 'unavailable' };
     }
   }
@@ -122,24 +122,25 @@ export class Frontend implements Service {
     const { run, store, name } = this;
     if (run === undefined) return { kind: 'no_leader', detail: 'starting' };
     store.points.reach('order arrived at frontend', name);
-    const answered = this.expectAnswer(order.key);
+    const onResponse = this.expectResponse(order.key);
     const { outcome } = await run.placeOrder.execute(order);
-    answered();
+    onResponse();
     if (outcome.kind === 'placed') store.points.reach('shopper answered', name);
     return outcome;
   }
 
-  /** Breaks the run when an order has no answer by its deadline, whatever fails. */
-  private expectAnswer(key: string): () => void {
+  /** Reports a violation if an order gets no response by its deadline, regardless of faults. */
+  private expectResponse(key: string): () => void {
     const { process, store, name } = this;
-    let isAnswered = false;
+    let hasResponded = false;
     const check = (): void => {
-      if (!isAnswered) store.world.violate('Liveness', `${name} has not answered the order of ${key} by its deadline`);
+      if (!hasResponded)
+        store.world.violate('Liveness', `${name} has not answered the order of ${key} by its deadline`);
     };
-    // In two steps: after a pause everything that was due in it comes at once.
-    process.after(timing.orderDeadlineMs + answerSlackMs / 2, () => void process.after(answerSlackMs / 2, check));
+    // Wait in two steps, because after a pause all overdue timers fire at the same moment.
+    process.after(timing.orderDeadlineMs + responseSlackMs / 2, () => void process.after(responseSlackMs / 2, check));
     return () => {
-      isAnswered = true;
+      hasResponded = true;
     };
   }
 
@@ -150,21 +151,21 @@ export class Frontend implements Service {
     return (await run.findOrder.execute(number as OrderNumber)).found;
   }
 
-  private async load(way: CatalogWay, product: string): ReturnType<Load<ProductSeen>> {
-    const answer = await way.ask({
+  private async load(way: CatalogRoute, product: string): ReturnType<Load<ProductSeen>> {
+    const response = await way.ask({
       what: `GET /products/${product}`,
       deadlineMs: 400,
       serve: (catalog) => catalog.product(product),
     });
-    switch (answer.kind) {
+    switch (response.kind) {
       case 'stock': {
-        const { quantity, epoch, sequence } = answer.stock;
+        const { quantity, epoch, sequence } = response.stock;
         return { value: { quantity, sequence }, epoch, sequence };
       }
       case 'absent':
-        return { absent: true, epoch: answer.epoch, sequence: answer.sequence };
+        return { absent: true, epoch: response.epoch, sequence: response.sequence };
       case 'unavailable':
-        throw new Error(answer.detail);
+        throw new Error(response.detail);
     }
   }
 
@@ -177,7 +178,7 @@ export class Frontend implements Service {
         return {
           placeOrder: async (order) => {
             const { deadlineMs, signal } = order;
-            const answer = await carry(store.network, {
+            const response = await carry(store.network, {
               from: process,
               to: replica.process,
               what: 'POST /orders',
@@ -187,8 +188,8 @@ export class Frontend implements Service {
               signal,
               serve: () => replica.placeOrderHere(order),
             });
-            if (answer.kind === 'placed') store.points.reach('answer received', name);
-            return answer;
+            if (response.kind === 'placed') store.points.reach('answer received', name);
+            return response;
           },
           getOrder: (number, { deadlineMs = 1_000, signal } = {}) =>
             carry(store.network, {

@@ -5,33 +5,38 @@ import type { VirtualProcess } from '../../world/virtual-process.js';
 import { memberOptions } from './group-host.js';
 import type { Store } from './store.js';
 
-/** What a member of a group answers to directories; undefined: it is starting. */
-export interface AskedMember {
+/** A group member as the leader directory queries it. Its status is undefined while it starts. */
+export interface QueriedMember {
   readonly process: VirtualProcess;
   status(): ReplicaStatus | undefined;
-  /** Why it does not follow the nomination. */
+  /** Returns the reason why the nomination is rejected, or undefined. */
   nominated(nomination: { readonly observedTerm: number; readonly nominee: string }): string | undefined;
 }
 
 export interface FoundGroup {
   readonly group: string;
   readonly members: readonly { readonly id: string; readonly priority: number }[];
-  readonly find: (id: string) => AskedMember;
+  readonly find: (id: string) => QueriedMember;
   readonly heartbeatIntervalMs: number;
   readonly attemptTimeoutMs: number;
 }
 
-/** The package's own directory of a group, in one process, over the simulated network. */
+/** Creates the package's real leader directory for one process, on the simulated network. */
 export function groupDirectory(store: Store, process: VirtualProcess, found: FoundGroup): LeaderDirectory {
   const { find, members, ...options } = found;
-  const ask = <T>(id: string, what: string, deadlineMs: number, serve: (member: AskedMember) => T): Promise<T> => {
+  const request = <T>(
+    id: string,
+    what: string,
+    deadlineMs: number,
+    serve: (member: QueriedMember) => T,
+  ): Promise<T> => {
     const member = find(id);
     return carry(store.network, { from: process, to: member.process, what, deadlineMs, serve: () => serve(member) });
   };
   const calls: DirectoryPorts['calls'] = {
     status: async ({ id }, timeoutMs) => {
       try {
-        const status = await ask(id, 'GET /leader/status', timeoutMs, (member) => member.status());
+        const status = await request(id, 'GET /leader/status', timeoutMs, (member) => member.status());
         if (status === undefined) return { kind: 'silent', why: 'starting' };
         const { leader, leaderContactAgeMs, ...rest } = status;
         return {
@@ -45,13 +50,13 @@ export function groupDirectory(store: Store, process: VirtualProcess, found: Fou
     },
     nominate: async ({ id }, nomination, timeoutMs) => {
       try {
-        const why = await ask(id, 'POST /leader/nominations', timeoutMs, (member) => member.nominated(nomination));
+        const why = await request(id, 'POST /leader/nominations', timeoutMs, (member) => member.nominated(nomination));
         return why === undefined ? { kind: 'accepted' } : { kind: 'refused', why };
       } catch (error) {
         return { kind: 'failed', why: (error as Error).message };
       }
     },
-    // Believed by nobody: the member compares it with what it knows itself.
+    // Hints are only advisory: a member checks them against its own state.
     hint: () => Promise.resolve(undefined),
     close: () => Promise.resolve(),
   };

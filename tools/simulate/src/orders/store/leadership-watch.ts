@@ -3,10 +3,10 @@ import type { OrderReplica } from './order-replica.js';
 import { spareName } from './process-names.js';
 import type { Store } from './store.js';
 
-/** Sees why leadership leaves one replica, from outside. */
+/** Observes one replica to determine why it gives up leadership. */
 export class LeadershipWatch {
-  private isAskedTo = false;
-  /** The replica that leadership was being handed to, when this one last looked. */
+  private isRequested = false;
+  /** The target of the leadership transfer at the last state change. */
   private successor: string | undefined;
 
   constructor(
@@ -16,24 +16,24 @@ export class LeadershipWatch {
 
   watch(election: Election): void {
     const { process } = this.replica;
-    const { life } = process;
-    this.isAskedTo = false;
+    const { life: incarnation } = process;
+    this.isRequested = false;
     this.successor = undefined;
     election.state$.subscribe(({ role, term, transferringTo }) => {
-      if (process.life !== life) return;
+      if (process.life !== incarnation) return;
       const isNew = transferringTo !== undefined && this.successor === undefined;
       this.successor = transferringTo;
-      if (isNew && role === 'leader' && !this.isAskedTo) this.makesWay(transferringTo, term);
+      if (isNew && role === 'leader' && !this.isRequested) this.countTransfer(transferringTo, term);
     });
   }
 
-  /** Hands leadership over on request, as at a shutdown. */
+  /** Requests a leadership transfer, as a shutdown does. */
   handOver(election: Election, to: string | undefined): void {
-    this.isAskedTo = true;
+    this.isRequested = true;
     election
       .transferLeadership(to)
       .catch((error: unknown) => this.store.world.note(() => `no hand-over: ${String(error)}`))
-      .finally(() => (this.isAskedTo = false));
+      .finally(() => (this.isRequested = false));
   }
 
   elected(fence: Fence): void {
@@ -41,19 +41,21 @@ export class LeadershipWatch {
     const { name } = replica;
     store.world.trace(`${name} begins to lead in term ${fence.term}`);
     if (name === spareName) store.count('spare led');
-    if (store.makingWay?.successor === name && store.makingWay.term === fence.term - 1)
+    if (store.priorityTransfer?.successor === name && store.priorityTransfer.term === fence.term - 1)
       store.count('priority took over');
-    store.makingWay = undefined;
+    store.priorityTransfer = undefined;
   }
 
-  /** Counts a hand-over that the replica began: for a slow or full disk, its removal, or a higher priority. */
-  private makesWay(successor: string, term: number): void {
+  /**
+   * Classifies a transfer that the replica started itself: for a slow or full disk, its removal, or a higher priority.
+   */
+  private countTransfer(successor: string, term: number): void {
     const { store, replica } = this;
     const { disk, raft, name } = replica;
     if (disk.isSlow) return store.count('slow disk handed over');
     const priorityOf = (id: string): number => raft?.members.find((member) => member.id === id)?.priority ?? 0;
     if (disk.isFull || priorityOf(successor) <= priorityOf(name)) return;
-    store.makingWay = { successor, term };
+    store.priorityTransfer = { successor, term };
     store.count('way made for a priority');
   }
 }

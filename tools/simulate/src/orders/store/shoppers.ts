@@ -7,39 +7,39 @@ import { type Prng } from '../../world/prng.js';
 import type { Frontend } from './frontend.js';
 import type { Store } from './store.js';
 
-/** What a shopper wants under one key. */
+/** The order that a shopper wants to place under one idempotency key. */
 export type Wish = OrderRequest;
 
-/** What the shopper was told, finally. */
-export type Told =
+/** The definite response that a shopper received. */
+export type FinalResponse =
   { readonly kind: 'placed'; readonly number: number } | { readonly kind: 'refused'; readonly why: string };
 
 /** A shopper's own record of one order. */
 export interface OrderRecord {
   readonly wish: Wish;
-  /** Undefined while there is no final answer, or when the shopper walked away without one. */
-  told: Told | undefined;
-  /** Every answer so far said that nothing was placed. */
+  /** Undefined until there is a definite response, or if the shopper gave up without one. */
+  told: FinalResponse | undefined;
+  /** Whether every response so far guaranteed that nothing was placed. */
   nothingPlaced: boolean;
   walkedAway: boolean;
 }
 
 const callDeadlineMs = 4_000;
 
-/** A request may still come to something so long after its shopper has sent it. */
+/** A request can still take effect this long after the shopper sent it. */
 const lateMsMax = 8_000;
 
-/** Share of the shoppers who leave after they were told that nothing was placed. */
+/** The share of shoppers that give up after a response that nothing was placed. */
 const gaveUpShare = 0.3;
 
-/** All shoppers in front of the frontends. Their own machine never fails. */
+/** The shoppers that call the frontends. No fault is injected into their own process. */
 export class Shoppers {
   readonly records: OrderRecord[] = [];
   readonly process: VirtualProcess;
   reads = 0;
-  /** Asks for an order that got no final answer. */
+  /** The number of order requests that got no definite response. */
   unanswered = 0;
-  /** Shoppers that are not done. */
+  /** The number of shoppers that have not finished. */
   busy = 0;
   private readonly random: Prng;
   private lastKey = 0;
@@ -53,7 +53,7 @@ export class Shoppers {
     this.random = this.process.random;
   }
 
-  /** One shopper: reads and orders by turns, until its wishes are spent. */
+  /** Starts one shopper, which alternates between reading and ordering until it has tried all of its orders. */
   begin(
     wishes: readonly Omit<Wish, 'key'>[],
     { pauseMsMax, impatience }: { readonly pauseMsMax: number; readonly impatience: number },
@@ -66,7 +66,7 @@ export class Shoppers {
     });
   }
 
-  /** One order under a key of its own, asked until it is answered. */
+  /** Places one order under a new key, and retries until it gets a definite response. */
   async order(wish: Omit<Wish, 'key'>, impatience = 0): Promise<OrderRecord> {
     this.lastKey += 1;
     const record: OrderRecord = {
@@ -78,7 +78,7 @@ export class Shoppers {
     this.records.push(record);
     const isDouble = this.random.chance(0.15);
     if (isDouble) record.nothingPlaced = false;
-    await Promise.all([this.ask(record, impatience), ...(isDouble ? [this.ask(record, impatience)] : [])]);
+    await Promise.all([this.request(record, impatience), ...(isDouble ? [this.request(record, impatience)] : [])]);
     return record;
   }
 
@@ -86,17 +86,17 @@ export class Shoppers {
     this.reads += 1;
     const mark = this.freshness.begin(name);
     try {
-      const answer = await this.call(frontend, `GET /products/${name}`, () => frontend.read(name));
-      if (answer.kind === 'product') this.freshness.end(mark, answer.seen, frontend.name);
+      const response = await this.call(frontend, `GET /products/${name}`, () => frontend.read(name));
+      if (response.kind === 'product') this.freshness.end(mark, response.seen, frontend.name);
     } catch (error) {
       noticed(error);
     }
   }
 
-  /** Asks for every order that was acknowledged, and compares the answer with the record. */
+  /** Reads back every acknowledged order and compares it with the shopper's record. */
   async verify(): Promise<void> {
-    for (const { wish, told } of this.records) {
-      if (told?.kind === 'placed') await this.compare(wish, told.number);
+    for (const { wish, told: response } of this.records) {
+      if (response?.kind === 'placed') await this.compare(wish, response.number);
     }
   }
 
@@ -138,8 +138,8 @@ export class Shoppers {
     }
   }
 
-  /** The same key until there is a final answer, at whichever frontend. */
-  private async ask(record: OrderRecord, impatience: number): Promise<void> {
+  /** Retries with the same key, at any frontend, until there is a definite response. */
+  private async request(record: OrderRecord, impatience: number): Promise<void> {
     const { wish } = record;
     const until = this.store.world.now + this.store.options.keys.clientLifeMs - lateMsMax;
     for (;;) {
@@ -148,11 +148,11 @@ export class Shoppers {
         const outcome = await this.call(frontend, 'POST /orders', () => frontend.placeOrder(wish));
         if (outcome.kind === 'placed') {
           const { orderNumber: number, cost } = outcome;
-          this.hear(record, { kind: 'placed', number });
+          this.receive(record, { kind: 'placed', number });
           return checkCost(this.store, `the response to ${wish.key}`, { number, cost });
         }
         if (outcome.kind === 'insufficient_stock' || outcome.kind === 'unknown_product')
-          return this.hear(record, { kind: 'refused', why: outcome.kind });
+          return this.receive(record, { kind: 'refused', why: outcome.kind });
         if (outcome.kind === 'key_reused' || outcome.kind === 'invalid')
           return this.store.world.violate('Known Answers', `${wish.key} is answered with ${outcome.kind}`);
         this.unanswered += 1;
@@ -177,17 +177,20 @@ export class Shoppers {
     }
   }
 
-  /** An answer that certainly nothing was placed must be true when it is given. */
-  private expectNothing({ wish, nothingPlaced }: OrderRecord, answer: string): void {
+  /** Checks that a response which guarantees that nothing was placed is true when it arrives. */
+  private expectNothing({ wish, nothingPlaced }: OrderRecord, response: string): void {
     const intent = this.store.truth.intentOfKey.get(wish.key);
     if (nothingPlaced && intent !== undefined)
-      this.store.world.violate('Nothing Placed', `${wish.key} is answered with ${answer}, and it has intent ${intent}`);
+      this.store.world.violate(
+        'Nothing Placed',
+        `${wish.key} is answered with ${response}, and it has intent ${intent}`,
+      );
   }
 
-  /** Every acknowledged order is found at once, whatever is failing. */
-  private async lookUp({ told }: OrderRecord): Promise<void> {
-    if (told?.kind !== 'placed') return;
-    const { number } = told;
+  /** Checks that a lookup never reports an acknowledged order as missing, regardless of faults. */
+  private async lookUp({ told: response }: OrderRecord): Promise<void> {
+    if (response?.kind !== 'placed') return;
+    const { number } = response;
     const frontend = this.random.pick(this.store.frontends);
     const found = await this.call(frontend, `GET /orders/${number}`, () => frontend.findOrder(number)).catch(noticed);
     if (found?.kind === 'absent')
@@ -197,17 +200,17 @@ export class Shoppers {
       );
   }
 
-  private hear(record: OrderRecord, told: Told): void {
+  private receive(record: OrderRecord, response: FinalResponse): void {
     const { wish } = record;
-    this.store.world.trace(`${wish.key} told ${JSON.stringify(told)}`);
-    if (record.told !== undefined && JSON.stringify(record.told) !== JSON.stringify(told)) {
+    this.store.world.trace(`${wish.key} told ${JSON.stringify(response)}`);
+    if (record.told !== undefined && JSON.stringify(record.told) !== JSON.stringify(response)) {
       this.store.world.violate(
         'Same Outcome',
-        `${wish.key} is told ${JSON.stringify(told)}, before ${JSON.stringify(record.told)}`,
+        `${wish.key} is told ${JSON.stringify(response)}, before ${JSON.stringify(record.told)}`,
       );
     }
-    record.told = told;
-    if (told.kind === 'placed') this.freshness.acknowledged(wish);
+    record.told = response;
+    if (response.kind === 'placed') this.freshness.acknowledged(wish);
     else if (this.settled(wish.key) !== 'refused')
       this.store.world.violate(
         'Known Answers',
@@ -237,7 +240,7 @@ export class Shoppers {
   }
 }
 
-/** A failed call is what faults do to shoppers; whatever else is thrown is a bug. */
+/** Faults are expected to make calls fail. Any other exception is a bug. */
 function noticed(error: unknown): undefined {
   if (typeof (error as { readonly definite?: unknown }).definite !== 'boolean') throw error;
   return undefined;

@@ -1,0 +1,21 @@
+import { describe, expect, it } from '@jest/globals';
+import { generateOrderPlan } from '@toystore/simulate/orders/schedule/generate-order-plan';
+import { runOrderPlan } from '@toystore/simulate/orders/schedule/run-order-plan';
+
+describe('random schedules', () => {
+  it.each(['bare', 'module'] as const)('are deterministic for a given seed (%s)', async (host) => {
+    for (const seed of [3, 17]) {
+      const plan = generateOrderPlan(seed, host);
+      const [first, second] = [await runOrderPlan(plan, { record: true }), await runOrderPlan(plan, { record: true })];
+
+      expect(second).toEqual(first);
+    }
+  });
+
+  it('differ from seed to seed', async () => {
+    const digests = new Set<string>();
+    for (const seed of [1, 2, 3, 4]) digests.add((await runOrderPlan(generateOrderPlan(seed))).report.traceDigest);
+
+    expect(digests.size).toBe(4);
+  });
+});

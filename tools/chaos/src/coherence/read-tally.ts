@@ -1,0 +1,49 @@
+/** The outcomes of the reads at one frontend. */
+export interface FrontendReads {
+  /** Responses whose stock was checked against the acknowledged writes. */
+  checked: number;
+  /** Reads served from the cache. */
+  hits: number;
+  /** Reads sent immediately after a sale or restock of the product was acknowledged. */
+  afterChange: number;
+  /** Reads whose response took longer than {@link lateMs}. */
+  late: number;
+  /** Reads that got an error response, such as 503 while the catalog is unreachable. */
+  refused: number;
+  /** Reads whose connection closed before the response arrived. */
+  unanswered: number;
+}
+
+/** As long as a lease. A slower read was sent before or while the frontend stalled. */
+export const lateMs = 2_000;
+const wrongShownMax = 50;
+
+/** Counts every read of a run and stores descriptions of the incorrect ones. */
+export class ReadTally {
+  private readonly frontends = new Map<string, FrontendReads>();
+  /** Descriptions of the first incorrect reads. */
+  readonly wrong: string[] = [];
+  wrongCount = 0;
+  checked = 0;
+
+  constructor(private readonly onWrong?: (sentence: string) => void) {}
+
+  at(frontend: string): FrontendReads {
+    let reads = this.frontends.get(frontend);
+    if (reads === undefined) {
+      reads = { checked: 0, hits: 0, afterChange: 0, late: 0, refused: 0, unanswered: 0 };
+      this.frontends.set(frontend, reads);
+    }
+    return reads;
+  }
+
+  noteWrong(sentence: string): void {
+    this.onWrong?.(sentence);
+    this.wrongCount += 1;
+    if (this.wrong.length < wrongShownMax) this.wrong.push(sentence);
+  }
+
+  byFrontend(): Readonly<Record<string, FrontendReads>> {
+    return Object.fromEntries(this.frontends);
+  }
+}

@@ -1,0 +1,74 @@
+import { describe, expect, it } from '@jest/globals';
+import { StockBound } from '../verdict/stock-bound.js';
+import { RestockEvidence } from './restock-evidence.js';
+
+/**
+ * Evidence for two products with restock level 3. Positions 0 to 3 precede the first restock, which leads to position
+ * 4.
+ */
+function evidence() {
+  const bound = new StockBound();
+  bound.learn('tux', 3);
+  bound.learn('fox', 3);
+  const restocks = new RestockEvidence(bound);
+  return (sequence: number, positions: Record<string, number>, epoch = 1): string[] =>
+    restocks
+      .note({ version: { epoch, sequence }, positions: new Map(Object.entries(positions)) })
+      .map(({ name, known: { position, version } }) => `${name} to ${position}, from ${version?.sequence} on`);
+}
+
+describe('RestockEvidence', () => {
+  it('infers that a restock was acknowledged when a later one is observed', () => {
+    const note = evidence();
+
+    expect(note(10, { tux: 3, fox: 2 })).toEqual([]);
+    expect(note(14, { tux: 4, fox: 2 })).toEqual([]);
+    expect(note(17, { tux: 4, fox: 3 })).toEqual([]);
+    expect(note(19, { tux: 4, fox: 5 })).toEqual(['tux to 4, from 11 on']);
+    expect(note(20, { tux: 4, fox: 5 })).toEqual([]);
+  });
+
+  it('infers nothing from two restocks that may belong to the same round', () => {
+    const note = evidence();
+
+    note(10, { tux: 3, fox: 3 });
+
+    expect(note(14, { tux: 4, fox: 4 })).toEqual([]);
+  });
+
+  it('infers nothing from a restock that may have happened earlier', () => {
+    const note = evidence();
+
+    note(10, { tux: 3, fox: 3 });
+    note(14, { tux: 4 });
+
+    // The position of fox at sequence 14 is unknown, so it may have been restocked in the same round.
+    expect(note(15, { tux: 4, fox: 4 })).toEqual([]);
+  });
+
+  it('detects the restock of a product that has since been sold again', () => {
+    const note = evidence();
+    note(10, { tux: 2, fox: 3 });
+    note(15, { tux: 6, fox: 3 });
+
+    expect(note(18, { tux: 7, fox: 4 })).toEqual(['tux to 4, from 11 on']);
+  });
+
+  it('infers nothing about a restock during which the catalog may have crashed', () => {
+    const note = evidence();
+    note(10, { tux: 3, fox: 3 });
+    note(14, { tux: 4, fox: 3 });
+
+    expect(note(15, { tux: 4, fox: 3 }, 2)).toEqual([]);
+    expect(note(16, { tux: 4, fox: 4 }, 2)).toEqual([]);
+  });
+
+  it('ignores a product list that is older than the previous one', () => {
+    const note = evidence();
+    note(10, { tux: 3, fox: 3 });
+    note(14, { tux: 4, fox: 3 });
+    note(12, { tux: 3, fox: 3 });
+
+    expect(note(16, { tux: 4, fox: 4 })).toEqual(['tux to 4, from 11 on']);
+  });
+});

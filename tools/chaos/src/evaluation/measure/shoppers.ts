@@ -1,0 +1,75 @@
+import { spawn } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
+import type { FleetReport, RunReport } from '@toystore/report';
+
+const client = fileURLToPath(new URL('../../../../../apps/client/dist/main.js', import.meta.url));
+/** More requests than a shopper can send during a run. */
+const requestsOfEach = 50_000;
+
+export interface Shopping {
+  readonly url: string;
+  readonly clients: number;
+  readonly prob: number;
+  readonly seconds: number;
+  readonly seed: number;
+  readonly stop: AbortSignal;
+}
+
+/** The shoppers could not use the store. The message contains their error output. */
+export class ShoppingFailedError extends Error {
+  override readonly name = 'ShoppingFailedError';
+}
+
+/**
+ * Runs shoppers in a separate process, which verifies every order before it exits. The signal stops them early, like
+ * Ctrl-C, and the result may then be empty. Rejects with a {@link ShoppingFailedError} if they could not shop.
+ */
+export async function runShoppers({
+  url,
+  clients,
+  prob,
+  seconds,
+  seed,
+  stop,
+}: Shopping): Promise<readonly RunReport[]> {
+  const numbers = Object.entries({ clients, prob, seconds, seed, requests: requestsOfEach });
+  const args = [
+    ...numbers.flatMap(([name, value]) => [`--${name}`, String(value)]),
+    '--url',
+    url,
+    '--no-out',
+    '--json',
+  ];
+  // The child has its own process group, so that Ctrl-C reaches it only once, through `stop`.
+  const child = spawn(process.execPath, [client, ...args], {
+    stdio: ['ignore', 'pipe', 'pipe'],
+    detached: true,
+    windowsHide: true,
+  });
+  const interrupt = (): void => void child.kill('SIGINT');
+  stop.addEventListener('abort', interrupt, { once: true });
+  if (stop.aborted) interrupt();
+  try {
+    const [output, errorOutput] = await Promise.all([textOf(child.stdout), textOf(child.stderr), ended(child)]);
+    const report = output === '' ? undefined : (JSON.parse(output) as FleetReport | { readonly error: object });
+    if (report !== undefined && 'runs' in report) return report.runs;
+    // A client that is stopped during startup has no results.
+    if (stop.aborted) return [];
+    throw new ShoppingFailedError(`The shoppers failed, so there is no report. ${errorOutput.trim()}`);
+  } finally {
+    stop.removeEventListener('abort', interrupt);
+  }
+}
+
+async function textOf(stream: AsyncIterable<Buffer>): Promise<string> {
+  const chunks: Buffer[] = [];
+  for await (const chunk of stream) chunks.push(chunk);
+  return Buffer.concat(chunks).toString('utf8');
+}
+
+function ended(child: ReturnType<typeof spawn>): Promise<void> {
+  return new Promise((resolve, reject) => {
+    child.once('error', reject);
+    child.once('close', () => resolve());
+  });
+}

@@ -1,0 +1,17 @@
+import type { TestServer } from '@quorumkit/leader/internal/testing';
+
+export const engineNames = ['raft', 'postgres', 'etcd'] as const;
+/** Where the store's log lives: in its own processes, or on a server that the run starts, crashes and stops. */
+export type EngineName = (typeof engineNames)[number];
+
+/** Starts the server on a free local port. Returns undefined if the engine needs no server. */
+export async function startEngineServer(engine: EngineName): Promise<TestServer | undefined> {
+  if (engine === 'raft') return undefined;
+  const { hasEtcd, hasPostgres, startEtcd, startPostgres } = await import('@quorumkit/leader/internal/testing');
+  const isInstalled = engine === 'postgres' ? hasPostgres : hasEtcd;
+  if (!isInstalled)
+    throw new Error(
+      `${engine} is not installed on this machine. Nothing was started. Debian: apt-get install postgresql etcd-server.`,
+    );
+  return engine === 'postgres' ? startPostgres() : startEtcd();
+}

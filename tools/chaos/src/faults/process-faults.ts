@@ -1,0 +1,45 @@
+import type { Fault as ProcessFault } from '@toystore/contracts';
+import type { Prng } from '@toystore/simulate/world/prng';
+import type { Victim } from './fault-plan.js';
+
+/** One or more of the lab's in-process faults, which are armed together. */
+export type ProcessFaults = readonly ProcessFault[];
+
+const pointsOfTheLeader = [
+  'before-send',
+  'before-commit',
+  'after-intent-commit',
+  'after-debit-answer',
+  'before-reply',
+  'after-reply',
+  'before-sync',
+] as const;
+const bytesFreeMax = 4_000;
+const syncMs = { min: 50, max: 1_500 } as const;
+
+/**
+ * Picks in-process faults for a victim. A crash point has no effect unless the victim reaches it while the fault is
+ * armed.
+ */
+export function generateProcessFaults(
+  random: Prng,
+  victim: Exclude<Victim, 'frontend' | 'server'>,
+  downMs: number,
+): ProcessFaults {
+  const hit = random.integer(1, 5);
+  const kind = random.pick(['die', 'die', 'lose', 'block', 'full', 'slow', 'refuse'] as const);
+  switch (kind) {
+    case 'die':
+      return [{ kind: 'kill', at: victim === 'leader' ? random.pick(pointsOfTheLeader) : 'before-sync', hit }];
+    case 'lose':
+      return [{ kind: 'lose-unsynced' }, { kind: 'kill', at: 'before-sync', hit }];
+    case 'block':
+      return [{ kind: 'block', ms: downMs }];
+    case 'full':
+      return [{ kind: 'disk-full', bytes: random.integer(0, bytesFreeMax) }];
+    case 'slow':
+      return [{ kind: 'slow-sync', ms: random.integer(syncMs.min, syncMs.max) }];
+    case 'refuse':
+      return [{ kind: 'sync-error' }];
+  }
+}

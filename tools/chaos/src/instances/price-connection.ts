@@ -1,0 +1,55 @@
+import { connect, type Socket } from 'node:net';
+
+/** Undefined if the status was not 200 or the connection broke. */
+export type PriceResponse = { readonly price: number; readonly isHit: boolean } | undefined;
+
+/**
+ * Sends pipelined requests on one raw connection, because an HTTP client would cost more than the cache hit itself.
+ * Each response of the price service is one flat JSON object, so a closing brace marks its end.
+ */
+export class PriceConnection {
+  private socket: Socket | undefined;
+  private readonly waiting: ((response: PriceResponse) => void)[] = [];
+  private unsent = '';
+
+  constructor(private readonly port: number) {}
+
+  ask(method: 'GET' | 'PUT', path: string): Promise<PriceResponse> {
+    if (this.unsent === '') queueMicrotask(() => this.send());
+    this.unsent += `${method} ${path} HTTP/1.1\r\nHost: toys\r\n\r\n`;
+    return new Promise((resolve) => this.waiting.push(resolve));
+  }
+
+  close(): void {
+    this.socket?.destroy();
+  }
+
+  private send(): void {
+    (this.socket ??= this.open()).write(this.unsent, 'latin1');
+    this.unsent = '';
+  }
+
+  private open(): Socket {
+    const socket = connect({ port: this.port, host: '127.0.0.1', noDelay: true }).setEncoding('latin1');
+    let rest = '';
+    socket.on('data', (text: string) => {
+      const responses = (rest + text).split('}');
+      rest = responses.pop() ?? '';
+      for (const response of responses) this.waiting.shift()?.(parse(response));
+    });
+    socket.on('error', () => socket.destroy());
+    socket.on('close', () => {
+      this.socket = undefined;
+      this.unsent = '';
+      for (const onResponse of this.waiting.splice(0)) onResponse(undefined);
+    });
+    return socket;
+  }
+}
+
+function parse(response: string): PriceResponse {
+  if (!response.startsWith('HTTP/1.1 200')) return undefined;
+  const price = Number(response.slice(response.lastIndexOf(':') + 1));
+  if (!Number.isInteger(price)) throw new Error(`There is no price in this response: ${response}`);
+  return { price, isHit: response.includes('; hit') };
+}

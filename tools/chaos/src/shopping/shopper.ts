@@ -1,0 +1,84 @@
+import { randomUUID } from 'node:crypto';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Prng } from '@toystore/simulate/world/prng';
+import type { Shopping } from '../live-run.js';
+import { type FrontendClient, FrontendClients } from './frontend-clients.js';
+import { callDeadlineMs, placeOrder, retryDelayMs } from './place-order.js';
+
+export type Habit =
+  /** Reads a random product at the next frontend and at its own, and then orders it. */
+  | { readonly kind: 'browses'; readonly products: readonly string[] }
+  /**
+   * Orders one product without reading it, each time at the next frontend. It pauses between orders so that others can
+   * read.
+   */
+  | { readonly kind: 'buys'; readonly product: string; readonly onSale: () => void };
+
+export interface ShopperOptions extends Shopping {
+  readonly id: number;
+  readonly random: Prng;
+  readonly habit: Habit;
+}
+
+/** The read at another frontend is optional, so it must not delay the shopper for long. */
+const glanceDeadlineMs = 1_500;
+const meanPauseMs = 60;
+/** A longer pause, so that restocked units are read before they are sold. */
+const meanSoldOutPauseMs = 1_000;
+
+/**
+ * Orders one or two units at a time until it is stopped. A shopper that gets no response switches to the next frontend.
+ */
+export async function shop(options: ShopperOptions): Promise<void> {
+  const { random, habit, bound, journal, stop, id } = options;
+  const frontends = new FrontendClients(options.frontends, { first: id, sessionId: `chaos-${id}` });
+  try {
+    while (!stop.aborted) {
+      const name = habit.kind === 'buys' ? habit.product : await poll(random.pick(habit.products), frontends, options);
+      const salesBefore = journal.sales.length;
+      await placeOrder({ name, quantity: random.integer(1, 2), key: randomUUID() }, { ...options, frontends });
+      if (habit.kind === 'browses') continue;
+      if (journal.sales.length > salesBefore) habit.onSale();
+      frontends.moveOn();
+      await sleep(random.between(0, 2 * (bound.mayBeSoldOut(name) ? meanSoldOutPauseMs : meanPauseMs)));
+    }
+  } finally {
+    await frontends.close();
+  }
+}
+
+async function poll(name: string, frontends: FrontendClients, options: ShopperOptions): Promise<string> {
+  if (frontends.other !== frontends.own) await readOnce(frontends.other, name, glanceDeadlineMs, options);
+  if (!(await readOnce(frontends.own, name, callDeadlineMs, options))) {
+    frontends.moveOn();
+    await sleep(retryDelayMs);
+  }
+  return name;
+}
+
+/**
+ * Reads a product and checks it against the writes acknowledged before the request. Returns whether the read succeeded.
+ */
+async function readOnce(
+  { name: frontend, store }: FrontendClient,
+  name: string,
+  deadlineMs: number,
+  { bound, journal, id }: ShopperOptions,
+): Promise<boolean> {
+  const known = bound.known(name);
+  try {
+    const response = await store.product(name, { deadlineMs });
+    if (response.kind !== 'product') {
+      journal.failedReads++;
+      return false;
+    }
+    journal.reads++;
+    const wrong = bound.judge(name, response.product, known);
+    if (wrong !== undefined) journal.noteStaleRead(`Shopper ${id} at ${frontend}: ${wrong}`);
+    return true;
+  } catch {
+    // A crashed or partitioned frontend is an injected fault, so the failed read is counted and is not a violation.
+    journal.failedReads++;
+    return false;
+  }
+}

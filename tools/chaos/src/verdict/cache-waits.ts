@@ -1,0 +1,40 @@
+import { type CacheWaits, timerAllowanceMs } from '@toystore/lab';
+import type { LeaseTimes } from './sale-delay.js';
+
+/** How long the catalog processes of one run waited for caches. Times are in ms. */
+export interface CacheWaitVerdict {
+  readonly waits: number;
+  readonly longestMs: number;
+  /** The longest wait, excluding time in which the catalog was not running. The guarantee applies to this value. */
+  readonly longestRunningMs: number;
+  readonly boundMs: number;
+  readonly violations: readonly string[];
+}
+
+/**
+ * Checks that no sale or restock waited for caches longer than the lease plus the renewal guard. Only the last reading
+ * of each catalog process is used, because the reported values never decrease.
+ */
+export function judgeCacheWaits(
+  readings: readonly CacheWaits[],
+  { leaseMs, renewGuardMs }: LeaseTimes,
+): CacheWaitVerdict {
+  const lives = [...new Map(readings.map((reading) => [reading.pid, reading])).values()];
+  const boundMs = leaseMs + renewGuardMs + timerAllowanceMs;
+  return {
+    waits: lives.reduce((sum, { waits }) => sum + waits, 0),
+    longestMs: Math.round(Math.max(0, ...lives.map((incarnation) => incarnation.longestMs))),
+    longestRunningMs: Math.round(Math.max(0, ...lives.map((incarnation) => incarnation.longestRunningMs))),
+    boundMs,
+    violations: [
+      ...(lives.length === 0 ? ['The catalog never reported how long sales waited for caches.'] : []),
+      ...lives
+        .filter((incarnation) => incarnation.longestRunningMs > boundMs)
+        .map(
+          (incarnation) =>
+            `A sale waited ${Math.round(incarnation.longestRunningMs)} ms for caches in the catalog of pid ${incarnation.pid}, excluding ` +
+            `stalls of the catalog (${Math.round(incarnation.longestMs)} ms with them); at most ${boundMs} ms are guaranteed.`,
+        ),
+    ],
+  };
+}

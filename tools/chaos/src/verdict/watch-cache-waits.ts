@@ -1,0 +1,44 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { CacheWaits, LocalStore } from '@toystore/lab';
+
+/** The poll interval. If a catalog is killed, its measurements since the last poll are lost. */
+const pollEveryMs = 250;
+
+type Polled = Pick<LocalStore, 'cacheWaits'>;
+
+/**
+ * Runs a workload, and polls the catalog during and after it for how long sales waited for caches. The figures reset
+ * with each catalog process, so the last reading of each process is kept.
+ */
+export async function watchingCacheWaits<T>(
+  store: Polled,
+  run: () => Promise<T>,
+): Promise<{ readonly result: T; readonly readings: readonly CacheWaits[] }> {
+  const over = new AbortController();
+  const [ran, watched] = await Promise.allSettled([run().finally(() => over.abort()), watch(store, over.signal)]);
+  if (ran.status === 'rejected') throw ran.reason;
+  if (watched.status === 'rejected') throw watched.reason;
+  return { result: ran.value, readings: watched.value };
+}
+
+async function watch(store: Polled, over: AbortSignal): Promise<readonly CacheWaits[]> {
+  const lastOf = new Map<number, CacheWaits>();
+  const poll = async (): Promise<void> => {
+    const reading = await store.cacheWaits();
+    if (reading !== undefined) lastOf.set(reading.pid, reading);
+  };
+  while (!over.aborted) {
+    await poll();
+    await pause(over);
+  }
+  await poll();
+  return [...lastOf.values()];
+}
+
+async function pause(over: AbortSignal): Promise<void> {
+  try {
+    await sleep(pollEveryMs, undefined, { signal: over });
+  } catch (error) {
+    if ((error as Error).name !== 'AbortError') throw error;
+  }
+}

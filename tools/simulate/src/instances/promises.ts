@@ -1,8 +1,0 @@
-export const instancePromises = {
-  Acknowledged: 'After a write is acknowledged on any instance, no response contains data from before it.',
-  Abandoned: 'A write whose instance crashed is visible on every instance within changeMs plus one lease.',
-  'Told Later': 'A write that no leader confirmed is visible on every instance after its instance reaches a leader.',
-  Refused: 'A rejected write has written nothing.',
-  Recovery: 'After the faults end, no write is waiting and every instance caches.',
-  'No Crash': 'Only the documented errors are thrown.',
-};

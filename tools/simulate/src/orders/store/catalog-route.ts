@@ -1,0 +1,104 @@
+import type { HttpAnswer, HttpCall } from '@quorumkit/cache/internal/testing';
+import type { LeaderDirectory } from '@quorumkit/leader';
+import type { TransportAnswer, TransportCall } from '@toystore/contracts';
+import { CatalogGroupTransport } from '@toystore/cluster';
+import { carry } from '../network/calls.js';
+import type { VirtualProcess } from '../../world/virtual-process.js';
+import type { Catalog } from './catalog.js';
+import { type FoundGroup, groupDirectory } from './group-directory.js';
+import type { Store } from './store.js';
+
+/** The response of a catalog that is not the leader (HTTP 421). */
+export const misdirected = { kind: 'misdirected' } as const;
+export type Misdirected = typeof misdirected;
+
+/** A call to the catalog whose response is passed as a value, without serialization. */
+export interface CatalogRequest<T> {
+  /** `METHOD /path`. */
+  readonly what: string;
+  readonly says?: string | undefined;
+  readonly deadlineMs: number;
+  readonly signal?: AbortSignal | undefined;
+  readonly serve: (catalog: Catalog) => T | Misdirected | Promise<T | Misdirected>;
+}
+
+type RoutedCall = TransportCall & Pick<CatalogRequest<unknown>, 'serve'>;
+type RoutedResponse = TransportAnswer & { readonly value: unknown };
+
+/**
+ * Connects one process to the catalog. If there are several catalogs, it finds their leader with the store's real
+ * transport.
+ */
+export class CatalogRoute {
+  private readonly directory: LeaderDirectory | undefined;
+  private readonly group: CatalogGroupTransport | undefined;
+  /** The last known leader. It is kept while no leader is known, because it may only have been slow. */
+  private leading = 'catalog';
+
+  constructor(
+    private readonly store: Store,
+    private readonly from: VirtualProcess,
+    times: Pick<FoundGroup, 'heartbeatIntervalMs' | 'attemptTimeoutMs'>,
+  ) {
+    if (!store.hasStandBys) return;
+    const directory = groupDirectory(store, from, {
+      group: 'catalog',
+      members: store.catalogMembers,
+      find: (id) => store.catalogNamed(id),
+      ...times,
+    });
+    directory.leader$().subscribe((leader) => (this.leading = leader?.id ?? this.leading));
+    this.directory = directory;
+    this.group = new CatalogGroupTransport({
+      directory,
+      connect: ({ id }) => ({
+        request: (call) => this.request(id, call as RoutedCall),
+        close: () => Promise.resolve(),
+      }),
+    });
+  }
+
+  /** Starts tracking the leader. */
+  start(): void {
+    this.directory?.start();
+  }
+
+  async ask<T>(question: CatalogRequest<T>): Promise<T> {
+    const { store, from, group } = this;
+    const { what, says: summary, deadlineMs, signal, serve } = question;
+    if (group === undefined) {
+      const { catalog } = store;
+      const call = { from, to: catalog.process, what, says: summary, deadlineMs, signal, serve: () => serve(catalog) };
+      return (await carry(store.network, call)) as T;
+    }
+    const [method, path] = what.split(' ') as [TransportCall['method'], string];
+    const call: RoutedCall = { method, path, deadlineMs, serve, ...(signal && { signal }) };
+    return ((await group.request(call)) as RoutedResponse).value as T;
+  }
+
+  /** Sends a lease request to the last known leader, even if it has since been deposed. */
+  callLeading(call: HttpCall): Promise<HttpAnswer> {
+    const { store, from, leading } = this;
+    const catalog = store.catalogNamed(leading);
+    return carry(store.network, {
+      from,
+      to: catalog.process,
+      what: `${call.method} ${call.path}`,
+      deadlineMs: call.timeoutMs,
+      serve: () => catalog.subscribers(call),
+    });
+  }
+
+  private async request(id: string, { method, path, deadlineMs, signal, serve }: RoutedCall): Promise<RoutedResponse> {
+    const catalog = this.store.catalogNamed(id);
+    const value = await carry(this.store.network, {
+      from: this.from,
+      to: catalog.process,
+      what: `${method} ${path}`,
+      deadlineMs,
+      signal,
+      serve: () => serve(catalog),
+    });
+    return { status: value === misdirected ? 421 : 200, headers: {}, body: Buffer.alloc(0), value };
+  }
+}
