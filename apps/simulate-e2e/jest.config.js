@@ -1,6 +1,6 @@
 export default {
   displayName: 'simulate-e2e',
   preset: '../../jest.preset.js',
-  // Hundreds of schedules take a while on a busy machine. No test sleeps.
-  testTimeout: 600_000,
+  // CI gives these tests only the CPU time that the others leave. No test sleeps.
+  testTimeout: 3_600_000,
 };

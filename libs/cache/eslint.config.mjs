@@ -4,7 +4,6 @@ import { layers } from '../../tools/workspace/eslint/layers.mjs';
 export default [
   ...workspace,
   layers(import.meta.dirname, [
-    ['trials'], // model checks and examples; not published
     ['testing'], // fakes and the simulator
     ['module', 'cache-manager', 'publishing', 'leader', 'postgres'], // what an application imports: to cache, or as the owner of the data
     ['fast-path'], // hits from ready bytes, in front of Nest

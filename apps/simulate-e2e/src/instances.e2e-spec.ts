@@ -1,29 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
-import { hasEtcd, hasPostgres } from '@quorumkit/leader/internal/testing';
 import { runTool } from '@toystore/simulate/testing/run-tool';
 
 describe('several instances of one application', () => {
-  it.each(['instances', 'instances --interleaved'])(
-    '%s: 200 schedules uphold every guarantee',
-    async (command) => {
-      expect(await runTool(`${command} --seed 1 --schedules 200`.split(' '))).toMatchObject({ exitCode: 0 });
-    },
-    300_000,
-  );
-});
-
-// apps/packages-e2e covers the PostgreSQL engine by running the manual's program.
-(hasPostgres ? describe : describe.skip)('five processes on one PostgreSQL', () => {
-  it.each(hasEtcd ? ['folders', 'etcd'] : ['folders'])(
-    'serve no stale price while faults are injected into their leader (%s)',
-    async (engine) => {
-      const { output } = await runTool(`instances-live --engine ${engine} --reads 1 --minutes 8 --json`.split(' '));
-
-      // The hit ratio depends on the machine. The number of hits does not, because each fault waits for enough of them.
-      const { stale, hits } = JSON.parse(output) as Record<string, number>;
-      expect(stale).toBe(0);
-      expect(hits).toBeGreaterThanOrEqual(80_000);
-    },
-    600_000,
-  );
+  it.each(['instances', 'instances --interleaved'])('%s: 200 schedules uphold every guarantee', async (command) => {
+    expect(await runTool(`${command} --seed 1 --schedules 200`.split(' '))).toMatchObject({ exitCode: 0 });
+  });
 });

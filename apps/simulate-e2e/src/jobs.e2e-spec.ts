@@ -7,7 +7,7 @@ it('upholds every job guarantee in 2,000 random schedules, and reaches every out
   expect({ exitCode, text }).toMatchObject({ exitCode: 0 });
   for (const outcome of ['done', 'interrupted', 'no leader', 'too late', 'still running', 'paused', 'another release'])
     expect(text).toContain(outcome);
-}, 300_000);
+});
 
 it('runs a job without catch-up after the clock of its leader was set back by hours', async () => {
   expect(await runTool(['jobs', '--schedules', '1', '--seed', '44333'])).toMatchObject({ exitCode: 0 });

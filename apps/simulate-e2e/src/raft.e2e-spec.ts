@@ -33,5 +33,5 @@ describe('the raft campaign', () => {
     expect((totals.events['becameLeader'] ?? 0) / schedules).toBeGreaterThan(2);
     expect(totals.events['snapshotInstalled']).toBeGreaterThan(0);
     expect(totals.events['logTruncated']).toBeGreaterThan(0);
-  }, 3_600_000);
+  });
 });

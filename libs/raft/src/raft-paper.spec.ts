@@ -88,7 +88,7 @@ describe('Raft §5.1, terms', () => {
     expect(a.messages('appendResponse')).toHaveLength(1);
   });
 
-  it('a heartbeat is answered without waiting for the disk: a slow disk is no dead process', () => {
+  it('a heartbeat response does not wait for the disk, so that a slow disk does not look like a crash', () => {
     const a = new DrivenReplica({ term: 1, instantDisk: false });
 
     a.heartbeat('b', { term: 4 });
@@ -139,7 +139,7 @@ describe('Raft §5.2, leader election', () => {
     expect(a.status).toMatchObject({ role: 'follower', leader: 'b', term: 1 });
   });
 
-  it("the candidate's vote is durable before it asks for others'", () => {
+  it('the vote of a candidate is durable before it sends RequestVote', () => {
     const a = new DrivenReplica({ instantDisk: false });
     a.tick();
 
@@ -666,7 +666,7 @@ describe('Raft §5.5, lost and duplicated messages', () => {
 });
 
 describe('Raft §8, client interaction', () => {
-  it('a new leader begins its term with an entry that does nothing', () => {
+  it('a new leader begins its term with a no-op entry', () => {
     const a = new DrivenReplica({ log: [1] });
 
     a.becomeLeader();

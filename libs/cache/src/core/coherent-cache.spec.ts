@@ -85,7 +85,7 @@ describe('coherent cache core', () => {
   });
 
   describe('invalidation', () => {
-    it('race A: what was read before it is not stored afterwards', () => {
+    it('race A: a value that was read before it is not stored afterwards', () => {
       const ticket = load();
       expect(invalidate(cache, tux, at(2))).toEqual({ applied: 'raised', flightsOvertaken: 1 });
 

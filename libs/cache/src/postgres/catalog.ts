@@ -32,7 +32,8 @@ interface Family {
 }
 
 const declareTables = 'Name the tables that it reads in the option `tables` of the route or of wrap';
-const ignoreTable = 'If the result does not depend on that table, name it in `ignoreTables`';
+const ignoreTable =
+  'Hits would skip a write of the handler, but not one of a guard. If that is acceptable and the result does not depend on the table, name it in `ignoreTables`';
 
 /** The database's relations and functions at one moment. It resolves names to watched tables, erring towards too many. */
 export class Catalog {

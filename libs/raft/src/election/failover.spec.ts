@@ -31,7 +31,7 @@ describe('failover', () => {
     expect(times.at(-1)).toBeLessThan(150);
   });
 
-  it('nobody waits for a better-ranked replica that lacks the last entry', () => {
+  it('no replica defers to a better-ranked replica that lacks the last entry', () => {
     const times = failovers({ raft: { priorityTakeoverStableMs: 0 } }, (cluster, leader) => {
       const [betterRanked] = cluster.replicas.filter((replica) => replica.id !== leader);
       cluster.network.dropIf = ({ to, message }) => to === betterRanked?.id && message.kind === 'appendRequest';
@@ -57,7 +57,7 @@ describe('failover', () => {
   });
 
   it.each(['pause', 'isolate'] as const)(
-    'after a %s of the leader, whom nobody sees go, within two election timeouts',
+    'completes within two election timeouts after a fault (%s) that gives the followers no hint',
     (how) => {
       const times = failovers({}, (cluster, leader) => {
         if (how === 'pause') cluster.replica(leader).pause();
@@ -72,7 +72,7 @@ describe('failover', () => {
     },
   );
 
-  it('without anybody who notices and with equal priorities, votes are split so rarely that one timeout suffices', () => {
+  it('with equal priorities and no hint of the failure, split votes are so rare that one election timeout suffices', () => {
     const times = failovers(
       { priorities: [1, 1, 1, 1, 1], noticesGoneProcesses: false, runs: 200 },
       (cluster, leader) => cluster.kill(leader),
@@ -81,7 +81,7 @@ describe('failover', () => {
     expect(times[Math.ceil(times.length * 0.99) - 1]).toBeLessThan(1200);
   });
 
-  it('the highest priority that is up leads', () => {
+  it('the running replica with the highest priority becomes the leader', () => {
     const cluster = new SimulatedCluster({ seed: 2, priorities: [1, 3, 2] });
 
     cluster.elect();
@@ -92,7 +92,7 @@ describe('failover', () => {
     expect(cluster.leader?.id).toBe('r3');
   });
 
-  it('a replica of priority 0 that alone has the latest entries leads, and hands over when others have them', () => {
+  it('a replica of priority 0 leads if only it has the latest entries, and transfers leadership once others have them', () => {
     const cluster = new SimulatedCluster({ seed: 2, priorities: [3, 2, 0], raft: { priorityTakeoverStableMs: 1000 } });
     const leader = cluster.elect();
     cluster.network.partition(['r2'], ['r1', 'r3']);
@@ -181,7 +181,7 @@ describe('a leader that is killed', () => {
 
   const isFromLeader = ({ from, message }: Envelope) => from === 'r1' && message.kind === 'appendRequest';
 
-  it('after it appended, before anything was sent: the entry is gone, also from its own disk', () => {
+  it('after appending an entry but before sending it loses the entry, even from its own disk', () => {
     const inLog = survives((cluster, kill) => {
       cluster.network.dropIf = isFromLeader;
       cluster.clock.after(5, kill);
@@ -190,7 +190,7 @@ describe('a leader that is killed', () => {
     expect(inLog).toBe(false);
   });
 
-  it('after one follower got the entry, before it was committed: the next leader commits it', () => {
+  it('after one follower has received an uncommitted entry leaves it to the next leader, which commits it', () => {
     const inLog = survives((cluster, kill) => {
       cluster.network.dropIf = (envelope) => isFromLeader(envelope) && envelope.to === 'r3';
       cluster.network.onSend = ({ to, message }) => {
@@ -201,7 +201,7 @@ describe('a leader that is killed', () => {
     expect(inLog).toBe(true);
   });
 
-  it('after the entry was committed, before anybody was told: the entry stays', () => {
+  it('after committing an entry but before announcing the commit does not lose the entry', () => {
     const inLog = survives((cluster, kill) => {
       cluster.listeners.push({
         observe: ({ replica, effects }) => {

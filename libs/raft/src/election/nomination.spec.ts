@@ -13,7 +13,7 @@ function follower(): DrivenReplica {
 }
 
 describe('forgetLeader', () => {
-  it('is refused while the leader is heard within two heartbeats', () => {
+  it('is rejected within two heartbeat intervals of a message from the leader', () => {
     const a = follower();
     a.wait(believed - 1);
 
@@ -115,7 +115,7 @@ describe('nominate', () => {
     expect(a.trace.at(-1)).toMatchObject({ kind: 'nominationRefused', why: 'nominated less than 500 ms ago' });
   });
 
-  it('overrides no vote: a nominee whose log lacks an entry is refused, and who refused it wins', () => {
+  it('does not override the voting rules: a nominee that lacks an entry loses to the replica that rejected it', () => {
     const cluster = new SimulatedCluster({
       seed: 3,
       priorities: [3, 2, 1],
@@ -139,7 +139,7 @@ describe('nominate', () => {
     expect(cluster.leader?.id).toBe('r3');
   });
 
-  it('a flood of them moves no term while a leader lives', () => {
+  it('a flood of nominations does not change the term while the leader is running', () => {
     const cluster = new SimulatedCluster({ seed: 8 });
     const leader = cluster.elect();
     const { term } = leader.status;
@@ -269,7 +269,7 @@ describe('frontends that disagree', () => {
     cluster.give(id, { kind: 'nominate', observedTerm: toTerm(observedTerm) });
 
   it.each([1, 2, 3, 4, 5])(
-    'two that nominate different replicas at once get one leader, in the next term or so (seed %i)',
+    'concurrent nominations of different replicas elect one leader within a few terms (seed %i)',
     (seed) => {
       const cluster = new SimulatedCluster({ seed, priorities: [1, 1, 1, 1, 1], noticesGoneProcesses: false });
       const { id } = cluster.elect();
@@ -289,7 +289,7 @@ describe('frontends that disagree', () => {
     },
   );
 
-  it('a stale one that goes on naming the dead leader of an old term is ignored', () => {
+  it('a stale frontend that keeps reporting the dead leader of an old term is ignored', () => {
     const cluster = new SimulatedCluster({ seed: 6 });
     cluster.elect();
     cluster.kill('r1');
@@ -307,7 +307,7 @@ describe('frontends that disagree', () => {
     expect(cluster.leader?.status).toMatchObject({ id, term });
   });
 
-  it('a hostile one that names terms from the future moves no term while a leader lives', () => {
+  it('a frontend that reports future terms does not change the term while the leader is running', () => {
     const cluster = new SimulatedCluster({ seed: 7 });
     const { id } = cluster.elect();
 

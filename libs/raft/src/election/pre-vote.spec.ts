@@ -110,7 +110,7 @@ describe('handling a PreVote request', () => {
     expect(a.preVote('c', { term: 2, last: [0, 0] })).toBe(true);
   });
 
-  it('granting one is no contact with a leader: the own election timeout runs on (hashicorp/raft#609)', () => {
+  it('granting a pre-vote does not reset the election timeout (hashicorp/raft#609)', () => {
     const a = new DrivenReplica({ term: 1, raft: { electionTimeoutMinMs: 500, electionTimeoutMaxMs: 1000 } });
     a.heartbeat('b', { term: 1 });
     a.wait(500);
@@ -158,7 +158,7 @@ describe('handling a RequestVote request while in contact with a leader', () => 
 });
 
 describe('a group', () => {
-  it('a follower that was cut off for long comes back without disturbing term or leader', () => {
+  it('a follower rejoins after a long partition without changing the term or the leader', () => {
     const cluster = new SimulatedCluster({ seed: 5 });
     const leader = cluster.elect();
     const { term } = leader.status;

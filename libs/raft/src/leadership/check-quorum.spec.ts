@@ -34,7 +34,7 @@ describe('CheckQuorum', () => {
     expect(a.status.role).toBe('follower');
   });
 
-  it('a leader that wakes up from a long pause retreats before it does anything else', () => {
+  it('a leader that resumes after a long pause steps down before it does anything else', () => {
     const a = new DrivenReplica();
     a.becomeLeader();
     a.confirmAppend('b');
@@ -45,7 +45,7 @@ describe('CheckQuorum', () => {
     expect(a.status.role).toBe('follower');
   });
 
-  it('a leader cut off from all steps down; its uncommitted entries go when it comes back, and no term is added', () => {
+  it('an isolated leader steps down, and rejoins without its uncommitted entries and without raising the term', () => {
     const cluster = new SimulatedCluster({ seed: 30 });
     const old = cluster.elect();
     cluster.network.partition([old.id], ['r2', 'r3']);
@@ -67,7 +67,7 @@ describe('CheckQuorum', () => {
     expect(old.applied.digest).toBe(cluster.committed.digest);
   });
 
-  it('a leader that reaches one of two followers goes on; the other comes back without an election', () => {
+  it('a leader that reaches one of two followers remains the leader, and the other rejoins without an election', () => {
     const cluster = new SimulatedCluster({ seed: 31 });
     const leader = cluster.elect();
     cluster.network.cut(leader.id, 'r3');
@@ -80,7 +80,7 @@ describe('CheckQuorum', () => {
     expect(leader.status).toMatchObject({ role: 'leader', term: 1 });
   });
 
-  it('a leader that hears everybody but is heard by nobody makes way, and follows when it is heard again', () => {
+  it('a leader that can receive but not send is replaced, and becomes a follower when its links recover', () => {
     const cluster = new SimulatedCluster({ seed: 33 });
     const old = cluster.elect();
     for (const other of ['r2', 'r3']) cluster.network.cutOneWay(old.id, other);
@@ -97,7 +97,7 @@ describe('CheckQuorum', () => {
     expect(old.status).toMatchObject({ role: 'follower', leader: cluster.leader?.id });
   });
 
-  it('a leader that is heard by everybody but hears nobody steps down, commits nothing and answers no read', () => {
+  it('a leader that can send but not receive steps down, commits nothing and serves no read', () => {
     const cluster = new SimulatedCluster({ seed: 34 });
     const old = cluster.elect();
     for (const other of ['r2', 'r3']) cluster.network.cutOneWay(other, old.id);
@@ -116,7 +116,7 @@ describe('CheckQuorum', () => {
     expect(cluster.committed.commands).toHaveLength(5);
   });
 
-  it.each([1, 2, 3])('a chain, whose ends do not see each other, keeps a leader in place (seed %i)', (seed) => {
+  it.each([1, 2, 3])('the leader is stable in a chain whose ends cannot reach each other (seed %i)', (seed) => {
     const cluster = new SimulatedCluster({ seed });
     cluster.elect();
     cluster.network.cut('r1', 'r3');
@@ -156,7 +156,7 @@ describe('CheckQuorum', () => {
     expect(cluster.leader?.status.term).toBeLessThanOrEqual(3);
   });
 
-  it('a replica stuck in a newer term than the leader is let in again', () => {
+  it('a replica with a newer term than the leader can rejoin the group', () => {
     const cluster = new SimulatedCluster({ seed: 34 });
     cluster.elect();
     cluster.network.cut('r3', 'r1');

@@ -30,7 +30,7 @@ describe('priority takeover', () => {
     cluster.runUntil(() => cluster.leader?.id === 'r1', { withinMs: 1000 });
   });
 
-  it('under load loses no accepted proposal, and rejects proposals only for moments', () => {
+  it('under load loses no accepted proposal, and rejects proposals only briefly', () => {
     const cluster = afterRecovery();
     const proposed: number[] = [];
     let withoutLeaderMs = 0;
@@ -66,7 +66,7 @@ describe('priority takeover', () => {
     expect(cluster.leader?.id).toBe('r2');
   });
 
-  it('never moves leadership to a replica that comes and goes', () => {
+  it('never moves leadership to a replica that restarts repeatedly', () => {
     const cluster = afterRecovery();
 
     for (let time = 0; time < 10; time += 1) {
@@ -107,7 +107,7 @@ describe('priority takeover', () => {
     expect(cluster.replica('r1').applied.count).toBe(23);
   });
 
-  it('never moves leadership to a replica whose link to the leader comes and goes, though its process stays', () => {
+  it('never moves leadership to a running replica whose link to the leader is flapping', () => {
     const cluster = afterRecovery();
 
     for (let time = 0; time < 10; time += 1) {

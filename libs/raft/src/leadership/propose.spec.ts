@@ -22,7 +22,7 @@ describe('propose', () => {
     expect(effects.send.filter(({ message }) => message.kind === 'appendRequest')).toHaveLength(2);
   });
 
-  it('beyond the uncommitted bytes is refused until something commits', () => {
+  it('beyond maxUncommittedBytes is rejected until an entry is committed', () => {
     const a = new DrivenReplica({ raft: { maxUncommittedBytes: 1024 } });
     a.becomeLeader();
     for (const peer of ['b', 'c']) a.confirmAppend(peer);

@@ -49,7 +49,7 @@ describe('readIndex', () => {
     expect(a.last?.reads.map((read) => read.id)).toEqual([2, 3]);
   });
 
-  it('an answer to a heartbeat from before the read proves nothing (etcd#20418)', () => {
+  it('is not confirmed by the response to a heartbeat that was sent before the read (etcd#20418)', () => {
     const a = leader();
     a.wait(100);
     a.give({ kind: 'tick' });
@@ -63,7 +63,7 @@ describe('readIndex', () => {
     expect(a.trace.at(-1)).toMatchObject({ kind: 'messageDropped', messageKind: 'heartbeatResponse' });
   });
 
-  it('an answer that the network repeats counts for its own round only', () => {
+  it('counts a duplicated response only for its own round', () => {
     const a = leader();
     a.give({ kind: 'readIndex', id: 1 });
     const { requestId } = a.latest('heartbeatRequest', 'b');
@@ -129,7 +129,7 @@ describe('readIndex', () => {
     expect(a.give({ kind: 'readIndex', id: 3 }).reads).toEqual([{ id: 3, index: undefined, term: 1 }]);
   });
 
-  it('a leader that was stopped while another one took over answers nothing stale, whatever is repeated to it', () => {
+  it('a leader that was replaced during a pause serves no stale read, even if old responses are duplicated', () => {
     const cluster = new SimulatedCluster({ seed: 21 });
     const old = cluster.elect();
     cluster.network.conditions = { ...cluster.network.conditions, duplication: 1, late: 0.5, lateMs: 3000 };
@@ -173,7 +173,7 @@ describe('the lease', () => {
     expect(a.status.leaseUntil).toBe(0);
   });
 
-  it('ends with a hand-over, which followers obey before it is over', () => {
+  it('ends when a leadership transfer starts, because followers then vote before the lease expires', () => {
     const a = leader();
     expect(a.status.leaseUntil).toBeGreaterThan(a.now);
 

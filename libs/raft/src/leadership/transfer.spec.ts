@@ -80,7 +80,7 @@ describe('leadership transfer', () => {
     expect(a.propose('x').accepted).toHaveLength(1);
   });
 
-  it('the target campaigns without asking for pre-votes, and says why, so that nobody sticks to the old leader', () => {
+  it('the target skips the pre-vote and marks its requests as a transfer, so that voters do not reject them', () => {
     const a = new DrivenReplica({ term: 4 });
     a.heartbeat('b', { term: 4 });
 
@@ -100,7 +100,7 @@ describe('leadership transfer', () => {
     expect(a.messages('timeoutNowResponse', 'b')).toMatchObject([{ term: 4 }]);
   });
 
-  it('in a group takes a few milliseconds, in each direction', () => {
+  it('in a simulated group takes a few milliseconds, to another replica and back', () => {
     const cluster = new SimulatedCluster({ seed: 9, raft: { priorityTakeoverStableMs: 0 } });
     cluster.elect();
 
@@ -117,7 +117,7 @@ describe('leadership transfer', () => {
     expect(cluster.leader?.status.term).toBe(7);
   });
 
-  it('to a target that dies, the old leader goes on', () => {
+  it('to a target that crashes leaves the old leader in place', () => {
     const cluster = new SimulatedCluster({ seed: 9, noticesGoneProcesses: false });
     const old = cluster.elect();
     cluster.network.cutOneWay(old.id, 'r3');

@@ -164,7 +164,7 @@ describe('a change that the new group could not commit', () => {
    * 2. r1 restarts without the entry and needs r2's vote, but r2's log is longer. r2 has the entry, according to which
    *    it is not a voter.
    */
-  it('or that only the removed one has: it stands for election, and hands over when its removal is committed', () => {
+  it('is completed by the removed replica if only it has the entry: it is elected, commits and steps down', () => {
     const cluster = new SimulatedCluster({ seed: 1, priorities: [2, 1] });
     cluster.elect();
     cluster.runFor(50);
@@ -186,7 +186,7 @@ describe('a change that the new group could not commit', () => {
 });
 
 describe('one change at a time', () => {
-  it('a second one is refused until the first is committed', () => {
+  it('a second change is rejected until the first is committed', () => {
     const a = leader({ voters: ['a', 'b', 'c', 'd', 'e'] });
     a.changeMembership(change('remove', 'e'));
 
@@ -223,7 +223,7 @@ describe('one change at a time', () => {
    * The bug that Ongaro reported on raft-dev on 10 July 2015. hydro#3192 is a real occurrence. The steps follow the
    * comment on `changeMembership`.
    */
-  it('the fork of 2015: a leader that comes back with its own change cannot overwrite what the other one committed', () => {
+  it('a returning leader with its own change cannot overwrite what its successor committed (raft-dev, July 2015)', () => {
     const cluster = new SimulatedCluster({ seed: 1, priorities: [9, 8, 7, 1], spares: 1, noticesGoneProcesses: false });
     cluster.elect();
     changeUntilDone(cluster, addLearner('r5'));
@@ -269,7 +269,7 @@ describe('removing', () => {
     expect(a.messages('timeoutNowRequest')).toHaveLength(1);
   });
 
-  it('the leader of a group: another one leads within milliseconds, and the removed one stays out', () => {
+  it('the leader of a group: another replica leads within milliseconds, and the removed one does not rejoin', () => {
     const cluster = new SimulatedCluster({ seed: 3 });
     cluster.elect();
     const proposed = cluster.proposeMany('r1', 10);
@@ -290,7 +290,7 @@ describe('removing', () => {
     expect(cluster.replica('r1').status).toMatchObject({ role: 'learner', voters: ['r2', 'r3'] });
   });
 
-  it('a follower: it is told that it is out', () => {
+  it('a follower: it learns of its removal', () => {
     const cluster = new SimulatedCluster({ seed: 4 });
     cluster.elect();
 
@@ -313,7 +313,7 @@ describe('removing', () => {
         cluster.give('r1', { kind: 'nominate', observedTerm: term });
       },
     ],
-  ])('a replica that does not know that it was removed disturbs nobody (%s)', (_name, provoke) => {
+  ])('a replica that does not know of its removal does not disrupt the group (%s)', (_name, provoke) => {
     const cluster = new SimulatedCluster({ seed: 5, noticesGoneProcesses: false });
     cluster.elect();
     cluster.network.partition(['r1'], ['r2', 'r3']);

@@ -30,7 +30,7 @@ describe('a replica that has lost its store', () => {
     expect(JSON.stringify(b.trace.at(-1))).toMatch(/voteRefused.*has not rejoined/);
   });
 
-  it('does not vote twice in a term: not from the vote it gave before, and not from an empty store', () => {
+  it('does not vote from an empty store in a term in which it may already have voted', () => {
     const before = new DrivenReplica({ voters: ['b', 'a', 'c'] });
     expect(before.vote('c', { term: 7, last: [0, 0] })).toBe(true);
 
@@ -298,7 +298,7 @@ describe('a group whose member loses its store', () => {
   /**
    * r1 and r2 commit entries that r3 lacks. Then r2 loses its store and r1 dies, which leaves r2 and r3 as a majority.
    */
-  it('loses no acknowledged entry to a majority of one that forgot and one that never knew', () => {
+  it('loses no acknowledged entry when that member and a lagging follower form a majority', () => {
     const cluster = new SimulatedCluster({ seed: 2 });
     cluster.elect();
     cluster.network.partition(['r3'], ['r1', 'r2']);
@@ -419,7 +419,7 @@ describe('a group whose member loses its store', () => {
     expect(cluster.replica('r2').applied.count).toBe(20);
   });
 
-  it('a majority of which has lost its stores has no leader any more, rather than another history', () => {
+  it('elects no leader if a majority has lost its stores, instead of starting a different history', () => {
     const cluster = new SimulatedCluster({ seed: 9 });
     cluster.elect();
     cluster.proposeMany('r1', 20);

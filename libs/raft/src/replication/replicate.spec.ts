@@ -29,7 +29,7 @@ function conflictFrom(
 }
 
 describe('the pipeline to a follower', () => {
-  it('has at most two requests under way; what is proposed meanwhile becomes one batch', () => {
+  it('has at most two requests in flight, and batches the entries that are proposed meanwhile', () => {
     const a = leader({ raft: { maxInflightBatches: 2 } });
     const before = a.messages('appendRequest', 'b').length;
 
@@ -111,7 +111,7 @@ describe('the pipeline to a follower', () => {
     expect(a.latest('appendRequest', 'b').entries.map((entry) => entry.index)).toEqual([3]);
   });
 
-  it('an answer of an earlier leadership of the same replica counts for nothing', () => {
+  it('ignores a response from an earlier term in which the same replica was the leader', () => {
     const a = leader();
     a.propose('p');
     const old = a.latest('appendRequest', 'b');
@@ -355,30 +355,33 @@ describe('the commit index', () => {
 });
 
 describe('a group', () => {
-  it.each([1, 2, 3, 4, 5])('commits everything over a network that loses, repeats and reorders (seed %i)', (seed) => {
-    const cluster = new SimulatedCluster({ seed, raft: { maxInflightBatches: 4, maxBatchEntries: 4 } });
-    const { id } = cluster.elect();
-    cluster.network.conditions = {
-      delayMinMs: 0.1,
-      delayMaxMs: 40,
-      loss: 0.1,
-      duplication: 0.3,
-      late: 0.1,
-      lateMs: 200,
-    };
+  it.each([1, 2, 3, 4, 5])(
+    'commits everything over a network that loses, duplicates and reorders messages (seed %i)',
+    (seed) => {
+      const cluster = new SimulatedCluster({ seed, raft: { maxInflightBatches: 4, maxBatchEntries: 4 } });
+      const { id } = cluster.elect();
+      cluster.network.conditions = {
+        delayMinMs: 0.1,
+        delayMaxMs: 40,
+        loss: 0.1,
+        duplication: 0.3,
+        late: 0.1,
+        lateMs: 200,
+      };
 
-    for (let time = 0; time < 100; time += 1) {
-      cluster.proposeMany(id, 3);
-      cluster.runFor(10);
-    }
-    cluster.network.conditions = { ...cluster.network.conditions, loss: 0, duplication: 0 };
-    cluster.runUntil(() => cluster.replicas.every((replica) => replica.applied.count >= 300), { withinMs: 10_000 });
+      for (let time = 0; time < 100; time += 1) {
+        cluster.proposeMany(id, 3);
+        cluster.runFor(10);
+      }
+      cluster.network.conditions = { ...cluster.network.conditions, loss: 0, duplication: 0 };
+      cluster.runUntil(() => cluster.replicas.every((replica) => replica.applied.count >= 300), { withinMs: 10_000 });
 
-    expect(cluster.leader?.status.term).toBe(1);
-    expect(cluster.committed.commands).toHaveLength(300);
-  });
+      expect(cluster.leader?.status.term).toBe(1);
+      expect(cluster.committed.commands).toHaveLength(300);
+    },
+  );
 
-  it('that is killed altogether has everything acknowledged after its restart', () => {
+  it('whose replicas are all killed has every acknowledged entry after its restart', () => {
     for (let seed = 1; seed <= 20; seed += 1) {
       const cluster = new SimulatedCluster({ seed });
       const { id } = cluster.elect();

@@ -197,7 +197,7 @@ describe('receiving a snapshot', () => {
     expect(nextOffset(a.receive('b', chunkOf(10, 10, { snapshotIndex: toLogIndex(5) })))).toBe(0);
   });
 
-  it('a damaged one is not installed but fetched again', () => {
+  it('does not install a damaged snapshot, and fetches it again', () => {
     const a = new DrivenReplica({ term: 2 });
     const damaged = { checksum: 1 };
     a.receive('b', chunkOf(0, 20, damaged));
@@ -279,7 +279,7 @@ describe('a group', () => {
   const transfersSent = (cluster: SimulatedCluster): number =>
     cluster.events.filter(({ event }) => event.kind === 'snapshotSent' && event.peer === 'r3').length;
 
-  it('brings a replica up to date whose next entry is long compacted, also when it dies between two chunks', () => {
+  it('sends a snapshot to a replica whose next entry is compacted, even if it crashes between two chunks', () => {
     const { cluster, chunks } = withReplicaFarBehind(3);
     cluster.runUntil(() => chunks.some(({ offset }) => offset >= 60), { withinMs: 3000 });
     expect(transfersSent(cluster)).toBe(1);
@@ -297,7 +297,7 @@ describe('a group', () => {
     expect(cluster.events.filter(({ event }) => event.kind === 'snapshotInstalled')).toHaveLength(1);
   });
 
-  it('goes on with a snapshot where it was when the link fails between two chunks', () => {
+  it('resumes a snapshot transfer at the same offset after the link fails between two chunks', () => {
     const { cluster, chunks } = withReplicaFarBehind(3);
     cluster.runUntil(() => chunks.some(({ offset }) => offset >= 60), { withinMs: 3000 });
 
