@@ -131,10 +131,7 @@ async function requireSameBody(name: string, url: string, body: string): Promise
   }
 }
 
-/**
- * Measures every contestant once per round. The first contestant rotates, so that a slow period of the machine affects
- * all of them.
- */
+/** Measures every contestant once per round, in rotating order, so that a slow period affects all of them. */
 async function runRounds(
   contestants: readonly Contestant[],
   { rounds, seconds }: { rounds: number; seconds: number },

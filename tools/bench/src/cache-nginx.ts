@@ -10,10 +10,7 @@ import type { ServerProcess } from './server-process.js';
 const startAttempts = 50;
 const startPollMs = 100;
 
-/**
- * Starts an nginx `proxy_cache` in front of `upstream`, with the response for `path` cached. Resolves to undefined if
- * nginx is not installed.
- */
+/** Starts nginx in front of `upstream`, with `path` cached. Resolves to undefined if nginx is not installed. */
 export async function startNginxCache(upstream: string, path: string): Promise<ServerProcess | undefined> {
   if (spawnSync('nginx', ['-v']).error !== undefined) return undefined;
   const folder = await mkdtemp(join(tmpdir(), 'toystore-nginx-'));

@@ -28,10 +28,7 @@ interface Figures {
   readonly catchUpMs: number;
 }
 
-/**
- * Runs the same load on an empty store and on one with ten million orders. It also measures a restart and a replica's
- * catch-up.
- */
+/** Compares load, restart and replica catch-up on an empty store and on one with ten million orders. */
 export async function benchGrowth({ orders = 10_000_000, seconds = 60 } = {}): Promise<Measurement> {
   const folder = await mkdtemp(join(tmpdir(), 'toystore-growth-'));
   try {

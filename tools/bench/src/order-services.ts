@@ -41,10 +41,7 @@ export async function bareRoute(): Promise<OrderService> {
   return { name: orderServiceNames.bareRoute, url, cpuMicros: () => ({ route: cpuMicrosOf(pid) }), stop };
 }
 
-/**
- * A service with one transaction per order, replicated to a synchronous standby. Resolves to undefined if PostgreSQL is
- * not installed.
- */
+/** Starts a service on PostgreSQL with a synchronous standby. Resolves to undefined if it is not installed. */
 export async function plainService(): Promise<OrderService | undefined> {
   if (!hasPostgres) return undefined;
   const { primary, standby } = await startPostgresPair();

@@ -18,10 +18,7 @@ interface List {
 
 const largest = Array.from({ length: 10_000 }, (_, number) => `toy number ${number}`);
 
-/**
- * Measures `GET /products` alternately with ten toys and with ten thousand. The cost per toy must not be higher in the
- * large store.
- */
+/** Checks that `GET /products` costs no more per toy with ten thousand toys than with ten. */
 export async function benchProductLists({ rounds = 5, seconds = 2 } = {}): Promise<Measurement> {
   return withStore((small) =>
     withStore(

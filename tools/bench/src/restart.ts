@@ -32,9 +32,7 @@ export async function benchRestart({ rounds = 3 } = {}): Promise<Measurement> {
   });
 }
 
-/**
- * Measures the time from `kill -9` of all replicas until an order that was first sent after the kill is acknowledged.
- */
+/** Measures the time from `kill -9` of all replicas until an order first sent after the kill is acknowledged. */
 export function outageSeconds(store: LocalStore): Promise<number> {
   const replicas = store.services.filter(({ spec }) => spec.kind === 'order');
   return whileOrdering(store.url, shoppers, async (samples) => {

@@ -2,10 +2,7 @@ import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-/**
- * Redirects the temporary files of this process and its children to one folder, which is removed on exit, even after an
- * interrupt.
- */
+/** Puts the temporary files of this process and its children in one folder, which is removed on exit. */
 export function useScratchFolder(): void {
   const folder = mkdtempSync(join(tmpdir(), 'bench-'));
   // If the benchmark runs as root, PostgreSQL runs as another user, which must be able to enter the folder.

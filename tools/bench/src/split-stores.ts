@@ -7,10 +7,7 @@ import { median, quantile, round, spread } from './figures.js';
 import type { Measurement } from './measurement.js';
 import { type OrderService, storeService } from './order-services.js';
 
-/**
- * This rate does not saturate the cores even with all stores running, so contention does not inflate the cost of an
- * order.
- */
+/** This rate does not saturate the cores, so contention between stores does not inflate the cost of an order. */
 const purchasesPerStoreAndSecond = 10;
 
 interface Round {

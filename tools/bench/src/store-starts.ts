@@ -27,10 +27,7 @@ export async function loadingCpuSeconds(rounds: number): Promise<Readonly<Record
   return seconds;
 }
 
-/**
- * Runs `npm start` repeatedly on one folder, which is empty at first. After the last start, it measures the memory of
- * the idle processes.
- */
+/** Runs `npm start` repeatedly on one folder, which is empty at first, and then measures idle memory use. */
 export async function measureStarts(
   rounds: number,
 ): Promise<{ opening: readonly number[]; idleMegabytes: readonly number[]; idleSeconds: number }> {

@@ -17,10 +17,7 @@ export async function findLabAccess(): Promise<LabAccess | undefined> {
   return access;
 }
 
-/**
- * Handles a URL with a token that is entered while the page is open. That changes the fragment without loading the
- * page.
- */
+/** Handles a new token in the URL of the open page, which changes the fragment without loading the page. */
 export function watchForAnotherAccess(): void {
   addEventListener('hashchange', () => {
     if (parseLabAccess(location.hash)) location.reload();

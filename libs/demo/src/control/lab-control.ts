@@ -40,10 +40,7 @@ export function command(access: LabAccess, kind: ProcessCommand, name: string): 
   return sendCommand(access, kind === 'kill' ? { kind, name, signal: 'KILL' } : { kind, name });
 }
 
-/**
- * Fetches the faults that the page can offer. Only the lab knows which ones its store supports, and the data folder for
- * their commands.
- */
+/** Fetches the faults that the page can offer. Only the lab knows which ones its store supports. */
 export async function fetchBreakages(access: LabAccess): Promise<readonly Breakage[]> {
   const response = await sendCommand<{ readonly breakages: readonly Breakage[] }>(access, { kind: 'suggestions' });
   return response.kind === 'done' ? response.body.breakages : [];

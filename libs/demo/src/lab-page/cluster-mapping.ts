@@ -4,10 +4,7 @@ import type { MemberReport } from '@quorumkit/leader/internal';
 import type { CachedProductView, CacheView, ExplanationView, MemberView } from '@toystore/contracts';
 import { productNameIn } from '@toystore/domain/products';
 
-/**
- * Returns the public view of a member. It omits the address, and the reason for a missing response, which may contain
- * one.
- */
+/** Returns the public view of a member, without its address or any error text that may contain one. */
 export function memberView({ member: { id, priority, kind }, reply }: MemberReport): MemberView {
   const status = reply.kind === 'status' ? reply.status : undefined;
   return {

@@ -12,10 +12,7 @@ interface ExplanationElements {
   readonly past: HTMLElement;
 }
 
-/**
- * Explains whether the next request for a toy would be a cache hit, lists past outcomes, and offers a button that sends
- * a request.
- */
+/** Explains whether the next request for a toy would be a cache hit, and lets the user send one. */
 export class ExplanationPanel {
   private names: 'missing' | 'asked' | 'known' = 'missing';
 

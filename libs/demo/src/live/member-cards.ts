@@ -13,10 +13,7 @@ interface Card {
   last: MemberView | undefined;
 }
 
-/**
- * Shows one card per member, in the group's order, with its role, its term and its log length relative to the longest
- * log.
- */
+/** Shows one card per member, with its role, its term and its log length relative to the longest log. */
 export class MemberCards {
   private readonly cards = new Map<string, Card>();
 
@@ -47,10 +44,7 @@ export class MemberCards {
     }
   }
 
-  /**
-   * Shows the buttons for each process state. Only the lab knows whether an unresponsive member is paused, partitioned
-   * or dead.
-   */
+  /** Shows the buttons for each process. Only the lab knows if an unresponsive one is paused, partitioned or dead. */
   offerCommands(processes: readonly LabProcess[]): void {
     for (const { name, state } of processes) {
       const card = this.cards.get(name);

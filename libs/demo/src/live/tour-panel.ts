@@ -8,10 +8,7 @@ const stepLimitMs = 240_000;
 
 const closedKey = 'lab-tour-closed';
 
-/**
- * The guided tour. The lab runs each step, and the panel shows a hint before it and an explanation after it has
- * succeeded.
- */
+/** The guided tour. The lab runs each step, and the panel shows a hint before it and an explanation after it. */
 export class TourPanel {
   private readonly details = byId<HTMLDetailsElement>('tour');
   private readonly list = byId('tour-steps');

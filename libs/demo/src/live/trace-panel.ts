@@ -13,10 +13,7 @@ const delayMs = 700;
 const lostAfterMs = 400;
 const linesMax = 12;
 
-/**
- * Shows the tails of the replicas' logs. When opened, it also shows their messages: live, in slow motion, or for the
- * last election.
- */
+/** Shows the tails of the replicas' logs and, when opened, their messages: live, slowed or of the last election. */
 export class TracePanel {
   private readonly details = byId<HTMLDetailsElement>('trace');
   private readonly speed = byId<HTMLSelectElement>('trace-speed');

@@ -3,9 +3,7 @@ import type { TrafficCheck, TrafficMark, TrafficView } from '@toystore/contracts
 /** A gap shorter than this is the normal interval between two orders, not an outage. */
 const outageMsMin = 50;
 
-/**
- * Describes how long no order was acknowledged after an action. Returns an empty string if there was no noticeable gap.
- */
+/** Describes how long no order was acknowledged after an action. The text is empty if the gap was negligible. */
 export function describeOutage({ silentMs, isSilent }: Pick<TrafficMark, 'silentMs' | 'isSilent'>): string {
   if (silentMs === null || silentMs < outageMsMin) return '';
   return `${seconds(silentMs)}${isSilent ? ' …' : ''}`;

@@ -4,9 +4,7 @@ import { OBSERVER } from '@toystore/domain/observer';
 import { SERVICE_SETTINGS, type ServiceSettings } from '@toystore/service';
 import { MessageTracer } from './message-tracer.js';
 
-/**
- * `GET /message-trace` (or `/talk`) returns the tail of this replica's log, and with `since` also its Raft messages.
- */
+/** `GET /message-trace` (or `/talk`) returns the tail of this replica's log, and with `since` its Raft messages. */
 @Controller([messageTracePath, talkPath])
 export class MessageTraceController {
   constructor(@Inject(MessageTracer) private readonly tracer: MessageTracer) {}

@@ -8,10 +8,7 @@ const messagesMax = 600;
 /** Recording stops when no client has requested messages for this long. */
 const recordingTimeoutMs = 5_000;
 
-/**
- * Records the tail of this replica's log. While a client is polling, it also records the Raft messages that the replica
- * sends and receives.
- */
+/** Records the tail of this replica's log and, while a client is polling, its Raft messages. */
 export class MessageTracer {
   private entries: MessageTrace['entries'] = [];
   private messages: TracedMessage[] = [];

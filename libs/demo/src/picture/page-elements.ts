@@ -18,10 +18,7 @@ export function copyOf(template: HTMLTemplateElement): HTMLElement {
   return first as HTMLElement;
 }
 
-/**
- * Sets the text only if it has changed, which preserves the user's selection and avoids repeated screen reader
- * announcements.
- */
+/** Sets the text only if it has changed, so that selections survive and screen readers do not repeat it. */
 export function showText(element: HTMLElement, text: string): void {
   if (element.textContent !== text) element.textContent = text;
 }

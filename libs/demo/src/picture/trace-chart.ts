@@ -26,10 +26,7 @@ export interface Scales {
   readonly laneOf: (name: string) => number;
 }
 
-/**
- * Draws one lane per process, with time from left to right, and an arrow for each message from its sending to its
- * receipt.
- */
+/** Draws one lane per process, with time from left to right, and an arrow for each message. */
 export function drawTrace(
   chart: SVGSVGElement,
   arrows: readonly Arrow[],

@@ -3,9 +3,7 @@ import { describeEvent } from '../recording/index.js';
 
 export type Message = Extract<RecordedEvent, { kind: 'message' }>;
 
-/**
- * The arrival of a delayed message is a separate event, because what happened in between often explains the outcome.
- */
+/** A delayed message arrives in a separate event, because what happens in between often explains the outcome. */
 export type PlayedEvent =
   RecordedEvent | { readonly kind: 'arrival'; readonly atMs: number; readonly message: Message };
 

@@ -21,10 +21,7 @@ export function whyLeaderCannotBeIsolated(store: TouredStore): string | undefine
   return `Windows cannot pause a process.${advice}`;
 }
 
-/**
- * Partitions the leader, or pauses it if the store has no fault injection. The other replicas cannot tell the
- * difference.
- */
+/** Partitions the leader, or pauses it if the store cannot be partitioned. Both look the same to the followers. */
 export async function isolateLeader(store: TouredStore): Promise<string> {
   if (canPartitionLeader(store))
     return `${(await store.cut('leader', 'replicas')).cut[0]?.a ?? 'The leader'} was partitioned`;

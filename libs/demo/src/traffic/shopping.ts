@@ -166,9 +166,7 @@ export class Shopping {
   }
 }
 
-/**
- * Ignores a failed request. Failures are expected while processes are killed, and the record shows them as an outage.
- */
+/** Ignores a failed request. Failures are expected while processes are killed, and are recorded as an outage. */
 function ignoreFailure(error: unknown): undefined {
   if (error instanceof Error) return undefined;
   throw error;

@@ -56,9 +56,7 @@ async function call(): Promise<{
   return { socket, got: () => text, ended: () => socket.readableEnded, failed: () => code };
 }
 
-/**
- * Makes a round trip on a new connection. Afterwards, the proxy has also read all earlier data of other connections.
- */
+/** Makes a round trip on a new connection, after which the proxy has read all earlier data of other connections. */
 async function roundTrip(text = 'x'): Promise<Awaited<ReturnType<typeof call>>> {
   const caller = await call();
   caller.socket.write(text);

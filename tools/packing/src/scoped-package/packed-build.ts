@@ -65,10 +65,7 @@ function ignoreOthers(project: string, folder: string, files: readonly string[])
   writeFileSync(join(project, folder, '.npmignore'), ignored.join(''));
 }
 
-/**
- * Preserves a file's timestamps, because the compiler would otherwise treat it as new output and recheck dependent
- * projects.
- */
+/** Preserves a file's timestamps, so that the compiler does not recheck the projects that depend on it. */
 function keepingTimes(file: string, change: () => void): void {
   const { atime, mtime } = statSync(file);
   change();
