@@ -125,7 +125,7 @@ export const inputTraps: readonly Trap[] = [
         instance.advanceClock(5000);
 
         deepStrictEqual((await instance.get('quote')).value, [10, 2]);
-        await expectUncached(bed, instance, 'quote', /changed at value\[1\] although.*set ttlMs/);
+        await expectUncached(bed, instance, 'quote', /changed at "value\[1\]" although.*set ttlMs/);
       }
     },
     bugs: [

@@ -176,7 +176,7 @@ export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstra
     counters.mismatches += 1;
     this.stop(origin, {
       reason: 'mismatch',
-      because: `its result has changed${path === '' ? '' : ` at ${path}`} although none of its tables was written. If it depends on the clock, another service or a cache of the application, set ttlMs on the route or in wrap to the staleness that you accept. If it reads through another driver than pg, declare the tables`,
+      because: `its result has changed${path === '' ? '' : ` at ${JSON.stringify(path)}`} although none of its tables was written. If it depends on the clock, another service or a cache of the application, set ttlMs on the route or in wrap to the staleness that you accept. If it reads through another driver than pg, declare the tables`,
     });
     return false;
   }

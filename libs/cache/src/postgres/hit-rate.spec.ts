@@ -70,6 +70,15 @@ describe('the hit rate of a route', () => {
     expect(state.losses).toHaveLength(1);
   });
 
+  it('pauses a route soon after its first 1,000 entries have started to expire', () => {
+    const { state, run } = route();
+    run(1000, { isStored: true });
+
+    run(450);
+
+    expect(state.losses).toHaveLength(1);
+  });
+
   it('doubles the pause up to five minutes, and resets it to 10 s once the hit rate has recovered', () => {
     const { run, waitOutPause } = route();
     const lose = () => (run(2000), waitOutPause() / 1000);

@@ -82,7 +82,7 @@ export class HitRate {
     const lost = loads - (entries - entriesAtStart);
     // The interval grows with the number of entries, so that counting them takes constant time per load.
     const lostMin = this.pauseMs === 0 ? lostLoadsMin : lostLoadsMinAfterPause;
-    const interval = Math.max(lostMin, entries);
+    const interval = Math.max(lostMin, entries / 8);
     this.evaluateAtLoads = loads + interval;
     if (lost < lostMin) return undefined;
     const hitRate = hits / (hits + lost);
