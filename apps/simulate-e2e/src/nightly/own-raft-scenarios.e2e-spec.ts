@@ -2,11 +2,11 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from '@jest/globals';
-import { correctVariants, emptyHeartbeats } from '../../testing/correct-rafts.js';
-import { manual, solutions, starterWith, type Change } from '../../testing/exercise.js';
-import { runJob } from '../sandbox/run-job.js';
-import { StudentFiles } from '../sandbox/student-files.js';
-import { scenarios } from './all-scenarios.js';
+import { correctVariants, emptyHeartbeats } from '@toystore/teach/testing/correct-rafts';
+import { manual, solutions, starterWith, type Change } from '@toystore/teach/testing/exercise';
+import { runJob } from '@toystore/teach/own-raft/sandbox/run-job';
+import { StudentFiles } from '@toystore/teach/own-raft/sandbox/student-files';
+import { scenarios } from '@toystore/teach/own-raft/scenarios/all-scenarios';
 
 const folder = mkdtempSync(join(tmpdir(), 'own-raft-'));
 afterAll(() => rmSync(folder, { recursive: true }));
