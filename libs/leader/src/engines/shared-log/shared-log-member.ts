@@ -190,7 +190,7 @@ export class SharedLogMember {
         return;
       case 'changeMembership':
         this.effects.rejected.push({
-          ...this.rejectionOf(input.id),
+          ...this.rejection(input.id),
           reason: 'impossible',
           why: 'This group has no member list: every process that connects to its log is a member. Start or stop a process instead.',
         });
@@ -435,7 +435,7 @@ export class SharedLogMember {
   }
 
   private rejected({ proposals, reads, record }: OutstandingWrite, now: number): void {
-    for (const id of proposals) this.effects.rejected.push(this.rejectionOf(id));
+    for (const id of proposals) this.effects.rejected.push(this.rejection(id));
     this.rejectReads(reads);
     if (record.kind !== 'claim') return this.end('another member has claimed the log', now);
     this.sawNothingOfClaim(now);
@@ -454,7 +454,7 @@ export class SharedLogMember {
     this.leader = undefined;
     this.release = undefined;
     this.leaseUntil = 0;
-    for (const { id } of this.queue.clear()) this.effects.rejected.push(this.rejectionOf(id));
+    for (const { id } of this.queue.clear()) this.effects.rejected.push(this.rejection(id));
     this.rejectReads(this.reads);
     this.reads = [];
     this.sawNewSlots(now);
@@ -469,14 +469,13 @@ export class SharedLogMember {
 
   private propose(proposals: readonly Proposal[]): void {
     for (const proposal of proposals) {
-      if (this.role !== 'leader' || this.release !== undefined)
-        this.effects.rejected.push(this.rejectionOf(proposal.id));
+      if (this.role !== 'leader' || this.release !== undefined) this.effects.rejected.push(this.rejection(proposal.id));
       else if (!this.queue.offer(proposal))
-        this.effects.rejected.push({ ...this.rejectionOf(proposal.id), reason: 'backpressure' });
+        this.effects.rejected.push({ ...this.rejection(proposal.id), reason: 'backpressure' });
     }
   }
 
-  private rejectionOf(id: number): RejectedProposal {
+  private rejection(id: number): RejectedProposal {
     return { id, reason: 'notLeader', leader: this.status().leader, term: this.term as Term };
   }
 
