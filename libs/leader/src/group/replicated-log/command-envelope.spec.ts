@@ -35,7 +35,7 @@ describe('command envelope', () => {
     ['a version it does not know', Buffer.alloc(30, 4), /format 4/],
     ['half a header', Buffer.alloc(25, 2), /format 2 with 25 bytes/],
     ['nothing', Buffer.alloc(0), /format undefined with 0 bytes/],
-  ])('rejects %s', (_, data, why) => {
+  ])('refuses %s', (_, data, why) => {
     expect(() => decodeCommand(data)).toThrow(why);
   });
 });
