@@ -231,7 +231,7 @@ describe('LeaderDirectory, when the members of its group change,', () => {
     expect(leader.url).toBe(`http://configured-${leader.id}.invalid`);
   });
 
-  it('knows the configured members as long as nobody says who belongs to the group, as earlier versions do', async () => {
+  it('uses the configured members as long as no member reports the membership', async () => {
     const group = await withGroup();
     const { directory, calls, events } = directoryOf(group);
     calls.tellsMembers = false;

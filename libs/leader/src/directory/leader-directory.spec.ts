@@ -112,7 +112,7 @@ describe('LeaderDirectory', () => {
     ]);
   });
 
-  it('nominates nobody where a leader exists', async () => {
+  it('sends no nomination if a leader exists', async () => {
     const { clock, cluster, calls, directory } = await setUp();
     await cluster.start();
     await clock.until(() => cluster.leader !== undefined, 'the replicas to elect by themselves');

@@ -176,7 +176,7 @@ describe('FileLogStore, a fault at every single file operation of a history', ()
   ]);
 
   it.each(eachWay)(
-    '%s: stops at once, never acknowledges what is not on disk',
+    '%s: stops immediately, and never acknowledges data that is not on disk',
     async (_, faultFor, canWriteThrough) => {
       const batches = scriptedBatches(seededRandom(5), historyBatches);
       let injected = true;

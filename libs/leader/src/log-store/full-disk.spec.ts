@@ -97,7 +97,7 @@ describe('a disk that is full', () => {
     expect(pauses.map(({ ms }) => ms)).toEqual([100, 200, 400, 800, 1600, 3200, 5000, 5000, 5000]);
   });
 
-  it('loses nothing and keeps nothing in part, wherever in a history it runs full and for how long', async () => {
+  it('loses no batch and stores none partially, whenever and however long the disk is full', async () => {
     const batches = scriptedBatches(seededRandom(5), 28);
     const states = batches.reduce((known, each) => [...known, afterBatch(known.at(-1)!, each)], [emptyState]);
     for (let at = 1, filled = true; filled; at++) {

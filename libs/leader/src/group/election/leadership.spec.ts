@@ -92,7 +92,7 @@ describe('Leadership', () => {
     expect(events).toEqual([]);
   });
 
-  it('passes over terms that began and ended while a hook ran', async () => {
+  it('skips terms that began and ended while a hook ran', async () => {
     const { open, passed } = gate();
     const { clock, events, leadership } = setUp({ elected: ({ term }) => (term === 1 ? passed : Promise.resolve()) });
     leadership.wish(1);
@@ -117,7 +117,7 @@ describe('Leadership', () => {
     expect(events).toEqual(['elected 1', 'deposed', 'elected 2']);
   });
 
-  it('stays out after @OnElected threw, and calls @OnDeposed', async () => {
+  it('does not serve after @OnElected threw, and calls @OnDeposed', async () => {
     const { clock, events, leadership } = setUp({ elected: () => Promise.reject(new Error('no database')) });
 
     leadership.wish(4);

@@ -52,7 +52,7 @@ function run(steps: readonly Step[]): { readonly time: LogTime; readonly measure
 }
 
 describe('log time', () => {
-  it('between any two entries is what leaders measured, a 24th more or less, whatever the wall clocks show', () => {
+  it('between any two entries is within 1/24 of the time that the leaders measured, regardless of the wall clocks', () => {
     fc.assert(
       fc.property(fc.array(anyStep, { minLength: 2, maxLength: 30 }), fc.nat(), fc.nat(), (steps, one, other) => {
         const times = run(steps);

@@ -100,7 +100,7 @@ async function load(
 const unwritten = ({ replica }: Member): number => replica?.running.unwrittenBytes ?? 0;
 
 describe('a leader whose disk hangs while its followers commit', () => {
-  it('refuses proposals by name instead of piling up what it cannot write', async () => {
+  it('rejects proposals with the name of the limit instead of piling up unwritten entries', async () => {
     const { clock, hung, leader } = await setUp({ tuning: { storageStallMs: 0 } });
     hung.add(leader.id);
     let most = 0;

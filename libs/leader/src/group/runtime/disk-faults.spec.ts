@@ -266,7 +266,7 @@ async function onSlowDisks(options: Partial<InMemoryClusterOptions<Notes>> = {})
 }
 
 describe('a slow disk', () => {
-  it('of the leader that hangs: heartbeats go on, and leadership is handed to a healthy replica before anybody campaigns', async () => {
+  it('that hangs on the leader: heartbeats continue, and leadership is transferred before any follower campaigns', async () => {
     const { cluster, syncMs, elections, load } = await onSlowDisks();
     const first = (cluster.leader as Member).id;
     syncMs.set(first, 60_000);
@@ -334,7 +334,7 @@ describe('a slow disk', () => {
     expect([cluster.leader?.id, transfers]).toEqual(['r3', ['r2 to r3']]);
   });
 
-  it('of a follower: nobody campaigns, and the group goes on without it', async () => {
+  it('on a follower: no member campaigns, and the group continues without that follower', async () => {
     const { cluster, syncMs, elections, load } = await onSlowDisks();
     syncMs.set('r1', 20_000);
 

@@ -64,7 +64,7 @@ describe('a follower that is down for 50,000 proposals', () => {
 });
 
 describe('a leader that can commit nothing', () => {
-  it('refuses what exceeds its limits, for certain and by name, and keeps no more than those', async () => {
+  it('rejects proposals beyond its limits with a definite error that names the limit, and holds no more than the limits allow', async () => {
     const { clock, cluster, leader } = await setUp({
       limits: { proposalsMax: 300 },
       tuning: { maxUncommittedBytes: 16_384 },

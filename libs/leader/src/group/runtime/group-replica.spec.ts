@@ -140,7 +140,7 @@ describe('a group of three', () => {
     expect(cluster.leader?.id).toBe('r3');
   });
 
-  it('recovers everything that was acknowledged when all replicas crash at once', async () => {
+  it('recovers all acknowledged entries when all replicas crash simultaneously', async () => {
     const { clock, cluster, leader } = await setUp();
     await outcome(clock, Promise.all(['a', 'b', 'c'].map((note) => leader.log.propose({ note }))));
 
@@ -152,7 +152,7 @@ describe('a group of three', () => {
     expect(allNotes(cluster)).toEqual(['a,b,c', 'a,b,c', 'a,b,c']);
   });
 
-  it('tells the caller of a leader that is cut off that the outcome is open, and steps down', async () => {
+  it('reports an unknown outcome to the caller of a partitioned leader, and steps down', async () => {
     const { clock, cluster, leader } = await setUp();
     cluster.network.isolate('r3', cluster.ids);
 
@@ -184,7 +184,7 @@ describe('a group of three', () => {
     expect(allNotes(cluster)).toEqual(['kept', 'kept', 'kept']);
   });
 
-  it('answers isLeader with false on the first call after a pause longer than the lease', async () => {
+  it('returns false from isLeader on the first call after a pause longer than the lease', async () => {
     const { clock, leader } = await setUp();
     expect(leader.election.isLeader()).toBe(true);
 
@@ -203,7 +203,7 @@ describe('a group of three', () => {
     await expect(cluster.member('r1').election.verifyLeader()).rejects.toThrow(NotLeaderError);
   });
 
-  it('does not verify leadership of a leader that is cut off', async () => {
+  it('does not verify leadership of a partitioned leader', async () => {
     const { clock, cluster, leader } = await setUp();
     cluster.network.isolate('r3', cluster.ids);
 
@@ -212,7 +212,7 @@ describe('a group of three', () => {
     await expect(verified).rejects.toThrow(NotLeaderError);
   });
 
-  it('hands leadership over on request, with every proposal in flight answered', async () => {
+  it('transfers leadership on request, and settles every proposal in flight', async () => {
     const { clock, cluster, leader } = await setUp();
     const proposals = Promise.all(['a', 'b', 'c'].map((note) => leader.log.propose({ note })));
 
@@ -227,7 +227,7 @@ describe('a group of three', () => {
 });
 
 describe('resigning', () => {
-  it('answers what was proposed before, through the successor', async () => {
+  it('resolves earlier proposals when the successor commits them', async () => {
     const { clock, cluster, leader } = await setUp();
     await clock.advance(300);
     const proposals = Promise.all(['a', 'b'].map((note) => leader.log.propose({ note })));

@@ -108,7 +108,7 @@ describe('a group that starts for the first time', () => {
 });
 
 describe('a member whose disk was lost', () => {
-  it('comes back without a vote, fetches everything, and is a voter again', async () => {
+  it('rejoins without a vote, fetches the whole log, and then becomes a voter again', async () => {
     const { clock, cluster, write, wipe, lost, stores, kinds } = setUp();
     await cluster.start();
     for (const note of ['a', 'b', 'c']) await write(note);
@@ -149,7 +149,7 @@ describe('a member whose disk was lost', () => {
       expect(stateMachine.notes).toEqual(['a', 'committed by r2 and r3', 'c']);
   });
 
-  it('does not begin a new group with a member that was never there, while the one that has everything is away', async () => {
+  it('does not start a new group with a member that has never run, while the member with the log is down', async () => {
     const { clock, cluster, write, wipe, kinds } = setUp();
     await cluster.start();
     await write('a');

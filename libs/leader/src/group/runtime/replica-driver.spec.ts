@@ -103,7 +103,7 @@ describe('ReplicaDriver', () => {
     expect([before, kinds()]).toEqual([[], ['voteResponse']]);
   });
 
-  it('answers heartbeats while an append waits for the disk', async () => {
+  it('responds to heartbeats while an append waits for the disk', async () => {
     const { clock, driver, kinds, finishSyncs } = await setUp();
     driver.message(b, heartbeat(1, 1));
     await clock.settle();
@@ -180,7 +180,7 @@ describe('ReplicaDriver', () => {
     expect([fatal, kinds()]).toEqual([['storage'], []]);
   });
 
-  it('takes what has arrived before it believes in a timeout, after a pause of its process', async () => {
+  it('handles the messages that arrived during a process pause before it acts on a timeout', async () => {
     const { clock, driver, kinds, finishSyncs } = await setUp();
     driver.message(b, heartbeat(1, 1));
     await clock.settle();

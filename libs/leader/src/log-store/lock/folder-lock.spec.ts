@@ -62,7 +62,7 @@ class Container {
 }
 
 describe('takeFolderLock', () => {
-  it('refuses while the holder lives and says who that is', async () => {
+  it('rejects a second process while the holder lives, and names the holder', async () => {
     const machine = new Machine();
     await machine.take(11);
 

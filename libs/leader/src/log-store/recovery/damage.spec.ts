@@ -89,7 +89,7 @@ describe('recovery of a write that a crash interrupted', () => {
     ],
   ];
 
-  it.each(endings)('cuts a last frame that is torn at any byte and goes on (%s)', async (name, tear) => {
+  it.each(endings)('truncates a last frame that is torn at any byte, and continues (%s)', async (name, tear) => {
     const { disk, frame, before } = await withUnacknowledgedFrame();
     for (let cut = frame.offset; cut < frame.end; cut++) {
       const torn = disk.copy();
@@ -158,7 +158,7 @@ describe('recovery of a long interrupted write', () => {
 });
 
 describe('recovery of a damaged folder', () => {
-  it('never gives back less than was acknowledged when any one bit of any file has flipped', async () => {
+  it('never returns less than was acknowledged when any one bit of any file has flipped', async () => {
     const { disk, state } = await closedLog();
     const outcomes = { refused: 0, recovered: 0 };
     for (const [path, bytes] of disk.contents()) {
@@ -186,7 +186,7 @@ describe('recovery of a damaged folder', () => {
     expect(outcomes.recovered).toBeGreaterThan(16);
   });
 
-  it('refuses a segment, a snapshot, or the end of a segment that is gone, and leaves the rest alone', async () => {
+  it('reports a segment, a snapshot, or the end of a segment that is gone, and changes no other file', async () => {
     const { disk } = await closedLog();
     const snapshotPath = [...disk.contents().keys()].find((path) => path.endsWith('.snapshot'))!;
     const { end: headerEnd } = readSegmentHeader(bytesOf(disk, second)) as { end: number };
@@ -266,7 +266,7 @@ describe('recovery of a damaged folder', () => {
     await expect(recovered(disk)).rejects.toMatchObject({ reason: 'missing', path: first });
   });
 
-  it('refuses a file of a later format', async () => {
+  it('rejects a file in a later format', async () => {
     const { disk } = await closedLog();
     const { crc32 } = await import('node:zlib');
     const text = Buffer.from('{"format":2}\n');

@@ -99,7 +99,7 @@ describe('a damaged log that may be set aside', () => {
     expect(logFiles(disk)).toEqual(before);
   });
 
-  it('is refused when a later version wrote it: that is no damage', async () => {
+  it('is rejected, and not treated as damaged, if a later version wrote it', async () => {
     const disk = await damagedLog();
     const path = join('/data/log.00000002.wal');
     const text = disk.contents().get(path)!;

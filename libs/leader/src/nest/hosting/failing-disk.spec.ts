@@ -46,7 +46,7 @@ async function run(
 
 describe('a real process whose disk fails an fsync of the log', () => {
   it.each(['EIO', 'ENOSPC'])(
-    'ends with code 1, says why, acknowledges nothing more and never syncs again (%s)',
+    'exits with code 1, logs the cause, acknowledges nothing more and never syncs again (%s)',
     async (code) => {
       const { exitCode, lines, log } = await run(code);
 

@@ -51,7 +51,7 @@ async function until(what: string, condition: () => boolean): Promise<void> {
 }
 
 describe('an application whose disk fills up', () => {
-  it('says so in its status, health, metrics and log, stays alive, and recovers', async () => {
+  it('reports the full disk in its status, health, metrics and log, stays alive, and recovers', async () => {
     let disk: FaultyFileOps | undefined;
     const registry = new Registry();
     const logged: string[] = [];

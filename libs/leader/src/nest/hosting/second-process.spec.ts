@@ -98,7 +98,7 @@ const listen = (app: INestApplication, { url }: MemberOptions): Promise<unknown>
   app.listen(Number(new URL(url).port), '127.0.0.1');
 
 describe('two processes under one member id', () => {
-  it('the second one does not start, says who is there, and leaves its folder alone', async () => {
+  it('the second one does not start, names the running process, and leaves its folder unchanged', async () => {
     const member = { id: 'n1', url: await freeUrl(), priority: 1 };
     await listen(await processOfN1([member], join(folder, 'first'), []), member);
     const { bootId } = (await (await fetch(`${member.url}/leader/status`)).json()) as { bootId: string };
@@ -111,7 +111,7 @@ describe('two processes under one member id', () => {
     expect(await readdir(folder)).toEqual(['first']);
   });
 
-  it('are told by the members that hear both of them, loudly', async () => {
+  it('are logged as an error by the members that receive messages from both', async () => {
     const members = [
       { id: 'n1', url: await freeUrl(), priority: 1 },
       { id: 'n2', url: await freeUrl(), priority: 1 },

@@ -193,7 +193,7 @@ const isCaughtUp = (follower: Member, leader: Member): boolean =>
   follower.notes.notes.length === leader.notes.notes.length;
 
 describe('a snapshot transfer over HTTP', () => {
-  it('goes on where it was when the connection is cut in the middle and comes back', async () => {
+  it('resumes at its last offset after the connection was interrupted', async () => {
     const { leader, start, watch, toR3 } = await setUp();
     const cutAt = 10 * chunkBytes;
     const before: number[] = [];

@@ -26,7 +26,7 @@ describe('LeaderIntervals', () => {
     expect(runs).toEqual([600, 700, 800]);
   });
 
-  it('never runs a method twice at once', async () => {
+  it('never runs a method concurrently with itself', async () => {
     const { clock, runs, intervals } = setUp(
       () => new Promise<void>((resolve) => clock.setTimer(clock.now() + 250, resolve)),
     );

@@ -108,7 +108,7 @@ describe('HttpMemberCalls', () => {
     );
   });
 
-  it('takes the answer of another process than the one that was asked for silence', async () => {
+  it('treats a response from a different member as no response', async () => {
     const url = await startMember(status);
 
     expect(await newCalls().status({ id: 'b', url, priority: 1 }, 5000)).toMatchObject({

@@ -143,7 +143,7 @@ describe('HttpPeerTransport', () => {
     await dispose();
   });
 
-  it('gives up connections on which nothing is answered any more, and makes new ones', async () => {
+  it('replaces connections on which responses have stopped arriving', async () => {
     const requests: Buffer[] = [];
     const connections = new Set<Socket>();
     const server = createServer((request) => {

@@ -162,7 +162,7 @@ describe('message codec', () => {
     ['another version', Buffer.of(0x51, 3, 0), /version 3 is not supported/],
     ['an unknown kind', Buffer.of(0x51, 1, 99), /unknown message kind/],
   ];
-  it.each(rejected)('says why it refuses %s', (_, bytes, why) => {
+  it.each(rejected)('explains why it rejects %s', (_, bytes, why) => {
     expect(() => decodeEnvelope(bytes)).toThrow(why);
   });
 });

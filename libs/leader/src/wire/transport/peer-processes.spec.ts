@@ -15,7 +15,7 @@ describe('PeerProcesses', () => {
     expect(hear(boots)).toBe(0);
   });
 
-  it('tells when two processes speak in turns under one id, also when one of them is heard seldom', () => {
+  it('reports two processes that alternate under one id, even if one of them rarely sends', () => {
     expect(hear('PQPQPQ')).toBe(1);
     expect(hear('PPPPPQPPPPPPPQPPPPPPQ')).toBe(1);
     expect(new PeerProcesses(() => 0).heard('b', 'P')).toBeUndefined();
@@ -40,7 +40,7 @@ describe('PeerProcesses', () => {
     expect(reported.every((each) => each === undefined)).toBe(true);
   });
 
-  it('does not mind who says nothing about itself, nor how much somebody makes up', () => {
+  it('ignores messages without a boot id, and tolerates any number of invented ids', () => {
     const processes = new PeerProcesses(() => 0);
 
     for (let count = 0; count < 1000; count++) {

@@ -1,6 +1,6 @@
 import { disturbances } from './disturbances.js';
 import { elections } from './elections.js';
-import { leadershipTransfers } from './making-way.js';
+import { leadershipTransfers } from './leadership-transfers.js';
 import { membership } from './membership.js';
 import { reads } from './reads.js';
 import { replication } from './replication.js';

@@ -51,7 +51,7 @@ export const callers = mutantsIn('libs/leader/src', { source, breaks: 'Bounds' }
     sentence: 'After a leader resigns, its callers do not learn their outcomes.',
     rule: 'A leader that resigns waits for the outcomes of its proposals.',
     breaks: 'True Answers',
-    where: 'group/runtime/group-replica › answers what was proposed before, through',
+    where: 'group/runtime/group-replica › resolves earlier proposals when the successor',
     edits: [
       [
         'group/runtime/group-replica.ts',
@@ -65,7 +65,7 @@ export const callers = mutantsIn('libs/leader/src', { source, breaks: 'Bounds' }
     sentence: 'Callers of a deposed leader wait until their deadlines.',
     rule: 'A leader that is deposed by a partition notifies its callers immediately.',
     breaks: 'Liveness',
-    where: 'group/runtime/group-replica › tells the caller of a leader that is cut off',
+    where: 'group/runtime/group-replica › to the caller of a partitioned leader',
     edits: [['group/runtime/group-replica.ts', "else this.flights.abandon('leadershipLost', this.leaderRef());", '']],
   },
   {

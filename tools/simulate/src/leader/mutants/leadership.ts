@@ -8,7 +8,7 @@ export const leadership = mutantsIn('libs/leader/src', { source, breaks: 'One Le
     name: 'leads-by-its-own-word',
     sentence: 'A leader that was paused believes that it still leads.',
     rule: '`isLeader()` is false on the first call after a pause longer than the lease.',
-    where: 'group/runtime/group-replica › answers isLeader with false',
+    where: 'group/runtime/group-replica › returns false from isLeader on the first call',
     edits: [
       ['group/election/group-election.ts', 'return clock.now() + sleptMs < leaseUntil;', 'return sleptMs < Infinity;'],
     ],
