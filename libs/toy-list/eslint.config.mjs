@@ -1,5 +1,5 @@
 import workspace from '../../eslint.config.mjs';
-import { layers } from '../../tools/eslint-layers.mjs';
+import { layers } from '../../tools/workspace/eslint/layers.mjs';
 
 export default [
   ...workspace,
