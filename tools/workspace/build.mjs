@@ -3,8 +3,10 @@ import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 
-const compiler = join(import.meta.dirname, '../../node_modules/typescript7/bin/tsc');
+const root = join(import.meta.dirname, '../..');
+const compiler = join(root, 'node_modules/typescript7/bin/tsc');
 const compile = spawn(process.execPath, [compiler, '-b', '--verbose', '--pretty', 'false', 'tsconfig.build.json'], {
+  cwd: root,
   stdio: ['ignore', 'pipe', 'inherit'],
 });
 const { stderr } = process;
@@ -30,5 +32,5 @@ process.exitCode = compile.exitCode ?? (await new Promise((resolve) => compile.o
 if (process.exitCode === 0) {
   // eslint-disable-next-line @nx/enforce-module-boundaries -- the build runs what it has just compiled
   const { bundlePrograms } = await import('../packing/dist/bundling/bundle-programs.js');
-  await bundlePrograms(join(import.meta.dirname, '../..'));
+  await bundlePrograms(root);
 }

@@ -34,7 +34,14 @@ export class RunningProgram {
     this.child = spawn(command, args, { cwd: folder, env: { ...env, ...settings }, detached: true });
     for (const stream of [this.child.stdout, this.child.stderr])
       stream?.on('data', (text: Buffer) => (this.output += text.toString()));
-    this.ended = new Promise((resolve) => this.child.once('exit', (code, signal) => resolve(code ?? signal)));
+    this.ended = new Promise((resolve) => {
+      this.child.once('exit', (code, signal) => resolve(code ?? signal));
+      // A program that could not be started never exits.
+      this.child.once('error', (error) => {
+        this.output += String(error);
+        resolve(null);
+      });
+    });
   }
 
   /** Resolves to the whole output once it contains `text`. Rejects if the program exits first. */
