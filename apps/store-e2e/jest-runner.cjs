@@ -17,6 +17,10 @@ const isPaired = ({ path, context }) => paired.has(relative(context.config.rootD
 
 /** Runs the paired files first, and then every other file with the machine to itself. */
 module.exports = class extends TestRunner {
+  constructor(globalConfig, context) {
+    super({ ...globalConfig, maxWorkers: Math.min(2, globalConfig.maxWorkers) }, context);
+  }
+
   async runTests(tests, watcher, options) {
     const together = tests.filter(isPaired);
     const alone = tests.filter((test) => !isPaired(test));

@@ -1,17 +1,21 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
-import { dirname, join, relative, sep } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from '@jest/globals';
 
 const workspace = fileURLToPath(new URL('../../../', import.meta.url));
-const sources = [
-  ...readdirSync(workspace),
-  ...['docs', 'apps', 'libs', 'tools'].flatMap((folder) =>
-    readdirSync(join(workspace, folder), { recursive: true, encoding: 'utf8' }).map((path) => join(folder, path)),
-  ),
-]
-  .map((path) => path.replaceAll(sep, '/'))
-  .filter((path) => !/(^|\/)(node_modules|dist)\//.test(path));
+
+/** Skips the generated folders, in which other tests create and delete files at the same time. */
+function pathsIn(folder: string): string[] {
+  return readdirSync(join(workspace, folder), { withFileTypes: true })
+    .filter(({ name }) => !['node_modules', 'dist', 'test-results'].includes(name))
+    .flatMap((entry) => [
+      `${folder}/${entry.name}`,
+      ...(entry.isDirectory() ? pathsIn(`${folder}/${entry.name}`) : []),
+    ]);
+}
+
+const sources = [...readdirSync(workspace), ...['docs', 'apps', 'libs', 'tools'].flatMap(pathsIn)];
 const pages = sources.filter((path) => path.endsWith('.md'));
 /** In backticks: a path into the workspace or a project, or a TypeScript file. `test/` is of the reader's application. */
 const sourcePath = /`(?!test\/|[^`]*\bdist\b)((?:apps|libs|tools|docs|src)(?:\/[\w.-]+)+|\w[\w./-]*\.ts)\/?`/g;
