@@ -1,5 +1,7 @@
-import { resolve } from 'node:path';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import { Command, InvalidArgumentError } from 'commander';
+import { barChart } from './bar-chart.js';
 import { benchCache } from './cache-bench.js';
 import { isBuilt } from './compare/checkout.js';
 import { benchCompare } from './compare/compare.js';
@@ -37,9 +39,13 @@ function positiveSeconds(text: string): number {
   return seconds;
 }
 
+/** npm runs scripts in the root of the project, and passes the caller's directory in INIT_CWD. */
+function callersPath(text: string): string {
+  return resolve(process.env['INIT_CWD'] ?? '.', text);
+}
+
 function builtCheckout(text: string): string {
-  // npm runs scripts in the root of the project, and passes the caller's directory in INIT_CWD.
-  const root = resolve(process.env['INIT_CWD'] ?? '.', text);
+  const root = callersPath(text);
   if (!isBuilt(root))
     throw new InvalidArgumentError(`${root} is not a built checkout. Run "npm ci && npm run build" there.`);
   return root;
@@ -60,6 +66,7 @@ interface Flags {
   readonly rounds?: string;
   readonly seconds?: number;
   readonly warmUp?: number;
+  readonly charts?: string;
   readonly json?: true;
   readonly markdown?: true;
 }
@@ -137,6 +144,7 @@ const program = new Command('bench')
   .option('--warm-up <s>', 'seconds of warm-up for each service in orders and compare (default: 20)', positiveSeconds)
   .option('--baseline <dir>', 'the built checkout that compare measures alongside this one', builtCheckout)
   .option('--only <list>', `what compare measures, any of: ${measureNames.join(',')}`, measureList)
+  .option('--charts <dir>', 'write the SVG charts of orders and follow-reads to this folder', callersPath)
   .option('--markdown', 'print Markdown tables')
   .option('--json', 'print one line of JSON for each measurement')
   // Exit code 1 means that a goal was missed, so an invalid command line exits with 2.
@@ -154,6 +162,8 @@ if (requested.includes('compare') && !hasBaseline)
 if (!requested.includes('compare') && (hasBaseline || given().only !== undefined))
   program.error('--baseline and --only apply only to compare.');
 
+const { charts } = given();
+if (charts !== undefined) mkdirSync(charts, { recursive: true });
 useScratchFolder();
 const print = given().json ? JSON.stringify : given().markdown ? measurementAsMarkdown : printMeasurement;
 let missed = 0;
@@ -161,6 +171,9 @@ for (const measure of requested.flatMap((name) => measurements[name] ?? [])) {
   for (const measurement of [await measure()].flat()) {
     missed += measurement.goals.filter((goal) => !goal.met).length;
     console.log(print(measurement));
+    const { chart } = measurement;
+    if (charts !== undefined && chart !== undefined)
+      writeFileSync(join(charts, `${chart.name}.svg`), barChart(measurement, chart));
   }
 }
 process.exitCode = missed === 0 ? 0 : 1;

@@ -1,5 +1,15 @@
 import Table from 'cli-table3';
 
+/** Selects the column of a measurement that `--charts` draws. */
+export interface Chart {
+  /** The file name, without its extension. */
+  readonly name: string;
+  readonly title: string;
+  readonly column: string;
+  /** How many of the first columns make up the label of a bar. */
+  readonly labelColumns: number;
+}
+
 /** The result of one measurement: its title, its conditions and a table of values. */
 export interface Measurement {
   readonly title: string;
@@ -8,6 +18,7 @@ export interface Measurement {
   readonly rows: readonly (readonly (string | number)[])[];
   /** Goals that were set for these figures, each met or missed. */
   readonly goals: readonly { readonly goal: string; readonly measured: string; readonly met: boolean }[];
+  readonly chart?: Chart;
 }
 
 export function printMeasurement(measurement: Measurement): string {

@@ -40,6 +40,12 @@ function throughputReport(series: readonly OrderSeries[], conditions: string): M
     conditions:
       `Median (minimum–maximum) of all rounds, with ratios computed round by round; ${conditions}` +
       (plain.length === 0 ? '. PostgreSQL is not installed, so the plain service was not measured' : ''),
+    chart: {
+      name: 'orders',
+      title: 'Orders/s of the store ÷ orders/s of each baseline, by number of connections (higher is better)',
+      column: 'store ÷ service',
+      labelColumns: 2,
+    },
     columns: ['connections', 'service', 'orders/s', 'p50 ms', 'p99 ms', 'CPU ms per order', 'store ÷ service'],
     rows: series.map((each) => [
       each.connections,

@@ -41,6 +41,12 @@ export function readsReport(
     columns: ['', 'µs of CPU', '÷ no module', 'hits, %', 'latency at 1 connection, µs', 'stale: own, outside writes'],
     rows: names.map((name) => [labels[name], ...cellsOf(series, name)]),
     goals: goalsOf(series),
+    chart: {
+      name: `reads-${platform.toLowerCase()}`,
+      title: `CPU time per request on ${platform} ÷ the same application without a cache (lower is better)`,
+      column: '÷ no module',
+      labelColumns: 1,
+    },
   };
 }
 

@@ -14,7 +14,7 @@ import { basename, join } from 'node:path';
 import { reachableFiles } from '../reachable-files.js';
 
 const mapComment = '//# sourceMappingURL=';
-const documents = new Set(['package.json', 'README.md', 'CHANGELOG.md', 'LICENSE']);
+const documents = new Set(['package.json', 'README.md', 'LICENSE']);
 
 /** Makes npm pack only the reachable files of `dist`, until {@link restoreBuild} is called. */
 export function trimBuild(project: string): void {

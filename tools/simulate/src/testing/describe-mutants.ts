@@ -10,7 +10,7 @@ export function describeMutants(campaigns: readonly Campaign[]): void {
     'the mutants of $name',
     ({ mutants, guarantees }) => {
       it.each(mutants)('$name: applies to the code, and names its guarantee and its source', (mutant) => {
-        const page = /^docs\/[\w-]+\.md/.exec(mutant.source)?.[0];
+        const page = /^docs\/[\w/-]+\.md/.exec(mutant.source)?.[0];
 
         expect(() => plant(mutant)).not.toThrow();
         expect(Object.keys(guarantees)).toContain(mutant.breaks);
