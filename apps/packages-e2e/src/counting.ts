@@ -1,6 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from '@jest/globals';
 import { freePort } from '@quorumkit/leader/testing';
+import { replaceOnce } from './fresh-application.js';
+import { exampleIn } from './readme-programs.js';
 import { RunningProgram } from './run.js';
 
 type Command = readonly [program: string, ...args: string[]];
@@ -61,4 +63,12 @@ export async function untilTrue(isTrue: () => Promise<boolean>): Promise<void> {
     if (performance.now() > deadline) throw new Error('It did not become true within 60 s.', { cause: result });
     await sleep(50);
   }
+}
+
+export function counterProgram(): string {
+  return onLoopback(exampleIn('docs/leader/state.md', 'counter'));
+}
+
+export function onLoopback(program: string): string {
+  return replaceOnce(program, ' ?? 3000)', " ?? 3000, '127.0.0.1')");
 }

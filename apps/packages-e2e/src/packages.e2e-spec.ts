@@ -1,10 +1,10 @@
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { freePort } from '@quorumkit/leader/testing';
 import { hasPostgres } from '@quorumkit/leader/internal/testing';
-import { aloneInItsGroup, expectThreeToCountTogether, expectToCountOnAfterAKill, untilTrue } from './counting.js';
+import { aloneInItsGroup, counterProgram, expectToCountOnAfterAKill, onLoopback, untilTrue } from './counting.js';
 import { describeEqualInstances, expectThreeToShowEachChange } from './equal-instances/describe-equal-instances.js';
 import { instancesProgram } from './equal-instances/manual-programs.js';
 import { describeExamples } from './examples/describe-examples.js';
@@ -13,13 +13,11 @@ import {
   compile,
   copyFixtures,
   installInto,
-  installWithYarn,
   packLibraries,
-  readText,
   replaceOnce,
 } from './fresh-application.js';
 import { installOrms } from './orm-packages.js';
-import { programsIn } from './readme-programs.js';
+import { exampleIn } from './readme-programs.js';
 import { expectJobsToOutliveAKill } from './recorded-jobs.js';
 import { run, RunningProgram } from './run.js';
 
@@ -49,11 +47,7 @@ it('publint reports no problems in the packages', async () => {
 
 describe('a NestJS 12 application of ES modules', () => {
   let application: string;
-  let programs: string;
   beforeAll(async () => {
-    const allowed = { allowScripts: { bun: true, deno: true } };
-    await installInto(join(folder, 'programs'), allowed, ['@yarnpkg/cli-dist@4', 'bun@1.3', 'deno@2.8']);
-    programs = join(folder, 'programs/node_modules/.bin');
     application = join(folder, 'nest12');
     const nest = ['common', 'core', 'platform-fastify', 'platform-express'].map((name) => `@nestjs/${name}@12`);
     await installInto(application, { type: 'module' }, [
@@ -62,16 +56,24 @@ describe('a NestJS 12 application of ES modules', () => {
     ]);
     copyFixtures('both', join(application, 'src'));
     copyFixtures('nest12', join(application, 'src'));
-    await writeFile(join(application, 'src/job.ts'), onLoopback(programsIn('libs/leader/README.md')[0]));
-    await writeFile(join(application, 'src/counter.ts'), onLoopback(counterProgram()));
-    await writeFile(join(application, 'src/instances.ts'), instancesProgram);
-    await writeFile(join(application, 'src/nightly.ts'), programsIn('docs/jobs.md')[0] ?? '');
-    const [module = '', service = ''] = programsIn('docs/migrating-from-nestjs-schedule.md');
-    await writeFile(join(application, 'src/migrated.module.ts'), module);
-    await writeFile(join(application, 'src/reports.service.ts'), service);
-    await writeFile(join(application, 'src/digests.ts'), programsIn('docs/job-schedules.md')[0] ?? '');
-    for (const [index, program] of ['docs/cache-usage.md', 'docs/cache-coherence.md'].flatMap(programsIn).entries())
-      await writeFile(join(application, `src/cache-${index + 1}.ts`), program);
+    const examples = {
+      job: onLoopback(exampleIn('libs/leader/README.md', 'smallest')),
+      counter: counterProgram(),
+      instances: instancesProgram,
+      nightly: exampleIn('docs/leader/jobs.md', 'nightly-report'),
+      digests: exampleIn('docs/leader/jobs.md', 'digests'),
+      'own-data': exampleIn('docs/cache/README.md', 'own-data'),
+      owner: exampleIn('docs/cache/instances.md', 'owner'),
+      reader: exampleIn('docs/cache/instances.md', 'reader'),
+    };
+    for (const [name, code] of Object.entries(examples)) await writeFile(join(application, `src/${name}.ts`), code);
+    for (const name of ['quick-start-service', 'quick-start-feature', 'quick-start-postgres']) {
+      const code = exampleIn('docs/leader/README.md', name);
+      // The first line of each of these examples is a comment with its path.
+      const file = join(application, code.slice('// '.length, code.indexOf('\n')));
+      await mkdir(dirname(file), { recursive: true });
+      await writeFile(file, code);
+    }
     // As in a project of `nest new`, where a type in a decorated signature needs `import type`.
     await compile(application, { isolatedModules: true });
   });
@@ -90,14 +92,6 @@ describe('a NestJS 12 application of ES modules', () => {
     await expectToCountOnAfterAKill(application, [process.execPath, 'dist/counter.js']);
   });
 
-  it("runs the leader manual's counter with Yarn's Plug'n'Play, without node_modules", async () => {
-    const plugAndPlay = join(folder, 'plug-and-play');
-    await installWithYarn(plugAndPlay, join(programs, 'yarn'), application);
-    const loaded = ['--require', './.pnp.cjs', '--experimental-loader', './.pnp.loader.mjs'];
-
-    await expectToCountOnAfterAKill(plugAndPlay, [process.execPath, ...loaded, 'dist/counter.js']);
-  });
-
   it('retries a job that fails twice, and one whose leader is killed, within the trace of the request that started it', async () => {
     await expectJobsToOutliveAKill(application);
   });
@@ -113,22 +107,9 @@ describe('a NestJS 12 application of ES modules', () => {
     }
   });
 
-  it('runs the counter as a group of three on Bun', async () => {
-    await expectThreeToCountTogether(application, [join(programs, 'bun'), 'dist/counter.js']);
-  });
-
-  it('runs the counter as a group of three on Deno', async () => {
-    const program = readText(application, 'dist/counter.js');
-    // Deno cannot listen for all the signals that NestJS subscribes to by default.
-    const signals = replaceOnce(program, 'enableShutdownHooks()', "enableShutdownHooks(['SIGINT', 'SIGTERM'])");
-    await writeFile(join(application, 'dist/deno.js'), signals);
-
-    await expectThreeToCountTogether(application, [join(programs, 'deno'), 'run', '--allow-all', 'dist/deno.js']);
-  });
-
   it("runs the cache package's first example: an application that owns its data", async () => {
     const port = await freePort();
-    const running = new RunningProgram(application, process.execPath, ['dist/cache-1.js'], { PORT: `${port}` });
+    const running = new RunningProgram(application, process.execPath, ['dist/own-data.js'], { PORT: `${port}` });
     try {
       await expectToShowTheNewPrice({
         read: `http://127.0.0.1:${port}/toys/tux`,
@@ -142,8 +123,8 @@ describe('a NestJS 12 application of ES modules', () => {
   it("runs the cache package's second example: an owner, and a process that caches", async () => {
     const [PORT, INTERNAL_PORT, OWNER_PORT] = [`${await freePort()}`, `${await freePort()}`, `${await freePort()}`];
     const settings = { PORT, INTERNAL_PORT, OWNER_PORT };
-    const running = [2, 3].map(
-      (number) => new RunningProgram(application, process.execPath, [`dist/cache-${number}.js`], settings),
+    const running = ['owner', 'reader'].map(
+      (name) => new RunningProgram(application, process.execPath, [`dist/${name}.js`], settings),
     );
     try {
       await expectToShowTheNewPrice({
@@ -168,12 +149,12 @@ describe('a NestJS 12 application of ES modules', () => {
     expect(JSON.parse(seen)).toEqual({ leaders: 1, stranger: 429 });
   });
 
-  it.each(
-    ['libs/raft/README.md', 'docs/raft.md', 'docs/raft-guide.md'].flatMap((page) =>
-      programsIn(page).map((program, index) => [index + 1, page, program] as const),
-    ),
-  )('runs example %i of %s', async (_, __, program) => {
-    await writeFile(join(application, 'example.js'), program);
+  it.each([
+    ['cluster', 'libs/raft/README.md'],
+    ['replicas', 'docs/raft/README.md'],
+    ['simulate', 'docs/raft/README.md'],
+  ])('runs the example [%s] of %s', async (name, page) => {
+    await writeFile(join(application, 'example.js'), exampleIn(page, name));
 
     expect(await run(application, process.execPath, 'example.js')).toMatch(/^\w.*\n/);
   });
@@ -221,7 +202,7 @@ describe('a NestJS 11 application generated by `nest new`', () => {
     application = join(folder, 'nest11/shop');
     copyFixtures('both', join(application, 'src'));
     copyFixtures('nest11', join(application, 'src'));
-    await writeFile(join(application, 'src/counter.ts'), asCommonJs(onLoopback(counterProgram())));
+    await writeFile(join(application, 'src/counter.ts'), asCommonJs(counterProgram()));
     await writeFile(join(application, 'src/instances.ts'), asCommonJs(instancesProgram));
     await run(application, 'npx', 'nest', 'build');
   });
@@ -256,14 +237,6 @@ describe('a NestJS 11 application generated by `nest new`', () => {
     describeExamples(() => ({ nest11: join(folder, 'nest11'), libraries }));
   });
 });
-
-function counterProgram(): string | undefined {
-  return programsIn('docs/leader-state.md').find((program) => program.includes('class Counter '));
-}
-
-function onLoopback(program = ''): string {
-  return replaceOnce(program, ' ?? 3000)', " ?? 3000, '127.0.0.1')");
-}
 
 /** Wraps the startup code in a function, because CommonJS has no top-level `await`. */
 function asCommonJs(program: string): string {

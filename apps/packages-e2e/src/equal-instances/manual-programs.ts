@@ -1,10 +1,10 @@
 import { replaceOnce } from '../fresh-application.js';
-import { exampleWith } from '../readme-programs.js';
+import { exampleIn } from '../readme-programs.js';
 
-const page = 'docs/cache-instances.md';
+const page = 'docs/cache/instances.md';
 
-export const instancesProgram = exampleWith(page, 'class AppModule');
-export const trigger = exampleWith(page, 'create trigger');
+export const instancesProgram = exampleIn(page, 'instances');
+export const trigger = exampleIn(page, 'trigger');
 
 /**
  * Returns the program with all three ways to invalidate after a write that bypasses the cache: the listener for
@@ -21,12 +21,12 @@ export function programWithOutsideWrites(): string {
     ['const app = await', `${command}\nconst app = await`],
   ] as const;
   const program = edits.reduce((text, [found, edited]) => replaceOnce(text, found, edited), instancesProgram);
-  return [exampleWith(page, 'class DatabaseChanges'), program, internalListener].join('\n');
+  return [exampleIn(page, 'database-changes'), program, internalListener].join('\n');
 }
 
 /** Generates a module for the `transactions` fixture, with the manual's example for each database client. */
 export function linesOfTheManual(): string {
-  const lines = exampleWith(page, 'prisma.$transaction').trim().split('\n');
+  const lines = exampleIn('docs/cache/usage.md', 'transactions').trim().split('\n');
   const functions = lines.map(
     (line) => `${line.split('// ').at(-1)}: async (cache, key, name, price) => { ${line}\n},`,
   );

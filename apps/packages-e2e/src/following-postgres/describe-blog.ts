@@ -42,7 +42,7 @@ export function describeBlog(trial: () => Trial): void {
         await trial().comparison.untilAllHit('the previous test');
         await body(trial());
       } catch (error) {
-        const replay = `BLOG_SEED=${seed} npx nx e2e packages-e2e -- -t follows`;
+        const replay = `BLOG_SEED=${seed} npx jest packages.e2e-spec matrix.e2e-spec -t follows`;
         throw new Error(`Replay: ${replay}\n${String(error)}`, { cause: error });
       }
     });

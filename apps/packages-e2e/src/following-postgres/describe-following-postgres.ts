@@ -17,30 +17,16 @@ export interface Installed {
   readonly orms: string;
 }
 
-const onNest12: Readonly<Record<string, Stack>> = {
-  pg: { store: 'pg', platform: 'Fastify', role: 'an ordinary role', pooler: 'pgbouncer' },
-  TypeORM: { store: 'typeorm', platform: 'Express', role: 'an ordinary role' },
-  Drizzle: { store: 'drizzle', platform: 'Fastify', role: 'a superuser' },
-  Prisma: { store: 'prisma', platform: 'Express', role: 'an ordinary role', pooler: 'pgbouncer' },
-  'MikroORM 6': { store: 'mikro-orm', platform: 'Fastify', role: 'a superuser' },
-};
-const onNest11: Readonly<Record<string, Stack>> = {
-  Knex: { store: 'knex', platform: 'Express', role: 'an ordinary role', pooler: 'pgbouncer' },
-  Kysely: { store: 'kysely', platform: 'Fastify', role: 'an ordinary role' },
-  'MikroORM 7': { store: 'mikro-orm', platform: 'Express', role: 'an ordinary role', ttlMs: 600_000 },
-};
-
-/** The application of `fixtures/blog` with `followPostgres`, on each supported ORM. */
+/** The application of `fixtures/blog` with `followPostgres`, on `pg`, TypeORM and MikroORM 7. */
 export function describeFollowingPostgres(installed: () => Installed): void {
   describe('in NestJS 12 with ES modules', () => {
     const application = (): string => join(installed().orms, 'blog');
-    beforeAll(async () => {
-      copyFixtures('blog', join(application(), 'src'));
-      await generatePrismaClient(application());
-      await build(application(), ['knex', 'kysely']);
-    });
+    beforeAll(() => buildOnNest12(application()));
 
-    describeStacks(application, onNest12);
+    describeStacks(application, {
+      pg: { store: 'pg', platform: 'Fastify', role: 'an ordinary role', pooler: 'pgbouncer' },
+      TypeORM: { store: 'typeorm', platform: 'Express', role: 'an ordinary role' },
+    });
 
     describe('with a planted stale cache', () => {
       const stack: Stack = { store: 'pg', platform: 'Fastify', role: 'a superuser', ttlMs: 600_000 };
@@ -64,11 +50,7 @@ export function describeFollowingPostgres(installed: () => Installed): void {
 
   describe('in NestJS 11 with CommonJS, without @quorumkit/leader', () => {
     const application = (): string => join(installed().folder, 'cache-alone');
-    beforeAll(async () => {
-      const nest = ['common', 'core', 'platform-express', 'platform-fastify'].map((name) => `@nestjs/${name}@11`);
-      const cache = installed().libraries.filter((file) => file.includes('quorumkit-cache'));
-      await installInto(application(), {}, [...nest, 'reflect-metadata@0.2', 'rxjs@7', '@types/node@20', ...cache]);
-    });
+    beforeAll(() => installNest11(application(), installed().libraries));
     const has = (path: string): boolean => existsSync(join(application(), 'node_modules', path));
     /** The type of an export, with `require` and with `import`. */
     const typesOf = (entry: string, name: string): Promise<string> => {
@@ -82,23 +64,7 @@ export function describeFollowingPostgres(installed: () => Installed): void {
     });
 
     describe('and with ORMs', () => {
-      beforeAll(async () => {
-        // MikroORM requires one version for all its packages. The older pg makes it install a copy of its own.
-        const mikroOrm = ['@mikro-orm/core@7.2.5', '@mikro-orm/postgresql@7.2.5'];
-        const orms = ['pg@8.16', '@types/pg@8', 'knex@3', 'kysely@0.28', ...mikroOrm];
-        await run(
-          application(),
-          'npm',
-          'install',
-          '--prefer-offline',
-          '--no-audit',
-          '--no-fund',
-          'dataloader@2',
-          ...orms,
-        );
-        copyFixtures('blog', join(application(), 'src'));
-        await build(application(), ['typeorm', 'drizzle', 'prisma']);
-      });
+      beforeAll(() => buildOnNest11(application()));
 
       it.each(['followPostgres', 'installSql', 'uninstallSql'])('exports %s to both module systems', async (name) => {
         expect(has('@quorumkit/leader')).toBe(false);
@@ -109,9 +75,59 @@ export function describeFollowingPostgres(installed: () => Installed): void {
         expect([has('pg'), has('@mikro-orm/postgresql/node_modules/pg')]).toEqual([true, true]);
       });
 
-      describeStacks(application, onNest11);
+      describeStacks(application, {
+'MikroORM 7': { store: 'mikro-orm', platform: 'Express', role: 'an ordinary role', ttlMs: 600_000 },
+});
     });
   });
+}
+
+/** The same application on the other supported ORMs. */
+export function describeOtherOrms(installed: () => Installed): void {
+  describe('in NestJS 12 with ES modules', () => {
+    const application = (): string => join(installed().orms, 'blog');
+    beforeAll(() => buildOnNest12(application()));
+
+    describeStacks(application, {
+      Drizzle: { store: 'drizzle', platform: 'Fastify', role: 'a superuser' },
+      Prisma: { store: 'prisma', platform: 'Express', role: 'an ordinary role', pooler: 'pgbouncer' },
+      'MikroORM 6': { store: 'mikro-orm', platform: 'Fastify', role: 'a superuser' },
+    });
+  });
+
+  describe('in NestJS 11 with CommonJS', () => {
+    const application = (): string => join(installed().folder, 'cache-alone');
+    beforeAll(async () => {
+      await installNest11(application(), installed().libraries);
+      await buildOnNest11(application());
+    });
+
+    describeStacks(application, {
+      Knex: { store: 'knex', platform: 'Express', role: 'an ordinary role', pooler: 'pgbouncer' },
+      Kysely: { store: 'kysely', platform: 'Fastify', role: 'an ordinary role' },
+    });
+  });
+}
+
+async function buildOnNest12(application: string): Promise<void> {
+  copyFixtures('blog', join(application, 'src'));
+  await generatePrismaClient(application);
+  await build(application, ['knex', 'kysely']);
+}
+
+async function installNest11(application: string, libraries: readonly string[]): Promise<void> {
+  const nest = ['common', 'core', 'platform-express', 'platform-fastify'].map((name) => `@nestjs/${name}@11`);
+  const cache = libraries.filter((file) => file.includes('quorumkit-cache'));
+  await installInto(application, {}, [...nest, 'reflect-metadata@0.2', 'rxjs@7', '@types/node@20', ...cache]);
+}
+
+async function buildOnNest11(application: string): Promise<void> {
+  // MikroORM requires one version for all its packages. The older pg makes it install a copy of its own.
+  const mikroOrm = ['@mikro-orm/core@7.2.5', '@mikro-orm/postgresql@7.2.5'];
+  const orms = ['pg@8.16', '@types/pg@8', 'knex@3', 'kysely@0.28', ...mikroOrm];
+  await run(application, 'npm', 'install', '--prefer-offline', '--no-audit', '--no-fund', 'dataloader@2', ...orms);
+  copyFixtures('blog', join(application, 'src'));
+  await build(application, ['typeorm', 'drizzle', 'prisma']);
 }
 
 /** @param absent the stores whose ORM this application has not installed */
