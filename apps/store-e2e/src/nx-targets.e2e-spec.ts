@@ -25,7 +25,7 @@ describe('the task graph of Nx', () => {
   });
 
   it('selects only the documentation checks for a Markdown edit', async () => {
-    const tasks = await tasksOf('affected -t test e2e --files=README.md,docs/cache.md,libs/leader/README.md');
+    const tasks = await tasksOf('affected -t test e2e --files=README.md,docs/cache/README.md,libs/leader/README.md');
 
     expect(tasks.filter((task) => !task.endsWith(':build'))).toEqual(['docs:test']);
   });

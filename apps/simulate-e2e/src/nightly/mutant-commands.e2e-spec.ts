@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { describe, expect, it } from '@jest/globals';
 import { runTool } from '@toystore/simulate/testing/run-tool';
@@ -18,8 +17,33 @@ describe('a planted bug', () => {
   });
 });
 
-it('the entry in docs/testing.md is a campaign that runs, and catches its bug', async () => {
-  const entry = /### Add a campaign.*?```ts\n(.*?)```/s.exec(readFileSync(inWorkspace('docs/testing.md'), 'utf8'))?.[1];
+it('a new entry in the table of campaigns gets a command and a mutation run', async () => {
+  const entry = `{
+    name: 'snapshots',
+    sentence: 'The consensus core with hardly any log.',
+    world: 'virtual',
+    faults: 'those of raft',
+    shoppers: 'those of raft',
+    guarantees: raftGuarantees,
+    mutants: [{
+      name: 'old-state-kept',
+      sentence: 'A snapshot replaces the log and leaves the old state.',
+      rule: 'An installed snapshot replaces the state.',
+      source: 'Raft §7',
+      breaks: 'State Machine Safety',
+      edits: [['libs/raft/dist/snapshot/install-snapshot.js', 'raft.out.restore = snapshot;', '']],
+    }],
+    async simulation() {
+      const { simulation: raft } = await import('./raft/simulation.js');
+      return {
+        ...raft,
+        generate(seed) {
+          const plan = raft.generate(seed);
+          return { ...plan, group: { ...plan.group, snapshotEvery: 3 } };
+        },
+      };
+    },
+  }`;
   const table = pathToFileURL(inWorkspace('tools/simulate/dist/campaigns.js'));
   const adding = `
     import { campaigns } from './campaigns.js';

@@ -15,7 +15,7 @@ if (!hasPowerShell) console.warn('The PowerShell commands of the README are not 
 (hasPowerShell ? describe : describe.skip)('the PowerShell form of the tour in the README', () => {
   it('places orders before and after the leader is killed, and verifies them', async () => {
     const readme = await readFile(join(workspace, 'README.md'), 'utf8');
-    const [, tour = ''] = /```powershell\n(.*?)```/s.exec(readme) ?? [];
+    const [, tour = ''] = /```powershell \[tour\]\n(.*?)```/s.exec(readme) ?? [];
     const dataDir = await mkdtemp(join(tmpdir(), 'toystore-powershell-'));
     const up = await startLab(dataDir);
     try {

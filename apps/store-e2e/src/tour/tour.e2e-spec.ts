@@ -13,7 +13,7 @@ const workspace = fileURLToPath(new URL('../../../../', import.meta.url));
 describe("the README's tour", () => {
   it('works when its commands are pasted, and Ctrl-C leaves no process behind [needs a POSIX shell]', async () => {
     const readme = readFileSync(join(workspace, 'README.md'), 'utf8');
-    const [, commands = ''] = /## The demo.*?```sh\n(.*?)```/s.exec(readme) ?? [];
+    const [, commands = ''] = /```sh \[tour\]\n(.*?)```/s.exec(readme) ?? [];
     const dataDir = await mkdtemp(join(tmpdir(), 'toystore-readme-'));
     const up = await startLab(dataDir);
     const outputs: string[] = [];
