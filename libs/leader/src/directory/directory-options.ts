@@ -18,12 +18,15 @@ export interface LeaderDirectoryOptions {
   /**
    * The initial member list, which is the same list that the members are configured with. The directory learns about
    * later membership changes from the members.
+   *
+   * A configured address takes precedence over a learned one. The directory ignores a received list that has invalid
+   * URLs or more than 31 members, and a member whose group id differs from that of most members.
    */
   readonly members?: readonly MemberOptions[];
   /**
    * Replaces `members` for a group on PostgreSQL or etcd. The list has 1 to 31 URLs at which any instance of the group
    * responds, such as the URL of a Kubernetes Service. The directory calls the leader at the leader's own URL, so that
-   * URL must be reachable from this process.
+   * URL must be reachable from this process. In this mode, the directory needs no majority and makes no nominations.
    */
   readonly addresses?: readonly string[];
   /**

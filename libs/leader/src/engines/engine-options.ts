@@ -8,9 +8,20 @@ export interface EngineTimes {
   /**
    * The duration of the leader's lease in ms, from 200 to 60000. A leader that cannot reach the server stops leading
    * when its lease expires. The default is 1000, or 20000 on PostgreSQL for a group that only runs jobs.
+   *
+   * A group only runs jobs if this instance has jobs or `lead: false`, and at startup has no state machine,
+   * `@OnElected`, `@OnDeposed`, `@LeaderOnly`, `@ForwardToLeader` or `acrossInstances()`. If this option is set,
+   * followers detect a killed leader only at its address, and not through the server.
+   *
+   * Instances may have different leases, because followers wait for the lease of the current leader.
    */
   readonly leaseMs?: number;
-  /** The timeout of one call to the server in ms, from 100 to 60000. The default is 2000. */
+  /**
+   * The timeout of one call to the server in ms, from 100 to 60000. The default is 2000.
+   *
+   * It must allow for the largest call, which carries up to 900 kB of commands, a single larger command, or about 1 MiB
+   * of a snapshot. Base64 encoding adds a third to those sizes.
+   */
   readonly callMs?: number;
 }
 
@@ -22,6 +33,10 @@ export interface SnapshotLimit {
    *
    * If the state is larger, no snapshot is stored. The group keeps working and logs an error, and the log on the server
    * grows until a snapshot fits again.
+   *
+   * One instance writes each snapshot for the whole group, and it is a follower if the group has one. That instance
+   * applies no commands while it serializes the state. It then uploads the snapshot in pieces, while the group
+   * continues to commit commands.
    */
   readonly maxSnapshotBytes?: number;
 }

@@ -116,6 +116,9 @@ export interface LockHolder {
  *
  * Stop the other process, or give each member its own folder. In tests, use `LeaderTestingModule`, which needs no
  * folder.
+ *
+ * On a shared network folder, or in a container without `flock`, a process may be unable to verify that the previous
+ * holder has ended. The message then names the lock file. Delete it after you have made sure that the holder is gone.
  */
 export class StoreInUseError extends Error {
   override readonly name = 'StoreInUseError';

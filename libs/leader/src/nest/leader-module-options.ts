@@ -23,6 +23,8 @@ export interface SoleGroupOptions extends ProcessOptions, Omit<GroupSettings, 'n
 export interface ProcessOptions {
   /**
    * The registry in which metrics are registered, or `false` to disable them. Default: prom-client's default registry.
+   *
+   * The metrics are listed in `docs/leader/deploy.md`.
    */
   readonly metrics?: Registry | false;
   /** The logger that the package writes to. Default: the NestJS logger. */
@@ -43,9 +45,25 @@ export interface ProcessOptions {
   /**
    * The address on which an application without an HTTP server listens for the other members. Set it if the other
    * members reach this process through a proxy. Default: the host and port of this member's `url`.
+   *
+   * On PostgreSQL and etcd, jobs need no listener, so an application with recorded jobs opens one only if this option
+   * is set. An application that uses the cache's `acrossInstances()` listens even without it.
    */
   readonly listen?: { readonly host?: string; readonly port?: number };
-  /** Defaults, limits and overrides for the jobs of all groups. */
+  /**
+   * Defaults, limits and overrides for the jobs of all groups.
+   *
+   * @example
+   * ```ts
+   * LeaderModule.forRootAsync({
+   *   imports: [ConfigModule],
+   *   inject: [ConfigService],
+   *   useFactory: (config: ConfigService) => ({
+   *     jobs: { graceMs: 20_000, overrides: { nightly: { cron: config.get('NIGHTLY_CRON') } } },
+   *   }),
+   * });
+   * ```
+   */
   readonly jobs?: JobSettings;
 }
 

@@ -37,14 +37,36 @@ import { electionToken, membershipToken, replicatedLogToken } from './tokens.js'
 
 /**
  * Runs this process's member of each group, from application startup to shutdown. Import it once, in the root module.
+ * The application can use Express, Fastify or no HTTP server.
  *
- * The module adds the following routes to the application, so import it only in an *internal* application:
+ * If several groups are configured, the package's decorators take the group's name as their first argument, as in
+ * `@LeaderCron('mail', '0 3 * * *')`.
+ *
+ * The module reads these environment variables. If you also set the corresponding option, the option takes precedence.
+ *
+ * - `LEADER_MEMBERS` (`members`): the member list, such as `a=http://10.0.0.1:3000,b=http://10.0.0.2:3000`.
+ * - `LEADER_NODE_ID` (`nodeId`): the id of this member.
+ * - `LEADER_DATA_DIR` (`dataDir`): the directory of this member's log.
+ * - `LEADER_URL` (`members`): this instance's address on PostgreSQL or etcd.
+ * - `LEADER_SECRET` (`auth`): the shared secret, of 16–512 visible ASCII characters.
+ * - `LEADER_SECOND_SECRET` (`auth`): a second secret that is accepted during a rotation.
+ * - `LEADER_REPLACE_SECRET` (`replaceSecret`): `true` to start although the previous secret is lost.
+ * - `LEADER_PAUSE_JOBS` (`pauseJobs`): `true` to start with all jobs paused.
+ * - `LEADER_OBSERVER` (`observer`): `true` if this process is a script and not a member.
+ *
+ * The module adds the following routes to the application's own port. They can change the leader and the membership,
+ * and they are not authenticated unless `LEADER_SECRET` or `auth` is set. In a public application, set the secret, and
+ * also block `/leader` and `/raft` at the public proxy. Alternatively, put this module and the routes with
+ * `@ForwardToLeader` into a separate internal application.
  *
  * - `GET /leader/status`, `/leader/fitness`, `/leader/members`, `/leader/log` and `/leader/snapshot-part`
  * - `POST /leader/nominations`, `/leader/hints`, `/leader/transfers` and `/leader/members`
  * - `POST /leader/read-index`, `/leader/proposals`, `/leader/reports`, `/leader/job-requests` and
  *   `/leader/service-calls`
- * - `POST /raft/:group/messages`
+ * - `POST /raft/:group/messages`, and `Upgrade` requests to `/raft/:group/stream`
+ *
+ * A global route prefix must apply to both `leader` and `raft`, or to neither. On Fastify, the module adds a body
+ * parser for `application/octet-stream` if the application has none.
  *
  * @example
  * ```ts

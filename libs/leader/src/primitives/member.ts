@@ -13,6 +13,9 @@ export interface MemberOptions {
   /**
    * An integer from 0 to 1000. A member with a higher priority starts an election earlier. Priority is never a reason
    * to deny a vote.
+   *
+   * With embedded Raft, the leader transfers leadership to a member with a higher priority once that member has been in
+   * stable contact for `priorityTakeoverStableMs` (10 s).
    */
   readonly priority: number;
 }

@@ -56,6 +56,9 @@ export class LeaderTestingModule {
    * Replaces the groups of the application's own `LeaderModule` with in-memory groups, for tests of a whole
    * application. The module stays imported, but all of its options are replaced, including `jobs`.
    *
+   * If your groups have names, list them in `groups`. An engine that the root module passes to `forRoot` still needs a
+   * valid URL, although the test does not connect to it.
+   *
    * @returns The builder that was passed in.
    *
    * @example

@@ -12,11 +12,18 @@ export interface EtcdOptions extends EngineTimes, SnapshotLimit {
   /**
    * The credentials of an etcd user that may read and write the keys under `prefix`. Pass either `{ username, password
    * }` or `{ username, passwordFile }`. By default, the engine does not authenticate.
+   *
+   * Grant the access with `etcdctl role grant-permission jobs --prefix=true readwrite quorumkit/`. The engine renews
+   * simple and JWT tokens without interruption.
    */
   readonly credentials?: EtcdCredentials | EtcdPasswordFile;
   /**
    * The paths of the PEM files for `https:` and `etcds:` addresses. By default, the engine trusts the certificate
    * authorities of Node.js and presents no client certificate.
+   *
+   * If etcd has users and also requires client certificates, use a certificate without a common name (`-subj /O=shop`),
+   * because the JSON gateway rejects a certificate that has one. An instance fails at startup if it cannot read one of
+   * these files or the `passwordFile`.
    */
   readonly tls?: EtcdTls;
 }
@@ -24,6 +31,16 @@ export interface EtcdOptions extends EngineTimes, SnapshotLimit {
 /**
  * Creates an engine that stores a group's log in etcd instead of on the members' disks. The group then needs no member
  * list and no data directory. The server must run etcd 3.4.22, 3.5.6 or later.
+ *
+ * List several voting members. The engine skips a member that is down, partitioned or a learner. A path in a URL is
+ * preserved, so you can connect through a proxy.
+ *
+ * The server's JSON gateway (`--enable-grpc-gateway`) and auto-compaction must be enabled. If the server sets
+ * `--listen-client-http-urls`, connect to one of those URLs. The engine rejects a server that is too old or has an
+ * active alarm.
+ *
+ * etcd releases before 3.4.38, 3.5.23 and 3.6.5 can corrupt their data if they are defragmented while they receive a
+ * snapshot. A group works on them, but logs once which release you should upgrade to.
  *
  * @param urls - An address of the form `etcd://host:2379,host:2379`, or a list of URLs. The schemes `etcds:` and
  * `https:` select TLS. The default port is 2379.

@@ -15,12 +15,19 @@ export interface PostgresConnectionOptions {
   readonly host?: string | undefined;
   readonly port?: number | string | undefined;
   readonly user?: string | undefined;
-  /** A function is called for every new connection, and must return within `callMs`. */
+  /**
+   * A function is called for every new connection, and must return within `callMs`. If it fails, the instance logs the
+   * error and retries.
+   */
   readonly password?: string | (() => string | Promise<string>) | undefined;
   readonly database?: string | undefined;
   /** `true` and an object require TLS, and verify the certificate unless `rejectUnauthorized` is false. */
   readonly ssl?: boolean | ConnectionOptions | undefined;
+  /**
+   * `direct` needs a newer version of `pg` than 8.13. `postgres()` throws if the installed version does not support it.
+   */
   readonly sslnegotiation?: 'postgres' | 'direct' | undefined;
+  /** Whether to use channel binding. `channel_binding=require` in a URL needs a newer version of `pg` than 8.13. */
   readonly enableChannelBinding?: boolean | undefined;
   /** Supplies the socket of each connection, as the Cloud SQL connector does. */
   readonly stream?: (() => Duplex | undefined) | undefined;

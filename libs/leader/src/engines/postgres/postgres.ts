@@ -19,6 +19,13 @@ export interface PostgresOptions extends EngineTimes, SnapshotLimit {
    * The schema of the engine's tables, which are created at the first start. By default, the engine looks for existing
    * tables in `quorumkit` and `public`. It creates new tables in `quorumkit`, or in `public` if the role may not create
    * that schema.
+   *
+   * The tables are `quorumkit_log`, `quorumkit_snapshots` and `quorumkit_barriers`. If the role may not create or use
+   * them, the error contains the statements that an administrator has to run.
+   *
+   * On new tables, the engine revokes the access that default privileges grant, for example to Supabase's `anon` role.
+   * It does not change the privileges on existing tables, but logs a warning if `PUBLIC` or such a role may write to
+   * them.
    */
   readonly schema?: string;
   /**
@@ -27,6 +34,11 @@ export interface PostgresOptions extends EngineTimes, SnapshotLimit {
    *
    * The default is `false`, unless the URL contains `acceptLoss=true`. On such a server, a new group then fails at
    * startup, and an existing group logs a warning.
+   *
+   * Each instance checks the server every 10 s. Only members of the role `pg_read_all_stats` can see whether a standby
+   * is synchronous. For other roles, a server counts as safe if `synchronous_standby_names` is set, or if no
+   * replication connection could be a standby. `pg_receivewal`, base backups and logical replication do not count as
+   * standbys.
    */
   readonly acceptLoss?: boolean;
 }
@@ -34,6 +46,31 @@ export interface PostgresOptions extends EngineTimes, SnapshotLimit {
 /**
  * Creates an engine that stores a group's log in PostgreSQL instead of on the members' disks. The group then needs no
  * member list and no data directory. The engine requires PostgreSQL 13 or later, and the package `pg`.
+ *
+ * The URL has the format that `psql` accepts, with the password encoded by `encodeURIComponent`. It can have the
+ * parameters `sslmode`, `sslrootcert`, `options` and `acceptLoss`. Values that it omits come from `PGHOST`, `PGPORT`,
+ * `PGUSER`, `PGPASSWORD`, `PGDATABASE`, `PGSSLMODE`, `PGSSLROOTCERT`, `PGSSLCERT` and `PGSSLKEY`. The engine ignores
+ * `target_session_attrs` and service files.
+ *
+ * The URL determines how TLS is used:
+ *
+ * - Without `sslmode` and `sslrootcert`, the connection is encrypted if the server offers it, and nothing is verified.
+ * - With `sslmode=require`, it is always encrypted. The certificate is verified only if `sslrootcert` is set.
+ * - With `sslmode=verify-full`, or with `sslrootcert` alone, the certificate and the host name are verified. The engine
+ *   trusts the authorities in `sslrootcert`, or otherwise those of Node.js.
+ *
+ * The engine checks the server on each new connection, and rejects it in these cases:
+ *
+ * - `fsync` or `full_page_writes` is off, or `data_sync_retry` is on.
+ * - The only host is a standby or a read-only server.
+ * - The connection goes through a pooler.
+ * - At a group's first start without `acceptLoss`, the server has standbys but no `synchronous_standby_names`, or a
+ *   tool such as `pg_receivewal` could be the only one to confirm a commit.
+ *
+ * On Neon and Aurora, the engine does not check `fsync`, `full_page_writes` or standbys.
+ *
+ * Each instance keeps two connections open. The leader keeps two more, to receive job reports and job requests. Any
+ * other instance opens two more while it sends reports, and two more while it sends requests.
  *
  * @param connection - A URL such as `postgres://user:password@host:5432/database`, or the connection options of `pg`.
  * If the URL lists several hosts, the engine uses the primary. The URL may contain `?acceptLoss=true`. Prisma's

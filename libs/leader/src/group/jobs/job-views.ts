@@ -4,18 +4,25 @@
  */
 export type JobOutcome = 'done' | 'failed' | 'interrupted' | 'missed';
 
-/** Why a due time passed without a run. */
+/**
+ * Why a due time passed without a run.
+ *
+ * - `no leader`: there was no leader with this job at the due time, and the run was not caught up later.
+ * - `too late`: the run could not start within the larger of `catchUpMs` and `threshold`, or before the next due time.
+ * - `still running`: the job's previous run had not ended.
+ * - `paused`: the job was paused.
+ * - `stopped`: the job has the `disabled` option, or was stopped or deleted in the leader's `SchedulerRegistry`.
+ * - `cancelled`: `cancel`, `unschedule` or a replacing `schedule` ended the run before it started.
+ * - `another release or schedule led`: the time matched only a previous cron expression, or the leader at that time may
+ *   have run the job without recording it.
+ */
 export type MissedReason =
   | 'no leader'
-  /** The run could not start in time, because the leader was busy or its clock jumped. */
   | 'too late'
   | 'still running'
   | 'paused'
-  /** The job has the `disabled` option, or was stopped in the leader's `SchedulerRegistry`. */
   | 'stopped'
-  /** The run was cancelled, unscheduled or replaced by `LeaderJobs.schedule` before it had started. */
   | 'cancelled'
-  /** The leader at the time had another release or schedule, and may have run the job without recording it. */
   | 'another release or schedule led';
 
 interface Attempt {
@@ -88,7 +95,10 @@ export interface JobRow {
   readonly retryAt: Date | null;
   /** The id of the member that made the last attempt, or null if the run has never started. */
   readonly instance: string | null;
-  /** The error text of the last attempt, truncated to 500 characters, or null. */
+  /**
+   * The error text of the last attempt, truncated to 500 characters, or null. It includes the causes of the error and
+   * the members of an `AggregateError`.
+   */
   readonly error: string | null;
   /** Why the run was missed, or null if the outcome is not `missed`. */
   readonly reason: MissedReason | null;
@@ -141,6 +151,9 @@ export interface JobStatus {
   /**
    * Set if the last run failed, was interrupted or was missed unintentionally, or if the leader has found a `problem`.
    * A finished one-off run is failing for 24 hours. A handler is failing while any of its schedules is.
+   *
+   * A run that was missed with the reason `paused`, `stopped` or `cancelled` is not a failure. A schedule stops failing
+   * when a run succeeds or when you remove the schedule.
    */
   readonly failing?: true;
   /** Why the job cannot be evaluated, such as a time zone that the leader does not know. */
@@ -151,7 +164,13 @@ export interface JobStatus {
   readonly overrunning?: true;
   /** Set if a run is waiting and none is running. */
   readonly waiting?: { readonly reason: WaitReason; readonly since: Date };
-  /** The counts of a handler's schedules. Only a handler has this field. */
+  /**
+   * The counts of a handler's schedules. Only a handler has this field.
+   *
+   * The page and the metrics use the same counts. `failing`, `running` and `paused` count the schedules in that
+   * condition. `failedEarlier` counts the one-off runs that failed more than 24 hours ago. `waiting` counts the runs
+   * that wait for a slot, a leader, a timed-out call, a retry or the end of a pause.
+   */
   readonly schedules?: ScheduleCounts;
 }
 

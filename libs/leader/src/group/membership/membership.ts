@@ -21,6 +21,9 @@ export interface ChangeOptions {
  *
  * - `NotLeaderError` or `MembershipRefusedError`: nothing was changed.
  * - `IndeterminateError`: the change may still take effect. Check `members()`, and then repeat the change if necessary.
+ *
+ * On PostgreSQL and etcd, `members()` lists only this instance and the leaders that it has seen, and changes are
+ * rejected.
  */
 export abstract class Membership {
   /**

@@ -23,18 +23,36 @@ export interface GroupSettings extends Omit<GroupOptions, 'nodeId' | 'members' |
    * The initial members, as a list or as a string such as `a=http://10.0.0.1:3000,b=http://10.0.0.2:3000`. Defaults to
    * `LEADER_MEMBERS`, which has the same string format.
    *
-   * On PostgreSQL or etcd, the list defaults to this process alone. Its id is then derived from the host name, and its
-   * URL is `LEADER_URL` or is built from the host and `PORT`.
+   * On PostgreSQL or etcd, the list defaults to this process alone. Its id is then `nodeId`, or the host name with a
+   * random suffix. Its URL is `LEADER_URL`, or `http://<host name>:<PORT or 3000>`. In a Kubernetes pod, the pod's
+   * first IPv4 address replaces the host name, because the host names of a Deployment do not resolve.
+   *
+   * With embedded Raft, the list must be the same on all members, and must have one member or an odd number of members,
+   * at most 9. After a membership change, the log determines the members, and the list only provides addresses.
    */
   readonly members?: readonly MemberSettings[] | string;
   /**
    * The directory of the log. Defaults to `LEADER_DATA_DIR`, and otherwise to `data/leader-<nodeId>` in the working
    * directory.
+   *
+   * The directory must survive restarts, must belong to the process's user, and needs a file system with hard links.
+   * Only one process at a time may use it. After a crash, the next process takes over its lock, even under a different
+   * host name.
    */
   readonly dataDir?: string;
   /**
    * How calls between members are authenticated. Defaults to `sharedSecret(LEADER_SECRET, { second:
    * LEADER_SECOND_SECRET })`. If `LEADER_SECRET` is not set, it defaults to `'none'` and a warning is logged.
+   *
+   * Set `'none'` explicitly, which removes the warning, only if nothing but the members can reach the routes.
+   *
+   * A call that the package has verified bypasses the application's global guards, interceptors, pipes, filters, rate
+   * limits, CSRF protection and body parsers. With `'none'`, or with an authenticator that has no `verify`, all of
+   * these apply to calls between members. Your guards must then admit the members, and a rate limit must allow ten or
+   * more messages per second from each.
+   *
+   * Calls between members use direct connections. They ignore `HTTP_PROXY`, `NODE_USE_ENV_PROXY`, and the global agents
+   * and dispatcher of Node.js, including their TLS settings.
    */
   readonly auth?: CallAuthenticator | 'none';
   /**
@@ -43,6 +61,14 @@ export interface GroupSettings extends Omit<GroupOptions, 'nodeId' | 'members' |
    *
    * Defaults to true if `LEADER_OBSERVER=true` is set. Otherwise, an application without an HTTP server is an observer
    * while the same application, with an HTTP server, responds at its member's URL.
+   *
+   * To be detected, a script needs the application's `LEADER_DATA_DIR` with embedded Raft, or its `LEADER_URL` on
+   * PostgreSQL and etcd. If the script runs on another machine, the URLs in its `LEADER_MEMBERS` must include the
+   * application's global route prefix.
+   *
+   * On PostgreSQL and etcd, a detected observer can become the leader once the application at its URL has been gone for
+   * 30 s. A worker without HTTP that shares its URL with an HTTP application is also detected as an observer, unless
+   * that application has `lead: false`. Give the worker its own `LEADER_URL` if it should take over quickly.
    */
   readonly observer?: boolean;
 }

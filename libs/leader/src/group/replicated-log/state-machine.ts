@@ -30,6 +30,9 @@ export interface CommittedEntry<C = unknown> {
  * Stores immutable byte arrays, called parts, separately from the snapshots that refer to them. A part is written once,
  * however many snapshots refer to it, and is sent only to a member that lacks it. It is deleted when the newest
  * snapshot no longer refers to it.
+ *
+ * Only embedded Raft supports parts. On PostgreSQL and etcd, `parts` is undefined and the snapshot must contain the
+ * whole state.
  */
 export interface SnapshotParts {
   /**

@@ -12,8 +12,9 @@ type FitnessMethod = () => boolean | Promise<boolean>;
  * The leader runs its checks once a second. If a check fails, the leader transfers leadership to the member with the
  * highest priority that has caught up and is fit. A leader never transfers leadership automatically to an unfit member.
  *
- * Fitness is a preference, not a guarantee. If no member is fit, the leader keeps its leadership. The winner of an
- * election leads, fit or not, until its checks have run.
+ * Fitness is a preference, not a guarantee. With embedded Raft, the leader keeps its leadership if no member is fit,
+ * fitness does not affect votes, and the winner of an election leads until its checks have run. On PostgreSQL and etcd,
+ * an unfit instance resigns and does not take over, so the group has no leader if no instance is fit.
  *
  * The check fails if the method returns anything but `true`, throws, or takes longer than `limits.fitnessTimeoutMs`.
  * The method must have no side effects, because it can be called at any time on leaders and followers, and concurrent

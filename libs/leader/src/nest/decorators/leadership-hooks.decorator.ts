@@ -24,6 +24,10 @@ type HookDecorator<Method> = <M extends Method>(
  * The method receives the term's fencing token and a signal that is aborted when leadership ends. If the method throws
  * or takes longer than `limits.hookTimeoutMs`, the replica resigns. Start long-running work without awaiting it.
  *
+ * On PostgreSQL and etcd, an instance that is starting or shutting down becomes the leader only if no other instance
+ * does, so that its startup code can propose commands. It runs no jobs, and transfers leadership as soon as another
+ * instance is ready.
+ *
  * @param group - The group's name. Omit it if only one group is configured.
  */
 export function OnElected(group?: string): HookDecorator<ElectedMethod> {

@@ -8,6 +8,9 @@ export interface FencesModuleOptions {
   /**
    * The directory of `fences.json`, which is created if it is missing. Only one process may use it at a time. With
    * `'memory'`, the terms are not stored and are lost at every restart.
+   *
+   * If `fences.json` is corrupted, the service does not start, and the error explains when it is safe to delete the
+   * file.
    */
   readonly dataDir: string;
   /**
@@ -22,7 +25,8 @@ export interface FencesModuleOptions {
  * Configures where `@RequireFence` stores the highest terms that it has seen.
  *
  * Import it once in a service that leaders call and that hosts no group itself. A service that hosts a group does not
- * need it, because `LeaderModule` stores the terms in the data directory of its first group.
+ * need it, because `LeaderModule` stores the terms in the data directory of its first group, or on the server that
+ * stores that group's log.
  */
 @Module({})
 export class FencesModule {

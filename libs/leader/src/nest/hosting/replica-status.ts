@@ -42,7 +42,12 @@ export interface ReplicaStatus {
    * Otherwise it is empty.
    */
   readonly beganWith: readonly string[];
-  /** The id that distinguishes this group from all others, or null until the group has one. */
+  /**
+   * The id that distinguishes this group from all others, or null until the group has one.
+   *
+   * Members of different groups reject each other's messages. With embedded Raft, the id is stored in the file
+   * `<group>.identity` in the data directory.
+   */
   readonly groupId: string | null;
   /**
    * Whether a server stores the log. If so, the server determines the leader, and no majority of the members has to be

@@ -25,6 +25,20 @@ export interface ForwardMetadata {
  *
  * Resolvers, message handlers and jobs have no HTTP route, so using the decorator on those stops the startup with an
  * `InvalidOptionsError`.
+ *
+ * Each instance needs a URL that reaches only that instance. If the leader announces the follower's own address from
+ * another machine, as on Cloud Run, the request is rejected with 503 and the follower logs the cause.
+ *
+ * On PostgreSQL and etcd, processes on one machine can share a port. Each process therefore also listens on a local
+ * socket named `quorumkit-<boot id>`, through which the others forward requests. It is an abstract socket on Linux, a
+ * named pipe on Windows, and a file in the temporary directory elsewhere. The socket serves the application's routes
+ * without TLS, and the application sees the client address `127.0.0.1`.
+ *
+ * Any local process can connect to that socket, so a request must prove knowledge of the group's secret, or it is
+ * rejected with 503. The secret itself is not sent. No proof is needed if the application listens on a TCP port without
+ * TLS, because a local process could send the same request to that port. If the application uses TLS or a Unix socket,
+ * and `auth` has no `deriveKey` or there is no secret, the local socket is not opened. Processes that share a port then
+ * cannot forward requests reliably.
  */
 export function ForwardToLeader(options?: ForwardOptions): ClassDecorator & MethodDecorator;
 /**

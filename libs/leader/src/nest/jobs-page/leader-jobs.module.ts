@@ -12,11 +12,22 @@ import { JobsController } from './jobs.controller.js';
 
 /** The options of `LeaderJobsModule.forRoot`. */
 export interface LeaderJobsModuleOptions {
-  /** The path of the page, relative to the application's global prefix. Default: `jobs`. */
+  /**
+   * The path of the page, relative to the application's global prefix. Default: `jobs`. The path has no API version.
+   * The page also works behind a reverse proxy that adds a prefix.
+   */
   readonly path?: string;
   /**
    * The guards that decide who may view and control the jobs, as in `@UseGuards`. At least one is required unless
    * `public` is true.
+   *
+   * The page's requests carry cookies and Basic authentication, but no bearer token. For Basic authentication, set the
+   * header `WWW-Authenticate: Basic` before you throw `UnauthorizedException`, so that the browser prompts for the
+   * password.
+   *
+   * Also set `LEADER_SECRET` on all members. Without it, the leader cannot distinguish another instance from a client
+   * that bypasses the guards, so it accepts no changes over HTTP. With embedded Raft, calls such as `run` then fail
+   * with `JobRefusedError` on other instances.
    */
   readonly guards?: readonly (CanActivate | Type<CanActivate>)[];
   /** Whether every client that passes the application's global guards may view and control the jobs. Default: false. */
@@ -33,6 +44,23 @@ export interface LeaderJobsModuleOptions {
 /**
  * Serves a web page for viewing and controlling the recorded jobs of all groups, and the same data as JSON. The page
  * works on every instance. The application must also import `LeaderModule`, in any module.
+ *
+ * The page has one row for each job, and one for each `@LeaderJob` handler, which expands to its schedules. Its
+ * **Pause** button uses `hold: true`. The JSON routes call the methods of `LeaderJobs`:
+ *
+ * - `GET /jobs/list` accepts the options of `list`, as in `?only=failing&limit=100`.
+ * - `GET /jobs/history?name=nightly&limit=20` returns the history.
+ * - `POST /jobs/run?name=nightly&key=ticket-4711` also accepts `dueAt`, and returns the result of `run`.
+ * - `POST /jobs/cancel?name=nightly` returns `{ "cancelled": true }` or `{ "cancelled": false }`.
+ * - `POST /jobs/remove?name=nightly` calls `remove`, or `unschedule` if an `id` is given.
+ * - `POST /jobs/pause?name=nightly` returns `{ "paused": true }`, with `"held": true` if `hold=true` is given.
+ * - `POST /jobs/resume?name=nightly` returns `{ "paused": false }`.
+ *
+ * Every route also accepts `group`, and all except `list` accept the `id` of a schedule. Times are in ISO 8601 format,
+ * and errors are problem details (RFC 9457).
+ *
+ * Other sites cannot embed the page in a frame, and their POST requests are rejected with 403, even if the application
+ * allows CORS.
  *
  * @example
  * ```ts

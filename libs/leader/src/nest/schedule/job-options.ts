@@ -8,6 +8,9 @@ export interface JobOptions {
   /**
    * The job's name in `LeaderJobs` and in the `SchedulerRegistry` of `@nestjs/schedule`. The name of a recorded job
    * must have 1–200 characters and be unique in its group. Default: `Class.method`.
+   *
+   * The history and the paused state are stored under this name. The record of a decorated job is deleted if no leader
+   * has had the job for 30 days.
    */
   readonly name?: string;
   /**
@@ -33,15 +36,26 @@ export interface JobOptions {
   /**
    * The time in ms after which an attempt's signal is aborted and the attempt counts as failed. Range: 1 ms to 366
    * days. Default: no timeout.
+   *
+   * The job does not start again until the timed-out method has returned or thrown.
    */
   readonly timeoutMs?: number;
   /**
    * How long, in ms, a run may continue after leadership has ended before its signal is aborted. A shutdown also waits
    * this long for the run. Range: 0 to 366 days. Default: the module's `jobs.graceMs`. If neither is set, the signal is
    * aborted immediately and a shutdown waits up to 25 s.
+   *
+   * A method counts as using its signal if it reads one of the signal's properties, or passes the signal to a function
+   * that does. If such a method returns after the abort, the outcome is `interrupted`, because it may have stopped
+   * early. On Bun and Deno, declaring the parameter already counts as using the signal.
    */
   readonly graceMs?: number;
-  /** The number of history rows to keep. Range: 1–1000. Default: 50. */
+  /**
+   * The number of history rows to keep. Range: 1–1000. Default: 50.
+   *
+   * A group keeps 16 MiB of history, plus 1 KiB for each schedule. Above that size, the longest histories are shortened
+   * first.
+   */
   readonly historyMax?: number;
 }
 

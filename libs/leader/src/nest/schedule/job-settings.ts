@@ -18,10 +18,17 @@ export interface JobSettings {
   /**
    * The maximum number of schedules that `LeaderJobs.schedule` may create in one group. Range: 1–100000. Default:
    * 20000.
+   *
+   * Finished one-off runs and removed schedules do not count. Their history is kept for 30 days, and the oldest are
+   * deleted earlier if there are more than this number.
    */
   readonly schedulesMax?: number | undefined;
   /**
    * Overrides for individual jobs, keyed by job name. The name is `Class.method` unless the decorator specifies one.
+   *
+   * An override can set `cron`, `timeZone` and `disabled`. An undefined value keeps the decorator's value. Give all
+   * instances the same overrides, because those of the leader apply. If a cron expression changes while the application
+   * is down, a missed due time is still caught up if it matches both expressions.
    */
   readonly overrides?: Readonly<Record<string, JobOverride>> | undefined;
 }

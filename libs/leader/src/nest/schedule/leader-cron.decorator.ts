@@ -44,6 +44,20 @@ export interface LeaderCronMetadata {
  * to the process that started it. No other attempt starts until it has ended, or until its process has died or has been
  * silent for 30 s.
  *
+ * When clocks move forward for daylight saving time, a job that was due in the skipped hour runs at the moment of the
+ * change. When clocks move back, a job whose expression matches all 24 hours runs in both occurrences of the repeated
+ * hour, and any other job runs only in the first. This also holds if the leader changes during that hour.
+ *
+ * A method can have several job decorators, above or below a decorator that wraps it. Each declares a separate job, so
+ * their runs can overlap. Without a `name`, the second job is named `Class.method 2`.
+ *
+ * If the application uses `@nestjs/schedule`, the job appears in its `SchedulerRegistry`. There, `start()` and `stop()`
+ * affect only this instance, until it restarts. `fireOnTick()` calls the method without recording a run, and
+ * `setTime()` changes the recorded schedule.
+ *
+ * The application fails to start if two modules provide the job's class, or if the expression matches only dates that
+ * do not exist. For a job that runs only on request, set `disabled: true`.
+ *
  * @example
  * ```ts
  * @LeaderCron('0 3 * * *', { name: 'nightly', retries: 3 })

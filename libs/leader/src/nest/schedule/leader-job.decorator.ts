@@ -10,6 +10,14 @@ export const leaderJobMetadata = Symbol.for('@quorumkit/leader:leader-job');
 export interface LeaderJobOptions extends Omit<JobOptions, 'name' | 'record'> {
   /**
    * The maximum number of the handler's schedules that run concurrently in the whole group. Range: 1–1000. Default: 8.
+   *
+   * Further runs wait for a slot, and start in the order in which they became due. A waiting run is `missed` with the
+   * reason `too late` if its schedule is due again, or if the handler sets `catchUpMs` and the run is later than that.
+   * Retries and manual runs are not limited by `catchUpMs`. If a run has waited for 10 s, the leader logs the cause, at
+   * most once every five minutes for each handler and cause.
+   *
+   * An attempt that exceeds `timeoutMs` frees its slot, even if the method ignores its signal. Up to 100 such calls per
+   * handler take no slot, or up to `concurrency` if that is larger. Each further one occupies a slot until it ends.
    */
   readonly concurrency?: number;
 }
@@ -24,6 +32,10 @@ export interface LeaderJobMetadata {
  * `LeaderJobs.schedule`. Each of their due times gets one recorded outcome, as with `@LeaderCron`.
  *
  * The method's third argument is a `JobRun` with the schedule's `id` and `data`.
+ *
+ * Runs of the same schedule never overlap. If the leader lacks the handler or cannot evaluate a schedule, for example
+ * because it does not know the time zone, the schedule stays stored and runs under a leader that can run it. After you
+ * delete a handler from the code, delete its schedules with `LeaderJobs.remove`.
  */
 export function LeaderJob(name: string, options?: LeaderJobOptions): HandlerDecorator;
 /** Declares a handler that runs on the leader of the named group. Use this form if several groups are configured. */

@@ -53,6 +53,15 @@ const clockSkewMsMax = 60_000;
  * A method that changes a job resolves when the change is in the log. On PostgreSQL and etcd, it also resolves while
  * there is no leader: the request is then stored, and the next leader applies it before it starts any run. It is safe to
  * repeat the call after an `IndeterminateError`, provided that a repeated `run` has the same `key`.
+ *
+ * The calls of one process take effect in the order in which it made them, even if it does not await each one. Every
+ * method accepts the option `group`, which is required if two groups have a job with the same name.
+ *
+ * A stored request resolves once the group has been without a leader for 1.5 s. Until a leader applies it, `list` and
+ * `history` do not show it, and `unschedule` and `cancel` resolve to true. If the leader then rejects it, the leader
+ * logs a warning and increments `leader_job_requests_rejected_total`. At most 20,000 requests can wait for a leader.
+ *
+ * With embedded Raft, requests go to the leader's URL, and fail with `NoLeaderError` if there is no leader for 5 s.
  */
 @Injectable()
 export class LeaderJobs {
@@ -65,7 +74,13 @@ export class LeaderJobs {
    * Lists the jobs, sorted by group, name and id, so that each handler is followed by its schedules. A job appears once
    * a leader has declared it.
    *
-   * The options filter the list, or select one page of it.
+   * The options filter the list, or select one page of it:
+   *
+   * - `name` selects one job, or one handler and its schedules.
+   * - `search` is text that the name or the schedule's id must contain, in any case.
+   * - `only` is `failing`, `failedEarlier`, `running`, `waiting` or `paused`.
+   * - With `schedules: false`, handlers are listed with their counts but without their schedules.
+   * - `limit` and `offset` select a page of a list in which all jobs and handlers precede all schedules.
    */
   async list({ group, ...options }: InGroup & ListOptions = {}): Promise<readonly JobStatus[]> {
     const groups = this.groupsCalled(group);
@@ -99,6 +114,16 @@ export class LeaderJobs {
    * Creates a schedule for a `@LeaderJob` handler, or replaces the schedule with the same id. The call is idempotent.
    * It replaces a run that has not started. A run that has started keeps its data through all its retries.
    *
+   * If only `data` changes, a run that is due but has not started gets the new data. If `at` or `cron` changes, that
+   * run is `missed` with the reason `cancelled`, unless its time matches the new `cron`. Such a change also cancels the
+   * retries for which a one-off run is waiting. A recurring run keeps its retries until the next due time. A manual run
+   * that has not started stays queued, and gets the new data unless that data belongs to a new `at`.
+   *
+   * A handler can schedule its own next step under the same `id`. If the attempt then fails, it keeps its retries. A
+   * next step with `at` starts only after those retries have ended, so each retry can safely schedule it again.
+   *
+   * An instance that does not declare the handler can schedule it once an instance that declares it has led.
+   *
    * @throws `InvalidJobRequestError` if the options are invalid.
    * @throws `UnknownJobError` if neither this instance nor the group knows the handler.
    * @throws `JobRefusedError` if the request cannot be carried out at present.
@@ -115,8 +140,8 @@ export class LeaderJobs {
   }
 
   /**
-   * Removes a schedule. A running attempt may finish, but it is not retried. Resolves to false if the schedule did not
-   * exist.
+   * Removes a schedule and its waiting runs. A running attempt may finish, but it is not retried. To abort that
+   * attempt, call `cancel` first. Resolves to false if the schedule did not exist.
    */
   async unschedule(name: string, id: string, { group }: InGroup = {}): Promise<boolean> {
     return !(await this.request({ kind: 'unschedule', job: name, id }, group)).replayed;
@@ -127,6 +152,12 @@ export class LeaderJobs {
    * it has finished.
    *
    * Requests with the same `key` result in one run. The group remembers its 10,000 most recent keys.
+   *
+   * A key has 1–255 visible ASCII characters and is scoped to one job. If the result has `replayed: true`, check its
+   * `outcome`. A job can have at most 16 unfinished runs.
+   *
+   * Pass `dueAt` to repeat a missed or failed run. The method receives that time, and the new run gets its own history
+   * row.
    *
    * @throws `UnknownJobError` if the leader has no such job or schedule.
    * @throws `JobRefusedError` if the request cannot be carried out at present, for example because the job is paused.
@@ -147,6 +178,9 @@ export class LeaderJobs {
   /**
    * Aborts the signal of the running attempt, on whichever instance it runs, and prevents its retries. If no attempt is
    * running, it cancels the first waiting run. Resolves to false if there was no run to cancel.
+   *
+   * A cancelled run has the outcome `running` until its method returns or throws. A method that ignores its signal runs
+   * to completion, and its outcome is `done`. Future due times are not affected.
    */
   async cancel(name: string, { id, group }: OfSchedule = {}): Promise<boolean> {
     const rows = await this.history(name, { id, group });
@@ -161,6 +195,10 @@ export class LeaderJobs {
   /**
    * Pauses a job. Once the promise resolves, no attempt starts until `resume` is called. A running attempt may finish,
    * and waiting runs are ended unless `hold` is set. Pausing a handler pauses all its schedules.
+   *
+   * With `hold: true`, waiting runs, retries and one-off runs that become due are kept, and their `catchUpMs` counts
+   * from `resume`. A pause without `hold` logs how many runs it has dropped, including those that an earlier `hold`
+   * kept. If both a schedule and its handler are paused, the schedule's own pause decides whether runs are kept.
    */
   async pause(name: string, { id, hold, group }: PauseOptions = {}): Promise<void> {
     await this.request({ kind: 'pause', job: name, id, hold: hold === false ? undefined : hold }, group);

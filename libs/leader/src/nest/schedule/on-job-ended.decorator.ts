@@ -10,7 +10,17 @@ export type JobEndedMethod = (ended: JobEnded) => unknown;
  * `JobEnded` with the outcome and the original error. The method is not awaited, and any error that it throws is
  * logged.
  *
+ * The method is called for both recorded and unrecorded jobs. It is not called for a missed due time, or for an attempt
+ * whose process died.
+ *
  * @param group - The group whose jobs to observe. Default: all groups.
+ * @example
+ * ```ts
+ * @OnJobEnded()
+ * report({ name, attempt, outcome, error }: JobEnded) {
+ *   if (outcome === 'failed') Sentry.captureException(error, { tags: { job: name }, extra: { attempt } });
+ * }
+ * ```
  */
 export function OnJobEnded(
   group?: string,

@@ -13,7 +13,10 @@ interface Common {
 }
 
 interface Repeating {
-  /** A cron expression with five fields, or six with the seconds first. */
+  /**
+   * A cron expression with five fields, or six with the seconds first. It has at most 200 characters, and must match a
+   * date that exists.
+   */
   readonly cron: string;
   /** An IANA time zone name. Default: the time zone of the calling process. */
   readonly timeZone?: string | undefined;
@@ -21,7 +24,12 @@ interface Repeating {
 }
 
 interface Once {
-  /** The time of the single run. If it is in the past, the job runs immediately. */
+  /**
+   * The time of the single run. If it is in the past, the job runs immediately.
+   *
+   * Scheduling the same `id` and `at` again makes a `missed` run due again. It does not repeat a run that has started,
+   * as long as its history is kept.
+   */
   readonly at: Date;
   readonly cron?: undefined;
   readonly timeZone?: undefined;

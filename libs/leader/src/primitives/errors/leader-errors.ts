@@ -28,7 +28,7 @@ export type LeaderErrorCode =
 const leaderErrorMark = Symbol.for('@quorumkit/leader:error');
 
 /**
- * The base class of this package's errors.
+ * The base class of this package's errors, except for those of the local storage and `CompactedError`.
  *
  * Check `definite` before you retry. If it is true, the operation certainly had no effect, so a retry cannot apply it
  * twice. If it is false, the command may have taken effect, so retry it only with the same idempotency key.
@@ -103,7 +103,15 @@ export class NoLeaderError extends LeaderError {
   }
 }
 
-/** The reason of a `ProposalRejectedError`. */
+/**
+ * The reason of a `ProposalRejectedError`.
+ *
+ * - `tooLarge`: the command exceeds `limits.commandBytesMax`.
+ * - `overwritten`: a later leader replaced the entry before it was committed.
+ * - `notEncodable`: the command cannot be serialized as JSON.
+ * - `deadlinePassed`: the deadline passed before the command was appended.
+ * - `noStateMachine`: the group has no state machine.
+ */
 export type ProposalRejection = 'tooLarge' | 'overwritten' | 'notEncodable' | 'deadlinePassed' | 'noStateMachine';
 
 /** The command was rejected: it has not taken effect and never will. `reason` gives the cause. HTTP 503. */
@@ -147,6 +155,8 @@ export class ApplyError extends LeaderError {
 /**
  * The command was appended to the log, but its outcome is unknown, and it may still take effect. Retry it only with the
  * same idempotency key. HTTP 504.
+ *
+ * In an observer, it means that the command was sent to the leader and no response arrived.
  */
 export class IndeterminateError extends LeaderError {
   override readonly name = 'IndeterminateError';
@@ -203,7 +213,7 @@ export class BackpressureError extends LeaderError {
 
 /**
  * A call carried a fencing token with a lower term than this service has already seen, so its sender is no longer the
- * leader. HTTP 412.
+ * leader. Nothing was done, and a retry with the same token fails again. HTTP 412.
  */
 export class StaleFenceError extends LeaderError {
   override readonly name = 'StaleFenceError';
@@ -223,7 +233,7 @@ export class StaleFenceError extends LeaderError {
 
 /**
  * A call carried a fencing token whose term exceeds the highest term seen by more than `termJumpMax`. The term was not
- * stored. HTTP 400.
+ * stored, and a retry with the same token fails again. HTTP 400.
  */
 export class ImplausibleFenceError extends LeaderError {
   override readonly name = 'ImplausibleFenceError';
@@ -302,10 +312,13 @@ export class MemberInUseError extends LeaderError {
 }
 
 /**
- * The reason why a membership change was rejected.
+ * The reason why a membership change was rejected. Retry a little later for every reason except `impossible`.
  *
- * After `changePending`, `notCommittedInTerm`, `notCaughtUp` or `noQuorum`, retry a little later. `noQuorum` means that
- * no majority of the resulting voters is reachable. `impossible` means that the change is not valid for this group.
+ * - `changePending`: another membership change is in progress.
+ * - `notCommittedInTerm`: the new leader has not yet committed an entry in its term.
+ * - `notCaughtUp`: the learner's log is too far behind.
+ * - `noQuorum`: no majority of the resulting voters is reachable.
+ * - `impossible`: the change is not valid for this group.
  */
 export type MembershipRefusal = 'changePending' | 'notCommittedInTerm' | 'notCaughtUp' | 'noQuorum' | 'impossible';
 
@@ -379,7 +392,19 @@ export class UnknownJobError extends LeaderError {
   }
 }
 
-/** The reason of a `JobRefusedError`. */
+/**
+ * The reason of a `JobRefusedError`.
+ *
+ * - `paused`: the job is paused.
+ * - `tooManyWaiting`: the job has too many waiting runs or requests.
+ * - `tooManySchedules`: the group has reached `jobs.schedulesMax`.
+ * - `needsId`: the job is a handler, so the call needs the `id` of a schedule.
+ * - `declared`: the job cannot be removed, because a running instance declares it.
+ * - `backlogFull`: too many stored requests are waiting for a leader.
+ * - `earlierRelease`: the leader's release does not support the request.
+ * - `leaderUnreachable`: the leader runs an earlier release, and cannot be reached at its address.
+ * - `noSecret`: the jobs page has guards, but the group has no secret.
+ */
 export type JobRefusal =
   | 'paused'
   | 'tooManyWaiting'
@@ -433,7 +458,7 @@ export class InvalidJobRequestError extends LeaderError {
   }
 }
 
-/** The options are invalid. `problems` lists every problem that was found, not only the first. */
+/** The options are invalid. `problems` lists every problem that was found, not only the first. Nothing was changed. */
 export class InvalidOptionsError extends LeaderError {
   override readonly name = 'InvalidOptionsError';
   readonly code = 'INVALID_OPTIONS';

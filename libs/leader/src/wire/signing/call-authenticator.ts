@@ -24,8 +24,8 @@ export interface CallToSign {
  */
 export interface CallAuthenticator {
   /**
-   * Whether `verify` reads the request body. The default is `true`. If it is `false`, the application does not need to
-   * preserve the raw body (`{ rawBody: true }`).
+   * Whether `verify` reads the request body. The default is `true`, which needs the exact bytes of JSON bodies, so
+   * create the application with `NestFactory.create(AppModule, { rawBody: true })`.
    */
   readonly verifiesBody?: boolean;
   /** Returns the headers to add to an outgoing call. `call.receiver` is the id of the member that is being called. */

@@ -6,8 +6,8 @@ const secretHeader = 'x-leader-secret';
 
 /**
  * Creates a {@link CallAuthenticator} that trusts every caller that knows the secret as a member or a directory of the
- * group, and rejects all other callers. The secret is sent with each call, so it does not protect against an attacker
- * who can read the traffic. Use TLS or a private network.
+ * group, and rejects all other callers. The secret is sent with each call, in the header `x-leader-secret`, so it does
+ * not protect against an attacker who can read the traffic. Use TLS or a private network.
  *
  * To rotate the secret, pass the old or the new secret as `second` in the second argument. It is accepted from other
  * processes, but never sent.
