@@ -1,4 +1,4 @@
-# An application with @quorumkit/leader whose three members store the log on their own volumes. See ../kubernetes.md.
+# An application with @quorumkit/leader whose three members store the log on their own volumes. See ../leader/deploy.md.
 apiVersion: v1
 kind: Service
 metadata: { name: app }
@@ -45,7 +45,7 @@ spec:
             - { name: PORT, value: '3000' }
           ports: [{ name: http, containerPort: 3000 }]
           lifecycle: { preStop: { sleep: { seconds: 8 } } } # lets every node stop routing to this pod
-          # The probes use the routes of the HealthController in ../leader-operations.md#health-and-metrics.
+          # The probes use the routes of the HealthController in ../leader/deploy.md#health-checks.
           startupProbe: { httpGet: { path: /health/live, port: http }, periodSeconds: 2, failureThreshold: 300 }
           readinessProbe:
             httpGet: { path: /health/ready, port: http }

@@ -96,15 +96,15 @@ class Readers {
   }
 }
 
-// example: jobs
+// example: long-run
 @Injectable()
 class Mailing {
   constructor(private readonly readers: Readers) {}
 
-  @LeaderCron('0 8 * * 1-5', { name: 'digest', timeZone: 'Europe/Berlin' })
+  @LeaderCron('0 8 * * 1-5', { name: 'digest', timeZone: 'Europe/Berlin', graceMs: 120_000 })
   async digest(fence: Fence, signal: AbortSignal) {
     for (const reader of await this.readers.all()) {
-      signal.throwIfAborted(); // throws if leadership has ended
+      signal.throwIfAborted(); // throws two minutes after leadership has ended
       await this.readers.mail(reader, fence);
     }
   }
@@ -113,6 +113,13 @@ class Mailing {
   retry() {
     return this.readers.mailAgain();
   }
+}
+// end
+
+// example: hooks
+@Injectable()
+class Feed {
+  constructor(private readonly readers: Readers) {}
 
   @OnElected()
   connect(fence: Fence, signal: AbortSignal) {
@@ -243,12 +250,10 @@ describe('the counter of the manual', () => {
 it('jobs, hooks and health of the manual work in a testing module', async () => {
   const providers = [Counter];
   {
-    // example: testing
     const module = await Test.createTestingModule({
       imports: [LeaderTestingModule.forGroups({ groups: ['main'] })], // replaces LeaderModule
       providers: [Counter],
     }).compile();
-    // end
     await module.init();
     await leads(module);
     await module.close();
@@ -265,7 +270,7 @@ it('jobs, hooks and health of the manual work in a testing module', async () => 
   const module = await Test.createTestingModule({
     imports: [ScheduleModule.forRoot(), TerminusModule, LeaderTestingModule.forGroups({ groups: ['main'] })],
     controllers: [HealthController],
-    providers: [...providers, Mailing, Readers],
+    providers: [...providers, Mailing, Feed, Readers],
   }).compile();
   await module.init();
   await leads(module);

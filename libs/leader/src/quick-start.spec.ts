@@ -36,14 +36,11 @@ class ReportsService {
 class ReportsModule {}
 // end
 
-// example: quick-start-root
 @Module({
   imports: [LeaderModule.forRoot({ isGlobal: true }), LeaderJobsModule.forRoot({ public: true }), ReportsModule],
 })
 class AppModule {}
-// end
 
-// example: forwarding
 @Controller('reports')
 class ReportsController {
   constructor(@InjectElection() private readonly election: Election) {}
@@ -54,9 +51,8 @@ class ReportsController {
     return { leader: this.election.state().id };
   }
 }
-// end
 
-// The guide on requests adds its controller to the quick start's feature module.
+// The quick start says that `isGlobal` lets a feature module inject the package's providers.
 Module({ controllers: [ReportsController] })(ReportsModule);
 
 function rootModuleOnPostgres() {

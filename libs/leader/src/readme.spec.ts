@@ -59,8 +59,11 @@ it('every example of the README and the manual matches the code that a spec runs
     'quick-start.spec.ts',
     'nest/fencing/readme-fences.spec.ts',
     '../../../apps/leader-e2e/src/engines.e2e-spec.ts',
-    'engines/postgres/connection-options.spec.ts',
   ];
+  // apps/packages-e2e reads these programs from the manual, and compiles them against the packed package.
+  const compiledElsewhere = ['nightly-report', 'digests'];
 
-  expect(await documentedExamples()).toEqual(await examplesIn(specs));
+  const documented = [...(await documentedExamples())].filter(([name]) => !compiledElsewhere.includes(name));
+
+  expect(new Map(documented)).toEqual(await examplesIn(specs));
 });

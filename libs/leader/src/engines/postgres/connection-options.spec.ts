@@ -8,7 +8,6 @@ describe('the connection options of pg', () => {
   it('are accepted in place of a URL, without a connection being made', () => {
     const signer = { getAuthToken: (): Promise<string> => Promise.resolve('token') };
 
-    // example: connection-options
     const engine = postgres({
       host: 'db.internal',
       user: 'app',
@@ -16,7 +15,6 @@ describe('the connection options of pg', () => {
       ssl: true,
       password: () => signer.getAuthToken(),
     });
-    // end
 
     expect(engine.server).toBe('PostgreSQL at db.internal/shop');
   });

@@ -1,16 +1,16 @@
 import { readdir, readFile } from 'node:fs/promises';
 
 const source = new URL('../../../', import.meta.url);
-const docs = new URL('../../../docs/', source);
+const docs = new URL('../../../docs/leader/', source);
 
 /**
- * Returns the examples in the README and the manual, keyed by name. A code block without a name is an example that no
- * spec runs.
+ * Returns the examples in the README and the manual, keyed by the name in each block's info string, as in
+ * `ts [counter]`. A code block without a name is an example that no spec runs.
  */
 export async function documentedExamples(): Promise<ReadonlyMap<string, string>> {
-  const manual = (await readdir(docs)).filter((page) => /^leader.*\.md$/.test(page)).map((page) => new URL(page, docs));
+  const manual = (await readdir(docs)).filter((page) => page.endsWith('.md')).map((page) => new URL(page, docs));
   const pages = await Promise.all([new URL('../README.md', source), ...manual].map((page) => readFile(page, 'utf8')));
-  const blocks = pages.flatMap((page) => [...page.matchAll(/(?:<!-- example: ([\w-]+) -->\s*)?```ts\n([^]*?)```/g)]);
+  const blocks = pages.flatMap((page) => [...page.matchAll(/```ts(?: \[([\w-]+)\])?\n([^]*?)```/g)]);
   const examples = new Map<string, string>();
   for (const [, name = 'without a name', block = ''] of blocks) {
     const code = squeezed(withoutFileHeader(block));
