@@ -17,13 +17,7 @@ export type JobOutcome = 'done' | 'failed' | 'interrupted' | 'missed';
  *   have run the job without recording it.
  */
 export type MissedReason =
-  | 'no leader'
-  | 'too late'
-  | 'still running'
-  | 'paused'
-  | 'stopped'
-  | 'cancelled'
-  | 'another release or schedule led';
+  'no leader' | 'too late' | 'still running' | 'paused' | 'stopped' | 'cancelled' | 'another release or schedule led';
 
 interface Attempt {
   /**
