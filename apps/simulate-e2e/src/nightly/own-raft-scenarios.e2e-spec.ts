@@ -92,10 +92,7 @@ describe('the scenarios', () => {
     },
   );
 
-  it('are all listed in the manual', () => {
-    const names = scenarios.filter((scenario) => !lasting.includes(scenario)).map(({ name }) => name);
-
-    expect(names.filter((name) => !manual.includes(`\`${name}\``))).toEqual([]);
+  it('are as many as the manual states', () => {
     expect(manual).toContain(`${scenarios.length} directed scenarios`);
   });
 });

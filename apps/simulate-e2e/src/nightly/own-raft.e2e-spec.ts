@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it, jest } from '@jest/globals';
 import { readRecording } from '@toystore/contracts/recording';
-import { manual, solutions, starterWith, steps, type Change } from '@toystore/teach/testing/exercise';
+import { example, manual, solutions, starterWith, verdicts, type Change } from '@toystore/teach/testing/exercise';
 import { runTool, type Finished } from '@toystore/simulate/testing/run-tool';
 
 jest.setTimeout(300_000);
@@ -22,8 +22,7 @@ describe('the exercise', () => {
     const { exitCode, output } = await judge([], '--record', file);
 
     const { recording, problems } = readRecording(readFileSync(file, 'utf8'));
-    for (const part of /```text\n([^]*?)```/.exec(manual)?.[1]?.split('…\n') ?? ['none'])
-      expect(output).toContain(part);
+    for (const part of example('starter-verdict').split('…\n')) expect(output).toContain(part);
     expect([exitCode, problems]).toEqual([1, []]);
     expect(recording?.events.map(({ kind }) => kind)).toEqual(
       expect.arrayContaining(['message', 'vote', 'role', 'entries', 'commit', 'broken']),
@@ -34,7 +33,7 @@ describe('the exercise', () => {
     const directed = await judge(solutions.slice(0, done), '--stage', 'scenarios');
     const random = await judge(solutions.slice(0, done), '--stage', 'replication', '--schedules', '20');
 
-    for (const { output } of [directed, random]) expect(output).toContain(`Your Raft broke "${steps[done]?.promise}"`);
+    for (const { output } of [directed, random]) expect(output).toContain(`Your Raft broke "${verdicts[done]}"`);
     for (const { output } of [directed, random]) expect(output).toMatch(/r\d → r\d: \w+ \{ term: \d+, \w+: /);
   });
 

@@ -41,6 +41,7 @@ export type Happening =
       readonly from: string;
       readonly to: string;
       readonly topic: (typeof messageTopics)[number];
+      /** True for a response. */
       readonly isAnswer: boolean;
       readonly text: string;
       /** A short form of `text` for the message's arrow. */
@@ -75,14 +76,25 @@ export type Happening =
     }
   /** A remark, as a full sentence. `node` selects the lane in which it is shown. */
   | { readonly kind: 'note'; readonly node?: string; readonly text: string }
+  /** The guarantee named in `promise` is violated. */
   | { readonly kind: 'broken'; readonly promise: string; readonly text: string }
-  /** The last line of a recording. A file without it is truncated. */
+  /**
+   * The last line of a recording. A file without it is truncated. In the file, this event also has a `checksum`, which
+   * reveals an edit but is not a signature.
+   */
   | { readonly kind: 'end'; readonly text: string };
 
 /** One line after the header. `atMs` counts from the start of the run and never decreases. */
 export type RecordedEvent = Happening & { readonly atMs: number };
 
-/** One run, simulated or live. */
+/**
+ * One run, simulated or live. Its file is JSON Lines: the header, and then one event per line in the order of time.
+ * `writeRecording` and `readRecording` convert between the two, in Node.js and in browsers.
+ *
+ * @example
+ * {"recording":1,"title":"An election","world":"virtual","nodes":[{"name":"a","kind":"replica"}]}
+ * {"atMs":12.5,"kind":"role","node":"a","role":"leader","term":1}
+ */
 export interface Recording extends RecordingHeader {
   readonly events: readonly RecordedEvent[];
 }

@@ -3,6 +3,7 @@ import type { RaftMove } from './small-raft.js';
 import type { StoreMove } from './small-store.js';
 import type { Detail, SmallWorld } from './small-world.js';
 
+/** One lesson. To add a lesson, add a chapter to the list of its subject below. */
 export interface Chapter<Kind extends string = string> {
   /** The planted bug that removes the rule. The lesson uses its description and source. */
   readonly bug: string;
@@ -10,6 +11,7 @@ export interface Chapter<Kind extends string = string> {
   readonly moves: readonly Kind[];
   /** The guarantee that is eventually violated. A campaign may catch the bug earlier, under another name. */
   readonly harm: string;
+  /** Explains the rule to the reader. */
   readonly why: string;
   /** What this lesson is about, although the other lessons of its subject omit it. */
   readonly detail?: Detail;

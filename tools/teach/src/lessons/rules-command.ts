@@ -11,6 +11,16 @@ interface RulesOptions extends RecordingOptions {
   readonly json?: boolean;
 }
 
+const details = `
+A lesson's schedule consists of moves, such as an election, a sale or a crash. A
+breadth-first search finds the schedule with the fewest moves of the kinds that
+the lesson allows. The run continues until the damage is visible. Both runs are
+recordings of the real code, whose indexes, terms and times are not renumbered.
+
+For a rule without a written lesson, the command tries up to 1,000 random
+schedules, and shows the first that fails. Some of these rules are tested only by
+a scripted scenario. The command then finds no schedule, and exits with 1.`;
+
 export function rulesCommand(): Command {
   return new Command('rules')
     .description('Lists the rules of Raft, orders and the cache. Removes one rule and shows what breaks without it.')
@@ -19,6 +29,7 @@ export function rulesCommand(): Command {
     .option('--watch', 'show the list or the lesson in a browser, until Ctrl-C')
     .option('--record <folder>', 'write without-rule.jsonl and with-rule.jsonl to this folder')
     .option('--json', 'print the list, or the rule with both recordings, as JSON')
+    .addHelpText('after', details)
     .action((typed: string | undefined, options: RulesOptions) =>
       typed === undefined ? list(options) : teach(typed, options),
     );

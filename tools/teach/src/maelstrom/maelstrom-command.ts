@@ -14,6 +14,7 @@ import {
 import { faultFamilies, type FaultFamily } from './live-faults.js';
 import { LiveSchedule, type LiveOptions, type LiveOutcome } from './live-schedule.js';
 import { maelstromGuarantees } from './guarantees.js';
+import { maelstromHelp } from './help.js';
 
 interface Options extends Omit<LiveOptions, 'logs'>, RecordingOptions {
   readonly logs?: string;
@@ -30,7 +31,7 @@ const usualFamilies: readonly FaultFamily[] = ['partition', 'pause', 'network'];
 
 export function define(command: Command): void {
   withRecordingOptions(command)
-    .argument('<program>', 'the executable of one node, or its interpreter (docs/maelstrom.md)')
+    .argument('<program>', 'the executable of one node, or its interpreter (docs/teaching/grading.md)')
     .argument('[arguments...]', 'its arguments; put -- before the program if one begins with a dash')
     .option('--nodes <n>', 'how many nodes', wholeNumberFrom(1, 7), 3)
     .option('--schedules <n>', 'how many schedules, each with new processes', wholeNumberFrom(1, 1000), 3)
@@ -46,6 +47,7 @@ export function define(command: Command): void {
     .option('--memory-mb <n>', 'memory of one node with its children', wholeNumberFrom(16, 65_536), 512)
     .option('--logs <folder>', "keep the history and each node's stderr here (default: a temporary folder, on failure)")
     .option('--json', 'print the verdict as one line of JSON')
+    .addHelpText('after', maelstromHelp)
     .hook('preAction', () => {
       if (process.platform === 'win32')
         command.error(

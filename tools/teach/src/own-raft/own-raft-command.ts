@@ -11,6 +11,7 @@ import {
 } from '@toystore/simulate/recording/recording-options';
 import { mostSpecific, type Place } from './findings.js';
 import { gradesOf, junitXml, scoreOf } from './grades.js';
+import { ownRaftHelp } from './help.js';
 import { notRunOf, notRunText, passedText, type Selection } from './not-run.js';
 import { findingText, scenarioLine, stageLine } from './report-text.js';
 import { runScenarios } from './run-scenarios.js';
@@ -34,7 +35,7 @@ interface Options extends RecordingOptions {
 
 export function define(command: Command): void {
   withRecordingOptions(command)
-    .argument('<file>', 'a TypeScript or JavaScript file that exports createNode (docs/your-own-raft.md)')
+    .argument('<file>', 'a TypeScript or JavaScript file that exports createNode (docs/teaching/grading.md)')
     .addOption(new Option('--stage <name>', 'run only this stage').choices(['scenarios', ...Object.keys(stages)]))
     .addOption(new Option('--scenario <name>', 'run only this scenario').conflicts('stage'))
     .option('--schedules <n>', 'how many schedules a stage runs', wholeNumberFrom(1, 1_000_000), defaultSchedules)
@@ -44,6 +45,7 @@ export function define(command: Command): void {
     .option('--memory-mb <n>', 'memory of the process that runs all nodes', wholeNumberFrom(256, 65_536), 768)
     .option('--json', 'print the verdict as one line of JSON')
     .option('--junit <file>', 'also write the results as JUnit XML')
+    .addHelpText('after', ownRaftHelp)
     .action(run);
 }
 

@@ -16,12 +16,32 @@ interface PlayOptions {
  */
 const bytesMax = 3 * recordingLimits.lengthMax;
 
+const details = `
+If the file is truncated, edited or too large, the command reports the problem,
+plays the remaining events, and exits with 2. The player listens only on loopback.
+
+What --record saves:
+  Virtual campaigns  The first failing schedule, shrunk, or else the first one.
+  chaos, coherence   The first failing run, or else the first one.
+  evaluate           The phase in which replicas are killed.
+  leader             Only the result of each test.
+
+A recording of real processes contains the faults and the role changes, and the
+messages, votes, logs and commits of the order replicas. It contains neither
+shoppers' requests nor the contents of caches. The replicas are polled ten times
+per second, which slows them down. A violation that the final checks find is
+marked at the end.
+
+Beyond 100,000 events, a recording drops the early ones, except for faults and
+changes of leader. Events before a violation take precedence over later ones.`;
+
 export function playCommand(): Command {
   return new Command('play')
     .description('Plays a recording. Exit code 1 if a guarantee was violated in it, 2 if the file is invalid.')
     .argument('<file>', 'a file written by --record')
     .option('--watch', 'play it in a browser, until Ctrl-C')
     .option('--heartbeats', 'also print heartbeats')
+    .addHelpText('after', details)
     .action(play);
 }
 

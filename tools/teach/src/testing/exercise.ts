@@ -2,23 +2,31 @@ import { readFileSync } from 'node:fs';
 
 export type Change = readonly [find: string, replace: string];
 
-export const manual = readFileSync(new URL('../../../../docs/your-own-raft.md', import.meta.url), 'utf8');
+export const manual = readFileSync(new URL('../../../../docs/teaching/grading.md', import.meta.url), 'utf8');
 const starter = readFileSync(new URL('../../src/own-raft/starter/raft.ts', import.meta.url), 'utf8');
 
-/** The steps of the exercise as the manual prints them: the verdict, and the diff under its solution's heading. */
-export const steps = [...manual.matchAll(/^### (\d)\. (.+)$/gm)].map(([, number = '', promise = '']) => {
-  const diff = new RegExp(`^### Solution ${number}$[^]*?\`\`\`diff\n([^]*?)\`\`\``, 'm').exec(manual)?.[1];
-  if (diff === undefined) throw new Error(`The manual has no solution for step ${number} of the exercise.`);
+/** Returns the fenced block of the manual that has this name in its info string. */
+export function example(name: string): string {
+  const block = new RegExp(`^\`\`\`\\w+ \\[${name}\\]\n([^]*?)\`\`\``, 'm').exec(manual)?.[1];
+  if (block === undefined) throw new Error(`The manual has no example named ${name}.`);
+  return block;
+}
+
+function changeIn(diff: string): Change {
   const side = (sign: string): string =>
     diff
       .split('\n')
       .filter((line) => line.startsWith(sign))
       .map((line) => line.slice(1))
       .join('\n');
-  return { promise, mend: [side('-'), side('+')] as Change };
-});
+  return [side('-'), side('+')];
+}
 
-export const solutions = steps.map(({ mend: solution }) => solution);
+/** The verdict of each step of the exercise, as the manual lists them. */
+export const verdicts = [...manual.matchAll(/^\d\. \*\*(.+?)\.\*\*/gm)].map(([, verdict = '']) => verdict);
+
+/** The solution of each step, which the manual names after the step's verdict. */
+export const solutions = verdicts.map((verdict) => changeIn(example(verdict.toLowerCase().replaceAll(' ', '-'))));
 
 /** The source of the starter after these changes. */
 export function starterWith(changes: readonly Change[]): string {

@@ -1,6 +1,10 @@
-// All that a Raft needs in order to be tested. The names are those of figure 2 of the Raft paper.
+// The interface between your Raft and the tests. The names are those of figure 2 of the Raft paper.
+//
+// Your file may import other files and packages. TypeScript types are stripped without being checked, but the values
+// that you pass to the host are validated. In your files, `Date` and `performance.now` use virtual time, `Math.random`
+// is seeded, and timers are not available. Output from `console.log` appears in the verdict and in the recording.
 
-/** Export this as `createNode`. The file is loaded anew at every start of every node. */
+/** Export this as `createNode`. Each start of a node loads your files again, so nodes share no module variables. */
 export type CreateNode = (host: Host) => RaftNode;
 
 /** One server. Its methods are synchronous, and its four fields are read after every call. */
@@ -23,8 +27,9 @@ export interface Host {
   readonly id: string;
   /** The other nodes: none to four. */
   readonly peers: readonly string[];
+  /** The interval between a leader's heartbeats. Both timing settings differ between runs. */
   readonly heartbeatMs: number;
-  /** Draw each election timeout between this and twice this. */
+  /** Pick each election timeout at random between this value and twice this value. */
   readonly electionTimeoutMs: number;
   /** What the disk held at this start; at first term 0, no vote and no entries. */
   readonly saved: PersistentState;
@@ -50,7 +55,7 @@ export interface LogEntry {
   readonly command: string | null;
 }
 
-/** Further fields of your own travel along. */
+/** You may add your own fields to a message, and the host delivers them. */
 export type Message = RequestVote | RequestVoteReply | AppendEntries | AppendEntriesReply;
 
 export interface RequestVote {

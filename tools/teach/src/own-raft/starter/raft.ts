@@ -1,5 +1,5 @@
 // A Raft that elects leaders and loses entries: three rules of the paper are missing.
-// The exercise in docs/your-own-raft.md finds them one by one.
+// The exercise in docs/teaching/grading.md finds them one by one.
 import type {
   AppendEntries,
   AppendEntriesReply,
