@@ -5,9 +5,9 @@ import type { INestApplication } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { freePort } from '@quorumkit/leader/testing';
 
-/** An example between `// example: name` and `// end`, or in a code block below `<!-- example: name -->`. */
+/** An example between `// example: name` and `// end`, or in a code block with `[name]` after its language. */
 const inCode = /^ *\/\/ example: ([\w-]+)\n([^]*?)^ *\/\/ end$/gm;
-const inText = /<!-- example: ([\w-]+) -->\s*```ts\n([^]*?)```/g;
+const inText = /^```ts \[([\w-]+)\]\n([^]*?)^```/gm;
 
 async function examplesIn(file: URL, pattern: RegExp): Promise<readonly (readonly [string, string])[]> {
   const text = await readFile(file, 'utf8');
@@ -51,12 +51,16 @@ describe('the examples in the cache manual', () => {
     const programs = (await readdir(folder)).map((name) => new URL(name, folder));
     const specs = [new URL('readme.spec.ts', import.meta.url), ...programs];
     const run = (await Promise.all(specs.map((file) => examplesIn(file, inCode)))).flat();
-    const pages = ['../../../docs/cache-usage.md', '../../../docs/cache-coherence.md'].map(
-      (page) => new URL(page, import.meta.url),
-    );
-    const written = (await Promise.all(pages.map((page) => examplesIn(page, inText)))).flat();
+    const manual = new URL('../../../docs/cache/', import.meta.url);
+    const pages = [
+      new URL('../README.md', import.meta.url),
+      ...(await readdir(manual)).map((page) => new URL(page, manual)),
+    ];
+    const named = (await Promise.all(pages.map((page) => examplesIn(page, inText)))).flat();
 
     const programOf = new Map(run);
+    // The other named examples need PostgreSQL, and `apps/packages-e2e` runs them.
+    const written = named.filter(([name]) => programOf.has(name));
     expect(written).toEqual(written.map(([name]) => [name, programOf.get(name)]));
     expect(new Set(written.map(([name]) => name))).toEqual(new Set(programOf.keys()));
   });

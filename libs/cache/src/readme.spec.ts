@@ -31,13 +31,10 @@ import {
 } from './index.js';
 import { createPublisherInMemory } from './testing/callers-in-memory.js';
 import { CoherentCacheTestingModule } from './testing/coherent-cache-testing.module.js';
-import { testMutant, mutantTable } from './testing/simulation/mutant-table.js';
-import { mutants } from './testing/simulation/mutants.js';
 import { describeSlots } from './testing/slots/describe-slots.js';
 import { ManualScheduler, settled } from './testing/manual-scheduler.js';
 import { LruSlots } from './core/slots/lru-slots.js';
 
-/** A fake of the service that owns the data. It has one version for all of its data. */
 class AuthGuard {
   canActivate(context: ExecutionContext) {
     const request = context.switchToHttp().getRequest();
@@ -46,6 +43,7 @@ class AuthGuard {
   }
 }
 
+/** A fake of the service that owns the data. It has one version for all of its data. */
 @Injectable()
 class Catalog {
   sequence = 1;
@@ -85,7 +83,6 @@ const isProductName = (name: string | undefined) => name !== undefined && /^[a-z
 class ExamplesController {
   constructor(private readonly catalog: Catalog) {}
 
-  // example: groups
   @Get('products/:name')
   @Cached({
     key: ({ name }) => (isProductName(name) ? `products/${name}` : undefined),
@@ -95,9 +92,7 @@ class ExamplesController {
     const { shelf, version, ...product } = await this.catalog.read(name);
     return versioned({ data: product }, version, { groups: [`shelf-${shelf}`] }); // known from the value
   }
-  // end
 
-  // example: stale
   @Get('descriptions/:name')
   @Cached({
     key: ({ name }) => (isProductName(name) ? `descriptions/${name}` : undefined),
@@ -109,9 +104,7 @@ class ExamplesController {
     const { version, ...product } = await this.catalog.read(name);
     return versioned({ data: product }, version);
   }
-  // end
 
-  // example: private
   @Get('recommendations/:name')
   @UseGuards(AuthGuard)
   @Cached({
@@ -124,10 +117,8 @@ class ExamplesController {
     const { names, version } = await this.catalog.recommend(name);
     return versioned({ data: names, for: user.id }, version);
   }
-  // end
 }
 
-// example: groups-owner
 async function raisePrices(publisher: CachePublisher, catalog: Catalog) {
   const { version } = await publisher.mutate([cacheGroup('prices'), 'products/tux'], async () => {
     catalog.price += 1; // committed and visible to readers before this returns
@@ -135,7 +126,6 @@ async function raisePrices(publisher: CachePublisher, catalog: Catalog) {
   });
   return formatMinimumVersion(version); // the client can send this back in Min-Version
 }
-// end
 
 // example: lease-record
 const leaseRecordIn = (log: Log): LeaseRecord => ({
@@ -149,7 +139,6 @@ async function open(publisher: CachePublisher, log: Log) {
 }
 // end
 
-// example: eviction
 class BiggestFirstSlots<K, V> extends LruSlots<K, V> {
   override set(key: K, value: V) {
     if (this.size < this.capacity || this.capacity === 0 || this.peek(key) !== undefined) return super.set(key, value);
@@ -164,12 +153,11 @@ class BiggestFirstSlots<K, V> extends LruSlots<K, V> {
 }
 
 const biggestFirst: EvictionPolicy = (capacity) => new BiggestFirstSlots(capacity);
-// end
 
 describeSlots('biggestFirst', biggestFirst, { describe, it });
 
-/** `examples.spec.ts` checks that the manual shows the same code. */
-describe('the examples in the cache manual', () => {
+/** `examples.spec.ts` checks that the manual shows the same code as the marked examples. */
+describe('the features that the cache manual describes', () => {
   let app: NestFastifyApplication;
   let cache: CoherentCache;
   let catalog: Catalog;
@@ -289,12 +277,6 @@ describe('the examples in the cache manual', () => {
     expect(cache.stats().keys).toEqual(['products/a', 'products/c']);
   });
 
-  /** The code block of a page below `<!-- output: name -->`. */
-  async function outputIn(page: string, name: string): Promise<string | undefined> {
-    const text = await readFile(new URL(`../../../docs/${page}`, import.meta.url), 'utf8');
-    return new RegExp(`<!-- output: ${name} -->\\s*\`\`\`\\w*\\n([^]*?)\`\`\``).exec(text)?.[1];
-  }
-
   it('explain: returns the output that the manual shows', async () => {
     await get('/products/tux');
     await scheduler.advance(7_000);
@@ -303,26 +285,10 @@ describe('the examples in the cache manual', () => {
     for (let count = 0; count < 3; count += 1) await get('/products/tux');
     await scheduler.advance(3);
 
-    const { leaseRemainingMs: _, ...explanation } = cache.explain('products/tux');
+    const explanation = cache.explain('products/tux');
 
-    expect(JSON.parse((await outputIn('cache-debugging.md', 'explain')) ?? '')).toEqual(
-      JSON.parse(JSON.stringify(explanation)),
-    );
-  });
-
-  it('mutants: are caught as the manual shows', async () => {
-    const shown = [
-      'counts the lease from the arrival of the answer',
-      'joins loads without a lease',
-      'forgets that groups have floors',
-      'serves what was invalidated while it is loaded anew',
-      'takes the answer of another process for the end of a session',
-    ];
-
-    const table = mutantTable(
-      mutants.filter(({ name }) => shown.includes(name)).map((mutant) => testMutant(mutant, 20)),
-    );
-
-    expect(await outputIn('cache-internals.md', 'mutants')).toBe(`${table}\n`);
+    const page = await readFile(new URL('../../../docs/cache/debugging.md', import.meta.url), 'utf8');
+    const [, shown = ''] = /^```json \[explain\]\n([^]*?)^```/m.exec(page) ?? [];
+    expect(explanation).toMatchObject(JSON.parse(shown));
   });
 });

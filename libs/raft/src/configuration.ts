@@ -34,7 +34,17 @@ export interface Configuration {
   readonly members: readonly Member[];
 }
 
-/** A change that affects one member of the configuration. `change-membership.ts` contains the rules. */
+/**
+ * A change that affects one member of the configuration, whose id is `member`.
+ *
+ * - `addLearner` adds a learner, which receives the log but neither votes nor counts towards a quorum. `priority` and
+ *   `context` are as in {@link Member}.
+ * - `promote` makes a learner a voter, provided that it has caught up.
+ * - `demote` makes a voter a learner.
+ * - `remove` removes a member. A leader that removes itself remains the leader until the change is committed.
+ *
+ * A group can have at most 31 members, of which at most 15 are voters.
+ */
 export type MembershipChange =
   | {
       readonly kind: 'addLearner';
@@ -43,7 +53,6 @@ export type MembershipChange =
       readonly context: string;
     }
   | { readonly kind: 'promote'; readonly member: ReplicaId }
-  /** Makes a voter a learner. */
   | { readonly kind: 'demote'; readonly member: ReplicaId }
   | { readonly kind: 'remove'; readonly member: ReplicaId };
 

@@ -17,17 +17,23 @@ import type { TraceEvent } from './trace.js';
  *    on this replica yet.
  */
 export interface Effects {
+  /** The batch to write to storage, if this step changed the term, the vote or the log. */
   readonly persist: PersistBatch | undefined;
+  /** The messages to send immediately. */
   readonly send: readonly Envelope[];
+  /** The messages to send once the batch with the number `after` is durable. */
   readonly sendAfterPersist: readonly DeferredEnvelope[];
+  /** The newly committed entries. Each entry is returned only once in the lifetime of the replica. */
   readonly committed: readonly Entry[];
   /**
    * A snapshot from the leader. The driver replaces the state machine's contents with it before applying `committed`.
    */
   readonly restore: Snapshot | undefined;
+  /** Proposals that were appended. One has succeeded when `committed` has an entry with its `index` and `term`. */
   readonly accepted: readonly AcceptedProposal[];
   /** Proposals that this replica definitely did not append. It is safe to propose them to another replica. */
   readonly rejected: readonly RejectedProposal[];
+  /** The results of `readIndex` inputs. */
   readonly reads: readonly ReadAnswer[];
   /**
    * The new status. It is set only if the role, term, leader, `committedInTerm`, `transferringTo`, `members` or
@@ -66,7 +72,15 @@ export interface AcceptedProposal {
   readonly term: Term;
 }
 
-/** The reason why a proposal was not appended to the log. */
+/**
+ * The reason why a proposal was not appended to the log. A retry cannot duplicate a rejected proposal.
+ *
+ * - `notLeader`: this replica is not the leader. Retry on the replica that `leader` names, or later if it names none.
+ * - `transferring`: a leadership transfer is in progress. Retry after the transfer.
+ * - `backpressure`: the leader has reached `maxUncommittedBytes`. Retry later.
+ *
+ * The reasons of {@link MembershipRejection} apply only to membership changes.
+ */
 export type RejectionReason = 'notLeader' | 'transferring' | 'backpressure' | MembershipRejection;
 
 /**

@@ -2,13 +2,22 @@ import type { MembershipChange } from './configuration.js';
 import type { LogIndex, ReplicaId, Term } from './ids.js';
 import type { Message } from './message.js';
 
-/** An event that the driver reports to a replica. {@link step} takes one input and returns the resulting effects. */
+/**
+ * An event that the driver reports to a replica. {@link step} takes one input and returns the resulting effects.
+ *
+ * The driver chooses the `id` of each proposal, membership change and read. The core returns that `id` with the result,
+ * in the `accepted`, `rejected` or `reads` effect.
+ *
+ * `peerGone`, `forgetLeader` and `nominate` are hints, which let an election start before the election timeout expires.
+ * A hint never decides a vote. An incorrect hint can cause an unnecessary election, but cannot violate safety.
+ */
 export type Input =
   /**
    * Reports that time has passed. Pass a tick when the time from `nextDeadline(raft)` is reached. Extra ticks are
    * harmless.
    */
   | { readonly kind: 'tick' }
+  /** Delivers a message from a peer, which the driver must have authenticated. */
   | { readonly kind: 'message'; readonly from: ReplicaId; readonly message: Message }
   /** Reports that the batch with this `sequence` is durable, which implies that all earlier batches are durable. */
   | { readonly kind: 'persisted'; readonly sequence: number }
@@ -53,7 +62,7 @@ export type Input =
   | { readonly kind: 'postponeTakeover' }
   /**
    * Makes the leader give up leadership without waiting for a successor, for example because its disk is full or the
-   * user's code failed to start its leader-only work.
+   * user's code failed to start its leader-only work. The voter with the longest log receives TimeoutNow.
    */
   | { readonly kind: 'stepDown'; readonly reason: string }
   /**

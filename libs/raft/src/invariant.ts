@@ -1,5 +1,8 @@
 /**
- * Thrown when an invariant of the algorithm does not hold. The process must exit, because continuing could violate
+ * Thrown when an invariant of the algorithm does not hold. `step` throws it if continuing would violate a guarantee,
+ * and `createRaft` throws it if the stored state cannot have come from a correct run.
+ *
+ * The replica is then unusable, so do not retry the call. The process must exit, because continuing could violate
  * Raft's safety guarantees.
  */
 export class InvariantViolation extends Error {

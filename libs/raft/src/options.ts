@@ -20,8 +20,12 @@ export interface VoterOptions {
 /**
  * The complete options of one replica, as {@link parseRaftOptions} returns them. All times are in milliseconds on the
  * driver's monotonic clock.
+ *
+ * All numeric options are integers. The election timeouts, `retransmitAfterMs` and `priorityWaitMs` are at most one
+ * hour.
  */
 export interface RaftOptions {
+  /** The id of this replica. */
   readonly id: ReplicaId;
   /**
    * The initial voters of the group: 1 to 15 voters with unique ids. The list must be the same on every replica, and
@@ -43,6 +47,9 @@ export interface RaftOptions {
   /**
    * The maximum election timeout. A follower starts an election after at most this time without a leader, or twice this
    * time if its priority is 0. The default is 1000. It must be at least 1.2 × `electionTimeoutMinMs`.
+   *
+   * The core divides the range between the two timeouts into slots, and assigns them to the voters in order of
+   * priority. The voter with the highest priority therefore times out first.
    */
   readonly electionTimeoutMaxMs: number;
   /** The interval between the leader's heartbeats. The default is 100, and the minimum is 1. */
@@ -82,11 +89,17 @@ export interface RaftOptions {
   /**
    * The initial delay before a replica retries a rejected pre-vote or election. The delay grows with each attempt, and
    * has jitter. The default is 30, and the range is 1 to `electionTimeoutMinMs`.
+   *
+   * After a `peerGone` hint about the leader, the voters start elections in order of priority, at intervals of twice
+   * this time.
    */
   readonly campaignRetryMs: number;
   /**
    * How long a higher-priority follower must be in uninterrupted contact before the leader transfers leadership to it.
    * The default is 10000. The value 0 disables these transfers.
+   *
+   * This time is called the _stable period_. Each failed transfer to a follower doubles its stable period, up to 32
+   * times this value.
    */
   readonly priorityTakeoverStableMs: number;
   /**
@@ -100,6 +113,13 @@ export interface RaftOptions {
    *
    * If the option is set, even to 0, the leader transfers leadership only to a follower whose last write took less than
    * half of the smaller of this option and `storageStallMs`. A limit of 0 is ignored in that comparison.
+   *
+   * If no follower is that fast, a slow leader remains the leader. A slow write also restarts the stable period of a
+   * higher-priority follower.
+   *
+   * If the option is unset, a follower's disk is fast if its last write took less than half of `electionTimeoutMinMs`.
+   * After a slow write, a higher-priority follower cannot take over until it has completed a fast one. If no follower
+   * is fast, a leader whose disk has stalled transfers leadership anyway.
    */
   readonly slowFsyncMs?: number | undefined;
   /**

@@ -1,3 +1,17 @@
+// `step` dispatches each input to the rule that handles it. A folder in this list must not import from a folder above
+// it, and ESLint enforces that order:
+//
+// - election/: PreVote, RequestVote and nominations
+// - membership/: membership changes, learners and recovery from lost storage
+// - leadership/: proposals, reads, the choice of a successor and leadership transfer
+// - replication/: AppendEntries requests and responses, the commit rule and heartbeats
+// - snapshot/: log compaction and snapshot installation
+// - state.ts and state/: the election timer, the members and, on a leader, each follower's progress
+// - log/: the in-memory log, and how much of it is durable
+//
+// A message is sent only after the state that it reports is durable. `RaftState.send` is the only place that makes this
+// decision. Messages that do not have to wait use `sendImmediately`, whose comment explains why that is safe.
+
 import type { Effects, RaftStatus } from './effect.js';
 import { campaignDeadline, concludeElection, tickCampaign } from './election/campaign.js';
 import { forgetLeader, nominate, peerGone } from './election/nomination.js';
@@ -173,6 +187,16 @@ export function progressOf(raft: Raft): readonly PeerProgress[] {
  *
  * A driver that sets `driverHandsOver` calls this function about once per heartbeat interval. If a transfer is due, the
  * driver stops its leader-only work and then passes the input `transferLeadership`.
+ *
+ * The core considers only voters that are in contact with the leader and have not lost their storage. The successor
+ * depends on the reason:
+ *
+ * - `priority`: the highest-priority voter that has all committed entries and has completed its stable period.
+ * - `slowDisk` or `unfit`: the highest-priority voter that has caught up and has a fast disk, as defined by
+ *   `slowFsyncMs`. The leader remains the leader if there is no suitable successor.
+ *
+ * During a transfer, the leader rejects proposals with the reason `transferring`. It aborts a transfer that has not
+ * succeeded within `electionTimeoutMaxMs`.
  *
  * @param driver Pass `isFit: false` if the driver cannot do a leader's work.
  */

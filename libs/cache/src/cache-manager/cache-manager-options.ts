@@ -20,6 +20,36 @@ export function createCoherentKeyv(cache: CoherentCache, options?: CoherentKeyvO
  * Creates options for `CacheModule` from `@nestjs/cache-manager`, so that `CACHE_MANAGER` uses the same entries and
  * invalidations as the given cache. It needs cache-manager 6 or later, and keyv 5.2 or later.
  *
+ * Keys must have the form `collection/name`, and `set` throws for any other key. `get` returns the value that a request
+ * would be served, and the store's iterator lists those entries. `del` and `clear` also prevent loads in flight from
+ * storing their results. Inside `mutate`, `get` always misses and `set` only removes the entry. A value that cannot be
+ * copied is never stored.
+ *
+ * You cannot put another Keyv store, such as Redis, behind this cache. An entry is valid only while the process that
+ * stored it keeps receiving invalidations.
+ *
+ * If a write invalidates a key between a `get` and the following `set`, the value is not stored. The same applies to a
+ * background refresh by `wrap`, counted from the hit that started it. For this check, the `set` must run in the async
+ * context of the `get`, as it does when one function awaits both calls.
+ *
+ * With `acrossInstances()`, `del` and `clear` resolve when all instances have applied the invalidation. The effect of
+ * `set` depends on the call that preceded it:
+ *
+ * - After a miss within `fillTimeoutMs`, or a hit of `wrap` with `refreshThreshold`, it counts as a load. Other
+ *   instances keep their entries.
+ * - After an older miss, it removes the key on all instances.
+ * - Otherwise, it stores the value on this instance and removes the key on the others.
+ *
+ * If a helper function awaits something before it calls `get`, and leaves the `set` to its caller, the two calls cannot
+ * be matched. The `set` is then compared with all misses of that key in the last `fillTimeoutMs`. If the load took
+ * longer than that, its possibly stale value can be served until a concurrent load of the same key ends.
+ *
+ * If the cache follows PostgreSQL, `CACHE_MANAGER` does not return entries that depend on tables, and table writes do
+ * not invalidate the values that it stores. Use `CoherentCache.wrap` for data from the database.
+ *
+ * If another service owns the data, pass `versioned(value, version)` to `set`, and return it from the function that you
+ * give to `wrap`. `wrap` returns the versioned value too.
+ *
  * @example
  * ```ts
  * const imports = [

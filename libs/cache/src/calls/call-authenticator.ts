@@ -25,6 +25,12 @@ export interface IncomingCall {
 /**
  * Signs and verifies the HTTP calls between the service that owns the data and its subscribers. The package includes no
  * implementation, so provide the one that your services share.
+ *
+ * A malformed call receives 400, and an unauthenticated call receives 401. Both responses are problem details, and
+ * neither call changes anything.
+ *
+ * With `auth: 'none'`, a DELETE request to a subscriber must carry the _capability_, a random token that the subscriber
+ * gave to the owner when it registered.
  */
 export interface CallAuthenticator {
   /**
@@ -38,7 +44,9 @@ export interface CallAuthenticator {
    * Throws if an incoming call is not authentic. The caller then receives 401, with the error's `wwwAuthenticate`
    * property as the `WWW-Authenticate` header.
    *
-   * Omit this method if a guard of the host application already verifies every call on that listener.
+   * The method runs in a guard on the package's routes, and needs an application that was created with `rawBody: true`.
+   * Omit it if a guard of the host application already verifies every call on that listener, because a second check of
+   * the same nonce would reject the call.
    */
   verify?(call: IncomingCall): void;
 }

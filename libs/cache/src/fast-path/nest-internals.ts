@@ -20,7 +20,7 @@ const globalSteps = [
 
 /**
  * Names a private API that the route survey needs and this version of Nest lacks. Without this check, a guard that is
- * stored elsewhere would look like no guard, and the fast path would skip it. See docs/private-apis.md.
+ * stored elsewhere would look like no guard, and the fast path would skip it. See docs/internals/protocols.md.
  */
 export function missingNestInternal(
   application: ApplicationConfig,

@@ -27,6 +27,8 @@ export class ChangeRefusedError extends HttpException {
  *
  * Do not repeat the write. Other instances may serve the old value until this instance reaches a leader and sends the
  * invalidation.
+ *
+ * `result` contains the value that the write function returned.
  */
 export class ChangeUnacknowledgedError extends HttpException {
   override readonly name = 'ChangeUnacknowledgedError';

@@ -12,27 +12,41 @@ export interface InstanceOptions {
   /**
    * Whether this instance caches. With `false`, it sends invalidations but caches nothing. Use `false` for the first of
    * the two deployments that add the cache to a running application. The default is `true`.
+   *
+   * With `false`, writes also proceed while the leader confirms in a signed response that it runs without
+   * `acrossInstances`. They still fail if no leader is reachable.
    */
   readonly serve?: boolean;
   /**
    * What a write does when no leader responds within `waitMs`. With `'refuse'`, the default, the write fails. With
-   * `'proceed'`, it runs and resolves, and other instances may serve the old value until the entry expires.
+   * `'proceed'`, writes run and resolve immediately once there has been no leader for `waitMs`. Other instances may
+   * then serve the old value until the entry expires, or until the writer reaches a leader and notifies it.
    */
   readonly withoutLeader?: 'refuse' | 'proceed';
   /**
    * Whether a fast write may run concurrently with its call to the leader, provided that the leader responded to the
    * last heartbeat. With `false`, every write waits for the leader before it runs. The default is `true`.
+   *
+   * An instance may not have noticed that it lost the leader up to 0.6 s before a fast write. The write then runs and
+   * fails with 504. Set `false` if such writes should fail with 503 before they run. Instances then connect only to the
+   * leader.
    */
   readonly overlap?: boolean;
   /**
    * How long a write waits for the leader before it runs, and again afterwards. The range is 3,000 to 600,000, and the
    * default is 5,000.
+   *
+   * At shutdown, an instance's writes in flight also get this long to finish. Only then does the instance transfer
+   * leadership and run `@OnDeposed` hooks.
    */
   readonly waitMs?: number;
   /**
    * How long a write may still commit after the last heartbeat of its instance that the leader acknowledged. The leader
    * invalidates the keys of a crashed instance's writes again after this time. The value must be equal on all
    * instances. The range is 2,000 to 600,000, and the default is 10,000.
+   *
+   * Set it to one second more than the database's statement timeout. A later commit becomes visible only when the entry
+   * expires. A new leader empties all caches once more after this time.
    */
   readonly changeMs?: number;
 }

@@ -43,15 +43,34 @@ const interceptedRequests = new WeakSet<object>();
 
 /**
  * Serves GET and HEAD requests for {@link Cached} routes from the {@link CoherentCache}. It runs after the guards, and
- * does not affect other routes. Bind it to a handler, to a controller or globally. A cache that follows a database
- * binds it automatically.
+ * does not affect other routes. Bind it to a handler, to a controller or globally. It is safe to bind it more than
+ * once. A cache that follows a database binds it automatically.
  *
- * A hit repeats the body, the status and the headers that the handler produced. The interceptor adds `ETag`, `Age` and
- * `Cache-Status` (RFC 9211), and `Cache-Control: no-cache` unless the route sets its own value. It responds with 304 if
- * `If-None-Match` matches.
+ * A hit repeats the body, the status, the headers and the redirect that the handler and the interceptors after this one
+ * produced. Bodies such as `null`, `''`, dates and buffers are sent exactly as they would be without the cache. A hit
+ * is always the complete response, even if the request has a `Range` header.
  *
- * An exception from the handler is never cached. A response that is meant for one client, such as one with `Set-Cookie`
- * or `Cache-Control: private`, is not shared with other clients.
+ * The interceptor adds these headers:
+ *
+ * - `ETag`: the handler's own ETag, or else a strong one of the form `"epoch.sequence-digest"`. The digest covers the
+ *   content and the variant, so a release that renders the same data differently does not confirm a client's old copy.
+ * - `Age`: the seconds since the entry was loaded, only on responses from the cache.
+ * - `Cache-Control`: the value that the route or the handler sets, or else `no-cache`.
+ * - `Cache-Status` (RFC 9211): how the request was served.
+ * - `Cache-Groups` (RFC 9875): the entry's groups, only with the option `groupsHeader`.
+ *
+ * It responds with 304 if `If-None-Match` matches and the response would have been a 2xx. That header may be a list or
+ * `*`, and the comparison is weak.
+ *
+ * An exception from the handler is never cached. Neither is a response that has any of the following:
+ *
+ * - A `Set-Cookie` header.
+ * - `Cache-Control: no-store`, or `Cache-Control: private` on a route that is not private.
+ * - A `Vary` header that names a header that is missing from the route's `vary` option.
+ * - The status 206, 304 or 5xx, or a 4xx status other than 404 and 410.
+ *
+ * Such a response goes only to the request that produced it. Requests that were waiting for the same load each run the
+ * handler themselves.
  *
  * The `Cache-Control` header of a request is ignored, because a reload would return nothing newer than the entry. If
  * another service owns the data, a client can require a newer version with the `Min-Version` header.

@@ -34,6 +34,13 @@ export interface CachedOptions<R extends object = CachedRequest> extends Databas
    * Nest runs pipes after interceptors, so this function must validate and normalize the parameters itself, in the same
    * way as the handler does. If it returns `undefined`, the handler runs and nothing is cached. A query parameter
    * affects the entry only if the function puts it in the key. Routes that produce the same key share one entry.
+   *
+   * A route needs this option if its path begins with a parameter or has a wildcard, if it has several paths, or if its
+   * handler is inherited.
+   *
+   * A route without this option never shares an entry with `wrap` or `fetch`. A route with it does, so its handler must
+   * not call them with that same key. If the application serves several hosts, only the entries of the first host that
+   * sent a request are shared in this way.
    */
   readonly key?: (params: RouteParams, query: RouteQuery) => CacheKey | undefined;
   /** Creates the error to throw when the handler has returned {@link absent}. Default: Nest's `NotFoundException`. */
@@ -47,17 +54,26 @@ export interface CachedOptions<R extends object = CachedRequest> extends Databas
    * With `'private'`, each user has a separate entry, which counts against `privateCapacity` and is sent with
    * `Cache-Control: private`. It requires the `user` option. Invalidating the key removes the entries of all users.
    * Default: `'shared'`.
+   *
+   * The ETag of a private entry differs from that of every other user's entry. A private route cannot have
+   * `public: true` or `fastPath: true`.
    */
   readonly scope?: 'shared' | 'private';
   /**
    * Returns the ID of the user, for a route with `scope: 'private'`. It is called after the guards have run. If it
    * returns no ID, or one longer than 256 characters, the request bypasses the cache. You may declare the parameter
    * with your application's own request type.
+   *
+   * It must read a value that a guard has verified, never an unverified header. If user IDs can repeat between tenants,
+   * include the tenant in the ID.
    */
   readonly user?: (request: R) => string | readonly string[] | number | null | undefined;
   /**
    * The names of up to 8 request headers that the response depends on. Each combination of their values has its own
    * entry. The names are sent in the `Vary` header.
+   *
+   * A request bypasses the cache if one of these values is longer than 256 characters. A route that lists `cookie` also
+   * caches requests with cookies.
    */
   readonly vary?: readonly string[];
   /**
@@ -78,19 +94,26 @@ export interface CachedOptions<R extends object = CachedRequest> extends Databas
    */
   readonly ttlMs?: number;
   /**
-   * The time after which a cached absence expires. The module's `negative.ttlMs` is both the default and the upper
-   * limit.
+   * The time after which a cached absence expires, from 1 to 86,400,000. The module's `negative.ttlMs` is both the
+   * default and the upper limit.
    */
   readonly negativeTtlMs?: number;
   /**
-   * The time after expiry during which an entry is still served while it is reloaded in the background. It never
-   * applies to an invalidated entry, or while the cache has no valid lease. Default: 0.
+   * The time after expiry during which an entry is still served while it is reloaded in the background, from 0 to
+   * 86,400,000. It never applies to an invalidated entry, to a client that requires a newer version, or while the cache
+   * has no valid lease. Default: 0.
+   *
+   * The option is ignored if the handler sets headers or a status, because a load in the background has no response to
+   * set them on.
    */
   readonly staleWhileRevalidateMs?: number;
   /**
    * The time after expiry during which an entry is still served if reloading it fails with a 5xx status or a non-HTTP
-   * error, such as a timeout. It never applies to an invalidated entry, or while the cache has no valid lease. Default:
-   * 0.
+   * error, such as a timeout. It ranges from 0 to 86,400,000. It never applies to an invalidated entry, to a client
+   * that requires a newer version, or while the cache has no valid lease. Default: 0.
+   *
+   * While a followed database is unreachable, the route serves its last entry if the handler fails, and that entry may
+   * be stale.
    */
   readonly staleIfErrorMs?: number;
   /**
@@ -104,6 +127,17 @@ export interface CachedOptions<R extends object = CachedRequest> extends Databas
    *
    * On Express, the interceptor always serves them. If the cache follows a database, it sends the stored JSON unless
    * this option is `false`, or an outer interceptor, a replaced `res.json` or a JSON setting needs the value.
+   *
+   * The hook is `preHandler` by default, and `onRequest` with `true`. It serves only GET requests for fresh, shared
+   * entries, with the same headers and bytes as the interceptor. Earlier hooks and `onResponse` hooks still see every
+   * hit. It would skip `@Redirect`, `@Render`, custom serializers and later hooks such as `onSend`, so these are
+   * treated like another interceptor.
+   *
+   * A guard runs a second time if it rejects the request, so that exception filters produce the response. It also runs
+   * a second time if the entry was removed while the guard was running.
+   *
+   * Write `@RouteConfig` below `@Cached`. If it is above, it replaces the route configuration by which the hook
+   * recognizes a cached route.
    */
   readonly fastPath?: boolean;
 }
@@ -124,6 +158,10 @@ type CachedHandler = (...parameters: never[]) => unknown;
  *
  * If the application owns the data, the handler may return any value. If another service owns it, the handler must
  * return the result of {@link versioned} or {@link absent}, and any other result fails the request.
+ *
+ * The decorator has no effect on a service, a GraphQL resolver or a route for a method such as POST, and the cache logs
+ * a warning at startup if it finds one there. The application fails at startup with {@link UncacheableRouteError} if
+ * the route uses `@Sse`, or `@Res()` or `@Next()` without `passthrough`.
  *
  * @throws {@link CacheOptionsError} when the class is defined, if the options are invalid or contradict each other.
  *

@@ -22,6 +22,9 @@ export function parseMinimumVersion(field: string | readonly string[] | undefine
  * Formats a version as a token for read-your-writes consistency. Include the token in the response to a write. A client
  * that sends it back in the `Min-Version` header of a later read receives data of at least that version.
  *
+ * This also holds with `mode: 'background'`. If the cached entry or the load in flight is older, the subscriber loads
+ * the value again. A malformed header counts as newer than every version, and costs one load.
+ *
  * @example
  * ```ts
  * formatMinimumVersion({ epoch: 3, sequence: 41 }); // '3;41'

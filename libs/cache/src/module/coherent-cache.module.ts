@@ -30,6 +30,7 @@ type GivenOptions = CoherentCacheOptions | OwnDataCacheOptions;
 export interface CoherentCacheAsyncOptions extends Pick<ModuleMetadata, 'imports'> {
   readonly inject?: FactoryProvider['inject'];
   readonly useFactory: (...injected: never[]) => GivenOptions | Promise<GivenOptions>;
+  /** Whether the cache is available in all modules. Default: false. */
   readonly isGlobal?: boolean;
 }
 

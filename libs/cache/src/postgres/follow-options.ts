@@ -7,6 +7,16 @@ export interface FollowPostgresOptions extends TableSelection {
   /**
    * Whether to install the change log and the triggers, at startup and whenever one is missing. The database role must
    * own the tables. If it does not, run `installSql()` in a migration instead. The default is `false`.
+   *
+   * The role must also be allowed to create a schema, unless an administrator has run
+   * `CREATE SCHEMA quorumkit_cache AUTHORIZATION app`, where `app` is the role.
+   *
+   * Instances may start together. They add triggers to new tables, restore a trigger that was dropped or disabled, and
+   * upgrade an older installation, one table per transaction. They install nothing while `pg_restore` or `psql` is
+   * changing the schema.
+   *
+   * If a table is locked for more than 250 ms, the instance logs a warning, caches nothing that reads the table, and
+   * tries again every 10 s. Writers to that table can be delayed by those 250 ms.
    */
   readonly install?: boolean | undefined;
   /**

@@ -12,6 +12,37 @@ import type { TableSelection } from './sql/table-selection.js';
  * only on the request and on the tables that it reads. Other inputs need an explicit `ttlMs` on the route. Schema
  * changes are detected within one second.
  *
+ * **Polls.** The cache's connections are named `quorumkit_cache`. Once a second, a poll also checks the system
+ * catalogs. Requests wait for that check, which takes longer the more tables there are. While the database is
+ * unreachable, or once a poll has had no response for 5 s, every request runs its handler, up to `fillsInFlightMax` at
+ * a time. To identify the server that a load reads from, the cache runs one query on each new connection of the
+ * application.
+ *
+ * **Dependencies.** An entry depends on the declared tables, on those that the cache detects, and on all that earlier
+ * requests for its route have read. A request that writes is not cached, even if the handler does not await the write.
+ *
+ * **Writes.** A statement that changes no row invalidates nothing. In a transaction that has already written or locked
+ * other rows, it may still count as a write in three cases: the table has partitions or child tables, the connection
+ * changed the table in the last seconds, or the isolation level is above `READ COMMITTED`. If the change log is damaged
+ * or missing, the writer gets only a warning. A server error, such as a full disk or a corrupt index, is passed on to
+ * the writer.
+ *
+ * **Emptying.** Any change to a table's definition, a view, a function, a policy, a trigger, a privilege or a role
+ * empties the cache, as does `TRUNCATE`. Temporary tables and indexes on their own do not. An instance also empties its
+ * cache after a lost connection, a restart or failover of the server, a restore, or a pause during which the log was
+ * trimmed twice.
+ *
+ * **Trimming.** Running instances delete rows of the change log after 10 to 30 s. PostgreSQL cannot vacuum them while
+ * an older transaction stays open, so the table's file grows until that transaction ends.
+ *
+ * **Pausing.** The cache pauses a route whose hit rate is below one third. It tries again after 10 s, and doubles that
+ * time up to 5 minutes. It judges a route only after 5 s, and after 200 of its entries have been removed or could not
+ * be stored, so a cold start does not pause it.
+ *
+ * **Inputs other than tables.** Unless a route or a `wrap` collection sets its own `ttlMs`, the first hit on an entry
+ * that is 5 s old is compared with a new load. That is repeated whenever another 5 s and 10 hits have passed. A load
+ * whose SQL reads the clock is not cached. Guards may read the clock, because they run on every request.
+ *
  * @example
  * ```ts
  * CoherentCacheModule.forRoot({
@@ -37,6 +68,13 @@ export function followPostgres(
  * a migration. The SQL consists of several statements without parameters. Run it again after you add a table or a
  * partition, and after an upgrade of this package. With `tables: 'all'`, it skips the tables of other roles with a
  * warning.
+ *
+ * If the schema exists, run the SQL as the role that owns it. Neither the application's role nor other writers need any
+ * grant on the schema. On Supabase, set `ignoreTables: ['auth.*', 'storage.*']`, here and in `followPostgres`.
+ *
+ * The scripts of this function and of `uninstallSql` lock all their tables in one transaction, so set a short
+ * `lock_timeout` first. To print the SQL for another tool, run
+ * `node -p "require('@quorumkit/cache/postgres').installSql({ tables: 'all' })"`.
  *
  * @example
  * ```ts

@@ -208,6 +208,10 @@ export class CachePublisher implements OnApplicationShutdown {
    * A retry whose first attempt may have committed must also go through this method. The retry must report a sequence
    * that is not lower than that of the first commit.
    *
+   * If one of the errors below has `definite: false`, the write may have committed while subscribers still serve the
+   * old value. Do not report success to the client. If the write is idempotent, repeat it through this method, which
+   * also repeats the invalidation.
+   *
    * @param keys - One key, a list of keys, or a function that computes the list from the result of `fn`.
    * @param fn - Commits the write and makes it visible to readers. It returns its `result`, and the owner's `sequence`
    * after the write.

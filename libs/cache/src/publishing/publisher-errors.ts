@@ -1,6 +1,8 @@
 /**
  * Thrown when a {@link CachePublisher} is used before `open` or `openRecorded` has given it an epoch. If `mutate`
  * throws this error, nothing was committed.
+ *
+ * It is safe to retry such a write once the publisher is open.
  */
 export class PublisherNotOpenError extends Error {
   override readonly name = 'PublisherNotOpenError';
@@ -59,6 +61,8 @@ export class PublisherStoppedError extends Error {
 /**
  * Thrown when the sequence of a write is not a non-negative integer. The write may have been committed, and the
  * subscribers were not notified.
+ *
+ * Do not acknowledge the write, and repeat it only if it is idempotent.
  */
 export class UnusableSequenceError extends Error {
   override readonly name = 'UnusableSequenceError';

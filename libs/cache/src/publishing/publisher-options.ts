@@ -55,6 +55,8 @@ export interface CachePublisherOptions {
   /**
    * The number of connections to each subscriber. They carry only DELETE requests. The range is 1 to 256, and the
    * default is 8.
+   *
+   * A write and the request that it waits for therefore never share a pool.
    */
   readonly connectionsPerSubscriber?: number;
   /**
@@ -79,6 +81,20 @@ export interface CachePublisherOptions {
   /**
    * The registry for the publisher's metrics. The default is prom-client's default registry. `false` disables the
    * metrics.
+   *
+   * - `cache_publisher_ack_wait_seconds`: a histogram of the times that writes waited for acknowledgements.
+   * - `cache_publisher_ack_wait_seconds_max`: the longest wait since startup.
+   * - `cache_publisher_ack_wait_running_seconds_max`: the longest wait, excluding stalls of this process.
+   * - `cache_publisher_ack_wait_running_seconds_total`: the sum of all waits, excluding stalls of this process.
+   * - `cache_publisher_acknowledged_total`: invalidations that subscribers acknowledged.
+   * - `cache_publisher_retries_total`: invalidations that were sent again.
+   * - `cache_publisher_sessions_voided_total`: heartbeats from unknown or ended sessions.
+   * - `cache_publisher_renewals_refused_total`: lease renewals that were denied because of an outstanding invalidation.
+   * - `cache_publisher_subscribers`: current subscriber sessions.
+   * - `cache_publisher_mutations_waiting`: writes that are waiting for acknowledgements.
+   *
+   * A stall is a period in which the process was stopped, blocked or not given a processor. Excluding stalls, a wait
+   * takes at most `leaseMs + renewGuardMs`, plus 50 ms for timers.
    */
   readonly metrics?: Registry | false;
 }

@@ -18,7 +18,11 @@ export interface CacheMismatch {
   readonly path: string;
 }
 
-/** The options that apply in every mode of the cache. All durations are in milliseconds. */
+/**
+ * The options that apply in every mode of the cache. All durations are integers, in milliseconds.
+ *
+ * A _load_ is one run of a handler or a `wrap` function to fill an entry.
+ */
 export interface KeepingOptions {
   /**
    * The name of this cache in the `Cache-Status` header and in metrics. It has 1 to 64 letters, digits, `_`, `.` or
@@ -28,18 +32,26 @@ export interface KeepingOptions {
   /** The maximum number of shared entries, from 0 to 100,000. With 0, none are stored. Default: 1,000. */
   readonly capacity?: number;
   /**
-   * The maximum estimated memory of shared and private entries together, in bytes. A single value that is larger than
-   * this is not stored. Default: 64 MiB.
+   * The maximum estimated memory of shared and private entries together, in bytes, from 0 to 1 TiB. At the limit, the
+   * cache first evicts from whichever of the two kinds uses more memory. A single value that is larger than this is not
+   * stored. Default: 64 MiB.
    */
   readonly maxBytes?: number;
   /**
-   * Whether each value of the `Host` header has its own entries. Set it to false if no response depends on the host.
-   * Default: true.
+   * Whether each value of the `Host` and `X-Forwarded-Host` headers has its own entries. An invalidation removes the
+   * entries of all hosts. Set it to false if no response depends on the host. Default: true.
    */
   readonly perHost?: boolean;
   /**
    * The fraction of hits, from 0 to 1, that the cache loads again and compares with the cached value. Use it to find
    * writes that fail to invalidate a key. Default: 0.
+   *
+   * If the values differ although nothing was invalidated, the cache logs an error, removes the entry, counts the
+   * mismatch and calls `onMismatch`. The request still receives the cached response. A verified hit takes as long as a
+   * miss. A response that changes without a write, such as one that contains the current time, is reported too.
+   *
+   * During a write, and in the modes for several processes, an invalidation may still be in flight. The cache then
+   * reports the difference 3 s later, if the entry is still there.
    */
   readonly verify?: number;
   /**
@@ -54,7 +66,8 @@ export interface KeepingOptions {
    * Selects the shared entry to evict when the cache is full.
    *
    * - `'lru'` (the default) evicts the least recently used entry.
-   * - `'sieve'` uses the SIEVE algorithm, which evicts the oldest entry that has not been used recently.
+   * - `'sieve'` uses the SIEVE algorithm, which evicts the oldest entry that has not been used recently. A scan
+   *   of keys that are requested only once then does not evict popular entries.
    * - A function creates your own {@link Slots}. They must pass `describeSlots` from `@quorumkit/cache/testing`.
    */
   readonly eviction?: EvictionPolicyName | EvictionPolicy;
@@ -65,8 +78,10 @@ export interface KeepingOptions {
   readonly privateCapacity?: number;
   /**
    * The limits for absences, which are cached results that say that a resource does not exist. They do not count
-   * against the `capacity` for values. By default, the cache stores up to 64 absences for 5,000 ms each. A `capacity`
-   * of 0 turns them off.
+   * against the `capacity` for values.
+   *
+   * - `capacity` is the maximum number of absences, from 0 to 100,000. With 0, none are stored. Default: 64.
+   * - `ttlMs` is the time after which an absence expires, from 1 to 86,400,000. Default: 5,000.
    */
   readonly negative?: { readonly capacity?: number; readonly ttlMs?: number };
   /**
@@ -80,21 +95,26 @@ export interface KeepingOptions {
    */
   readonly maxTtlMs?: number;
   /**
-   * The size of the largest file or stream that is stored, in bytes, from 0 to 1 GiB. A larger body is streamed to the
-   * client and is not cached. Default: 1 MiB.
+   * The size of the largest `StreamableFile` or stream that is stored, in bytes, from 0 to 1 GiB. A larger body is
+   * streamed to the client and is not cached. A stream that is stored must end within `fillTimeoutMs`. Default: 1 MiB.
    */
   readonly streamBytesMax?: number;
   /**
-   * The maximum number of concurrent loads across all keys. A read that would exceed it fails with
+   * The maximum number of concurrent loads across all keys, from 1 to 100,000. A read that would exceed it fails with
    * {@link CacheOverloadedError}. Default: 1,024.
    */
   readonly fillsInFlightMax?: number;
   /**
-   * The timeout of a load. A load that takes longer is aborted, and the read fails with {@link FillTimeoutError}.
-   * Default: 5,000, or 60,000 if the cache follows a database.
+   * The timeout of a load, from 1 to 600,000. A load that takes longer is aborted, and the read fails with
+   * {@link FillTimeoutError}. Default: 5,000, or 60,000 if the cache follows a database.
    */
   readonly fillTimeoutMs?: number;
-  /** Whether responses list the entry's groups in the `Cache-Groups` header (RFC 9875). Default: false. */
+  /**
+   * Whether responses list the entry's groups in the `Cache-Groups` header (RFC 9875). Default: false.
+   *
+   * The header is not sent for an entry with more than 32 groups. A name that does not consist of 1 to 128 printable
+   * ASCII characters appears in a shortened form with a hash.
+   */
   readonly groupsHeader?: boolean;
   /** Whether to log the reason for each hit, miss and bypass at debug level. Default: false. */
   readonly logDecisions?: boolean;
@@ -102,7 +122,59 @@ export interface KeepingOptions {
    * Whether hits may be sent as stored JSON. See {@link CachedOptions.fastPath}. Default: true.
    */
   readonly fastPath?: boolean;
-  /** The registry for the cache's metrics, or `false` to turn them off. Default: prom-client's default registry. */
+  /**
+   * The registry for the cache's metrics, or `false` to turn them off. Default: prom-client's default registry.
+   *
+   * The label `cache` contains the name of the cache. These are the counters:
+   *
+   * - `cache_requests_total{result}`: requests. The result is `hit`, `negative_hit` (a cached absence), `stale_hit`,
+   *   `stale_on_error`, `miss`, `collapsed` (shared a load), `pass` (no lease), `bypass`, `refused` (over
+   *   `fillsInFlightMax`) or `error`.
+   * - `cache_invalidations_total{source,outcome}`: invalidations. The source is `delete`, `group`, `collection`,
+   *   `heartbeat` or `manual` (without a version). The outcome is `dropped` (an entry was removed), `raised` (only the
+   *   oldest acceptable version was raised) or `unchanged`.
+   * - `cache_flushes_total{reason}`: times that the cache was emptied. The reason is `start` (the first registration),
+   *   `epoch` (a new run of the owner), `session` (a lost session or database connection), `schema` (DDL) or `cleared`
+   *   (a call of `clear`).
+   * - `cache_evictions_total`: entries that were evicted to make room.
+   * - `cache_stale_fills_prevented_total`: loads that were not stored because they may predate an invalidation.
+   * - `cache_late_joins_prevented_total`: requests that did not share a load because it predated an invalidation.
+   * - `cache_overtaken_total`: loads that were invalidated while loading on every attempt.
+   * - `cache_below_minimum_total`: requests that required a newer version than the cached one.
+   * - `cache_session_voids_total`: sessions that the owning service no longer recognized.
+   * - `cache_heartbeats_failed_total`: registrations and heartbeats without a usable response.
+   * - `cache_verified_total`: hits that `verify` checked.
+   * - `cache_mismatches_total`: verified hits that differed from a new load.
+   * - `cache_owner_regressions_total`: loads that show that the owning service invalidated before it committed.
+   *
+   * These are the gauges:
+   *
+   * - `cache_entries`, `cache_private_entries` and `cache_negative_entries`: shared entries, entries of private routes,
+   *   and cached absences.
+   * - `cache_bytes`: the estimated memory of shared and private entries.
+   * - `cache_fills_in_flight`: loads in flight, including those that timed out and are still running.
+   * - `cache_floors`: invalidations that are remembered for individual keys.
+   * - `cache_lease_state{state}`: 1 for the current state of the lease, which is `in_force`, `expired`, `asked`
+   *   (registering) or `none`.
+   * - `cache_lease_remaining_seconds`: the time until the lease expires.
+   *
+   * A cache that follows PostgreSQL adds:
+   *
+   * - `cache_table_invalidations_total{route,table}`: entries that were removed by writes to a table. There is a series
+   *   for each table that the route depends on.
+   * - `cache_uncacheable_loads_total{route,reason}`: loads that were not cached because their tables cannot be
+   *   followed.
+   * - `cache_database_up`: 1 if the last poll succeeded.
+   * - `cache_database_polls_total`: successful polls.
+   * - `cache_tables_without_trigger`: watched tables whose trigger is missing or disabled.
+   *
+   * A cache with `acrossInstances()` adds:
+   *
+   * - `cache_instance_state{state}`: 1 for the current state of this instance, which is `serving`, `tells_only` (sends
+   *   invalidations but does not cache), `no_leader`, `leader_unreachable`, `awaiting_lease` or `stopped`.
+   * - `cache_changes_total{outcome}`: calls of `mutate`. The outcome is `acknowledged`, `refused` or `unacknowledged`.
+   * - `cache_instance_peers`: the number of instances that this one notifies directly.
+   */
   readonly metrics?: Registry | false;
 }
 
@@ -118,7 +190,7 @@ export interface OwnDataCacheOptions extends KeepingOptions {
   readonly instances?: AcrossInstances | undefined;
   /**
    * The result of `followPostgres()` from `@quorumkit/cache/postgres`. With it, every write to the database invalidates
-   * the cache automatically.
+   * the cache automatically. It cannot be combined with `instances` or `origin`.
    */
   readonly database?: DatabaseSource | undefined;
   readonly subscriberId?: undefined;
@@ -160,8 +232,9 @@ export interface CoherentCacheOptions extends KeepingOptions {
    */
   readonly floorsMax?: number;
   /**
-   * The time that is subtracted from each lease to allow for clock drift. It must be at least the drift rate multiplied
-   * by the lease duration, and less than the owner's `leaseMs`. Default: 50.
+   * The time that is subtracted from each lease to allow for clock drift, from 0 to 60,000. It must be at least the
+   * drift rate multiplied by the lease duration, and less than the owner's `leaseMs`. With the default lease, the
+   * default margin allows clock rates to differ by 2.5%. Default: 50.
    */
   readonly leaseMarginMs?: number;
   /**

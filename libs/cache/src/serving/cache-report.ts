@@ -78,10 +78,14 @@ export interface CacheStats {
  */
 export interface CacheExplanation {
   readonly key: CacheKey;
+  /** What is cached under the key. */
   readonly held: 'value' | 'absence' | 'nothing';
+  /** The version of the entry. */
   readonly version: Version | undefined;
   readonly scope: EntryScope | undefined;
+  /** The age of the entry, in milliseconds. */
   readonly ageMs: number | undefined;
+  /** The time until the entry expires, in milliseconds. */
   readonly freshForMs: number | undefined;
   /** The oldest version that may still be stored under the key. */
   readonly floor: Version;
@@ -107,9 +111,21 @@ export interface CacheExplanation {
   /**
    * The outcomes of earlier requests for the key, including those that bypassed the cache. The most recent outcome
    * comes first.
+   *
+   * The cache keeps these counts for the 256 most recently requested keys. Requests for all variants of a key are
+   * counted together, and a request without a key is not counted.
    */
   readonly pastRequests: readonly PastOutcome[];
-  /** Present when the cache follows a database. */
+  /**
+   * Present when the cache follows a database.
+   *
+   * - `route` is the route or the `wrap` collection that loads the key.
+   * - `tables` lists the tables that the entry depends on, or those of the key's last load if there is no entry. `*`
+   *   stands for all watched tables, and also replaces a list of more than 500. Partitions are listed under their
+   *   parent.
+   * - `invalidatedBy` counts the entries of the route that each table has invalidated.
+   * - `notCachedBecause` gives the reason if the last load was not cached.
+   */
   readonly database?: DatabaseExplanation;
 }
 

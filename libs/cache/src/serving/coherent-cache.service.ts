@@ -62,6 +62,9 @@ export class CoherentCache {
    * Inside `mutate`, or inside a transaction that has written to a followed database, this method only calls `load`.
    * The result may be uncommitted, so it is neither stored nor shared.
    *
+   * A value with private fields, or with its own accessors, functions or event emitters, cannot be copied. It is
+   * neither stored nor shared, and the cache logs one warning per collection.
+   *
    * @param name - The key, in the form `collection/name`.
    * @param load - Loads the value on a miss. If it throws, this method rejects with that error, which is never cached.
    * @param how - Options such as `keep: { ttlMs }` and `groups`.
@@ -95,6 +98,19 @@ export class CoherentCache {
    * {@link absent} instead, and this method returns the value inside, or `undefined` for an absence. In all other
    * respects, including the errors, this method behaves like {@link CoherentCache.fetch}.
    *
+   * If the cache follows PostgreSQL, the result reflects every transaction that committed before the call, and these
+   * rules apply:
+   *
+   * - The entry depends on the tables that `load` reads. It also depends on those that its HTTP request has read so
+   *   far, because `load` may use those rows, for example through an identity map. Pass `tables` to name such tables
+   *   yourself, or `tables: []` if the queries of `load` are all that it uses.
+   * - Outside an HTTP request, earlier reads are not known, so read all data inside `load` or declare its tables.
+   * - `load` may use a DataLoader. A batch runs its query for only one caller, so without `tables` the entry may depend
+   *   on all watched tables.
+   * - Inside a transaction that has written, this method only calls `load`. Outside HTTP requests, all callers bypass
+   *   the cache while any of them has such a transaction open.
+   * - Inside a transaction that has only read, the result may be newer than the transaction's snapshot.
+   *
    * @param key - The key, in the form `collection/name`.
    * @param load - Loads the value on a miss. Its signal is aborted after `fillTimeoutMs`.
    * @param how - Options such as `keep: { ttlMs }` and `groups`.
@@ -117,6 +133,9 @@ export class CoherentCache {
    *
    * If `change` throws, the keys are still invalidated, because part of the write may have happened. This method then
    * rejects with that error.
+   *
+   * A call counts as nested if it runs in the async context of another. The cache logs one warning if a key names a
+   * collection that no route caches and in which nothing has been cached, because the key is probably misspelled.
    *
    * @param keys - One key or a list of keys. A key may also be the result of {@link wholeCollection} or
    * {@link cacheGroup}.

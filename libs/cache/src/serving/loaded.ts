@@ -58,6 +58,12 @@ const unknownVersion: Version = Object.freeze({ epoch: -1, sequence: -1 });
  * An application that owns its data needs this function only to name groups that depend on the value. It may pass
  * `undefined` as the version.
  *
+ * Interceptors between the cache and the handler see only the value.
+ *
+ * The owner's invalidations for the keys of one write can arrive in any order. A result that is built from other
+ * entries therefore gets the oldest version of all entries that it read. An entry that is older than the last
+ * invalidation of the result's own key is loaded again.
+ *
  * @param value - The response body before serialization. The cache stores a copy.
  * @param version - The owner's version at the moment when the value was read.
  *

@@ -56,7 +56,15 @@ export type OutcomeReason = keyof typeof outcomeReasons;
 /** A summary of all requests for one key that had the same outcome for the same reason. */
 export interface PastOutcome {
   readonly outcome: 'hit' | 'miss' | 'bypass' | 'error';
-  /** A short identifier of the reason. */
+  /**
+   * A short identifier of the reason. Each outcome has its own reasons:
+   *
+   * - `hit`: `fresh`, `absent`, `stale`, `stale-on-error`.
+   * - `miss`: `not-held`, `outlived`, `below-minimum`, `joined`, `overtaken`, `changing`.
+   * - `bypass`: `write`, `database`, `uncacheable`, `paused`, `no-lease`, `method`, `authorization`, `cookie`,
+   *   `authenticated`, `for-one`, `user`.
+   * - `error`: `overloaded`, `failed`.
+   */
   readonly reason: OutcomeReason;
   /** The reason, as text for a person to read. */
   readonly because: string;

@@ -147,8 +147,7 @@ describe('failover', () => {
 });
 
 /**
- * Scenario 6 of consensus.md: the moment at which the leader dies determines whether the entry survives, and all
- * replicas agree on the outcome.
+ * The moment at which the leader dies determines whether the entry survives, and all replicas agree on the outcome.
  */
 describe('a leader that is killed', () => {
   /**

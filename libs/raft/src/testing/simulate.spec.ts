@@ -274,16 +274,18 @@ describe('a group and faults of the caller’s choice', () => {
 });
 
 describe('the examples in the manual', () => {
-  const page = readFileSync(new URL('../../../../docs/raft-guide.md', import.meta.url), 'utf8');
-  const section = page.slice(page.indexOf('## Simulate your state machine'));
-  const blocks = [...section.matchAll(/```js\n([\s\S]*?)```/g)].map(([, code = '']) =>
-    code.replace(/^import .*\n/gm, ''),
-  );
+  const page = readFileSync(new URL('../../../../docs/raft/README.md', import.meta.url), 'utf8');
 
-  /** Each example continues the previous one. */
-  function run(count: number): readonly string[] {
+  function example(name: string): string {
+    const code = new RegExp(`^\`\`\`js \\[${name}\\]\\n([^]*?)^\`\`\``, 'm').exec(page)?.[1];
+    if (code === undefined) throw new Error(`The manual has no example named ${name}.`);
+    return code.replace(/^import .*\n/gm, '');
+  }
+
+  /** Runs the examples as one program, and returns the lines that it prints. */
+  function run(...names: readonly string[]): readonly string[] {
     const lines: string[] = [];
-    const body = new Function('simulate', 'console', blocks.slice(0, count).join('\n')) as (
+    const body = new Function('simulate', 'console', names.map(example).join('\n')) as (
       run: typeof simulate,
       console: { log: (line: string) => void },
     ) => void;
@@ -291,16 +293,12 @@ describe('the examples in the manual', () => {
     return lines;
   }
 
-  it('include exactly two programs', () => {
-    expect(blocks).toHaveLength(2);
-  });
-
   it('run unchanged for the correct state machine', () => {
-    expect(run(1)).toEqual([expect.stringMatching(/^\d+ operations, \d+ elections, \d+ faults: all sold once$/)]);
+    expect(run('simulate')).toEqual([expect.stringMatching(/^\d+ operations, \d+ elections, \d+ faults: all sold once$/)]);
   });
 
   it('run unchanged: the faulty state machine, and the replay of its shrunk schedule', () => {
-    const [, ...lines] = run(2);
+    const [, ...lines] = run('simulate', 'replay');
 
     expect(lines).toHaveLength(2);
     expect(lines[0]).toMatch(/^State Machine Safety|^Same Result|^Error/);

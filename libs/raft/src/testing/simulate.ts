@@ -60,6 +60,8 @@ export interface SimulateOptions<C, R, Q, S> {
   /**
    * The kinds of faults that schedules may contain. Pass `[]` for no faults. By default, each schedule uses its own
    * random subset of the kinds.
+   *
+   * The names are those in {@link recipes}, for example `['kill', 'slowDisk']`.
    */
   readonly faults?: readonly Recipe[];
   /**
@@ -72,6 +74,8 @@ export interface SimulateOptions<C, R, Q, S> {
    * the same way, and is not shrunk again. If it passes, it runs a second time to check determinism.
    *
    * With a plan, the options `schedules`, `seed`, `faultsMs`, `replicas`, `faults` and `repeatEvery` have no effect.
+   *
+   * A different version of this package may produce a different run from the same plan.
    */
   readonly plan?: SchedulePlan;
 }

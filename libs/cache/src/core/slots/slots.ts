@@ -36,6 +36,8 @@ export interface Slots<K, V> {
  * Creates the {@link Slots} in which a cache stores its shared entries. Pass such a function as the `eviction` option
  * to use your own eviction policy.
  *
+ * To change only the choice of the evicted entry, extend `LruSlots` from `@quorumkit/cache/core` and override `set`.
+ *
  * @example
  * ```ts
  * const policy: EvictionPolicy = (capacity) => new LruSlots(capacity);

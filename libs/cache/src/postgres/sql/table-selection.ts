@@ -6,6 +6,8 @@ export interface TableSelection {
   /**
    * The tables to watch. Names are case-sensitive and written without quotes: `articles` for that table in every
    * schema, or `blog.articles`. `'all'` covers every table except those of extensions and of `@quorumkit/leader`.
+   *
+   * For a view, list its base tables.
    */
   readonly tables: 'all' | readonly string[];
   /**
