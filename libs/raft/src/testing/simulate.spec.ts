@@ -294,7 +294,9 @@ describe('the examples in the manual', () => {
   }
 
   it('run unchanged for the correct state machine', () => {
-    expect(run('simulate')).toEqual([expect.stringMatching(/^\d+ operations, \d+ elections, \d+ faults: all sold once$/)]);
+    expect(run('simulate')).toEqual([
+      expect.stringMatching(/^\d+ operations, \d+ elections, \d+ faults: all sold once$/),
+    ]);
   });
 
   it('run unchanged: the faulty state machine, and the replay of its shrunk schedule', () => {
