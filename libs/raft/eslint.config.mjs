@@ -4,18 +4,18 @@ import { layers } from '../../tools/workspace/eslint/layers.mjs';
 export default [
   ...workspace,
   layers(import.meta.dirname, [
-    // Which rule an input goes to.
+    // Dispatch of inputs.
     ['raft'],
     ['receive-message', 'tick-leader'],
-    // The rules.
+    // The rules of the algorithm.
     ['election', 'membership'],
     ['leadership'],
     ['replication', 'snapshot'],
     ['roles'],
-    // What a replica knows.
+    // The state of a replica.
     ['state'],
     ['log', 'outbox'],
-    // What goes in and comes out.
+    // Inputs, effects and data types.
     ['effect', 'input'],
     ['message', 'trace'],
     ['entry', 'options'],

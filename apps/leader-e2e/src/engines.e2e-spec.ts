@@ -45,7 +45,7 @@ for (const [name, isInstalled, start, engineOf] of kinds) {
       return { first, second, dispose: async () => void (await Promise.all([first.close(), second.close()])) };
     });
 
-    it('keeps acknowledged writes through a server crash, and the log reconnects', async () => {
+    it('a shared log keeps acknowledged writes through a server crash, and its client reconnects', async () => {
       const log = engineOf(server.url).open('crash');
       await log.open();
       await log.append(1, 'genesis', 'kept', Buffer.from('kept'));
@@ -58,7 +58,7 @@ for (const [name, isInstalled, start, engineOf] of kinds) {
       await log.close();
     });
 
-    it('serves the log in small responses to a reader on a slow link', async () => {
+    it('a shared log is served in small responses to a reader on a slow network link', async () => {
       const slots = 32;
       const log = engineOf(server.url).open('slow');
       await log.open();
@@ -78,7 +78,7 @@ for (const [name, isInstalled, start, engineOf] of kinds) {
       await line.dispose();
     });
 
-    it('rejects a state that is too large before anything is written', async () => {
+    it('a shared log rejects a snapshot whose state is too large, before anything is written', async () => {
       const log = (name === 'etcd' ? etcd : postgres)(server.url, { maxSnapshotBytes: 1024 * 1024 }).open('large');
       await log.open();
 
@@ -153,7 +153,7 @@ for (const [name, isInstalled, start, engineOf] of kinds) {
     ['fsync=off', /fsync is off/],
     ['full_page_writes=off', /full_page_writes is off/],
     ['default_transaction_read_only=on', /standby or read-only/],
-  ])('that may lose acknowledged writes is rejected, and the error names the setting: %s', async (setting, message) => {
+  ])('is rejected, with an error that names the setting, if it cannot store writes durably: %s', async (setting, message) => {
     await server.restart(['-c', setting]);
     const log = postgres(server.url).open('refused');
 
@@ -165,7 +165,7 @@ for (const [name, isInstalled, start, engineOf] of kinds) {
   });
 });
 
-describe('an address', () => {
+describe('a server address for the PostgreSQL or etcd engine', () => {
   it.each([undefined, '', 'db:5432', 'mysql://root@db/shop'])('%j is not a valid PostgreSQL address', (url) => {
     expect(() => postgres(url)).toThrow(/must have the form postgres:\/\//);
   });

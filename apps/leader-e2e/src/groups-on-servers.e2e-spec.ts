@@ -129,7 +129,7 @@ const kinds: readonly [string, boolean, () => Promise<TestServer>, (url: string)
 ];
 
 for (const [name, isInstalled, start, engineOf] of kinds) {
-  (isInstalled ? describe : describe.skip)(`three instances of an application on ${name}`, () => {
+  (isInstalled ? describe : describe.skip)(`a group of three application instances on ${name}`, () => {
     let server: TestServer;
     let instances: Instance[] = [];
     beforeAll(async () => {
@@ -175,7 +175,7 @@ for (const [name, isInstalled, start, engineOf] of kinds) {
       await expect((others[0] as Instance).log.propose(1)).rejects.toThrow(NotLeaderError);
     });
 
-    it('keeps one log, which every instance applies', async () => {
+    it('shares a single replicated log, which every instance applies', async () => {
       expect(await add(5, 'first')).toBe(5);
       expect(await add(5, 'first')).toBe(5);
       expect(await add(2, 'second')).toBe(7);
@@ -188,7 +188,7 @@ for (const [name, isInstalled, start, engineOf] of kinds) {
       expect(await log.read(() => counter.total, { consistency: 'linearizable' })).toBe(7);
     });
 
-    it('is led by an instance that is fit to lead, and has no leader if none is fit', async () => {
+    it('is led by an instance that passes its fitness check, and has no leader if no instance passes', async () => {
       const unfit = await leader();
       unfit.jobs.isFit = false;
       const successor = await until('another instance leads', async () => {

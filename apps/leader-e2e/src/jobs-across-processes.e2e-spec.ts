@@ -49,7 +49,7 @@ for (const [engine, isInstalled, startServer] of engines) {
       return Promise.all(setups.map((setup, offset) => fleet.start('abc'.charAt(offset), setup)));
     }
 
-    it('stay with their process through a stall, a pause, SIGTERM and a cancellation, but move after a kill', async () => {
+    it('stay on their process through an event loop stall, SIGSTOP, SIGTERM and cancel, but move after SIGKILL', async () => {
       const short = { leaseMs: 1000 };
       let all = await start(short, short, short);
       await (await fleet.leaderAmong(all)).call('jobs', 'run', 'heavy', { key: 'k' });
@@ -84,7 +84,7 @@ for (const [engine, isInstalled, startServer] of engines) {
       expect(fleet.events).toContainEqual(expect.stringContaining(`job "long" on ${owner.id} was interrupted`));
     });
 
-    it('move leadership to an instance that has their handlers, and are reported while no instance has all of them', async () => {
+    it('cause leadership to move to an instance with their handlers, and a warning if no instance has all handlers', async () => {
       const [api, , first] = (await start({ has: [] }, { has: [], lead: false }, { has: ['polling'] })) as [
         JobProcess,
         JobProcess,
@@ -107,7 +107,7 @@ for (const [engine, isInstalled, startServer] of engines) {
       expect(await poller.call<string[]>('unassigned')).not.toEqual([]);
     });
 
-    it('keep running while the secret is rotated', async () => {
+    it('keep running while the shared secret of the group is rotated', async () => {
       const [old, fresh] = ['the-secret-of-production', 'the-next-secret-of-production'];
       const before = { env: { LEADER_SECRET: old, LEADER_SECOND_SECRET: fresh } };
       const after = { env: { LEADER_SECRET: fresh, LEADER_SECOND_SECRET: old } };
@@ -121,7 +121,7 @@ for (const [engine, isInstalled, startServer] of engines) {
 
     if (startServer === undefined) return;
 
-    it('get each request once and in order from an API that cannot reach its worker, while both restart', async () => {
+    it('receive each schedule request once and in order from an API that cannot reach the worker, while both restart', async () => {
       const env = { LEADER_URL: `http://127.0.0.1:${await freePort()}` };
       const setups = { a: { has: [], lead: false, env }, b: { isWorker: true, env } };
       let [api, worker] = (await start(setups.a, setups.b)) as [JobProcess, JobProcess];
@@ -163,7 +163,7 @@ for (const [engine, isInstalled, startServer] of engines) {
       expect(new Set(ran).size).toBe(ran.length);
     });
 
-    it('finish on workers without HTTP, also on the last one to stop', async () => {
+    it('run to completion after SIGTERM on workers without HTTP, even on the last worker to stop', async () => {
       let all = await start({ isWorker: true }, { isWorker: true });
 
       for (const key of ['first', 'last']) {
@@ -183,7 +183,7 @@ for (const [engine, isInstalled, startServer] of engines) {
     });
 
     if (engine === 'PostgreSQL')
-      it('continue long before the lease expires when a worker without HTTP is killed', async () => {
+      it('resume on another process long before the lease expires when a worker without HTTP is killed', async () => {
         const worker: ProcessSetup = { isWorker: true, has: ['polling'], env: { LEADER_URL: '' } };
         const all = await start(worker, worker);
         const leader = await fleet.leaderAmong(all);
@@ -199,7 +199,7 @@ for (const [engine, isInstalled, startServer] of engines) {
         expect(performance.now() - killedAt).toBeLessThan((2 * jobsLeaseMs) / 3);
       });
 
-    it('are taken over from an instance that is still starting', async () => {
+    it('move to a ready instance when the leader is an instance that is still starting up', async () => {
       const [slow] = (await start({ startsSlowly: true })) as [JobProcess];
       await fleet.until(
         'the only instance leads',
@@ -213,7 +213,7 @@ for (const [engine, isInstalled, startServer] of engines) {
       await fleet.leaderAmong(without(ready, leader));
     });
 
-    it('are not taken over by another environment that shares the server', async () => {
+    it('are not taken over by another environment (staging) that uses the same server with a different secret', async () => {
       const all = await start({});
       const production = await fleet.leaderAmong(all);
       const staging = { LEADER_SECRET: 'the-secret-of-staging' };

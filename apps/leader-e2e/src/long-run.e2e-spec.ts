@@ -209,7 +209,7 @@ async function cancelCommits(server: TestServer, count: number): Promise<void> {
 }
 
 (hasPostgres ? describe : describe.skip)('processes on a PostgreSQL with a synchronous standby', () => {
-  it('continue when the standby takes over, and lose nothing', async () => {
+  it('keep working and lose no command when the standby is promoted', async () => {
     const { primary, standby } = await startPostgresPair();
     const hosts = [primary, standby].map(({ url }) => new URL(url).host).join(',');
     const url = `postgres://test@${hosts}/postgres?target_session_attrs=read-write`;

@@ -100,7 +100,7 @@ async function until(isTrue: () => boolean | Promise<boolean>): Promise<boolean>
 );
 
 it(
-  'a process that would duplicate another member on its port explains how to start it correctly',
+  'a second Node.js cluster worker that would duplicate a member reports how to start members correctly',
   async () => {
     const { printed } = await startCluster('');
 

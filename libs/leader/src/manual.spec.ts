@@ -153,7 +153,7 @@ async function leads(app: { get(token: symbol): unknown }): Promise<void> {
   }
 }
 
-describe('the counter of the manual', () => {
+describe('the counter example in the manual', () => {
   const secret = '0123456789abcdef';
   let folder: string;
   let url: string;
@@ -179,7 +179,7 @@ describe('the counter of the manual', () => {
     await rm(folder, { recursive: true });
   });
 
-  it('counts what the documented call sends', async () => {
+  it('increments its total when it receives the documented request', async () => {
     const post = { method: 'POST', headers: { 'content-type': 'application/json' }, body: '{"add":1}' };
 
     await fetch(`${url}/counter`, post);
@@ -188,7 +188,7 @@ describe('the counter of the manual', () => {
     expect(await (await fetch(`${url}/counter`)).json()).toEqual({ total: 2 });
   });
 
-  it('is found by a directory, and applies a repeated key only once', async () => {
+  it('is found by a LeaderDirectory, and applies a repeated idempotency key only once', async () => {
     const members = [{ id: 'a', url, priority: 1 }];
     const add = async (): Promise<unknown> => {
       // example: directory
@@ -247,7 +247,7 @@ describe('the counter of the manual', () => {
   });
 });
 
-it('jobs, hooks and health of the manual work in a testing module', async () => {
+it('the job, hook and health examples in the manual work in a testing module', async () => {
   const providers = [Counter];
   {
     const module = await Test.createTestingModule({

@@ -95,19 +95,19 @@ afterAll(async () => {
   await rm(folder, { recursive: true });
 });
 
-it("lists the feature module's job on the status page", async () => {
+it("the quick start application lists a feature module's job on the status page", async () => {
   const response = await fetch(`${url}/jobs/list`);
 
   expect(await response.json()).toMatchObject([{ name: 'report', schedule: '*/5 * * * * *', isOnLeader: true }]);
 });
 
-it("injects the election into a feature module's controller", async () => {
+it("the quick start application injects the Election into a feature module's controller", async () => {
   const response = await fetch(`${url}/reports/author`);
 
   expect(await response.json()).toEqual({ leader: 'a' });
 });
 
-(hasPostgres ? it : it.skip)('lists the job on PostgreSQL too [needs a POSIX shell]', async () => {
+(hasPostgres ? it : it.skip)('the quick start application also lists its job when it uses PostgreSQL [needs a POSIX shell]', async () => {
   const server = await startPostgres();
   Object.assign(process.env, { DATABASE_URL: server.url, LEADER_MEMBERS: '' });
   const onPostgres = await NestFactory.create(rootModuleOnPostgres(), { logger: false });

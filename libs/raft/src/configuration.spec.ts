@@ -12,7 +12,7 @@ const member = fc.record({
   context: fc.string({ unit: 'binary' }),
 });
 
-describe('an encoded configuration', () => {
+describe('an encoded membership configuration', () => {
   it('decodes to the same members, ordered by id, and is always printable ASCII', () => {
     fc.assert(
       fc.property(fc.uniqueArray(member, { selector: ({ id }) => id, maxLength: 4 }), (members) => {
@@ -27,10 +27,10 @@ describe('an encoded configuration', () => {
   it.each([
     ['nothing', ''],
     ['invalid JSON', '{"members":['],
-    ['another value', '[]'],
+    ['a JSON value of the wrong shape', '[]'],
     ['a member without a store id', '{"members":[{"id":"a","kind":"voter","priority":1,"context":""}]}'],
     ['an invalid kind', '{"members":[{"id":"a","kind":"witness","priority":1,"storeId":0,"context":""}]}'],
-  ])('%s is rejected', (_name, text) => {
+  ])('fails to decode if it contains %s', (_name, text) => {
     const bytes = Uint8Array.from(text, (character) => character.charCodeAt(0));
 
     expect(() => decodeConfiguration(bytes)).toThrow(/a membership entry must contain a configuration/);

@@ -22,7 +22,7 @@ function problemsOf(change: Partial<RaftOptionsInput>): readonly string[] {
 }
 
 describe('parseRaftOptions', () => {
-  it('fills in the defaults and freezes everything', () => {
+  it('fills in the defaults and deep-freezes the result', () => {
     const options = parseRaftOptions({ ...valid, heartbeatIntervalMs: undefined });
 
     expect(options).toMatchObject({
@@ -38,20 +38,20 @@ describe('parseRaftOptions', () => {
 
   it.each([
     ['a negative limit for the disk', { slowFsyncMs: -1 }, /slowFsyncMs must be an integer/],
-    ['a flag that is text', { driverHandsOver: 'yes' as never }, /driverHandsOver must be true or false/],
+    ['a string for a boolean option', { driverHandsOver: 'yes' as never }, /driverHandsOver must be true or false/],
     ['no voters', { voters: [] }, /at least this replica/],
     ['a group without this replica', { id: toReplicaId('z') }, /must include this replica/],
-    ['a replica that is joining and there already', { joining: true }, /a replica that is joining \(a\)/],
+    ['a joining replica that is already a voter', { joining: true }, /a replica that is joining \(a\)/],
     [
-      'a context of any length',
+      'a member context that is too long',
       { voters: [{ id: toReplicaId('a'), priority: 1, context: 'x'.repeat(1025) }] },
       /context of a/,
     ],
-    ['a voter twice', { voters: [...valid.voters, ...valid.voters] }, /unique, repeated: a, b/],
+    ['a duplicate voter', { voters: [...valid.voters, ...valid.voters] }, /unique, repeated: a, b/],
     ['a negative priority', { voters: [{ id: toReplicaId('a'), priority: -1 }] }, /priority of a/],
     ['a heartbeat as long as the timeout', { heartbeatIntervalMs: 500 }, /two heartbeats/],
-    ['a timeout without room for chance', { electionTimeoutMaxMs: 500 }, /1.2 ×/],
-    ['a fraction of entries', { maxBatchEntries: 1.5 }, /maxBatchEntries must be an integer/],
+    ['an election timeout range too narrow to randomize', { electionTimeoutMaxMs: 500 }, /1.2 ×/],
+    ['a fractional number of entries', { maxBatchEntries: 1.5 }, /maxBatchEntries must be an integer/],
     ['no seed', { seed: Number.NaN }, /seed must be an integer/],
   ])('rejects %s', (_name, change, problem) => {
     expect(problemsOf(change).join('; ')).toMatch(problem);

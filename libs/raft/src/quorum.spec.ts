@@ -9,7 +9,7 @@ describe('majorityOf', () => {
     [3, 2],
     [4, 3],
     [5, 3],
-  ])('of %i voters is %i', (voters, majority) => {
+  ])('returns the majority size: for %i voters, %i', (voters, majority) => {
     expect(majorityOf(voters)).toBe(majority);
   });
 });

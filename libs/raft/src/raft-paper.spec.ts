@@ -200,7 +200,7 @@ describe('Raft §5.2, leader election', () => {
     expect(a.status.role).toBe('candidate');
   });
 
-  it('a vote that an earlier incarnation of this replica received in an earlier term does not count', () => {
+  it('a vote that a replica received in an earlier term, before it restarted, does not count', () => {
     const before = new DrivenReplica({ term: 3 });
     before.tick();
     before.answer('b', 'preVote', true);
@@ -227,7 +227,7 @@ describe('Raft §5.2, leader election', () => {
     expect(a.vote('b', { term: 3, last: [0, 0] })).toBe(granted);
   });
 
-  it('a vote is durable before it is given', () => {
+  it('a vote is persisted before the response that grants it is sent', () => {
     const a = new DrivenReplica({ instantDisk: false });
 
     const isGranted = a.vote('b', { term: 1, last: [0, 0] });
@@ -366,7 +366,7 @@ describe('Raft §5.3, log replication', () => {
     expect(a.status.commitIndex).toBe(1);
   });
 
-  it('committing an entry commits everything before it, also of earlier leaders', () => {
+  it('committing an entry commits all earlier entries, including those of earlier leaders', () => {
     const a = new DrivenReplica({ log: [1, 2, 2] });
     a.becomeLeader();
 
@@ -375,7 +375,7 @@ describe('Raft §5.3, log replication', () => {
     expect(a.committed.map((entry) => entry.index)).toEqual([1, 2, 3, 4]);
   });
 
-  it('a follower learns from the leader what is committed, up to what it has', () => {
+  it("a follower advances its commit index to the leader's, but not beyond its own last entry", () => {
     const a = new DrivenReplica();
 
     a.append('b', { term: 1, prev: [0, 0], entries: [1, 1], commit: 5 });
@@ -391,7 +391,7 @@ describe('Raft §5.3, log replication', () => {
     expect(a.status).toMatchObject({ commitIndex: 1, lastLogIndex: 3 });
   });
 
-  it('a follower returns each committed entry once', () => {
+  it('a follower emits each committed entry for applying exactly once', () => {
     const a = new DrivenReplica();
 
     for (let copy = 0; copy < 3; copy += 1) a.append('b', { term: 1, prev: [0, 0], entries: [1, 1], commit: 2 });
@@ -401,11 +401,11 @@ describe('Raft §5.3, log replication', () => {
   });
 
   it.each([
-    ['before everything', [0, 0], undefined],
-    ['where the logs agree', [2, 2], undefined],
-    ['beyond the end', [4, 3], { index: 4, term: undefined }],
-    ['where the terms differ: hint is the first entry of that term', [3, 4], { index: 2, term: 2 }],
-  ] as const)('consistency check %s', (_name, prev, conflict) => {
+    ['passes at the start of the log', [0, 0], undefined],
+    ['passes where the logs agree', [2, 2], undefined],
+    ['fails beyond the end of the log', [4, 3], { index: 4, term: undefined }],
+    ['fails where the terms differ, and returns the first index of the conflicting term', [3, 4], { index: 2, term: 2 }],
+  ] as const)('the AppendEntries consistency check %s', (_name, prev, conflict) => {
     const a = new DrivenReplica({ log: [1, 2, 2] });
 
     const response = a.append('b', { term: 5, prev });
@@ -421,7 +421,7 @@ describe('Raft §5.3, log replication', () => {
     ['keeps its entries when the request has no new ones', [0, 0], [1], [1, 2, 3]],
     ['keeps later entries when an older request arrives late', [1, 1], [2], [1, 2, 3]],
     ['replaces everything', [0, 0], [4, 4], [4, 4]],
-  ] as const)('a follower with terms 1 2 3 %s', (_name, prev, entries, expected) => {
+  ] as const)('on AppendEntries, a follower whose log has entries of terms 1, 2 and 3 %s', (_name, prev, entries, expected) => {
     const a = new DrivenReplica({ log: [1, 2, 3] });
 
     const response = a.append('b', { term: 4, prev, entries });
@@ -455,7 +455,7 @@ describe('Raft §5.3, log replication', () => {
     expect(a.messages('appendResponse', 'b')).toMatchObject([{ matchIndex: 1 }]);
   });
 
-  it('an acknowledgement of entries that are durable already does not wait for later ones', () => {
+  it('a follower acknowledges entries that are already durable without waiting for later entries', () => {
     const a = new DrivenReplica({ log: [1, 1], instantDisk: false });
     const later = { index: toLogIndex(3), term: toTerm(1), kind: 'command', data: new Uint8Array(1) } as const;
     const request = {
@@ -472,7 +472,7 @@ describe('Raft §5.3, log replication', () => {
     expect(a.messages('appendResponse')).toMatchObject([{ requestId: 2, matchIndex: 2 }]);
   });
 
-  it('entries that were replaced before they were durable do not make their successors durable', () => {
+  it('a completed disk write of entries that were since overwritten does not mark their replacements as durable', () => {
     const a = new DrivenReplica({ term: 1, instantDisk: false });
     const entry = (index: number, term: number) =>
       ({ index: toLogIndex(index), term: toTerm(term), kind: 'command', data: new Uint8Array(1) }) as const;
@@ -539,7 +539,7 @@ describe('Raft §5.3, log replication', () => {
     ['d', [1, 1, 1, 4, 4, 5, 5, 6, 6, 6, 7, 7]],
     ['e', [1, 1, 1, 4, 4, 4, 4]],
     ['f', [1, 1, 1, 2, 2, 2, 3, 3, 3, 3, 3]],
-  ])('figure 7 (%s): the leader brings the follower with terms %j to its own log', (_name, log) => {
+  ])('figure 7 (%s): the leader makes a follower log with the terms %j match its own log', (_name, log) => {
     const leader = new DrivenReplica({ voters: ['a', 'b', 'c'], term: 7, log: [1, 1, 1, 4, 4, 5, 5, 6, 6, 6] });
     const follower = new DrivenReplica({ voters: ['b', 'a', 'c'], log, term: 7 });
     leader.becomeLeader();
@@ -572,7 +572,8 @@ describe('Raft §5.4, safety', () => {
   });
 
   it('§5.4.2, figure 8: an entry of an earlier term is not committed by counting replicas', () => {
-    // (c): a leads again, in term 4, and has brought its entry 2 of term 2 to a majority. (d) could still overwrite it.
+    // Figure 8(c): replica a leads again, in term 4, and has replicated its entry 2 of term 2 to a majority. As in
+    // 8(d), that entry could still be overwritten.
     const a = new DrivenReplica({ voters: ['a', 'b', 'c', 'd', 'e'], term: 3, log: [1, 2] });
     a.becomeLeader();
     const { requestId } = a.latest('appendRequest', 'b');
@@ -594,7 +595,7 @@ describe('Raft §5.4, safety', () => {
 
     expect(a.status.commitIndex).toBe(0);
 
-    // (e): once an entry of term 4 is on a majority, entry 2 is committed with it.
+    // Figure 8(e): once an entry of term 4 is on a majority, entry 2 is committed with it.
     for (const peer of ['b', 'c']) a.confirmAppend(peer);
 
     expect(a.status.commitIndex).toBe(3);
@@ -633,7 +634,7 @@ describe('Raft §5.5, lost and duplicated messages', () => {
     expect(a.latest('appendRequest', 'b')).toMatchObject({ prevLogIndex: 0, entries: [{ index: 1, kind: 'noop' }] });
   });
 
-  it('an append that only waits for a slow disk is not sent twice', () => {
+  it("an AppendEntries request that is only waiting for the follower's slow disk is not sent twice", () => {
     const a = new DrivenReplica({ raft: { retransmitAfterMs: 250 } });
     a.becomeLeader();
     const slow = a.latest('appendRequest', 'b');

@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { expect, it } from '@jest/globals';
 import { campaignCalled, campaigns } from './campaigns.js';
 import { specsOf } from './leader/run-specs.js';
@@ -6,8 +6,9 @@ import { describeMutants } from './testing/describe-mutants.js';
 
 describeMutants(campaigns);
 
-it('every spec file that a leader mutant names exists', () => {
-  const files = campaignCalled('leader').mutants.flatMap((mutant) => specsOf(mutant).files);
+it('every leader mutant names spec files that exist, and a test title that they contain', () => {
+  const specs = campaignCalled('leader').mutants.map(specsOf);
+  const textOf = (files: readonly string[]) => files.map((file) => readFileSync(file, 'utf8')).join();
 
-  expect(files.filter((file) => !existsSync(file))).toEqual([]);
+  expect(specs.filter(({ files, titles }) => !textOf(files).includes(titles))).toEqual([]);
 });

@@ -17,7 +17,7 @@ import { EtcdProxy } from './etcd-proxy.js';
 /** Longer than the test timeout, so a test fails if it waits for an unresponsive member. */
 const callMs = 60_000;
 
-(hasEtcd ? describe : describe.skip)('the members of an etcd cluster', () => {
+(hasEtcd ? describe : describe.skip)('the etcd engine, given the addresses of several etcd members,', () => {
   const disposals: (() => Promise<unknown>)[] = [];
   afterEach(async () => {
     for (const dispose of disposals.splice(0).reverse()) await dispose();
@@ -32,7 +32,7 @@ const callMs = 60_000;
   const append = (log: SharedLog, slot: number, after = `s${slot - 1}`, id = `s${slot}`): Promise<string> =>
     log.append(slot, slot === 1 ? 'genesis' : after, id, Buffer.from('record'));
 
-  it('are retried while they have no leader, and used once they have one', async () => {
+  it('retries while etcd has no leader, and succeeds once etcd has elected a leader', async () => {
     const members = await startEtcdCluster(3);
     disposals.push(() => Promise.all(members.map((member) => member.dispose())));
     const log = logOn(
@@ -56,7 +56,7 @@ const callMs = 60_000;
     expect(await append(log, 1)).toBe('appended');
   });
 
-  it('serve in place of a member that has lost its quorum', async () => {
+  it('fails over from an etcd member that has lost its quorum', async () => {
     const [partitioned, other] = (await startEtcdCluster(2)) as [TestServer, TestServer];
     // This healthy server plays the majority that the partitioned member cannot reach.
     const server = await startEtcd();
@@ -69,7 +69,7 @@ const callMs = 60_000;
     expect(await append(log, 1)).toBe('appended');
   });
 
-  it('serve in place of a learner, and of a host name that does not resolve', async () => {
+  it('fails over from an etcd learner, and from a host name that does not resolve', async () => {
     const server = await startEtcd();
     disposals.push(() => server.dispose());
     const learner = await startEtcdLearner(server);
@@ -85,7 +85,7 @@ const callMs = 60_000;
     await expect(logOn([nowhere]).open()).rejects.toThrow(/x\.example:2379 does not respond: getaddrinfo/);
   });
 
-  it('serve in place of a member that accepts connections but never responds', async () => {
+  it('fails over from an etcd member that accepts connections but never responds', async () => {
     const server = await startEtcd();
     const silent = await EtcdProxy.before(server);
     disposals.push(
@@ -100,7 +100,7 @@ const callMs = 60_000;
     expect((await log.read(0, 10)).map(({ id }) => id)).toEqual(['genesis', 's1']);
   });
 
-  it('notify a watcher that reconnects, even if the revisions that it missed were compacted', async () => {
+  it('notifies a watcher that reconnects, even if the revisions that the watcher missed were compacted', async () => {
     const server = await startEtcd();
     disposals.push(() => server.dispose());
     const [log, follower] = [logOn([server.url]), logOn([server.url])];
@@ -122,7 +122,7 @@ const callMs = 60_000;
     expect((await follower.read(1, 2)).map(({ id }) => id)).toEqual(['s1', 's2']);
   });
 
-  it('reject an append whose predecessor was lost when a backup was restored', async () => {
+  it('rejects an append whose preceding entry was lost when an etcd backup was restored', async () => {
     const server = await startEtcd();
     disposals.push(() => server.dispose());
     const [data, backup] = [join(server.folder, 'data'), join(server.folder, 'backup')];

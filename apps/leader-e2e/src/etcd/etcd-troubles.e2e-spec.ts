@@ -33,14 +33,14 @@ async function openErrorOf(url: string, options: EtcdOptions = {}): Promise<stri
   }
 }
 
-(hasEtcd ? describe : describe.skip)('a misconfigured etcd', () => {
+(hasEtcd ? describe : describe.skip)('the etcd engine with a misconfigured server or client', () => {
   let server: TestServer;
   beforeAll(async () => {
     server = await startEtcd();
   });
   afterAll(() => server?.dispose());
 
-  it('is reported if its JSON gateway is disabled', async () => {
+  it('reports that the JSON gateway of etcd is disabled', async () => {
     await server.restart(['--enable-grpc-gateway=false']);
 
     // Members with the same error share one sentence.
@@ -49,7 +49,7 @@ async function openErrorOf(url: string, options: EtcdOptions = {}): Promise<stri
     );
   });
 
-  it('is reached through a proxy only with the right path prefix', async () => {
+  it('reaches etcd through a proxy only if the address has the right path prefix', async () => {
     await server.restart();
     const proxy = await EtcdProxy.before(server, '/etcd');
 
@@ -61,7 +61,7 @@ async function openErrorOf(url: string, options: EtcdOptions = {}): Promise<stri
     await proxy.dispose();
   });
 
-  it('is named in the error if nothing listens at its address', async () => {
+  it('names the address in its error if nothing listens there', async () => {
     expect(await openErrorOf('etcd://127.0.0.1:1')).toMatch(/127\.0\.0\.1:1 does not respond: connect ECONNREFUSED/);
   });
 
@@ -77,11 +77,11 @@ async function openErrorOf(url: string, options: EtcdOptions = {}): Promise<stri
       secure = await new EtcdAdministrator(server).secure(authority);
     });
 
-    it('produces advice to use TLS if the address has the scheme http', async () => {
+    it('advises using TLS if the address has the scheme http', async () => {
       expect(await openErrorOf(server.url)).toMatch(/requires TLS: if so, use etcds:\/\//);
     });
 
-    it('needs a trusted certificate authority', async () => {
+    it('connects only if the certificate authority of the server is trusted', async () => {
       const { caFile } = authority;
 
       expect(await openErrorOf(secure)).toMatch(/authority that this process does not trust.*tls\.caFile/);
@@ -92,7 +92,7 @@ async function openErrorOf(url: string, options: EtcdOptions = {}): Promise<stri
       );
     });
 
-    it('may require a client certificate, which is read again after a renewal', async () => {
+    it('presents a client certificate if etcd requires one, and reloads the certificate after a renewal', async () => {
       const { caFile } = authority;
       await new EtcdAdministrator(server).secure(authority, { wantsCertificates: true });
 
@@ -106,7 +106,7 @@ async function openErrorOf(url: string, options: EtcdOptions = {}): Promise<stri
       await log.close();
     });
 
-    it('is reported if it serves only gRPC at the given address', async () => {
+    it('reports that etcd serves only gRPC at the given address', async () => {
       const { certFile, keyFile } = authority.sign('grpc');
       const [cert, key] = [readFileSync(certFile), readFileSync(keyFile)];
       const servers = [
@@ -133,14 +133,14 @@ async function openErrorOf(url: string, options: EtcdOptions = {}): Promise<stri
       expect(messages).toEqual(servers.map(() => expect.stringContaining('--listen-client-http-urls')));
     });
 
-    it('is not mistaken for an unresponsive server if it has TLS disabled', async () => {
+    it('reports that etcd has TLS disabled, instead of reporting an unresponsive server', async () => {
       await server.restart();
 
       expect(await openErrorOf(secure)).toMatch(/the TLS handshake failed.*use etcd:\/\//);
     });
 
     it.each(['end', 'resetAndDestroy'] as const)(
-      'is recognized as having TLS disabled if it closes the handshake with %s',
+      'reports that etcd has TLS disabled if the server closes the handshake with socket.%s()',
       async (close) => {
         const plain = createServer((socket) => socket.on('error', () => undefined).once('data', () => socket[close]()));
         await new Promise<void>((resolve) => plain.listen(0, '127.0.0.1', resolve));
@@ -152,7 +152,7 @@ async function openErrorOf(url: string, options: EtcdOptions = {}): Promise<stri
       },
     );
 
-    it('fails at startup if a file is missing', () => {
+    it('fails at startup if a configured TLS file is missing', () => {
       const credentials = { username: 'app', passwordFile: '/nowhere/password' };
 
       expect(() => etcd(secure, { tls: { caFile: '/nowhere/ca.pem' } }).open('jobs')).toThrow(
@@ -167,7 +167,7 @@ async function openErrorOf(url: string, options: EtcdOptions = {}): Promise<stri
     });
   });
 
-  it('explains what is wrong with the user', async () => {
+  it('explains missing credentials, a wrong password and a missing etcd role, without revealing the password', async () => {
     await server.restart();
     await new EtcdAdministrator(server).enable();
     const credentials = { username: 'app', password: 's3cret' };
@@ -183,7 +183,7 @@ async function openErrorOf(url: string, options: EtcdOptions = {}): Promise<stri
   });
 
   it.each([{ username: 'app', password: undefined }, { username: '', password: 'x' }, { username: 'app' }])(
-    'is not contacted with incomplete credentials: %j',
+    'rejects incomplete credentials without contacting etcd: %j',
     (half) => {
       expect(() => etcd('etcd://db', { credentials: half as { username: string; password: string } })).toThrow(
         /environment variable/,

@@ -80,7 +80,7 @@ class Nothing {
     await server.restart(['--auth-token', `jwt,${keys},ttl=${ttl}`]);
   }
 
-  it('continues when adding users invalidates its signed token', async () => {
+  it('keeps working when adding etcd users invalidates its signed auth token', async () => {
     await signTokens('1h');
     await administrator.enable();
     const log = logWith({ credentials });
@@ -94,7 +94,7 @@ class Nothing {
     expect((await log.read(1, 10)).length).toBe(2);
   });
 
-  it('continues when its signed token has expired', async () => {
+  it('keeps working when its signed auth token has expired', async () => {
     await signTokens('1s');
     await administrator.enable();
     const log = logWith({ credentials });
@@ -107,7 +107,7 @@ class Nothing {
     expect(await write()).toBe('appended');
   });
 
-  it('continues when a restarted member has lost its tokens', async () => {
+  it('keeps working when a restarted etcd member has lost its auth tokens', async () => {
     await administrator.enable();
     const log = logWith({ credentials });
     await log.open();
@@ -170,7 +170,7 @@ class Nothing {
     await open(authority.sign('nameless', '/O=shop'));
   });
 
-  it('continues after the password in its file has changed', async () => {
+  it('keeps working after the password in its password file has changed', async () => {
     await signTokens('1h');
     await administrator.enable();
     const passwordFile = join(server.folder, 'password');
@@ -195,7 +195,7 @@ class Nothing {
     expect(await write()).toBe('appended');
   });
 
-  it("starts even if only root may read a member's status", async () => {
+  it('starts even if only the etcd root user may read the status of an etcd member', async () => {
     await administrator.enable();
     const proxy = await EtcdProxy.before(server);
     disposals.push(() => proxy.dispose());
@@ -238,7 +238,7 @@ class Nothing {
     expect(warnings.filter((line) => /etcd/.test(line))).toEqual([expect.stringContaining('upgrade to 3.5.23')]);
   });
 
-  it('rejects a server with full storage even if it may not read the alarms', async () => {
+  it('rejects an etcd whose storage is full, even without permission to read the etcd alarms', async () => {
     await server.restart(['--quota-backend-bytes', String(4 * 1024 * 1024)]);
     const first = logWith({});
     await first.open();

@@ -11,7 +11,7 @@ import {
 } from '@quorumkit/leader/internal/testing';
 import { postgres } from '@quorumkit/leader/postgres';
 
-(hasPostgres ? describe : describe.skip)('a presence on PostgreSQL', () => {
+(hasPostgres ? describe : describe.skip)('a presence (the liveness signal that a leader holds on PostgreSQL)', () => {
   let server: TestServer;
   const logs: SharedLog[] = [];
   beforeAll(async () => {
@@ -51,7 +51,7 @@ import { postgres } from '@quorumkit/leader/postgres';
     return rows[0]?.pid ?? NaN;
   }
 
-  it('is held until its log is closed, and a poll reports new slots first', async () => {
+  it('is held until the leader closes its log, and polling reports new log entries before the presence state', async () => {
     const [leader, follower] = [await open('closed'), await open('closed')];
     const { presence } = await hold(leader);
     expect(await follower.pollPresence?.(presence, 1)).toBe('held');
@@ -66,7 +66,7 @@ import { postgres } from '@quorumkit/leader/postgres';
     ['its session is terminated', 'ended', async () => process.kill(await holderPid(), 'SIGTERM')],
     ['the server recovers from a crashed backend', 'unknown', async () => process.kill(await holderPid(), 'SIGKILL')],
     ['the server restarts', 'unknown', () => server.restart()],
-  ])('is given up by its holder when %s, and is then %s to others', async (_when, expected, fault) => {
+  ])('is seen as lost by its holder when %s, and other members then poll it as "%s"', async (_when, expected, fault) => {
     const [leader, follower] = [await open('faults'), await open('faults')];
     const { presence, noticed } = await hold(leader);
 

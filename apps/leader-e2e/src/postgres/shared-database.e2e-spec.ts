@@ -24,7 +24,7 @@ async function until(condition: () => boolean | Promise<boolean>): Promise<void>
   }
 }
 
-(hasPostgres ? describe : describe.skip)('a group in a database that others use too', () => {
+(hasPostgres ? describe : describe.skip)('a group in a PostgreSQL database that other applications also use', () => {
   let server: TestServer;
   let admin: Client;
   const logs: SharedLog[] = [];
@@ -88,7 +88,7 @@ async function until(condition: () => boolean | Promise<boolean>): Promise<void>
     it.each([
       ['test', 'quorumkit'],
       ['app', 'public'],
-    ])('as the role %s uses the schema %s, and default privileges give others no access', async (role, schema) => {
+    ])('as the role "%s", creates its tables in the schema "%s", inaccessible to others despite default privileges', async (role, schema) => {
       await admin.query(`ALTER DEFAULT PRIVILEGES FOR ROLE ${role} GRANT ALL ON TABLES TO anon;
         ALTER DEFAULT PRIVILEGES FOR ROLE ${role} GRANT ALL ON SCHEMAS TO anon;
         ALTER DEFAULT PRIVILEGES FOR ROLE ${role} IN SCHEMA public GRANT ALL ON TABLES TO PUBLIC`);
@@ -102,7 +102,7 @@ async function until(condition: () => boolean | Promise<boolean>): Promise<void>
       ).toEqual([false, false, false]);
     });
 
-    it('gets one log when instances start together', async () => {
+    it('creates a single log when several instances start concurrently', async () => {
       // An instance that waits more than a second for the others fails, and tries again as members do.
       const together = [1, 2, 3, 4].map(() => engineOf().open('jobs'));
       logs.push(...together);
@@ -114,7 +114,7 @@ async function until(condition: () => boolean | Promise<boolean>): Promise<void>
       expect(await column('SELECT name FROM quorumkit.quorumkit_log')).toEqual(['jobs']);
     });
 
-    it('does not start in public while it may already exist in tables that the role cannot read', async () => {
+    it('does not fall back to the schema public if the group may exist in tables that the role cannot read', async () => {
       await opened();
 
       await expect(opened('jobs', engineOf({}, 'app'))).rejects.toThrow(
@@ -125,7 +125,7 @@ async function until(condition: () => boolean | Promise<boolean>): Promise<void>
   });
 
   describe('alongside the previous release, which uses the schema public', () => {
-    it('finds its log there, and adds side logs and other groups to the same tables', async () => {
+    it('finds its existing log in public, and adds auxiliary logs and other groups to the same tables', async () => {
       await startAsPreviousRelease();
 
       const log = await opened();
@@ -149,13 +149,13 @@ async function until(condition: () => boolean | Promise<boolean>): Promise<void>
       expect((await opened('jobs', engine)).advice).toEqual([]);
     });
 
-    it('keeps that release from creating the tables of a second group', async () => {
+    it('prevents the previous release from creating a second set of tables in public', async () => {
       await opened();
 
       await expect(admin.query('CREATE TABLE public.quorumkit_log ()')).rejects.toThrow(/already exists/);
     });
 
-    it('reports a second log of its name, and starts no further instance', async () => {
+    it('warns when a second log with the same group name appears, and rejects instances that start afterwards', async () => {
       const running = await opened();
 
       await startAsPreviousRelease();
@@ -164,7 +164,7 @@ async function until(condition: () => boolean | Promise<boolean>): Promise<void>
       await expect(opened()).rejects.toThrow(SharedLogRefusedError);
     });
 
-    it('keeps its side logs in its own schema when another group uses public', async () => {
+    it('keeps its auxiliary logs in its own schema when another group uses public', async () => {
       await opened();
       await opened('other', engineOf({ schema: 'public' }));
 
@@ -188,7 +188,7 @@ async function until(condition: () => boolean | Promise<boolean>): Promise<void>
     it.each([
       ['one table', 'DROP TABLE quorumkit.quorumkit_snapshots'],
       ['its schema', 'DROP SCHEMA quorumkit CASCADE'],
-    ])('starts again without %s only after the operator has confirmed the loss', async (_what, drop) => {
+    ])('starts again after %s was dropped only once the operator has confirmed the data loss', async (_what, drop) => {
       await appendFirst(await opened());
       await admin.query(drop);
 
@@ -199,7 +199,7 @@ async function until(condition: () => boolean | Promise<boolean>): Promise<void>
       expect(await (await opened()).read(1, 1)).toEqual([]);
     });
 
-    it('does not start again in its own schema after an upgrade', async () => {
+    it("reports data loss instead of starting empty in the new schema if the previous release's tables are gone", async () => {
       await startAsPreviousRelease();
       await opened();
       await dropTables('public');
@@ -207,7 +207,7 @@ async function until(condition: () => boolean | Promise<boolean>): Promise<void>
       await expect(opened()).rejects.toThrow(/DATA LOSS.*"public"/);
     });
 
-    it('does not create them again for a side log, even if no trace is left', async () => {
+    it('reports data loss instead of recreating the tables for an auxiliary log, even if all schemas were dropped', async () => {
       const engine = engineOf();
       await opened('jobs', engine);
       await admin.query('DROP SCHEMA quorumkit, public CASCADE');
@@ -216,7 +216,7 @@ async function until(condition: () => boolean | Promise<boolean>): Promise<void>
     });
   });
 
-  it('keeps running when a read replica is added, warns and sets a metric; only a new group is rejected', async () => {
+  it('keeps running but warns and sets a metric when an asynchronous standby is added; a new group is rejected', async () => {
     const running = await opened('orders');
     await opened('jobs');
     expect(await running.inspect?.()).toEqual({ risksLoss: false, warnings: [] });

@@ -28,7 +28,7 @@ async function promote(standby: TestServer): Promise<void> {
   await admin.end();
 }
 
-(hasPostgres ? describe : describe.skip)('PostgreSQL with a synchronous standby', () => {
+(hasPostgres ? describe : describe.skip)('a log on PostgreSQL with a synchronous standby', () => {
   let primary: TestServer;
   let standby: TestServer;
   let log: SharedLog;
@@ -82,7 +82,7 @@ async function promote(standby: TestServer): Promise<void> {
     return outcome;
   }
 
-  it('does not treat a cancelled wait as an acknowledgement, and hides slots that may be lost from readers', async () => {
+  it('treats an append as unconfirmed if its wait for the standby is cancelled, and hides the entry from readers', async () => {
     expect(await repeated(() => append(1))).toBe('appended');
     expect(await repeated(() => idsOf(1))).toEqual(['s1']);
     await standby.crash();
@@ -109,7 +109,7 @@ async function promote(standby: TestServer): Promise<void> {
     expect(await repeated(() => idsOf(2))).toEqual(['s2', 's3']);
   });
 
-  it('keeps every slot that was acknowledged or read when the standby is promoted', async () => {
+  it('keeps every entry that was acknowledged or read when the standby is promoted', async () => {
     await standby.crash();
     expect(await appendAndCancel(4, 'lost')).toBe('unknown');
     // After a crash, the unreplicated row looks like any other.
@@ -126,8 +126,8 @@ async function promote(standby: TestServer): Promise<void> {
   });
 });
 
-(hasPostgres ? describe : describe.skip)('a PostgreSQL standby', () => {
-  it('is rejected while it follows a primary, and retried if it may be about to take over', async () => {
+(hasPostgres ? describe : describe.skip)('opening a log on a PostgreSQL standby', () => {
+  it('fails permanently while the standby follows a primary, but is retryable while it may be about to be promoted', async () => {
     const { primary, standby } = await startPostgresPair();
     const log = postgres(standby.url).open('early');
     const tryOpen = (): Promise<unknown> =>

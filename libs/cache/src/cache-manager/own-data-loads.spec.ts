@@ -60,7 +60,7 @@ async function shop(caches: typeof inOneProcess) {
   return {
     ...{ time, reader, writer, manager, row },
     write: (name = key) => request(() => writer.mutate(name, () => (row.price += 2))),
-    /** Every hit starts a refresh, or joins one. */
+    /** The refresh threshold exceeds the TTL, so every hit starts a background refresh or joins one. */
     wrap: (until?: Promise<void>) => request(() => manager.wrap(key, () => load(until), 60_000, 120_000)),
     getOrLoad: (until?: Promise<void>) =>
       request(async () => (await manager.get(key)) ?? manager.set(key, await load(until))),

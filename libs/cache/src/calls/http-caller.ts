@@ -25,7 +25,6 @@ export interface HttpCaller {
   close(): Promise<void>;
 }
 
-/** The response body exceeded the size limit. */
 export class AnswerTooLargeError extends Error {
   override readonly name = 'AnswerTooLargeError';
   readonly code = 'answer_too_large';

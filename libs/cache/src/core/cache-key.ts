@@ -15,7 +15,7 @@ export type CacheKey = `${string}/${string}`;
 
 /**
  * The maximum length of a key, in UTF-16 code units. Longer keys are rejected where they enter the cache, which also
- * bounds the memory of a floor.
+ * bounds the memory that `Floors` needs per key.
  */
 export const cacheKeyLengthMax = 512;
 

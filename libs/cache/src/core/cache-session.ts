@@ -14,7 +14,8 @@ export interface PendingInvalidation {
 }
 
 /**
- * Removes all entries and absences. Loads in flight can no longer be joined or store their results. Floors are kept.
+ * Removes all entries and absences, and prevents loads in flight from being joined or stored. The minimum versions that
+ * invalidations have set (`floors`) remain.
  */
 export function flush<V>(cache: CoherentCacheState<V>): void {
   removeAll(cache);

@@ -4,7 +4,6 @@ import { floorOf, type Floors } from './floors.js';
 import { leaseInForce, type Lease } from './lease.js';
 import { compareVersions, newerOf, type CompareVersions, type Version } from './version.js';
 
-/** The facts that the rules need when a load completes. */
 export interface FillFacts {
   readonly ticket: FillTicket;
   readonly version: Version;
@@ -19,7 +18,6 @@ export interface FillFacts {
   readonly placeholderUnderKey: boolean;
 }
 
-/** Either `stored`, or the reason why a loaded value was not stored. */
 export type StoreVerdict = 'stored' | StoreRejection | 'no-room';
 
 export type StoreRejection = 'private' | 'void' | 'session' | 'epoch' | 'floor' | 'older-than-held';
@@ -29,7 +27,7 @@ export type StoreRejection = 'private' | 'void' | 'session' | 'epoch' | 'floor' 
  * one at a time, and show a history in which the cache then serves a stale value.
  */
 export interface CoherenceRules {
-  /** The ordering of versions that the other rules and the floors use. */
+  /** The ordering of versions that the other rules and `Floors` use. */
   compare(a: Version, b: Version): number;
   mayServe(lease: Lease, now: number): boolean;
   /** Whether an expired entry may be served while it is reloaded, or after reloading it has failed. */
@@ -59,7 +57,7 @@ export interface CoherenceRules {
    * Whether a load counts as started when its request arrived. A guard or a middleware may already have read the data.
    */
   countsFromArrival(): boolean;
-  /** Whether a load that `forget` did not void is checked for invalidated groups when it completes. */
+  /** Whether a load that was in flight during `forget` is checked for invalidated groups when it completes. */
   judgesByGroups(): boolean;
   /** Whether a caller retries if it joined a load after one of the load's groups had been invalidated. */
   lateJoinerAsksAgain(): boolean;
@@ -167,8 +165,8 @@ export function coherenceRulesOver(compare: CompareVersions): CoherenceRules {
 
     flushVoidsLoads: () => true,
 
-    // The lost invalidations have left no floors either, and a value may come from a source other than a load of this
-    // session.
+    // Lost invalidations have not raised the minimum versions of their keys either, and a value may come from a source
+    // other than a load of this session.
     firstLeaseRaisesFloor: () => true,
 
     isOfThisSession: (own, requestSession) => own === requestSession,

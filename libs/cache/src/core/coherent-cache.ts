@@ -73,7 +73,7 @@ export function serveHeld<V>(
 
 /** When a request arrived, and the groups that are known before its load has run. */
 export interface Arrival {
-  /** A tick of `RecentChanges`. */
+  /** The arrival time, on the logical clock of `RecentChanges`. */
   readonly since: number;
   readonly groups: () => readonly CacheKey[];
 }
@@ -121,7 +121,7 @@ export function serve<V>(
 
 /**
  * Returns the key's load in flight. If one of the request's groups was invalidated after that load started, this
- * function voids the load and returns undefined.
+ * function prevents the load from being joined or stored, and returns undefined.
  */
 function joinableFlight<V>(cache: CoherentCacheState<V>, key: CacheKey, arrival?: Arrival): FillTicket | undefined {
   const flight = cache.flights.get(key);
@@ -215,7 +215,7 @@ export interface InvalidateOutcome {
    * The effect of the invalidation:
    *
    * - `dropped`: an older entry was removed.
-   * - `raised`: the floor was raised, but no older entry was cached.
+   * - `raised`: the key's minimum version was raised, but no older entry was cached.
    * - `unchanged`: the invalidation was late or a duplicate, and had no effect.
    */
   readonly applied: 'dropped' | 'raised' | 'unchanged';
@@ -281,8 +281,8 @@ interface LoadFacts {
   readonly version: Version;
   readonly groups?: readonly CacheKey[] | undefined;
   /**
-   * The tick at which each group's data was read, where that is known. Other groups count as read at the ticket's
-   * `since`.
+   * When each group's data was read, on the logical clock of `RecentChanges`. Groups that are not listed count as read
+   * at the ticket's `since`.
    */
   readonly groupsReadAt?: ReadonlyMap<CacheKey, number> | undefined;
   readonly keep?: RetentionOptions | undefined;
@@ -302,7 +302,7 @@ export type FillDecision<V> = {
   readonly regressed: boolean;
 } & (
   | {
-      /** Serve the entry to every caller that waits for the ticket. */
+      /** Serve the entry to every caller that waits for this load. */
       readonly kind: 'answer';
       readonly entry: Entry<V>;
       readonly verdict: StoreVerdict;

@@ -25,7 +25,7 @@ export interface FillTicket {
   readonly startedAt: number;
   /** 1 for the first load, one more for each repetition. */
   readonly attempt: number;
-  /** The key's floor when the load started. An owner that returns an older version has violated the protocol. */
+  /** The key's minimum version when the load started. An owner that returns an older one has violated the protocol. */
   readonly floorAtStart: Version;
   /**
    * False for a private load, such as one without a lease. It serves only callers that arrived before it started, and

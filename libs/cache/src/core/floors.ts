@@ -16,7 +16,7 @@ export interface Floors {
   global: Version;
 }
 
-/** Computes the new global floor when the floor of a key is evicted. */
+/** Computes the new minimum version of all keys when the minimum version of one key is evicted. */
 export type MergeFloor = (global: Version, forgotten: Version) => Version;
 
 export function emptyFloors(max: number, compare: CompareVersions = compareVersions): Floors {

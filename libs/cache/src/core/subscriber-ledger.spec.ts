@@ -54,7 +54,6 @@ describe('subscriber ledger', () => {
     const grant = ledger.sessions.get(session)?.grant ?? 0;
     return heartbeat(ledger, { subscriberId: 'a', session, epoch, grant, acknowledged }, now);
   };
-  /** Registers, and gets the first lease. */
   const join = (who: SubscriberFacts) => {
     const decision = subscribe(ledger, who, now);
     if (decision.kind !== 'granted') return decision;

@@ -32,7 +32,7 @@ export class ExpressFastPath implements OnModuleInit {
     if (runtime.database === undefined || !runtime.config.fastPath || !this.hasStockAdapter()) return;
     const all = this.survey.cachedRoutes();
     const routes = new Set<object>(all.map(({ options }) => options));
-    // Two controllers can inherit one handler, and have different interceptors.
+    // Controllers that inherit one handler share its options object, but may have different interceptors.
     for (const route of all) if (this.needsValue(route)) routes.delete(route.options);
     const globalCount = this.application.getGlobalInterceptors().length;
     runtime.acceptsJson = (route, response) =>

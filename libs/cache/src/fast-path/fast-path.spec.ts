@@ -284,7 +284,7 @@ describe('the fast path', () => {
     cache.invalidate('products/tux', { epoch: 1, sequence: 5 });
     await get('/products/tux');
 
-    // Version 4 is below the floor, so the handler runs four times, and its response is not cached.
+    // Version 4 is older than the invalidation, so the handler runs four times, and its response is not cached.
     expect(served.byHandler).toBe(5);
     expect(cache.stats()).toMatchObject({ overtaken: 1, keys: [] });
   });

@@ -38,7 +38,6 @@ interface GuardedRequest {
   user?: string;
 }
 
-/** What the guards saw, in order. */
 const seen: string[] = [];
 const pace: { reached: Gate<void>; gate: Gate<void> } = { reached: createGate(), gate: createGate() };
 

@@ -28,7 +28,6 @@ import { createGate, type Gate } from '../testing/gate.js';
 import { ManualScheduler, settled } from '../testing/manual-scheduler.js';
 import { createRawFastPath } from './raw-fast-path.js';
 
-/** A fake owner whose responses the tests control. */
 const owner = {
   reads: 0,
   sequence: 1,

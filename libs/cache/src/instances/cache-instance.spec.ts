@@ -178,7 +178,7 @@ describe('an entry whose load reads another entry', () => {
   ])('is not rebuilt from a stale part after %s', async (_, earlierWrites, between) => {
     let price = 10;
     let offer = async (): Promise<number> => price;
-    // A request arrives before each response of the leader.
+    // Read `offers/today` before each response from the leader is delivered.
     const link: Link = { calls: [], alter: (response) => offer().then(() => response) };
     const { leader, follower } = await twoInstances({}, link);
     offer = () => follower.cache.wrap('offers/today', () => follower.cache.wrap('prices/tux', () => price));

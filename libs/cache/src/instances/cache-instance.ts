@@ -138,8 +138,8 @@ export class CacheInstance implements OtherInstances {
     await Promise.all([this.holder.leave(), this.sendPendingWithin(this.config.waitMs)]);
     while (this.changes.open.some(({ id }) => awaited.has(id)) && scheduler.now() < deadline)
       await this.leader.pause(retryPauseMs);
-    // Report the notes that have ended. Otherwise the leader would treat this instance's silence as a crash, and
-    // invalidate the keys of all its notes.
+    // Report the writes that have ended. Otherwise the leader would treat this instance's silence as a crash, and
+    // invalidate the keys of all writes that this instance has registered.
     const updates = this.overlaps.updates(this.changes.open);
     if (updates.ended?.length)
       await this.leader.send({ kind: 'heartbeat', holder: undefined, ...updates }, heartbeatMs);

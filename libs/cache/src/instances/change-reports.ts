@@ -33,9 +33,9 @@ export class ChangeReports {
   }
 
   /**
-   * Sends the note of a write that is already running, without retrying. Resolves with true if the leader recorded the
-   * note. If `ms` is given, true also means that every other lease holder, except for `peers`, has started a hold-off
-   * for the keys.
+   * Registers a write that is already running with the leader, without retrying. Resolves with true if the leader
+   * recorded it. If `ms` is given, true also means that every other lease holder, except for `peers`, has suspended
+   * caching of the keys for that long.
    */
   async sendAhead(change: OpenChange, ms: number | undefined, peers: readonly string[]): Promise<boolean> {
     const session = sessionOf(this.runtime.state.lease);

@@ -99,7 +99,8 @@ export class Changes {
 
   /**
    * Returns the keys of the outermost write and of all writes nested in it. If this instance crashes, the leader
-   * invalidates its notes one at a time, so the latest note of a write must name all of the write's keys.
+   * invalidates its registered writes one at a time, so the latest registration of a write must name all of the write's
+   * keys.
    */
   private keysOfWrite(change: Change): readonly CacheKey[] {
     if (change.outer === undefined) return change.keys;
@@ -115,8 +116,8 @@ export class Changes {
     try {
       result = await this.context.run(change, async () => await write());
     } catch (error) {
-      // The write may have committed, or may have lost its connection during a commit that completes later. The leader
-      // therefore keeps its note.
+      // The write may have committed, or may have lost its connection during a commit that completes later. The write
+      // therefore stays registered with the leader.
       await this.end(change, []);
       throw error;
     }

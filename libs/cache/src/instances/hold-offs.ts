@@ -37,7 +37,6 @@ export class HoldOffs {
     return [key, baseOf(key), wholeCollection(collectionOf(key))].some((each) => this.endsAt.has(each));
   }
 
-  /** Removes the hold-offs that have ended. */
   prune(): void {
     if (this.endsAt.size < 1) return;
     const now = this.clock.now();

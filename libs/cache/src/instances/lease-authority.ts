@@ -45,8 +45,8 @@ export class LeaseAuthority {
   private readonly holdOffs: HoldOffs;
   private readonly grantsFrom: number;
   /**
-   * The time at which this leader empties all caches once. By then, every write whose note only an earlier leader had
-   * has committed.
+   * The time at which this leader empties all caches once. By then, every write that was registered only with an
+   * earlier leader has committed.
    */
   private voidsAt: number;
   private readonly polls = new Map<string, Reply>();
@@ -112,7 +112,7 @@ export class LeaseAuthority {
   }
 
   private async renew({ holder, open, ended = [] }: CallOf<'heartbeat'>): Promise<CallResponse> {
-    // Use one timestamp for all notes. A write may be covered by several notes, and they must become due together.
+    // Use one timestamp, because a write may be covered by several registrations, which must become due together.
     const receivedAt = this.scheduler.now();
     for (const change of open) this.noted.record(change, receivedAt);
     for (const id of ended) this.noted.ended(id);
@@ -147,8 +147,9 @@ export class LeaseAuthority {
   }
 
   /**
-   * Invalidates the keys of overdue notes, and everything once `voidsAt` has passed. This runs before each lease
-   * renewal instead of on a timer, so that no lease is granted without the invalidations that are due.
+   * Invalidates the keys of registered writes that are overdue, and everything once `voidsAt` has passed. This runs
+   * before each lease renewal instead of on a timer, so that no lease is granted without the invalidations that are
+   * due.
    */
   private announceDue(now: number): void {
     const due = bounded(this.noted.takeDue(now));

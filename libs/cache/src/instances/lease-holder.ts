@@ -44,7 +44,7 @@ export class LeaseHolder {
     if (outcome.kind !== 'known') return outcome;
     for (const { key } of outcome.invalidations) dropKey(this.runtime, key, 'heartbeat');
     // A session receives no invalidations before its first lease, but an earlier write may not have committed yet. The
-    // first lease therefore comes with the active hold-offs.
+    // first lease therefore comes with the keys that must not be cached yet.
     if (state.lease.kind !== 'held') this.holdOff(outcome.holdOffs);
     const times = { sentAt, receivedAt: scheduler.now(), leaseMs: outcome.leaseMs };
     applyLeaseResponse(state, { session: holder.session, ...ownVersion, ...times, invalidations: [] });

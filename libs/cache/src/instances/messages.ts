@@ -12,9 +12,9 @@ export const leaseMs = 2_000;
 export const heartbeatMs = 500;
 
 /**
- * The maximum duration of a hold-off. A longer one would cost readers more than it saves the writer. In addition, a
- * hold-off plus the age of a leadership proof must fit into `quietMs`, so that the hold-off ends before a successor
- * grants leases.
+ * The maximum duration of a hold-off, during which a key that is being written is not cached. A longer one would cost
+ * readers more than it saves the writer. In addition, a hold-off plus the age of a leadership proof must fit into
+ * `quietMs`, so that the hold-off ends before a successor grants leases.
  */
 export const holdOffMsMax = 5;
 
@@ -57,8 +57,8 @@ export interface Peer {
 }
 
 /**
- * An invalidation that a writer sends directly to the process that holds `session`. With `ms`, it also starts a
- * hold-off.
+ * An invalidation that a writer sends directly to the process that holds `session`. With `ms`, the receiver also caches
+ * nothing under the keys for that long.
  */
 export interface PeerCall {
   readonly kind: 'drop';
@@ -96,7 +96,7 @@ export type Call =
   | ({
       readonly kind: 'tell';
       readonly keys: readonly CacheKey[];
-      /** The IDs of writes that can no longer commit anything, so that the leader can delete their notes. */
+      /** The IDs of writes that can no longer commit anything, so that the leader can stop tracking them. */
       readonly ended: readonly string[];
     } & Exceptions);
 

@@ -8,8 +8,8 @@ interface Note {
 }
 
 /**
- * The leader's notes of the writes in flight. They let the leader invalidate the keys of an instance that crashes
- * between its commit and its invalidation.
+ * The leader's record of the writes in flight, with one note per write. The notes let the leader invalidate the keys of
+ * an instance that crashes between its commit and its invalidation.
  */
 export class NotedChanges {
   private readonly notes = new Map<string, Note>();

@@ -5,7 +5,7 @@ import { holdOffMsMax, type NoteUpdates, type OpenChange, type Peer } from './me
 import type { Peers } from './peers.js';
 import type { StandingNotes } from './standing-notes.js';
 
-/** The fraction of a hold-off that the writer relies on. The rest is a margin for clock drift. */
+/** The fraction of a `HoldOff` period that the writer relies on. The rest is a margin for clock drift. */
 const usableShare = 0.95;
 
 /** A call to the leader that is in flight while its write runs. */
@@ -13,19 +13,19 @@ export interface Overlap {
   readonly keys: readonly CacheKey[];
   readonly isConfirmed: Promise<boolean>;
   readonly holdOff?: {
-    /** The earliest time at which the hold-off may end on any instance. */
+    /** The earliest time at which any instance may cache the keys again. */
     readonly endsAt: number;
     readonly reachesPeers: Promise<boolean>;
   };
 }
 
 /**
- * Lets a fast write run while its note is still in flight. A very fast write also sends its invalidation with the note.
- * The other instances then remove the keys and start a hold-off. If the write commits within the hold-off, it needs no
- * second invalidation.
+ * Lets a fast write run while its registration with the leader (its note) is still in flight. A very fast write also
+ * sends its invalidation with the note. The other instances then remove the keys and suspend caching of them briefly (a
+ * hold-off). If the write commits within the hold-off, it needs no second invalidation.
  */
 export class Overlaps {
-  /** The IDs of notes that the leader may delete. Each ID stays here until a heartbeat has delivered it. */
+  /** The IDs of writes that the leader may stop tracking. Each ID stays here until a heartbeat has delivered it. */
   private readonly ended = new Set<string>();
 
   /** @param clock - A clock that never runs slow. */
@@ -37,8 +37,8 @@ export class Overlaps {
   ) {}
 
   /**
-   * Sends the note of a fast write without waiting for the response. Returns undefined, and sends nothing, if the write
-   * must wait for its note instead.
+   * Registers a fast write with the leader without waiting for the response. Returns undefined, and sends nothing, if
+   * the write must wait for its registration instead.
    */
   begin({ id, keys }: OpenChange): Overlap | undefined {
     const expectedMs = this.standing.expectedMs(keys);
@@ -58,8 +58,8 @@ export class Overlaps {
     const { holdOff } = overlap;
     const isCovered = holdOff !== undefined && this.clock.now() <= holdOff.endsAt && keys === overlap.keys;
     if (!isCovered || !(await overlap.isConfirmed) || !(await holdOff.reachesPeers)) {
-      // Also wait for the call that carries the note. The write must stay open, and therefore in the heartbeats, for as
-      // long as its note can still get lost.
+      // Also wait for the call that registers the write. The write must stay open, and therefore in the heartbeats, for
+      // as long as that call can still get lost.
       const [failure] = await Promise.all([this.invalidate(keys), overlap.isConfirmed]);
       if (failure !== undefined) return failure;
     }
@@ -67,15 +67,15 @@ export class Overlaps {
     return undefined;
   }
 
-  /** Returns the open and the ended notes for the next heartbeat. */
+  /** Returns the open and the ended writes for the next heartbeat. */
   updates(open: readonly OpenChange[]): NoteUpdates {
     for (const id of this.standing.takeIdle()) this.ended.add(id);
     return { open: [...open, ...this.standing.open], ended: [...this.ended] };
   }
 
   /**
-   * Records that a leader has responded to a heartbeat. The instance connects to peers only while it has standing
-   * notes, because only fast writes use peers.
+   * Records that a leader has responded to a heartbeat. The instance connects to peers only while `StandingNotes`
+   * tracks recent fast writes, because only fast writes use peers.
    */
   heartbeatAcknowledged({ open, ended = [] }: NoteUpdates, sentAt: number, peers: readonly Peer[] = []): void {
     this.standing.heartbeatAcknowledged(open, sentAt);
@@ -84,8 +84,9 @@ export class Overlaps {
   }
 
   /**
-   * Notifies the peers directly and the other instances through the leader. If a peer fails, the leader has to
-   * notify all instances. The calls end no note, because the leader does not learn whether the peers have responded.
+   * Notifies the peers directly and the other instances through the leader. If a peer fails, the leader has to notify
+   * all instances. The calls report no write as ended, because the leader does not learn whether the peers have
+   * responded.
    */
   private async invalidate(keys: readonly CacheKey[]): Promise<Failure> {
     const others = this.reports.invalidate(keys, [], this.peers.sessions);
@@ -94,8 +95,8 @@ export class Overlaps {
 
   private async sendAhead(change: OpenChange, ms: number | undefined): Promise<boolean> {
     if (await this.reports.sendAhead(change, ms, this.peers.sessions)) return true;
-    // The note may be lost, so the leader may have only the standing note, and a write that threw may still commit. Let
-    // the standing notes expire, so that the leader invalidates their collections.
+    // The leader may not know of this write, which may still commit even if it threw. Let the registrations of whole
+    // collections expire, so that the leader invalidates those collections.
     this.standing.abandon();
     this.ended.clear();
     return false;

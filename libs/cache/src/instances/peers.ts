@@ -43,7 +43,8 @@ export class Peers {
 
   /**
    * Sends an invalidation to all peers. Resolves with true if all of them have removed the keys and, if `ms` is given,
-   * started a hold-off. A peer that fails is disconnected, and is skipped until it responds on a new connection.
+   * suspended caching of them for that long. A peer that fails is disconnected, and is skipped until it responds on a
+   * new connection.
    */
   invalidate(keys: readonly CacheKey[], ms?: number): Promise<boolean> {
     return this.call(this.proven, keys, ms);

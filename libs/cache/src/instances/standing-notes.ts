@@ -2,11 +2,12 @@ import type { Scheduler } from '../calls/scheduler.js';
 import { collectionOf, isGroup, wholeCollection, type CacheKey } from '../core/cache-key.js';
 import { heartbeatMs, type OpenChange } from './messages.js';
 
-/** How long a standing note is valid: from sending one heartbeat until the response to the next is expected. */
-const trustedMs = heartbeatMs + 100;
 /**
- * The duration below which a write counts as fast. Compared with a slower write, the wait for its note is negligible.
+ * How long the registration of a collection is valid: from sending one heartbeat until the response to the next is
+ * expected.
  */
+const trustedMs = heartbeatMs + 100;
+/** The duration below which a write counts as fast. For a slower write, the wait for the leader is negligible. */
 const quickMsMax = 25;
 const idleMsMax = 60_000;
 const collectionsMax = 64;
@@ -22,7 +23,7 @@ interface StandingNote {
 /**
  * Tracks the collections in which this instance has recently made fast writes. Heartbeats report each collection as an
  * open write (a standing note), so the leader invalidates the collection if the instance crashes. The next write to
- * that collection therefore does not have to wait for its own note.
+ * that collection therefore does not have to wait until the leader has registered it.
  */
 export class StandingNotes {
   private readonly byCollection = new Map<CacheKey, StandingNote>();
@@ -39,8 +40,8 @@ export class StandingNotes {
   }
 
   /**
-   * Returns the expected duration of a write to the keys. Returns undefined if a key has no valid standing note, in
-   * which case the write must wait for its own note.
+   * Returns the expected duration of a write to the keys. Returns undefined if a key's collection is not currently
+   * registered with the leader, in which case the write must wait for its own registration.
    */
   expectedMs(keys: readonly CacheKey[]): number | undefined {
     if (!this.isEnabled || keys.length === 0) return undefined;
@@ -55,8 +56,8 @@ export class StandingNotes {
   }
 
   wrote(keys: readonly CacheKey[], tookMs: number): void {
-    // Ignore writes that name a group. Any load may turn out to belong to a group, so a hold-off for a group would
-    // prevent all loads from being stored.
+    // Ignore writes that name a group. Any load may turn out to belong to a group, so suspending caching for a group
+    // would prevent all loads from being stored.
     if (!this.isEnabled || keys.some(isGroup)) return;
     const usedAt = this.clock.now();
     const isQuick = tookMs < quickMsMax;
@@ -73,7 +74,7 @@ export class StandingNotes {
     }
   }
 
-  /** Renews the standing notes in `open`, after a leader has responded to the heartbeat that carried them. */
+  /** Renews the registrations in `open`, after a leader has responded to the heartbeat that carried them. */
   heartbeatAcknowledged(open: readonly OpenChange[], sentAt: number): void {
     const ids = new Set(open.map(({ id }) => id));
     for (const note of this.byCollection.values()) if (ids.has(note.id)) note.trustedUntil = sentAt + trustedMs;

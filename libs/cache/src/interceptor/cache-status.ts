@@ -2,7 +2,6 @@ import type { UnshareableReason } from '../serving/response/unshareable-response
 import type { ServedAs } from '../serving/served-as.js';
 import type { BypassReason } from './request-key.js';
 
-/** Describes a request that bypassed the cache. */
 export interface Bypassed {
   readonly kind: 'bypass';
   readonly because: BypassReason | UnshareableReason;

@@ -23,7 +23,6 @@ import { ManualScheduler } from '../testing/manual-scheduler.js';
 import { CacheInterceptor } from './cache.interceptor.js';
 import { Cached } from './cached.decorator.js';
 
-/** The current state of the owner. */
 const owner = {
   reads: 0,
   sequence: 1,

@@ -169,7 +169,7 @@ export class CacheInterceptor implements NestInterceptor {
       this.statusHeader(because),
       ...routeHeaders(exchange.options, exchange.declaredCacheControl),
     ]);
-    // Only an inner interceptor needs the result of `versioned()` unwrapped, which costs an async context.
+    // Unwrapping `versioned()` at the handler costs an async context, and only an inner interceptor needs it.
     const isAlone = this.cache.runtime.routesCachedAlone.has(exchange.options);
     return (isAlone ? next.handle() : handlerResult(exchange, next)).pipe(map((result) => bodyOf(exchange, result)));
   }

@@ -17,7 +17,6 @@ export function logDecision(runtime: CacheRuntime, key: CacheKey, minimum: Versi
   logger.debug(`${JSON.stringify(key)} ${wouldServe}: ${because}`);
 }
 
-/** Logs why a request bypassed the cache. */
 export function logBypass(runtime: CacheRuntime, what: string, because: string): void {
   if (runtime.config.logDecisions) logger.debug(`${what} bypass: ${because}`);
 }

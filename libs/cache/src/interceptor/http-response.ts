@@ -18,7 +18,6 @@ export interface HttpCacheResponse {
   readonly body: unknown;
 }
 
-/** The properties of a request and its route that determine the response. */
 export interface RequestFacts {
   readonly key: CacheKey;
   readonly options: CachedOptions;

@@ -18,7 +18,6 @@ import type { CachedOptions } from './cached.decorator.js';
 import { nodeRequestOf } from './node-request.js';
 import { HandlerCall } from './unwrapped-handler.js';
 
-/** The state of one request while the interceptor handles it. */
 export interface Exchange {
   readonly request: IncomingRequest;
   readonly response: unknown;

@@ -6,7 +6,6 @@ import type { CacheRuntime } from '../serving/cache-runtime.js';
 import type { CoherentCache } from '../serving/coherent-cache.service.js';
 import type { InvalidationRequest } from './invalidation-request.js';
 
-/** The fields of the response to an invalidation. */
 export interface AppliedInvalidation {
   readonly applied: InvalidateOutcome['applied'];
   /** The cache's current session. The owner counts the response as an acknowledgement for this session only. */

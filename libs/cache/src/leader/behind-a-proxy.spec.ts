@@ -42,7 +42,7 @@ interface Setting {
 const pairs: (readonly [leader: INestApplicationContext, follower: INestApplicationContext])[] = [];
 const cleanUps: (() => unknown)[] = [];
 afterEach(async () => {
-  // The follower first: without a leader, it would wait for `waitMs` to report the writes that are still pending.
+  // Close the follower first. Without a leader, it would wait for `waitMs` to report its pending writes.
   await Promise.all(pairs.splice(0).map(([leader, follower]) => follower.close().then(() => leader.close())));
   await Promise.all(cleanUps.splice(0).map((cleanUp) => cleanUp()));
 });

@@ -1,6 +1,5 @@
 import { Counter, Gauge, register as defaultRegistry, type Registry } from 'prom-client';
 
-/** Labels and value of one time series. */
 export interface Sample {
   readonly labels: Readonly<Record<string, string>>;
   readonly value: number;

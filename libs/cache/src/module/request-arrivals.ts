@@ -73,8 +73,8 @@ export class RequestArrivals implements OnModuleInit {
   }
 
   /**
-   * Starts the read barrier of a request for a cached route. If a later poll reported an earlier write, the cache could
-   * not know whether the guards and middleware had seen that write, and would have to discard the load.
+   * Starts a poll of the database when a request for a cached route arrives. If a later poll reported an earlier write,
+   * the cache could not know whether the guards and middleware had seen that write, and would have to discard the load.
    */
   private pollBeforeGuards(database: FollowedDatabase, request: IncomingMessage): boolean | Promise<boolean> {
     const route = request.method === 'GET' ? this.predictRoute(request.url ?? '') : undefined;

@@ -11,7 +11,7 @@ import { CoherentCache } from '../serving/coherent-cache.service.js';
 
 const cacheableMethods: readonly RequestMethod[] = [RequestMethod.GET, RequestMethod.HEAD, RequestMethod.ALL];
 
-/** At startup, gives the cache what it needs to know about the routes, and warns of `@Cached` where it has no effect. */
+/** At startup, registers the cached routes with the cache, and warns of `@Cached` where it has no effect. */
 @Injectable()
 export class RouteAdvice implements OnModuleInit {
   constructor(
@@ -42,7 +42,7 @@ export class RouteAdvice implements OnModuleInit {
         new Logger('CoherentCache').warn(
           `The option tables of ${name} has no effect, because the cache follows no database. Set the module's option database`,
         );
-    // Two controllers can inherit one handler, and have different interceptors.
+    // Controllers that inherit one handler share its options object, but may have different interceptors.
     for (const route of all) if (!this.survey.isCachedAlone(route)) routesCachedAlone.delete(route.options);
     for (const name of this.methodsWithoutRoute())
       new Logger('CoherentCache').warn(

@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 
-/** When a poll started, on the cache's two clocks. */
+/** When a poll started, on the logical clock of `RecentChanges` (`tick`) and on the monotonic clock (`now`). */
 export interface Moment {
   readonly tick: number;
   readonly now: number;
@@ -27,8 +27,8 @@ export class Barrier {
   }
 
   /**
-   * Returns whether the cache reflects every commit from before the tick `since`, and waits for a poll if necessary. If
-   * the last poll failed, it returns false without waiting for another.
+   * Returns whether the cache reflects every commit from before the logical time `since`, and waits for a poll if
+   * necessary. If the last poll failed, it returns false without waiting for another.
    */
   pass(since: number, maxStalenessMs: number): boolean | Promise<boolean> {
     const { confirmed, running } = this;

@@ -46,7 +46,7 @@ export class ChangeFeed {
   private readonly logger = new Logger('CoherentCache');
   private previous: (Poll & { readonly losses: number }) | undefined;
   private fingerprint: string | undefined;
-  /** Unlike `fingerprint`, this outlasts a failed poll. */
+  /** The last schema fingerprint and the time at which it changed. Unlike `fingerprint`, it survives a failed poll. */
   private lastSeen: { readonly fingerprint: string; readonly changedAt: number } | undefined;
   private checkedAt = -Infinity;
   private warnings: readonly string[] = [];

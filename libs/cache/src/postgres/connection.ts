@@ -27,7 +27,7 @@ export class Connection {
   /** The number of times that an idle connection has broken. That may be the only sign that the server has crashed. */
   losses = 0;
   private readonly pool: Pool;
-  /** The clients whose sockets are open, including those that are still connecting. Each promise waits for the end. */
+  /** The clients that are connected or connecting, each with a promise that resolves when its connection ends. */
   private readonly clients = new Map<Client, Promise<void>>();
 
   constructor(given: string | object) {
@@ -42,7 +42,7 @@ export class Connection {
       // To `pg`, 0 means no limit.
       connectionTimeoutMillis: config.connectionTimeoutMillis || connectTimeoutMs,
       Client: this.registering((config.Client ?? pg.Client) as typeof Client),
-      // The options of an existing pool hide the password from the spread.
+      // In the options of an existing pool, `password` is not enumerable, so the spread above omits it.
       ...(config.password !== undefined && { password: config.password }),
       ...{ min: 0, max: 2, idleTimeoutMillis: 30_000, allowExitOnIdle: true },
     });

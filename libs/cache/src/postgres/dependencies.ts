@@ -9,7 +9,6 @@ import type { ServerIdentity } from './tracking/server-identity.js';
  */
 export const anyTable = '*';
 
-/** What is known about a load when it has finished. */
 export interface FinishedLoad {
   /**
    * All reads that the value may depend on: those of the whole request, or those of the function that was passed to
@@ -25,7 +24,7 @@ export interface FinishedLoad {
    * it.
    */
   readonly isScopeUncertain: boolean;
-  /** The tick at which untracked reads, such as those of declared tables, are assumed to have happened. */
+  /** The logical time at which untracked reads, such as those of declared tables, are assumed to have happened. */
   readonly since: number;
   readonly declared: readonly string[] | undefined;
   /** The tables that earlier loads of the route have read. This load may have received their rows from a memo. */
@@ -38,7 +37,7 @@ export interface FinishedLoad {
 }
 
 export interface Dependencies {
-  /** The tick at which each table was first read. */
+  /** The logical time at which each table was first read. */
   readonly tables: ReadonlyMap<string, number>;
   /** The tables that the request or function has read itself. */
   readonly ownTables: ReadonlySet<string>;
@@ -128,7 +127,7 @@ function resolveRead(
   if (server.address !== followed.address || isElsewhere) found.blockers.unshift(otherServer(server, followed));
   if (earlierWrites === 'certain')
     found.blockers.push({ reason: 'uncommitted', because: 'it reads inside a transaction that has written' });
-  // After the commit, the call of a function counts as it would outside a transaction.
+  // A function call may have written, which matters here only while its transaction is uncommitted.
   if (earlierWrites === 'possible' && transaction?.isCommitted !== true)
     found.blockers.push({
       reason: 'uncommitted',
@@ -169,7 +168,10 @@ function lacksTrigger({ reason }: CachingBlocker): boolean {
   return reason === 'no_trigger';
 }
 
-/** A write by other code counts only as a read, because a hit on this entry would not skip that write. */
+/**
+ * Adapts the blockers of a query that other code ran. Its writes do not prevent caching, because a hit on this entry
+ * would not skip them.
+ */
 function borrowed(blockers: readonly CachingBlocker[]): CachingBlocker[] {
   return blockers
     .filter(({ reason }) => reason !== 'write')

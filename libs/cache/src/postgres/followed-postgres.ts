@@ -30,7 +30,7 @@ type Reported = Pick<Origin, 'route' | 'report'>;
 
 /** Connects a cache to PostgreSQL. Each table is a group of the cache, and each reported write invalidates that group. */
 export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstrap, OnApplicationShutdown {
-  /** The property of a request that holds its scope. Every request has one, and a WeakMap would slow collection. */
+  /** The request property that holds its scope. Every request has one, and a WeakMap would slow garbage collection. */
   private readonly scopeKey = Symbol('read scope');
   private readonly reports = new RouteReports();
   /** Maps the group of each table back to the table's name, because `cacheGroup` cannot be reversed for every name. */
@@ -159,7 +159,7 @@ export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstra
   }
 
   isCheckDue(entry: Entry<unknown>, now: number): boolean {
-    // A transaction may read from an older snapshot than the entry.
+    // Skip the comparison in a transaction, which may read from a snapshot that is older than the entry.
     return this.routes.isCheckDue(entry, now) && !this.isInTransaction;
   }
 
@@ -168,7 +168,8 @@ export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstra
     this.routes.postponeCheck(entry, scheduler.now());
     const path = await compare();
     if (path === undefined) return true;
-    // A write or DDL that has committed since the request's own poll explains the difference, and removes the entry.
+    // Poll again. A write or DDL that committed since the request's poll would explain the difference, and the poll
+    // then removes the entry.
     this.follower.feed.expireCheck();
     const isConfirmed = await this.barrier(this.tick(), 0);
     const origin = this.routes.originOf(entry);
@@ -226,7 +227,8 @@ export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstra
     for (const table of load.ownTables) {
       if (route.tables.has(table)) continue;
       route.tables.add(table);
-      // The earlier entries may have received rows of this table from this load's query.
+      // Remove the route's entries that do not depend on this table. They may have received its rows from this load's
+      // query.
       const group = this.groupOf(table);
       this.routes.removeEntries(route, ({ groups }) => !groups.includes(group));
     }

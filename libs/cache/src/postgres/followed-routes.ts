@@ -8,23 +8,25 @@ import { routesMax, type RouteReport } from './route-reports.js';
 
 /** An entry without an explicit `ttlMs` is compared with a fresh load on its first hit at this age. */
 const checkAfterMs = 5000;
-/** It is compared again after the same time and this many hits, so that few requests pay for the comparison. */
+/**
+ * An entry is compared with a fresh load again after `checkAfterMs` and this many hits, so that few requests pay for
+ * the comparison.
+ */
 const hitsBetweenChecks = 10;
 
 /** What the cache has learned about a route, or about a collection of `wrap`, in this process. */
 export interface FollowedRoute {
   /** Every table that the route has read itself. */
   readonly tables: Set<string>;
-  /** The keys of its loads, including some that have no entry any more. */
+  /** The keys of the route's loads, including some that have no entry any more. */
   readonly keys: Set<CacheKey>;
   readonly hitRate: HitRate;
-  /** Whether one of its loads has been cacheable. */
+  /** Whether one of the route's loads has been cacheable. */
   hasStored: boolean;
   /** Set once the route has shown that it cannot be cached. */
   blocker: CachingBlocker | undefined;
 }
 
-/** The load that an entry comes from. */
 export interface Origin {
   readonly route: FollowedRoute;
   readonly report: RouteReport;
@@ -33,7 +35,7 @@ export interface Origin {
   hitsUntilCheck: number;
 }
 
-/** Knows the route of each entry, and the entries of each route. */
+/** Maps each entry to its route, and each route to its entries. */
 export class FollowedRoutes {
   /** The key is the `@Cached` options object of a route, or the name of a collection. */
   private readonly routes = new Map<object | string, FollowedRoute>();

@@ -9,7 +9,7 @@ export interface RequestHeaders {
 /** The headers that are known not to select a response, or that are part of the key by another rule. */
 const irrelevant: ReadonlySet<string> = new Set(
   [
-    // Other rules: `perHost`, and those for authenticated requests.
+    // Handled separately: by `perHost`, and by the rules for authenticated requests.
     'host x-forwarded-host authorization cookie',
     // Transport and conditional requests.
     'accept-encoding connection content-length expect keep-alive proxy-connection te transfer-encoding upgrade',

@@ -1,19 +1,25 @@
-/** A route is evaluated after this many lost loads and this time. After a pause, fewer loads are enough. */
+/**
+ * A route's hit rate is evaluated after `observationMsMin` and this many lost loads, which are loads whose result is
+ * not or no longer cached. After caching of the route was paused, fewer loads are enough.
+ */
 const lostLoadsMin = 200;
 const observationMsMin = 5000;
 const lostLoadsMinAfterPause = 50;
-/** A miss costs about 1.4 times as much as an uncached request and a hit about 0.3 times, so fewer hits are a loss. */
+/**
+ * A miss costs about 1.4 times as much as an uncached request and a hit about 0.3 times, so below this hit rate caching
+ * makes a route slower.
+ */
 const hitRateMin = 1 / 3;
 const pauseMsMin = 10_000;
 const pauseMsMax = 300_000;
 const headersMax = 32;
 
-/** Why a route has been paused. If no cause is set, its URLs are rarely requested twice. */
+/** Why caching of a route has been paused. If no cause is set, its URLs are rarely requested twice. */
 export interface Loss {
   readonly hitRate: number;
   /** A header that has a new value in nearly every request. */
   readonly header: string | undefined;
-  /** The table whose writes cost the most loads, if writes cost at least half of them. */
+  /** The table whose writes invalidated the most loads, if writes caused at least half of the lost loads. */
   readonly table: string | undefined;
   /** Whether at least half of the loads could not be cached at all. */
   readonly isUncacheable: boolean;
@@ -42,7 +48,7 @@ export class HitRate {
   private observation: Observation | undefined;
   private evaluateAtLoads = lostLoadsMin;
   private pausedUntil = -Infinity;
-  /** The length of the last pause, or 0 if the route has paid off since. */
+  /** The duration of the last pause in caching, or 0 if the route has reached `hitRateMin` since. */
   private pauseMs = 0;
 
   /** @param countEntries - Counts the route's entries that can still be hit. It may take linear time. */

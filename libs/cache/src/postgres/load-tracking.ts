@@ -10,7 +10,7 @@ export interface LoadToTrack<T> {
   /** The scope of the HTTP request, if the load is a route's handler and the request's arrival was seen. */
   readonly request: ReadScope | undefined;
   readonly startedAt: number;
-  /** Whether no load of the route has been cacheable yet, so that it may be one that does not await its writes. */
+  /** Whether no load of the route has been cacheable yet. If so, the route may send writes without awaiting them. */
   readonly isFirst: boolean;
   load(): Promise<T>;
 }
@@ -41,7 +41,8 @@ export async function observeLoad<T>(
   const loaded = await tracker.run(own, load).finally(() => (isRunning = false));
   const hasWaited = hasLeftTurn;
 
-  // A query that the load did not await reaches the driver within one turn if a connection is free.
+  // Wait for queries that the load did not await. They reach the driver within one event loop turn if a connection is
+  // free.
   if (isFirst || own.connectionsAwaited > 0) await setImmediate();
   // The function may have used rows that its request had read already, for example through an ORM's identity map.
   if (!isRoute && terms.tables === undefined && open !== undefined) own.borrow(open.outermost(tracker.background));

@@ -100,7 +100,8 @@ export class LogFollower {
   private async maintain(): Promise<void> {
     const { feed, barrier, maintenance } = this;
     const mustInstall = this.settings.install && needsInstallation(feed.catalog);
-    // A restore fails if an object or a row that it is about to create exists. The next check tries again.
+    // Do nothing while a dump is being restored, because the restore fails if an object or a row that it is about to
+    // create exists. The next check tries again.
     if ((mustInstall || !feed.catalog.facts.isChangeLogCurrent) && (await maintenance.isRestoring(feed))) return;
     if (mustInstall && (await maintenance.install(feed.catalog))) {
       feed.expireCheck();

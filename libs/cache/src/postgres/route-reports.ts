@@ -17,11 +17,10 @@ const keysMax = 10_000;
 
 export interface RouteReport {
   readonly route: string;
-  /** Every table that one of its entries has depended on, with the number of entries that the table has invalidated. */
+  /** For each table that the route's entries have depended on, the number of entries that it has invalidated. */
   readonly invalidations: Map<string, number>;
   readonly uncached: Map<CachingBlocker['reason'], number>;
   readonly logged: Set<string>;
-  /** The last pause of the route. */
   pause?: { readonly hitRate: HitRate; readonly because: string };
 }
 

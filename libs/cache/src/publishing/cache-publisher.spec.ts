@@ -18,7 +18,6 @@ describe('cache publisher', () => {
   let commits: number;
   const commit = () => ({ sequence: (commits += 1), result: undefined });
 
-  /** The number of connections opened so far. */
   let opens: number;
 
   const noSubscribers = (): HttpCaller => {

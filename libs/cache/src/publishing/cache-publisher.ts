@@ -64,7 +64,6 @@ export interface Acknowledged<T> extends Committed<T> {
  */
 export type MutatedKeys<T> = CacheKey | readonly CacheKey[] | ((result: T) => readonly CacheKey[]);
 
-/** The dependencies of a `CachePublisher`. */
 export interface PublisherParts {
   readonly config: PublisherConfig;
   readonly scheduler: Scheduler;

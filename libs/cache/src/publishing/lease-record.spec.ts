@@ -59,7 +59,6 @@ describe('an owner with a lease record', () => {
     throw new Error('there are no subscribers');
   };
 
-  /** Starts one run of the owner. */
   const start = async (record: LeaseRecord, leaseMs: number, epoch: number) => {
     const time = new ManualScheduler();
     const { publisher, endpoint } = createPublisherInMemory({ leaseMs }, { scheduler: time, callerOf: noSubscribers });

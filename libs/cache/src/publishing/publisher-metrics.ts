@@ -3,7 +3,6 @@ import { Histogram, register as defaultRegistry, type Registry } from 'prom-clie
 
 import { registerSource } from '../metrics/metric-group.js';
 
-/** The counters behind the publisher's metrics. */
 export interface PublisherCounters {
   acknowledged: number;
   retries: number;

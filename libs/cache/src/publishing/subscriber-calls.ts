@@ -13,7 +13,6 @@ export type DeliveryOutcome =
 /** The maximum length of the part of a response body that is quoted in a failure message. */
 const responseCharactersMax = 300;
 
-/** Creates the client for one subscriber. */
 export type OpenCaller = (subscriber: SubscriberFacts) => HttpCaller;
 
 /** Sends DELETE requests to subscribers. Each session has its own connections. */

@@ -15,16 +15,17 @@ interface Stamp {
 
 type Stamped = { [stamp]?: Stamp };
 
-/** Returns a new tick of the logical clock in `RecentChanges`, as the start time of a load that begins to read now. */
+/** Advances the logical clock of `RecentChanges`, and returns the start time for a load that begins to read now. */
 export function arrive(runtime: CacheRuntime): number {
-  // Expired hold-offs are pruned first, so that they are not recorded as changes that happened after this arrival.
+  // Prune first. The end of a period in which a key must not be cached is recorded as a change of that key, and must
+  // not count as later than this arrival.
   runtime.instances?.holdOffs.prune();
   return nextTick(runtime.state.changes);
 }
 
 /**
- * Records the tick at which the request arrived. Call it as early as possible. Later calls for the same request have no
- * effect.
+ * Records the logical time at which the request arrived. Call it as early as possible. Later calls for the same request
+ * have no effect.
  */
 export function noteArrival(runtime: CacheRuntime, request: object): void {
   if (arrivalOf(runtime, request) !== undefined) return;

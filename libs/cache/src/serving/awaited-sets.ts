@@ -22,8 +22,8 @@ export interface Read {
   /** The number of invalidations that happened before this read. */
   readonly position: number;
   /**
-   * The cache's session at the time of the read. It is undefined if there was no valid lease or the key was in a
-   * hold-off, in which case the loaded value may predate a write.
+   * The cache's session at the time of the read. It is undefined if there was no valid lease or another instance was
+   * writing the key, in which case the loaded value may predate a write.
    */
   readonly session: string | undefined;
 }

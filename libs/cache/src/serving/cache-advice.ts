@@ -52,7 +52,7 @@ export class CacheAdvice {
     );
   }
 
-  /** Once a route has identified a user, its `user` function is known to work, and visitors cause no warning. */
+  /** Warns if the first request for a private route identifies no user. Later requests cause no warning. */
   privateRequest(options: object, user: string | undefined): void {
     const route = this.routesAwaitingUser.get(options);
     if (route === undefined) return;

@@ -33,7 +33,7 @@ export interface TrackedTerms extends DatabaseTerms {
 
 export interface TrackedLoad<T> {
   readonly loaded: T;
-  /** The group of each table that the load depends on, and the tick at which the table was first read. */
+  /** The group of each table that the load depends on, and the logical time at which the table was first read. */
   readonly readAt: ReadonlyMap<CacheKey, number>;
   /** The result must be neither stored nor given to another caller. */
   readonly isUncacheable: boolean;
@@ -56,12 +56,12 @@ export interface FollowedDatabase {
   /** Whether a route, or the collection of a key of `wrap`, has had so few hits that it bypasses the cache for now. */
   isPaused(route: RouteOptions | CacheKey): boolean;
   /**
-   * A read barrier. It yields true once every commit from before the tick `since` has been applied to the cache, and
-   * false if that cannot be confirmed.
+   * A read barrier. It yields true once every commit from before the logical time `since` has been applied to the
+   * cache, and false if that cannot be confirmed.
    */
   barrier(since: number, maxStalenessMs?: number): boolean | Promise<boolean>;
   track<T>(key: CacheKey, terms: TrackedTerms, load: () => Promise<T>): Promise<TrackedLoad<T>>;
-  /** Records that the entry has saved a load. */
+  /** Records a hit on the entry, for the hit rate of its route. */
   hit(entry: Entry<unknown>): void;
   /** Whether a hit on the entry must first pass `check`. */
   isCheckDue(entry: Entry<unknown>, now: number): boolean;
@@ -73,11 +73,11 @@ export interface FollowedDatabase {
    */
   check(key: CacheKey, entry: Entry<unknown>, compare: () => Promise<string | undefined>): Promise<boolean>;
   /**
-   * Records that the caller has read an entry that was valid at the tick, so that the caller depends on the entry's
-   * tables.
+   * Records that the caller has read an entry that was valid at the logical time `tick`, so that the caller depends on
+   * the entry's tables.
    */
   readEntry(entry: Entry<unknown>, tick: number): void;
-  /** Whether the entry depends on tables, so that it may be served only after a barrier. */
+  /** Whether the entry depends on tables, so that it may be served only after `barrier` has returned true. */
   follows(entry: Entry<unknown>): boolean;
   explain(key: CacheKey, held: Entry<unknown> | undefined): DatabaseExplanation;
 }

@@ -18,7 +18,6 @@ export const invalidationOutcomes = [
 ] as const satisfies InvalidateOutcome['applied'][];
 export type InvalidationOutcome = (typeof invalidationOutcomes)[number];
 
-/** Counts invalidations by source and outcome. */
 export class InvalidationTally {
   private readonly counts = new Map<string, number>();
 

@@ -31,8 +31,8 @@ export interface OtherInstances {
   readonly counts: Readonly<ChangeCounts>;
   readonly peerCount: number;
   /**
-   * Reports whether another instance is currently writing a key. During such a hold-off, a load of the key is not
-   * stored, and requests do not join it once it runs.
+   * Reports whether another instance is currently writing a key. During that time, a load of the key is not stored, and
+   * requests do not join it once it runs.
    */
   readonly holdOffs: { covers(key: CacheKey): boolean; prune(): void };
   mutate<T>(keys: readonly CacheKey[], change: () => T | Promise<T>): Promise<T>;

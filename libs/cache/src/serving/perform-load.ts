@@ -41,7 +41,7 @@ export async function performLoad(
     const result = toResult(config, key, loaded, { ...how, groups });
     if (tracked === undefined) return { ...result, version: scope.versionOf(result.version) };
     const { readAt, isUncacheable } = tracked;
-    // The array identifies the entry, so it must not be the shared empty one.
+    // Copy the array, because its identity is used to find the entry's route, and empty arrays are shared.
     const ownGroups = [...(result.groups ?? [])];
     tracked.storedAs(ownGroups);
     return {

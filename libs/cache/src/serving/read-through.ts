@@ -64,9 +64,14 @@ interface LoadOutcome {
   readonly entry: Entry<Payload>;
   readonly verdict: StoreVerdict;
   readonly overtaken: boolean;
-  /** The arrival tick of the caller whose load function ran. Ticks are unique, so it also identifies that caller. */
+  /**
+   * The logical arrival time of the caller whose load function ran. It is unique, so it also identifies that caller.
+   */
   readonly since: number;
-  /** The tick of the load's earliest read. It is before `since` if the load used a query that was already in flight. */
+  /**
+   * The logical time of the load's earliest read. It is before `since` if the load used a query that was already in
+   * flight.
+   */
   readonly firstReadAt: number;
   /** True if one of the load's groups was invalidated after the load had started or had read that group's data. */
   readonly isInChangedGroup: boolean;
@@ -79,7 +84,6 @@ interface LoadOutcome {
   readonly isUncacheable: boolean;
 }
 
-/** One request for a key. */
 interface ReadRequest {
   readonly key: CacheKey;
   readonly load: Load<unknown>;
@@ -92,14 +96,14 @@ interface ReadRequest {
   readonly knownGroups?: readonly CacheKey[] | undefined;
   /** The followed database could not confirm that the cache is current. */
   readonly isUnconfirmed?: boolean;
-  /** The key's collection has had too few hits to be worth a poll. */
+  /** The key's collection has had so few hits that it bypasses the cache, and the database is not polled for it. */
   readonly isPaused?: boolean;
 }
 
 interface Forwarding {
   readonly because: MissReason;
   readonly collapsed: boolean;
-  /** The start tick of the load that the caller has joined. */
+  /** The logical time at which the load that the caller has joined started. */
   readonly joinedSince?: number | undefined;
   readonly detail?: Extract<ServedAs, { kind: 'forward' }>['detail'];
 }
@@ -146,15 +150,15 @@ export class ReadThrough {
   }
 
   /**
-   * Serves the request after the database's read barrier. Misses wait for the barrier too, because otherwise the next
-   * poll would report an earlier write and remove the new entry.
+   * Serves the request after a poll of the database has applied all earlier commits. Misses wait for the poll too,
+   * because otherwise the next poll would report an earlier write and remove the new entry.
    */
   private afterBarrier(database: FollowedDatabase, given: ReadRequest): Served | Promise<Served> {
     const isRoute = given.how.request !== undefined;
-    // A paused route bypasses the cache in the interceptor.
+    // For a route, the interceptor has already checked whether caching is paused.
     const isPaused = !isRoute && database.isPaused(given.key);
     const barrier = !isPaused && (database.isInWrite || database.barrier(given.since, given.how.maxStalenessMs));
-    // The request of a route has usually passed the barrier on arrival.
+    // The poll for a route's request starts when the request arrives, so it has usually completed by now.
     if (isRoute && barrier === true) return this.respond(given);
     return Promise.resolve(barrier).then(async (isConfirmed) => {
       const tick = arrive(this.runtime);
@@ -339,7 +343,7 @@ export class ReadThrough {
       if (mayBeStale && !(error instanceof UnshareableResponse || error instanceof FillTimeoutError))
         return await this.respond({ ...request, staleJoins: staleJoinsMax });
       const now = scheduler.now();
-      // An entry that the database has not confirmed may be stale even while it is fresh.
+      // Without a successful poll, even an unexpired entry may be stale, so serving it requires `staleIfErrorMs`.
       const isAllowed = request.isUnconfirmed !== true || (how.keep?.staleIfErrorMs ?? 0) > 0;
       const held = isAllowed && how.mayHide?.(error) === true ? serveOnError(state, key, now, how.minimum) : undefined;
       if (held === undefined) throw error;

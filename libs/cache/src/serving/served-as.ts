@@ -1,7 +1,6 @@
 import type { StoreVerdict } from '../core/coherence-rules.js';
 import type { MissReason } from '../core/coherent-cache.js';
 
-/** How a request was served. */
 export type ServedAs =
   /**
    * A cached entry was served. `ttlMs` is negative if the entry has expired and is being reloaded in the background.

@@ -38,7 +38,6 @@ const limits = {
   leaseMarginMs: 5,
 };
 
-/** A client that has requested a key. */
 interface Reader {
   /** The number of the oldest write whose data the client may receive. */
   readonly required: number;
@@ -52,7 +51,6 @@ interface Loading {
   readonly ticket: FillTicket;
   /** The value that the load read, and its version. It is set in a separate step, some time after the load began. */
   read: (KeyState & { readonly version: Version }) | undefined;
-  /** The clients that are waiting for this load. */
   readonly waiting: Reader[];
 }
 

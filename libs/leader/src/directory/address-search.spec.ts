@@ -68,8 +68,8 @@ function setUp(instances: Readonly<Record<string, Instance>>) {
   return { clock, calls, directory, leads };
 }
 
-describe('a directory that is configured with an address instead of members', () => {
-  it('queries the leader that an instance reports, and calls it at its own URL', async () => {
+describe('a LeaderDirectory that is configured with one service address instead of a member list', () => {
+  it("queries the leader that an instance reports, and calls that leader at the leader's own URL", async () => {
     const { directory, leads } = setUp({
       a: { role: 'follower', term: 3, names: 'b' },
       b: { role: 'leader', term: 3, names: 'b' },
@@ -92,9 +92,9 @@ describe('a directory that is configured with an address instead of members', ()
   });
 
   it.each<[string, Instance]>([
-    ['whose lease is over', { role: 'leader', term: 3, names: 'b', leaseIsOver: true }],
-    ['that follows another one itself', { role: 'follower', term: 4, names: 'c' }],
-  ])('does not adopt a leader %s', async (_, named) => {
+    ['whose lease has expired', { role: 'leader', term: 3, names: 'b', leaseIsOver: true }],
+    ['that itself follows another leader', { role: 'follower', term: 4, names: 'c' }],
+  ])('does not accept a reported leader %s', async (_, named) => {
     const { clock, calls, directory, leads } = setUp({ a: { role: 'follower', term: 3, names: 'b' }, b: named });
 
     await clock.advance(1000);

@@ -7,11 +7,11 @@ import type { Leader } from './directory-options.js';
 const queried: Leader = { id: 'r3', url: 'http://r3.invalid', term: 1 };
 const successor: Leader = { id: 'r2', url: 'http://r2.invalid', term: 2 };
 
-describe('an attempt that gets no response', () => {
+describe('runAttempt, when its call to the leader gets no response,', () => {
   it.each([
-    ['before it is late', 50],
-    ['after it was late', 150],
-  ])('ends and unsubscribes when another leader is known (%s)', async (_, successionAt) => {
+    ['before lateAfterMs has passed', 50],
+    ['after lateAfterMs has passed', 150],
+  ])('rejects with a timeout and unsubscribes once a new leader is known (%s)', async (_, successionAt) => {
     const clock = new ManualClock(0);
     const leader$ = new BehaviorSubject<Leader | undefined>(queried);
     const attempt = runAttempt(() => new Promise(() => undefined), queried, {

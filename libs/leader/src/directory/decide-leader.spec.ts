@@ -42,7 +42,7 @@ function decide(replies: Record<string, MemberReply>, newestTerm = 0): LeaderDec
 describe('decideLeader', () => {
   const adopted: [string, Record<string, MemberReply>, string, number, string[]][] = [
     [
-      'all follow',
+      'all members follow it',
       {
         r1: replyOf('r1', 'follower 4 9 follows=r3'),
         r2: replyOf('r2', 'follower 4 9 follows=r3'),
@@ -53,21 +53,21 @@ describe('decideLeader', () => {
       [],
     ],
     [
-      'a majority follows, one is gone',
+      'a majority follows it and one member is down',
       { r1: gone, r2: replyOf('r2', 'follower 4 9 follows=r3'), r3: replyOf('r3', 'leader 4 9') },
       'r3',
       4,
       [],
     ],
     [
-      'a majority follows, one has not responded yet',
+      'a majority follows it and one member has not responded yet',
       { r2: replyOf('r2', 'follower 4 9 follows=r3'), r3: replyOf('r3', 'leader 4 9') },
       'r3',
       4,
       [],
     ],
     [
-      'one does not know it yet',
+      'one member does not know the leader yet',
       {
         r1: replyOf('r1', 'follower 3 9'),
         r2: replyOf('r2', 'follower 4 9 follows=r3'),
@@ -78,7 +78,7 @@ describe('decideLeader', () => {
       ['r1'],
     ],
     [
-      'the old leader still believes in itself',
+      'the previous leader still claims to lead in an older term',
       {
         r1: replyOf('r1', 'follower 5 9 follows=r2'),
         r2: replyOf('r2', 'leader 5 9'),
@@ -89,23 +89,23 @@ describe('decideLeader', () => {
       ['r3'],
     ],
   ];
-  it.each(adopted)('adopts the leader when %s', (_, replies, leader, term, unaware) => {
+  it.each(adopted)('accepts the reported leader when %s', (_, replies, leader, term, unaware) => {
     expect(decide(replies)).toEqual({ kind: 'adopt', leader, term, unaware });
   });
 
   const nominated: [string, Record<string, MemberReply>, string[]][] = [
     [
-      'all have just booted',
+      'all members have just started',
       { r1: replyOf('r1', 'follower 0 0'), r2: replyOf('r2', 'follower 0 0'), r3: replyOf('r3', 'follower 0 0') },
       ['r3', 'r2', 'r1'],
     ],
     [
-      'the highest priority is gone',
+      'the highest-priority member is down',
       { r1: replyOf('r1', 'follower 4 9'), r2: replyOf('r2', 'follower 4 9'), r3: gone },
       ['r2', 'r1'],
     ],
     [
-      'the highest priority has an empty log',
+      'the highest-priority member has an empty log',
       {
         r1: replyOf('r1', 'follower 4 9'),
         r2: replyOf('r2', 'follower 4 9'),
@@ -119,7 +119,7 @@ describe('decideLeader', () => {
       ['r1'],
     ],
     [
-      'the second longest log can win with the shortest',
+      'the second longest log can win with the vote of the shortest',
       { r1: replyOf('r1', 'follower 4 7'), r2: replyOf('r2', 'follower 4 8'), r3: replyOf('r3', 'follower 4 9') },
       ['r3', 'r2'],
     ],
@@ -129,7 +129,7 @@ describe('decideLeader', () => {
       ['r1'],
     ],
     [
-      'the leader hangs and the others have not heard from it',
+      'the leader hangs and the followers miss its heartbeats',
       {
         r1: replyOf('r1', 'follower 4 9 follows=r3 heard=300'),
         r2: replyOf('r2', 'follower 4 9 follows=r3 heard=250'),
@@ -138,7 +138,7 @@ describe('decideLeader', () => {
       ['r2', 'r1'],
     ],
     [
-      'the highest priority has been promoted and does not know it yet, so that it would not campaign',
+      'the highest-priority member still considers itself a learner',
       { r1: replyOf('r1', 'follower 4 9'), r2: replyOf('r2', 'follower 4 9'), r3: replyOf('r3', 'learner 4 9') },
       ['r2', 'r1'],
     ],
@@ -152,7 +152,7 @@ describe('decideLeader', () => {
       ['r3', 'r2', 'r1'],
     ],
   ];
-  it.each(nominated)('nominates by priority among those who can win when %s', (_, replies, candidates) => {
+  it.each(nominated)('picks the electable members as election candidates, in priority order, when %s', (_, replies, candidates) => {
     expect(decide(replies)).toMatchObject({ kind: 'nominate', candidates });
   });
 
@@ -164,7 +164,7 @@ describe('decideLeader', () => {
       /1 of the 2 required members respond/,
     ],
     [
-      'a leader alone claims to lead',
+      'a member claims to lead but no follower confirms it',
       { r3: replyOf('r3', 'leader 4 9'), r2: silent, r1: silent },
       0,
       /1 of the 2 required members follow/,
@@ -176,7 +176,7 @@ describe('decideLeader', () => {
       /only 0 of the 2/,
     ],
     [
-      'somebody campaigns already',
+      'a member is already campaigning',
       { r1: replyOf('r1', 'follower 4 9'), r2: replyOf('r2', 'candidate 5 9'), r3: gone },
       0,
       /r2 is campaigning/,
@@ -199,7 +199,7 @@ describe('decideLeader', () => {
     ],
     ['no member responds', {}, 0, /0 of the 2/],
   ];
-  it.each(waited)('waits while %s', (_, replies, newestTerm, why) => {
+  it.each(waited)('neither accepts a leader nor requests an election while %s', (_, replies, newestTerm, why) => {
     expect(decide(replies, newestTerm)).toMatchObject({ kind: 'wait', why: expect.stringMatching(why) });
   });
 
@@ -213,7 +213,7 @@ describe('decideLeader', () => {
     expect(decide(old, 5).kind).toBe('wait');
   });
 
-  describe('counts voters only', () => {
+  describe('counts only voters towards a majority', () => {
     const five = ['r1', 'r2', 'r3', 'r4', 'r5'].map((id, position) => ({ id, priority: position + 1 }));
     const decideFor = (ids: readonly string[], replies: Record<string, MemberReply>): LeaderDecision =>
       decideLeader({
@@ -250,13 +250,13 @@ describe('decideLeader', () => {
     });
 
     const majorities: [string, string, string[], string[], string][] = [
-      ['waits for', 'three of five', ['r1', 'r2', 'r3', 'r4', 'r5'], ['r1', 'r2'], 'wait'],
-      ['takes', 'three of five', ['r1', 'r2', 'r3', 'r4', 'r5'], ['r1', 'r2', 'r5'], 'adopt'],
-      ['takes', 'two of two', ['r1', 'r2'], ['r1', 'r2'], 'adopt'],
-      ['waits for', 'two of two', ['r1', 'r2'], ['r1', 'r3', 'r4'], 'wait'],
-      ['takes', 'one of one', ['r1'], ['r1'], 'adopt'],
+      ['does not accept a leader until', 'three of five', ['r1', 'r2', 'r3', 'r4', 'r5'], ['r1', 'r2'], 'wait'],
+      ['accepts a leader when', 'three of five', ['r1', 'r2', 'r3', 'r4', 'r5'], ['r1', 'r2', 'r5'], 'adopt'],
+      ['accepts a leader when', 'two of two', ['r1', 'r2'], ['r1', 'r2'], 'adopt'],
+      ['does not accept a leader until', 'two of two', ['r1', 'r2'], ['r1', 'r3', 'r4'], 'wait'],
+      ['accepts a leader when', 'one of one', ['r1'], ['r1'], 'adopt'],
     ];
-    it.each(majorities)('and %s %s', (_, _majority, voting, responding, kind) => {
+    it.each(majorities)('and %s %s voters follow it', (_, _majority, voting, responding, kind) => {
       const replies = Object.fromEntries(
         responding.map((id) => [id, replyOf(id, id === 'r1' ? 'leader 4 9' : 'follower 4 9 follows=r1')]),
       );
@@ -265,8 +265,8 @@ describe('decideLeader', () => {
     });
   });
 
-  describe('when a server stores the log', () => {
-    it('nominates no member while the server is unreachable', () => {
+  describe('when PostgreSQL or etcd stores the log', () => {
+    it('requests no election while the log server is unreachable', () => {
       const left = replyOf('r3', 'follower 4 9 server away');
 
       expect(decide({ r1: gone, r2: replyOf('r2', 'follower 4 9 server'), r3: left })).toMatchObject({
@@ -278,14 +278,14 @@ describe('decideLeader', () => {
       });
     });
 
-    it('adopts a leader that is the only remaining member', () => {
+    it('accepts a leader that is the only remaining member', () => {
       expect(decide({ r1: gone, r2: silent, r3: replyOf('r3', 'leader 4 9 server') })).toMatchObject({
         kind: 'adopt',
         leader: 'r3',
       });
     });
 
-    it('nominates the only member that responds, but none while another member is in contact with a leader', () => {
+    it('asks the only responding member to campaign, but not while another member is in contact with a leader', () => {
       const left = replyOf('r3', 'follower 4 9 server');
 
       expect(decide({ r1: gone, r2: gone, r3: left })).toMatchObject({ kind: 'nominate', candidates: ['r3'] });
@@ -295,7 +295,7 @@ describe('decideLeader', () => {
     });
   });
 
-  it('sends nominees the newest term that any member has seen', () => {
+  it('includes the newest term that any member has seen in its request to start an election', () => {
     expect(decide({ r1: replyOf('r1', 'follower 7 9'), r2: replyOf('r2', 'follower 4 9') }, 2)).toMatchObject({
       observedTerm: 7,
     });
@@ -330,7 +330,7 @@ describe('parseMemberStatus', () => {
     });
   });
 
-  it('parses the member list', () => {
+  it('parses the member list in a status response', () => {
     const members = [{ id: 'r4', url: 'http://r4:81/', priority: 4, kind: 'voter' }];
 
     expect(parseMemberStatus('r1', { ...status, configuration: { asOfIndex: 12, members } })?.configuration).toEqual({
@@ -350,12 +350,12 @@ describe('parseMemberStatus', () => {
   });
 
   const unusable: [string, unknown][] = [
-    ['another member', { ...status, id: 'r9' }],
+    ['the status of another member', { ...status, id: 'r9' }],
     ['a negative term', { ...status, term: -1 }],
     ['no role', { ...status, role: undefined }],
     ['a fractional index', { ...status, lastLogIndex: 1.5 }],
     ['a string', 'status'],
-    ['nothing', null],
+    ['a null response', null],
   ];
   it.each(unusable)('rejects %s', (_, json) => {
     expect(parseMemberStatus('r1', json)).toBeUndefined();

@@ -37,7 +37,7 @@ const votersOf = (directory: LeaderDirectory): string =>
     .join(' ');
 
 describe('LeaderDirectory, when the members of its group change,', () => {
-  it('follows the changes until none of the configured members is left', async () => {
+  it('tracks membership changes even until none of the configured members is left', async () => {
     const group = await withGroup();
     const { directory } = directoryOf(group);
     await group.grow();
@@ -81,7 +81,7 @@ describe('LeaderDirectory, when the members of its group change,', () => {
     ]);
   });
 
-  it('nominates a new member with the highest priority after all members have restarted', async () => {
+  it('asks a newly added member with the highest priority to campaign after all members have restarted', async () => {
     const group = await withGroup();
     const { directory, calls } = directoryOf(group);
     const newcomer = await group.grow();
@@ -96,7 +96,7 @@ describe('LeaderDirectory, when the members of its group change,', () => {
     expect([next.id, calls.nominations]).toEqual([newcomer, [newcomer]]);
   });
 
-  it('counts the majority of the current voters: no member is nominated while two of five are up', async () => {
+  it('uses the majority of the current voters: requests no election while only two of five are up', async () => {
     const group = await withGroup();
     const { directory, calls, events } = directoryOf(group);
     await group.grow();
@@ -116,7 +116,7 @@ describe('LeaderDirectory, when the members of its group change,', () => {
     expect(['r1', 'r2', 'r4']).toContain((await group.done(directory.ensureLeader())).id);
   });
 
-  it('counts the majority of the current voters: the last one of three is enough', async () => {
+  it('uses the majority of the current voters: one member is enough after the other two were removed', async () => {
     const group = await withGroup();
     const { directory } = directoryOf(group);
     await group.retire('r3');
@@ -149,7 +149,7 @@ describe('LeaderDirectory, when the members of its group change,', () => {
     expect(votersOf(directory)).toBe('r1 r2 r3');
   });
 
-  it('neither trusts nor nominates a removed replica that is unaware of its removal and still responds', async () => {
+  it('neither trusts a removed replica that is unaware of its removal, nor asks that replica to campaign', async () => {
     const group = await withGroup();
     const { directory, calls, events } = directoryOf(group);
     await group.done((await group.leader()).election.transferLeadership('r2').catch(() => undefined));
@@ -174,7 +174,7 @@ describe('LeaderDirectory, when the members of its group change,', () => {
     expect(['r1', 'r2']).toContain((await group.done(directory.ensureLeader())).id);
   });
 
-  it('ignores a change that exists only in the log of a partitioned leader', async () => {
+  it('ignores a membership change that exists only in the log of a partitioned leader', async () => {
     const group = await withGroup();
     const { directory, events } = directoryOf(group);
     const first = await group.leader();
@@ -212,7 +212,7 @@ describe('LeaderDirectory, when the members of its group change,', () => {
     expect(directory.current()?.id).toBe(group.cluster.leader?.id);
   });
 
-  it('falls back to the configured members when all learned members are gone', async () => {
+  it('falls back to the configured members when all discovered members are down', async () => {
     const group = await withGroup();
     const { directory } = directoryOf(group, ['r1', 'r2', 'r3'], 0);
     for (let count = 0; count < 3; count++) await group.grow();
@@ -243,7 +243,7 @@ describe('LeaderDirectory, when the members of its group change,', () => {
     expect(events.filter(({ kind }) => kind === 'membersLearned')).toEqual([]);
   });
 
-  it('emits one trace event for each change of the members or their kinds', async () => {
+  it('emits one trace event for each change of the members or of their voter or learner status', async () => {
     const group = await withGroup();
     const { events } = directoryOf(group);
     await group.clock.advance(1000);

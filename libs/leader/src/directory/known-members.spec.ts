@@ -16,22 +16,22 @@ const learn = (known: KnownMembers, asOfIndex: number, text: string): KnownMembe
   learnMembers(known, { asOfIndex, members: membersOf(text) });
 const idsOf = (members: readonly { readonly id: string }[]): string => members.map(({ id }) => id).join(' ');
 
-describe('the members that a directory knows', () => {
+describe('the members known to a LeaderDirectory', () => {
   const first = membersAtFirst(configured);
 
-  it('are initially the configured ones, all of them voters', () => {
+  it('are initially the configured members, all treated as voters', () => {
     expect(first.members).toEqual(configured.map((member) => ({ ...member, kind: 'voter' })));
     expect(idsOf(votersIn(first))).toBe('r1 r2 r3');
   });
 
-  it('are updated to those of the group, with their addresses, priorities and kinds', () => {
+  it('are replaced by the members that the group reports, with their addresses, priorities and voter status', () => {
     const known = learn(first, 10, 'r2 r4 r5:learner');
 
     expect(known.members.slice(1)).toEqual(membersOf('r4 r5:learner'));
     expect(known.asOfIndex).toBe(10);
   });
 
-  it('keep the configured address, and take the priority of the group', () => {
+  it('keep their configured address, but take the priority that the group reports', () => {
     const reported = { id: 'r2', url: 'http://r2', priority: 77, kind: 'voter' as const };
 
     expect(learnMembers(first, { asOfIndex: 10, members: [reported] }).members).toEqual([
@@ -51,7 +51,7 @@ describe('the members that a directory knows', () => {
     expect(learn(known, asOfIndex, 'r1 r2 r3')).toBe(known);
   });
 
-  it('are the configured ones until a member has committed an entry', () => {
+  it('remain the configured members until a member has committed an entry', () => {
     expect(learn(first, 0, 'r1 r9')).toBe(first);
   });
 
@@ -72,7 +72,7 @@ describe('the members that a directory knows', () => {
     );
   });
 
-  it('keep the same list object when only the index has advanced', () => {
+  it('keep the same array instance when a report has a newer log index but the same members', () => {
     const known = learn(first, 20, 'r3 r4:learner');
 
     const later = learn(known, 900, 'r3 r4:learner');
@@ -86,7 +86,7 @@ describe('the members that a directory knows', () => {
     expect(idsOf(votersIn(learn(first, 20, 'r3 r4:learner r5:returning r6')))).toBe('r3 r6');
   });
 
-  it('are each queried once, along with the configured ones, which may know more if all others are gone', () => {
+  it('are listed for querying together with the originally configured members, without duplicates', () => {
     const known = learn(first, 20, 'r3 r4:learner r5');
 
     expect(idsOf(allMembersOf(known))).toBe('r3 r4 r5 r1 r2');

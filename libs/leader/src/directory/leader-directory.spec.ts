@@ -55,7 +55,7 @@ async function outcome<T>(clock: ManualClock, promise: Promise<T>): Promise<T> {
 }
 
 describe('LeaderDirectory', () => {
-  it('conducts an election when it starts: the highest priority is nominated and wins before any timeout', async () => {
+  it('triggers an election at startup, which the highest-priority member wins before any election timeout', async () => {
     const { clock, cluster, calls, directory } = await setUp();
     await cluster.start();
     const startedAt = clock.now();
@@ -68,7 +68,7 @@ describe('LeaderDirectory', () => {
     expect(clock.now() - startedAt).toBeLessThan(300);
   });
 
-  it('adopts the leader when all responses arrive between two rounds', async () => {
+  it('accepts the leader when all status responses arrive between two polling rounds', async () => {
     const { clock, cluster, calls, directory } = await setUp();
     await cluster.start();
     await clock.until(() => cluster.member('r3').election.state().inOffice, 'a leader');
@@ -81,7 +81,7 @@ describe('LeaderDirectory', () => {
     expect(clock.now() - startedAt).toBeLessThan(200);
   });
 
-  it('polls quickly again when members come back after a long search', async () => {
+  it('resumes fast polling when members come back after a long search for a leader', async () => {
     const { clock, cluster, directory } = await setUp();
     directory.start();
     await clock.advance(10_000);
@@ -112,7 +112,7 @@ describe('LeaderDirectory', () => {
     ]);
   });
 
-  it('sends no nomination if a leader exists', async () => {
+  it('requests no election if a leader exists', async () => {
     const { clock, cluster, calls, directory } = await setUp();
     await cluster.start();
     await clock.until(() => cluster.leader !== undefined, 'the replicas to elect by themselves');
@@ -136,7 +136,7 @@ describe('LeaderDirectory', () => {
     ]);
   });
 
-  it('shares one search among all waiting callers', async () => {
+  it('shares one search for the leader among all waiting callers', async () => {
     const { clock, calls, directory, leader } = await withLeader();
     const before = calls.statuses;
 
@@ -159,7 +159,7 @@ describe('LeaderDirectory', () => {
     expect(clock.now() - startedAt).toBeLessThan(300);
   });
 
-  it('has a hanging leader replaced as soon as the replicas miss its heartbeats', async () => {
+  it('triggers an election to replace a hanging leader as soon as the replicas miss its heartbeats', async () => {
     const { clock, cluster, calls, directory, leader } = await withLeader();
     calls.hanging.add(leader.id);
     cluster.network.isolate(leader.id, cluster.ids);
@@ -172,7 +172,7 @@ describe('LeaderDirectory', () => {
     expect(clock.now() - startedAt).toBeLessThan(500);
   });
 
-  it('detects a dead leader through the heartbeat, without any call', async () => {
+  it('detects a dead leader through its own periodic check, without any application call', async () => {
     const { clock, cluster, directory, leader } = await withLeader({ heartbeatIntervalMs: 3000 });
     await cluster.crash(leader.id);
 
@@ -193,7 +193,7 @@ describe('LeaderDirectory', () => {
     expect(seen).toEqual(['r3', 'r2']);
   });
 
-  it('rate-limits nominations while no member can win', async () => {
+  it('rate-limits its requests to start an election while no member can win', async () => {
     const { clock, cluster, calls, directory } = await setUp({ nominationIntervalMs: 500 });
     await cluster.start();
     for (const id of cluster.ids) cluster.network.isolate(id, cluster.ids);
@@ -225,7 +225,7 @@ describe('LeaderDirectory.survey', () => {
     });
   });
 
-  it('shares requests among concurrent callers, and sends new ones afterwards', async () => {
+  it('shares status requests among concurrent callers, and sends new requests for later callers', async () => {
     const { clock, cluster, calls, directory } = await withLeader();
     const before = calls.statuses;
 
@@ -236,7 +236,7 @@ describe('LeaderDirectory.survey', () => {
     expect(calls.statuses - before).toBe(2 * cluster.ids.length);
   });
 
-  it('does not share requests with the search, because a request sent before a suspicion must not clear it', async () => {
+  it('does not share its status requests with a leader search that a later failure report starts', async () => {
     const { clock, cluster, calls, directory, leader } = await withLeader();
     for (const id of cluster.ids) calls.hanging.add(id);
     const before = calls.statuses;
@@ -315,7 +315,7 @@ describe('LeaderDirectory.call', () => {
     expect(attempts).toBe(1);
   });
 
-  it('retries an indeterminate failure if retryIndeterminate is set, and flags it to the next attempt', async () => {
+  it('retries a failure with an unknown outcome if retryIndeterminate is set, and flags this to the next attempt', async () => {
     const { clock, directory } = await withLeader();
     const attempts: boolean[] = [];
 
@@ -356,7 +356,7 @@ describe('LeaderDirectory.call', () => {
     expect(clock.now() - startedAt).toBeLessThan(2000);
   });
 
-  it('waits for a slow leader without aborting the call, resending it or suspecting the leader', async () => {
+  it('waits for a slow leader without aborting or resending the call, or suspecting that the leader has failed', async () => {
     const { clock, directory, events } = await withLeader({ attemptTimeoutMs: 1000 });
     let attempts = 0;
 
@@ -375,7 +375,7 @@ describe('LeaderDirectory.call', () => {
     expect(events).not.toContainEqual(expect.objectContaining({ kind: 'doubted' }));
   });
 
-  it('suspects an unresponsive leader only once, however many calls are waiting for it', async () => {
+  it('starts only one check of an unresponsive leader, however many calls are waiting for that leader', async () => {
     const { clock, cluster, calls, directory, events, leader } = await withLeader();
     calls.hanging.add(leader.id);
     cluster.network.isolate(leader.id, cluster.ids);
@@ -403,7 +403,7 @@ describe('LeaderDirectory.call', () => {
     expect(result).toBe(2);
   });
 
-  it('does not suspect the leader for a call that timed out before it was sent', async () => {
+  it('does not suspect a leader failure when a call timed out before it was sent', async () => {
     const { clock, directory, events } = await withLeader();
     const unsent = Object.assign(new Error('no connection was free in time'), { code: 'UND_ERR_CONNECT_TIMEOUT' });
 
@@ -416,7 +416,7 @@ describe('LeaderDirectory.call', () => {
     expect(events).not.toContainEqual(expect.objectContaining({ kind: 'doubted' }));
   });
 
-  it('reports at the deadline that the call had no effect, when no attempt can have had one', async () => {
+  it('reports at the deadline that the call had no effect, if no attempt can have taken effect', async () => {
     const { clock, directory } = await withLeader();
     const rejection = new NotLeaderError('r3', undefined, 1);
 
@@ -441,7 +441,7 @@ describe('LeaderDirectory.call', () => {
     await expect(outcome(clock, call)).rejects.toBe(open);
   });
 
-  it('rejects calls beyond callsMax', async () => {
+  it('rejects calls beyond the concurrency limit callsMax', async () => {
     const { directory } = await withLeader({ callsMax: 1 });
     const first = directory.call(() => new Promise(() => undefined));
     first.catch(() => undefined);

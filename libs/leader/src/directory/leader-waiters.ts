@@ -2,7 +2,6 @@ import { NoLeaderError } from '../primitives/errors/leader-errors.js';
 import type { Clock } from '../primitives/clock.js';
 import type { Leader } from './directory-options.js';
 
-/** Callers that wait for a leader. */
 export class LeaderWaiters {
   private readonly waiting = new Set<{ readonly found: (leader: Leader) => void; readonly none: () => void }>();
 

@@ -3,12 +3,12 @@ import { groupNamedByMost } from './own-group.js';
 
 const members = ['n1', 'n2', 'n3'].map((id) => ({ id }));
 
-describe('the group of a directory', () => {
+describe('the group id that a LeaderDirectory derives from the ids that members report', () => {
   const cases: [string, Record<string, string>, string | undefined][] = [
-    ['the one that most members name', { n1: 'b', n2: 'a', n3: 'a' }, 'a'],
-    ['of equally many, the one of the first member', { n3: 'a', n1: 'b' }, 'b'],
+    ['the id that most members report', { n1: 'b', n2: 'a', n3: 'a' }, 'a'],
+    ['the id that the first member reports if there is a tie', { n3: 'a', n1: 'b' }, 'b'],
     ['unknown when no member reports one', {}, undefined],
-    ['none that only a stranger names', { z: 'a' }, undefined],
+    ['unknown when only a non-member reports an id', { z: 'a' }, undefined],
   ];
   it.each(cases)('is %s', (_, named, groupId) => {
     expect(groupNamedByMost(members, new Map(Object.entries(named)))).toBe(groupId);

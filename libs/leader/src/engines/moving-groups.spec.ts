@@ -81,7 +81,7 @@ async function alone(engine?: GroupOptions['engine']): Promise<GroupOptions> {
   return { name: 'toys', nodeId: 'a', members, dataDir, auth: 'none', ...(engine && { engine }) };
 }
 
-(hasPostgres && hasEtcd ? describe : describe.skip)('on PostgreSQL and etcd [needs a POSIX shell]', () => {
+(hasPostgres && hasEtcd ? describe : describe.skip)('groups on the PostgreSQL and etcd engines [needs a POSIX shell]', () => {
   let onPostgres: TestServer;
   let onEtcd: TestServer;
   beforeAll(async () => {
@@ -89,7 +89,7 @@ async function alone(engine?: GroupOptions['engine']): Promise<GroupOptions> {
     servers.push(onPostgres, onEtcd);
   });
 
-  it('a group moves from embedded Raft to PostgreSQL, to etcd and back, and continues where it left off', async () => {
+  it('a group migrates from embedded Raft to PostgreSQL, to etcd and back, and keeps its state', async () => {
     const places = [await alone(), await alone(postgres(onPostgres.url)), await alone(etcd(onEtcd.url)), await alone()];
     let exported: Uint8Array | undefined;
     const terms: number[] = [];
@@ -122,7 +122,7 @@ async function alone(engine?: GroupOptions['engine']): Promise<GroupOptions> {
   it.each([
     ['PostgreSQL', () => postgres(onPostgres.url)],
     ['etcd', () => etcd(onEtcd.url)],
-  ])('a service that stores its log on %s rejects a stale leader after a restart', async (_, engine) => {
+  ])('a service that stores its log on %s still rejects an outdated fencing token after a restart', async (_, engine) => {
     const options = { ...(await alone(engine())), name: 'toys', dataDir: '/dev/null/unused' };
     const fenceStoreOf = (app: INestApplicationContext): FenceStore => app.get<FenceStore>(groupFenceStoreToken);
 

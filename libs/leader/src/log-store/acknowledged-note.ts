@@ -5,7 +5,9 @@ import type { Acknowledged } from './format/acknowledged.js';
 import { LogFiles } from './log-files.js';
 import { replaceFile } from './replace-file.js';
 
-/** The minimum interval between two writes of the note. Each write costs a round trip through the thread pool. */
+/**
+ * The minimum interval between two writes of the `AcknowledgedNote`. Each costs a round trip through the thread pool.
+ */
 const restMs = 50;
 
 interface NoteContext {

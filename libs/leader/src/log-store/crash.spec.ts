@@ -130,7 +130,7 @@ async function runUntilDeath({
   return { survived, violations };
 }
 
-describe('FileLogStore, a crash at every single file operation of a history', () => {
+describe('FileLogStore, with a crash injected at each file operation of a sequence of writes,', () => {
   it.each<[Death['crash'], number, boolean]>([
     ['kill', 1, false],
     ['powerLoss', 2, false],
@@ -152,7 +152,7 @@ describe('FileLogStore, a crash at every single file operation of a history', ()
     },
   );
 
-  it('recovers from random histories', async () => {
+  it('recovers from crashes in randomly generated sequences of writes', async () => {
     for (let seed = 100; seed < 180; seed++) {
       const at = 1 + Math.floor(seededRandom(seed)() * 250);
       const crash = seed % 3 === 0 ? 'kill' : 'powerLoss';
@@ -162,7 +162,7 @@ describe('FileLogStore, a crash at every single file operation of a history', ()
   });
 });
 
-describe('FileLogStore, a fault at every single file operation of a history', () => {
+describe('FileLogStore, with an I/O fault injected at each file operation of a sequence of writes,', () => {
   const faults: [string, (bytes: number) => Fault][] = [
     ['EIO', () => ({ kind: 'fail', code: 'EIO' })],
     ['ENOSPC', () => ({ kind: 'fail', code: 'ENOSPC' })],
@@ -176,7 +176,7 @@ describe('FileLogStore, a fault at every single file operation of a history', ()
   ]);
 
   it.each(eachWay)(
-    '%s: stops immediately, and never acknowledges data that is not on disk',
+    'stops immediately on %s, and never acknowledges data that is not on disk',
     async (_, faultFor, canWriteThrough) => {
       const batches = scriptedBatches(seededRandom(5), historyBatches);
       let injected = true;
@@ -219,7 +219,7 @@ describe('FileLogStore, a fault at every single file operation of a history', ()
 });
 
 describe('FileLogStore after a failed fsync', () => {
-  it('does not sync again, and the next process does not trust what the kernel calls clean', async () => {
+  it('never retries the fsync, and the next process does not trust unsynced data in the page cache', async () => {
     const disk = new SimulatedDisk();
     const files = new FaultyFileOps(disk);
     const store = storeOn(disk, files);
@@ -248,7 +248,7 @@ describe('FileLogStore after a failed fsync', () => {
 });
 
 describe('FileLogStore, killed before its snapshot was synced', () => {
-  it('deletes what the snapshot replaces only when the next process has made it durable', async () => {
+  it('deletes the files that the snapshot replaces only after the next process has made the snapshot durable', async () => {
     const disk = new SimulatedDisk();
     const files = new FaultyFileOps(disk);
     const store = storeOn(disk, files);

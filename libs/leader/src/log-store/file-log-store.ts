@@ -40,7 +40,6 @@ const retainedBufferBytesMax = 1024 * 1024;
 /** The first and the longest pause between write attempts on a full disk. The pause doubles after each attempt. */
 const spacePauseMs = { first: 100, longest: 5000 };
 
-/** The state that exists only while the store is open. */
 interface OpenLog {
   readonly outline: LogOutline;
   /** The state of the log after the last accepted batch. */
@@ -187,7 +186,7 @@ export class FileLogStore implements LogStore {
           ? await LogWriter.begin(context, mark, leftovers)
           : await LogWriter.resume(context, recovered, leftovers);
       if (replaced !== undefined) await finishSetAside(this.#files, this.#names);
-      // A full disk is not a failure for the note, because the note is allowed to lag behind the log.
+      // A full disk is not a failure for the `AcknowledgedNote`, which is allowed to lag behind the log.
       const onFailure = (error: unknown): void => (isOutOfSpace(error) ? undefined : this.#fail(error));
       const note = await AcknowledgedNote.begin(this.#files, this.#names, writer.position(), {
         pause: this.#options.pause,
@@ -221,8 +220,8 @@ export class FileLogStore implements LogStore {
   }
 
   /**
-   * Reads the log from the folder. If the log is damaged and `onDamage` allows it, the log is set aside and the result
-   * is empty.
+   * Reads the log from the folder. If the log is damaged and `onDamage` allows it, its files are moved to a subfolder
+   * and the result is empty.
    */
   async #recover(): Promise<{ readonly recovery: Recovery; readonly replaced: SetAside | undefined }> {
     let replaced = await readSetAside(this.#files, this.#names);

@@ -65,7 +65,7 @@ function watch(promise: Promise<void>): { settled: boolean } {
 }
 
 describe('a disk that is full', () => {
-  it('delays appends until there is space, and reports when the condition begins and ends', async () => {
+  it('delays appends until there is space, and the store reports when the disk becomes full and when it recovers', async () => {
     const { files, store, conditions, failures, recovered, tryAgain } = await setUp();
     await store.append(batch({ entries: run(1, 1, 1) }));
     files.plan = full;
@@ -86,7 +86,7 @@ describe('a disk that is full', () => {
     expect(await recovered()).toContain('3:1:c');
   });
 
-  it('is retried with increasing pauses of up to five seconds', async () => {
+  it('makes the store retry the write with increasing delays of up to five seconds', async () => {
     const { files, store, pauses, tryAgain } = await setUp();
     files.plan = full;
     watch(store.append(batch({ entries: run(1, 1, 1) })));
@@ -97,7 +97,7 @@ describe('a disk that is full', () => {
     expect(pauses.map(({ ms }) => ms)).toEqual([100, 200, 400, 800, 1600, 3200, 5000, 5000, 5000]);
   });
 
-  it('loses no batch and stores none partially, whenever and however long the disk is full', async () => {
+  it('causes no lost or partially stored batch, whenever and however long the disk is full', async () => {
     const batches = scriptedBatches(seededRandom(5), 28);
     const states = batches.reduce((known, each) => [...known, afterBatch(known.at(-1)!, each)], [emptyState]);
     for (let at = 1, filled = true; filled; at++) {
@@ -138,7 +138,7 @@ describe('a disk that is full', () => {
     }
   });
 
-  it('leaves a log that recovers to what was acknowledged when the process is killed meanwhile', async () => {
+  it('leaves a log that recovers all acknowledged entries if the process is killed while the disk is full', async () => {
     const { disk, files, store } = await setUp({ claimBytes: 0 });
     await store.append(batch({ entries: run(1, 2, 1) }));
     let isFirst = true;
@@ -160,7 +160,7 @@ describe('a disk that is full', () => {
     await restarted.append(batch({ entries: run(3, 3, 2) }));
   });
 
-  it('acknowledges a frame that fit, even though preallocation failed', async () => {
+  it('does not prevent acknowledging a write that fit, even though preallocation failed', async () => {
     const { files, store, conditions } = await setUp({ segmentBytesMax: 8192, claimBytes: 1024 });
     let room = 1024;
     files.plan = ({ operation, bytes, offset }) => {
@@ -174,7 +174,7 @@ describe('a disk that is full', () => {
     expect(conditions).toEqual([]);
   });
 
-  it('does not need space again for a snapshot that was written before the disk became full', async () => {
+  it('does not make the store rewrite a snapshot that was written before the disk became full', async () => {
     const { files, store, recovered, tryAgain } = await setUp();
     await store.append(batch({ entries: run(1, 5, 1) }));
     let snapshots = 0;
@@ -194,7 +194,7 @@ describe('a disk that is full', () => {
     expect(await recovered()).toContain('snapshot 4:1');
   });
 
-  it('is a permanent failure when it makes a sync fail: nothing is retried', async () => {
+  it('causes a permanent failure without retries if it makes an fsync fail', async () => {
     const { files, store, conditions, failures } = await setUp();
     files.plan = ({ operation }) => (operation === 'syncData' ? { kind: 'fail', code: 'ENOSPC' } : undefined);
 

@@ -36,8 +36,8 @@ async function openStore(options: Partial<FileLogStoreOptions> = {}): Promise<Me
   return { store, files, groups };
 }
 
-describe('group commit', () => {
-  it('needs one sync for a thousand appends in one turn of the event loop', async () => {
+describe('group commit in FileLogStore', () => {
+  it('needs one fsync for a thousand appends in one turn of the event loop', async () => {
     const { store, files, groups } = await openStore();
     const before = files.count('syncData');
 
@@ -49,7 +49,7 @@ describe('group commit', () => {
     expect(groups).toEqual([1000]);
   });
 
-  it('keeps many closed-loop appenders in one group instead of two alternating groups', async () => {
+  it('batches callers that each await their previous append into one commit, not two alternating commits', async () => {
     const { store, groups } = await openStore();
     let index = 0;
     const appender = async (): Promise<void> => {
@@ -64,7 +64,7 @@ describe('group commit', () => {
     expect(groups).toEqual(Array.from({ length: 20 }, () => 32));
   });
 
-  it('merges two sets of appenders that started at different times into one group', async () => {
+  it('merges two sets of writers that started at different times into one commit', async () => {
     const { store, files, groups } = await openStore();
     let release: () => void = () => undefined;
     const held = new Promise<void>((resolve) => (release = resolve));
@@ -90,7 +90,7 @@ describe('group commit', () => {
     expect(groups).toEqual([16, 32, 32, 32, 32, 32, 32, 32, 32, 32, 16]);
   });
 
-  it('acknowledges nothing before the sync that covers it has ended', async () => {
+  it('acknowledges no append before the fsync that covers it has completed', async () => {
     const { store, files } = await openStore();
     let endSync: () => void = () => undefined;
     const sync = new Promise<void>((resolve) => (endSync = resolve));
@@ -112,7 +112,7 @@ describe('group commit', () => {
     await appended;
   });
 
-  it('starts a new group when one has reached its size limit', async () => {
+  it('starts a new commit batch when the current batch has reached its size limit', async () => {
     const { store, groups } = await openStore({ commitBytesMax: 1000 });
 
     await Promise.all(Array.from({ length: 100 }, (_, at) => store.append(batch({ entries: run(at + 1, at + 1, 1) }))));
@@ -163,8 +163,8 @@ describe('group commit', () => {
   });
 });
 
-describe('segments below a snapshot', () => {
-  it('are dropped once the snapshot is durable, and what follows it stays', async () => {
+describe('log segments that a snapshot covers', () => {
+  it('are deleted once the snapshot is durable, while later entries remain', async () => {
     const { store, files } = await openStore({ segmentBytesMax: 4096, claimBytes: 0 });
     for (let index = 1; index <= 300; index++) await store.append(batch({ entries: run(index, index, 1) }));
     const segments = async (): Promise<string[]> =>
@@ -189,7 +189,7 @@ describe('segments below a snapshot', () => {
   });
 });
 
-describe('options of the file store', () => {
+describe('invalid options of FileLogStore', () => {
   it('are rejected with an error that lists all problems', () => {
     const create = (): FileLogStore =>
       new FileLogStore({

@@ -26,7 +26,7 @@ const storeOn = (disk: ExclusiveDisk) =>
   new FileLogStore({ dataDir: '/data', files: disk, processes: disk.processes, onFailure: () => undefined });
 
 describe('FileLogStore.identify', () => {
-  it('stores the id on a disk that cannot replace an open file', async () => {
+  it('persists the new store id on a file system that cannot replace an open file', async () => {
     const disk = new ExclusiveDisk();
     const store = storeOn(disk);
     await store.open();
@@ -37,7 +37,7 @@ describe('FileLogStore.identify', () => {
     expect(await storeOn(disk).open()).toMatchObject({ storeId });
   });
 
-  it('leaves a store that closes each file once if the segment cannot be replaced', async () => {
+  it('rejects if the segment file cannot be replaced, and close() then leaves no file open', async () => {
     const disk = new ExclusiveDisk();
     const store = storeOn(disk);
     await store.open();

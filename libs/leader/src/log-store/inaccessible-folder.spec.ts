@@ -9,7 +9,7 @@ describe.each([
   ['belongs to another user', 'EACCES', 'chown -R'],
   ['is on a read-only file system', 'EROFS', 'mount it read-write'],
   ['is on a file system without hard links', 'ENOTSUP', 'ext4'],
-])('a folder that %s', (_, code, advice) => {
+])('a data directory that %s', (_, code, advice) => {
   const disk = new SimulatedDisk();
   const files = new FaultyFileOps(disk, () => ({ kind: 'fail', code }));
 
@@ -21,7 +21,7 @@ describe.each([
     ['fences', () => DurableFences.open('/data', { files })],
     ['identity', () => new IdentityFile(files, '/data', 'main').read('a')],
   ])(
-    'is named in the error when its %s is opened, with advice and a note that nothing was changed',
+    'is named in the error when the %s file is opened, with advice and a note that nothing was changed',
     async (__, open) => {
       const text = ['in [\\\\/]data', code, 'Nothing was changed.', advice].join('.*');
 
@@ -30,7 +30,7 @@ describe.each([
   );
 });
 
-it('advises checking the mount when a folder cannot be created, which is how Node.js reports a read-only disk', async () => {
+it('the error for a data directory that cannot be created advises checking for a read-only mount', async () => {
   const disk = new SimulatedDisk();
   const files = new FaultyFileOps(disk, () => ({ kind: 'fail', code: 'ENOENT' }));
   const store = new FileLogStore({ dataDir: '/data', files, processes: disk.processes, onFailure: () => undefined });

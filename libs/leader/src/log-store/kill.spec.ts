@@ -38,7 +38,6 @@ afterEach(async () => {
 interface Writer {
   readonly process: ChildProcess;
   readonly pid: number;
-  /** Lines printed so far. */
   readonly lines: string[];
   /** Resolves when that many lines were printed, or the process has ended. */
   until(lines: number): Promise<void>;
@@ -124,7 +123,7 @@ describe('a real process that is killed with SIGKILL while it appends', () => {
       const writer = startWriter('plain', 1, 30);
       await writer.until(31);
       const { path, at } = await findInSegments('command 30 of term 1');
-      // The note is written asynchronously after the acknowledgement, and at most every 50 ms.
+      // The `AcknowledgedNote` is written asynchronously after the acknowledgement, and at most every 50 ms.
       while (!(await noteCovers({ path, at }))) await sleep(5);
       await writer.kill();
       const file = await open(path, 'r+');
@@ -137,7 +136,7 @@ describe('a real process that is killed with SIGKILL while it appends', () => {
   );
 });
 
-describe('the lock of a real process', () => {
+describe('the data directory lock of a real process', () => {
   it(
     'is held while the process runs or is paused, and is taken over after it is killed [needs POSIX signals]',
     async () => {
@@ -161,7 +160,7 @@ describe('the lock of a real process', () => {
   );
 
   it(
-    'shows whether a process is alive in another container with its own host name and pids [needs Linux]',
+    'shows whether its holder is alive, even in another container with its own host name and pids [needs Linux]',
     async () => {
       const writer = startWriter('plain');
       await writer.until(1);

@@ -2,7 +2,6 @@ import { join } from 'node:path';
 import { isPartName } from './part-name.js';
 import type { SnapshotRef } from './format/snapshot-ref.js';
 
-/** The names of one group's files in its data folder. */
 export class LogFiles {
   constructor(
     readonly folder: string,

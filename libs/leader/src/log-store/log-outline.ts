@@ -44,7 +44,6 @@ export function isEmptyOutline({ hardState, snapshot, lastIndex }: LogOutline): 
   return hardState.term === 0 && hardState.votedFor === undefined && snapshot.index === 0 && lastIndex === 0;
 }
 
-/** Builds the outline of a log that was read from storage. */
 export function outlineOf({ hardState, snapshot, entries }: StoredState): LogOutline {
   const outline = emptyOutline();
   outline.hardState = hardState;

@@ -23,7 +23,6 @@ export interface LogWriterContext {
   readonly trace: (event: StoreTrace) => void;
 }
 
-/** The segment that is being written. */
 interface ActiveSegment {
   readonly file: WritableFile;
   readonly salt: number;

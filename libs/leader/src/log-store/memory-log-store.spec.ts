@@ -38,7 +38,7 @@ describeLogStore('MemoryLogStore', async () => {
 });
 
 describe('MemoryLogStore', () => {
-  it('loses in a crash exactly what was not synced', async () => {
+  it('loses exactly the unsynced writes in a simulated crash', async () => {
     let release: () => void = () => undefined;
     let syncs = 0;
     const store = new MemoryLogStore({

@@ -42,7 +42,7 @@ async function live(store: FileLogStore, acknowledged: (generation: number) => v
   }
 }
 
-describe('the parts of snapshots on disk', () => {
+describe('the part files of snapshots', () => {
   it.each(['kill', 'powerLoss'])('survive a crash at any file operation (%s)', async (crash) => {
     let deaths = 0;
     for (let at = 1; ; at++) {
@@ -71,7 +71,7 @@ describe('the parts of snapshots on disk', () => {
     expect(deaths).toBeGreaterThan(50);
   });
 
-  it('are not written to a folder that was closed', async () => {
+  it('are not written after their store was closed', async () => {
     const store = storeOn(new SimulatedDisk());
     await store.open();
     const { parts } = store;

@@ -94,9 +94,12 @@ export interface SharedLog {
    * that unsubscribes.
    */
   follow(wake: () => void): () => void;
-  /** Opens a presence and passes it to `changed`. Calls `changed` with undefined as soon as its connection closes. */
+  /**
+   * Opens a session on the server that shows that this process is alive, and passes its id to `changed`. Calls
+   * `changed` with undefined as soon as the session's connection closes.
+   */
   holdPresence?(changed: (presence: Presence | undefined) => void): Promise<void>;
-  /** Checks in one call whether the log has slots starting at `from`, and otherwise checks another member's presence. */
+  /** Checks in one call whether the log has slots starting at `from`, and otherwise checks another member's session. */
   pollPresence?(presence: Presence, from: number): Promise<PresencePoll>;
   /**
    * Replaces the stored snapshot, unless the stored one has the same or a higher slot. Saving does not block appends,
@@ -146,7 +149,10 @@ export interface SharedLogEngine {
    * the server is slow.
    */
   readonly leaseMs: number;
-  /** Whether members hold a presence, so that followers need not wait for the lease of a leader that was killed. */
+  /**
+   * Whether members keep a session open on the server (`SharedLog.holdPresence`), so that followers need not wait for
+   * the lease of a leader that was killed.
+   */
   readonly holdsPresence?: boolean;
   /** The engine that replaces this one in a process that uses the group only for jobs. */
   readonly forJobs?: SharedLogEngine;
@@ -156,7 +162,7 @@ export interface SharedLogEngine {
 }
 
 export interface TableLocation {
-  /** Undefined if the address leaves it to the driver's default. */
+  /** Undefined if the address names no database, so that the driver's default applies. */
   readonly database: string | undefined;
   readonly schema: string;
 }

@@ -17,7 +17,7 @@ describe('retrySharingViolations', () => {
   it.each([
     ['ENOENT', 'win32'],
     ['EPERM', 'linux'],
-  ] as const)('does not retry after %s on %s', async (code, platform) => {
+  ] as const)('does not retry after the error %s on the platform %s', async (code, platform) => {
     await expect(retrySharingViolations(failingWith(code), platform)).rejects.toThrow(code);
   });
 });

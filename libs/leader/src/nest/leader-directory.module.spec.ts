@@ -13,7 +13,7 @@ const directoryOf = (group: string) =>
   });
 
 describe('LeaderDirectoryModule', () => {
-  it('provides the directory without the name of its group', async () => {
+  it('injects the only LeaderDirectory without requiring a group name', async () => {
     @Injectable()
     class Caller {
       constructor(@InjectLeaderDirectory() readonly directory: LeaderDirectory) {}

@@ -227,7 +227,7 @@ async function add(nodes: readonly Node[], amount: number, key: string): Promise
 }
 
 describe('three applications with a group', () => {
-  it('are led by a fit member: an unfit leader queries the fitness of the others', async () => {
+  it('are led by a member that passes its fit-to-lead check: an unfit leader queries the other members', async () => {
     const members = await membersOf(3);
     const nodes = await startNodes(members, await newFolder());
     const [first, second, third] = nodes as [Node, Node, Node];
@@ -249,7 +249,7 @@ describe('three applications with a group', () => {
     expect(await add(nodes, 5, 'a')).toBe(5);
   });
 
-  it('elect a leader, commit, continue after one stops, and let it catch up when it returns', async () => {
+  it('elect a leader, commit, continue after one application stops, and let it catch up when it returns', async () => {
     const members = await membersOf(3);
     const folder = await newFolder();
     const nodes = await startNodes(members, folder);
@@ -269,7 +269,7 @@ describe('three applications with a group', () => {
     expect(first.hookCalls.events).toEqual(['elected counter', 'deposed as leader']);
   }, 60_000);
 
-  it('keep everything when all are closed and started again', async () => {
+  it('keep their state when all are closed and started again', async () => {
     const members = await membersOf(3);
     const folder = await newFolder();
     let nodes = await startNodes(members, folder);
@@ -343,7 +343,7 @@ describe('members that join, leave and lose their disks, over HTTP', () => {
       .find((member) => member.id === id)?.kind;
   };
 
-  it('a new replica joins a running group and becomes its leader, and an old one leaves', async () => {
+  it('a new replica joins a running group and becomes its leader, and an old replica leaves', async () => {
     const all = await membersOf(4);
     const members = all.slice(0, 3);
     const fourth = all[3] as MemberOptions;
@@ -423,7 +423,7 @@ describe('members that join, leave and lose their disks, over HTTP', () => {
     60_000,
   );
 
-  it('a group of one does not start with a damaged log, and explains what to do', async () => {
+  it('a single-member group does not start with a corrupted log, and the error explains what to do', async () => {
     const members = await membersOf(1);
     const folder = await newFolder();
     const node = await startNode(members, 'n1', folder);
@@ -508,16 +508,16 @@ describe('the routes of LeaderModule', () => {
 
   const bodies: [string, string, unknown, RegExp][] = [
     [
-      'a nomination without a term',
+      'an election request without a term',
       '/leader/nominations',
       { nominee: 'n1' },
       /observedTerm: must be a non-negative integer/,
     ],
-    ['a nomination of a stranger', '/leader/nominations', { observedTerm: 1, nominee: 'n9' }, /nominee: not a member/],
+    ['an election request for a non-member', '/leader/nominations', { observedTerm: 1, nominee: 'n9' }, /nominee: not a member/],
     ['an unknown property', '/leader/hints', { term: 1, leader: 'n1', extra: true }, /extra: unknown property/],
     ['a fractional term', '/leader/hints', { term: 1.5, leader: 'n1' }, /term: must be a non-negative integer/],
     [
-      'a change of members that is none',
+      'an invalid membership change',
       '/leader/members',
       { change: 'abolish', id: 'n1' },
       /change: must be one of addLearner/,
@@ -563,7 +563,7 @@ describe('the routes of LeaderModule', () => {
     expect(statuses.map(({ status }) => status)).toEqual([404, 400, 400]);
   });
 
-  it('fence: accepts rising terms, rejects lower ones with 412 and missing ones with 400', async () => {
+  it('with @RequireFence accept the current term, and reject a lower term with 412 and a missing token with 400', async () => {
     const { url } = await startOne();
     const call = async (fence?: string): Promise<number> =>
       (await fetch(`${url}/fenced`, { method: 'POST', headers: fence === undefined ? {} : { 'x-fence': fence } }))
@@ -576,7 +576,7 @@ describe('the routes of LeaderModule', () => {
     expect(await call()).toBe(400);
   });
 
-  it('fence: a restart does not bring an older leader back', async () => {
+  it('with @RequireFence still reject the fencing token of an older leader after a restart', async () => {
     const members = await membersOf(1);
     const folder = await newFolder();
     const url = (members[0] as MemberOptions).url;
@@ -591,7 +591,7 @@ describe('the routes of LeaderModule', () => {
     expect([await call('counter;6'), await call('counter;7'), await call('counter;8')]).toEqual([412, 201, 201]);
   });
 
-  it('report health: alive and ready with a leader', async () => {
+  it('report the member as alive and ready when there is a leader', async () => {
     const { node } = await startOne();
 
     const [health] = node.app.get(LeaderHealthIndicator).check();
@@ -625,7 +625,7 @@ describe('LeaderTestingModule', () => {
     expect(events).toEqual(['elected counter']);
   });
 
-  it('keeps two groups of one application apart', async () => {
+  it('keeps two groups in one application isolated from each other', async () => {
     @ReplicatedStateMachine('other')
     class Other extends Counter {}
     const module = await Test.createTestingModule({
@@ -658,7 +658,7 @@ describe('LeaderTestingModule', () => {
     );
   });
 
-  it('reports what is missing when there is no state machine', async () => {
+  it('reports the missing provider when there is no state machine', async () => {
     const module = await Test.createTestingModule({
       imports: [LeaderTestingModule.forGroups({ groups: ['counter'] })],
       providers: [HookCalls],

@@ -23,8 +23,8 @@ function start(): Promise<unknown> {
   return NestFactory.createApplicationContext({ module: class {}, imports }, { logger: false, abortOnError: false });
 }
 
-describe('a missing private API', () => {
-  it('of Express leaves the application unchanged', () => {
+describe('when a private API of a dependency is missing', () => {
+  it('request interception leaves the Express application unchanged', () => {
     const express = {};
 
     interceptRequests(adapterOf('express', express), () => undefined);
@@ -35,7 +35,7 @@ describe('a missing private API', () => {
   it.each([
     ['no list of hooks', {}],
     ['a list of another type', { [Symbol('fastify.hooks')]: { onRequest: new Set() } }],
-  ])('of Fastify is replaced by addHook: %s', async (_, internals) => {
+  ])("request interception falls back to Fastify's public addHook: %s", async (_, internals) => {
     const fastify = new FastifyAdapter().getInstance();
     const visible = { ...internals, addHook: fastify.addHook.bind(fastify) };
 
@@ -47,7 +47,7 @@ describe('a missing private API', () => {
     expect((await fastify.inject('/')).body).toBe('in front');
   });
 
-  it('of Nest stops the start when routes cannot be read', async () => {
+  it("startup fails if Nest's routes cannot be read", async () => {
     const { getMetadata } = Reflect;
     jest
       .spyOn(Reflect, 'getMetadata')
@@ -58,7 +58,7 @@ describe('a missing private API', () => {
     await expect(start()).rejects.toThrow('does not expose its route metadata');
   });
 
-  it('of Nest stops the start when no job would be found', async () => {
+  it('startup fails if Nest does not expose the state of its providers, which job discovery needs', async () => {
     const { getProviders } = DiscoveryService.prototype;
     jest.spyOn(DiscoveryService.prototype, 'getProviders').mockImplementation(function (this: DiscoveryService) {
       return getProviders.call(this).map((wrapper) => {
@@ -73,19 +73,19 @@ describe('a missing private API', () => {
     await expect(start()).rejects.toThrow('does not expose the state of its providers');
   });
 
-  it('of Nest stops the start when the order of modules cannot be set', () => {
+  it('startup fails if the order of Nest modules cannot be set', () => {
     const modules = new ModulesContainer([['first', { metatype: FirstDestroyedModule } as never]]);
 
     expect(() => new FirstDestroyedModule(modules, {} as never)).toThrow('does not expose the order of its modules');
   });
 
-  it.each([[undefined], [new Set([3])], [[3]]])('of cron rejects the expression when its hours are %p', (hour) => {
+  it.each([[undefined], [new Set([3])], [[3]]])('reading a cron expression throws if the internal CronTime.hour is %p', (hour) => {
     const time = Object.assign(new CronTime('0 3 * * *'), { hour });
 
     expect(() => cronFieldsOf(time)).toThrow('does not expose CronTime.hour');
   });
 
-  it.each(['processID', 'connection'])('of pg prevents the connection: %s', (name) => {
+  it.each(['processID', 'connection'])('the check of the pg client throws if the client has no "%s" property', (name) => {
     const client = new Client();
     requirePgInternals(client);
 

@@ -31,12 +31,12 @@ function readFromServer(): Uint8Array {
   return decodeRecord(encodeRecord(record)).entries[0]?.data as Uint8Array;
 }
 
-describe('the memory of a log', () => {
+describe('the buffer allocator for log entry data', () => {
   it.each([
-    ['proposed here', command],
+    ['proposed locally', command],
     ['received from the leader', received],
     ['read from a server', readFromServer],
-  ])('retains only the entries: %s', (_, make) => {
+  ])('keeps little memory alive beyond the size of the entries that were %s', (_, make) => {
     const kept = Array.from({ length: 1000 }, () => {
       const data = make();
       // Simulate the short-lived buffers that a process sends and receives between two entries.
@@ -50,7 +50,7 @@ describe('the memory of a log', () => {
     expect(held / needed).toBeLessThan(2.5);
   });
 
-  it('never allocates the same bytes twice', () => {
+  it('never returns overlapping buffers', () => {
     const sizes = [0, 1, 4096, 4097, 300, 100_000, 7];
     const kept = Array.from({ length: 700 }, (_, turn) => {
       const data = new Uint8Array(sizes[turn % sizes.length] as number).fill(turn);

@@ -14,8 +14,8 @@ function seen(...readings: readonly (readonly [now: number, ahead: number])[]): 
   return slept;
 }
 
-describe('SleptTime', () => {
-  it('counts what the wall clock gained after an instant', () => {
+describe('SleptTime, which estimates how long the machine was suspended,', () => {
+  it('counts how far the wall clock has advanced beyond the monotonic clock since a given instant', () => {
     const slept = seen([0, 0], [10, 5000], [20, 5000], [30, 7000]);
 
     expect([5, 10, 25, 30].map((instant) => slept.since(instant))).toEqual([7000, 2000, 2000, 0]);
@@ -27,13 +27,13 @@ describe('SleptTime', () => {
     expect(slept.since(0)).toBe(7000);
   });
 
-  it('does not accumulate rounding differences between the two clocks', () => {
+  it('does not accumulate rounding differences between the wall clock and the monotonic clock', () => {
     const slept = seen(...Array.from({ length: 1000 }, (_, at) => [at, (at % 2) * 0.9] as const));
 
     expect(slept.since(0)).toBe(0);
   });
 
-  it('does not count an interruption between the readings of the two clocks', () => {
+  it('does not count a pause between reading the wall clock and reading the monotonic clock as a suspension', () => {
     let now = 0;
     let interruptedMs = 0;
     const slept = new SleptTime(

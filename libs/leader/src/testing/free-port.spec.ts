@@ -3,7 +3,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import { describe, expect, it, jest } from '@jest/globals';
 import { firstFreePort, freePort } from './free-port.js';
 
-describe('a free port', () => {
+describe('a port returned by freePort()', () => {
   it('is outside the ephemeral range, and can be listened on', async () => {
     const port = await freePort();
 
@@ -14,7 +14,7 @@ describe('a free port', () => {
     expect(port).toBeLessThan(32_768);
   });
 
-  it('is not given to a caller that shares no memory with the first, even before a server listens on it', async () => {
+  it('is not returned by a second copy of the module, even before a server listens on the port', async () => {
     const port = await freePort();
     jest.resetModules();
     const other = await import('./free-port.js');

@@ -26,7 +26,7 @@ function spied(reports: Reports): Promise<unknown> {
   });
 }
 
-it('replaces the groups that the application was configured with', async () => {
+it('LeaderTestingModule replaces the groups that the application was configured with', async () => {
   const useFactory = jest.fn(() => ({ members: 'a=http://127.0.0.1:1,b=http://127.0.0.1:2,c=http://127.0.0.1:3' }));
   @Module({ imports: [LeaderModule.forRootAsync({ useFactory })], providers: [Reports] })
   class AppModule {}
@@ -39,7 +39,7 @@ it('replaces the groups that the application was configured with', async () => {
   expect(useFactory).not.toHaveBeenCalled();
 });
 
-it('calls a spy that has replaced a decorated method', async () => {
+it('a Jest spy that replaces a decorated method is called instead of the original method', async () => {
   const builder = Test.createTestingModule({ imports: [LeaderTestingModule.forGroups()], providers: [Reports] });
   module = await builder.compile();
   const elected = spied(module.get(Reports));
@@ -49,7 +49,7 @@ it('calls a spy that has replaced a decorated method', async () => {
   await expect(elected).resolves.toEqual({ group: 'main', term: 1 });
 });
 
-it('lets the factory of forRootAsync name a single group', async () => {
+it('the factory of LeaderModule.forRootAsync can set the name of a single group', async () => {
   const group = { name: 'staging', members: 'a=http://a.invalid', auth: 'none', metrics: false } as const;
   const imports = [LeaderModule.forRootAsync({ useFactory: () => ({ ...group, logStore: new MemoryLogStore() }) })];
 

@@ -32,7 +32,7 @@ function storm(seed: number, conditions: NetworkConditions): Storm {
   return { tookMs, terms: (cluster.leader?.status.term ?? 0) - term, elections: elections.length };
 }
 
-describe('four of five equal replicas that split their votes', () => {
+describe('four surviving replicas of five, with equal priority, whose first election ends in a split vote', () => {
   it.each([
     // The second election succeeds, and is delayed only by the retry delays of 30 ms.
     { network: 'a reliable network', conditions: calmNetwork, withinMs: 100, termsMax: 2, electionsMax: 8 },
@@ -44,7 +44,7 @@ describe('four of five equal replicas that split their votes', () => {
       termsMax: 6,
       electionsMax: 20,
     },
-  ])('on $network elect a leader quickly at p99, with few elections in total', (about) => {
+  ])('elect a leader on $network within the p99 time bound, with few elections in total', (about) => {
     const storms = Array.from({ length: runs }, (_unused, run) => storm(run + 1, about.conditions));
     const times = storms.map(({ tookMs }) => tookMs).sort((left, right) => left - right);
 

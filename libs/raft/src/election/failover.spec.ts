@@ -25,13 +25,13 @@ function failovers(
 }
 
 describe('failover', () => {
-  it('after kill -9 a new leader has committed within 150 ms', () => {
+  it('a new leader commits within 150 ms after the old leader is killed with SIGKILL', () => {
     const times = failovers({}, (cluster, leader) => cluster.kill(leader));
 
     expect(times.at(-1)).toBeLessThan(150);
   });
 
-  it('no replica defers to a better-ranked replica that lacks the last entry', () => {
+  it('is not delayed by waiting for a higher-priority replica that lacks the last entry', () => {
     const times = failovers({ raft: { priorityTakeoverStableMs: 0 } }, (cluster, leader) => {
       const [betterRanked] = cluster.replicas.filter((replica) => replica.id !== leader);
       cluster.network.dropIf = ({ to, message }) => to === betterRanked?.id && message.kind === 'appendRequest';
@@ -57,7 +57,7 @@ describe('failover', () => {
   });
 
   it.each(['pause', 'isolate'] as const)(
-    'completes within two election timeouts after a fault (%s) that gives the followers no hint',
+    'completes within two election timeouts after a fault (%s) that the followers can detect only by timeout',
     (how) => {
       const times = failovers({}, (cluster, leader) => {
         if (how === 'pause') cluster.replica(leader).pause();
@@ -72,7 +72,7 @@ describe('failover', () => {
     },
   );
 
-  it('with equal priorities and no hint of the failure, split votes are so rare that one election timeout suffices', () => {
+  it('takes about one election timeout at p99 with equal priorities and detection by timeout only', () => {
     const times = failovers(
       { priorities: [1, 1, 1, 1, 1], noticesGoneProcesses: false, runs: 200 },
       (cluster, leader) => cluster.kill(leader),
@@ -107,7 +107,7 @@ describe('failover', () => {
     expect(cluster.replica('r2').applied.count).toBe(3);
   });
 
-  it('a replica of the highest priority with an empty disk does not win; it catches up and takes over', () => {
+  it('the highest-priority replica does not win with an empty disk, but takes over after it has caught up', () => {
     const cluster = new SimulatedCluster({ seed: 7, priorities: [3, 2, 1], raft: { priorityTakeoverStableMs: 1000 } });
     cluster.replica('r2').start();
     cluster.replica('r3').start();
@@ -136,7 +136,7 @@ describe('failover', () => {
     expect(Math.max(...times)).toBeLessThan(1000);
   });
 
-  it('a minority that boots alone has no leader and raises no term', () => {
+  it('a minority that starts alone elects no leader and does not increase its term', () => {
     const cluster = new SimulatedCluster({ seed: 7 });
     cluster.replica('r1').start();
 
@@ -149,7 +149,7 @@ describe('failover', () => {
 /**
  * The moment at which the leader dies determines whether the entry survives, and all replicas agree on the outcome.
  */
-describe('a leader that is killed', () => {
+describe('when the leader is killed', () => {
   /**
    * r1 is the leader and proposes a command. `dies` determines when it is killed.
    *
@@ -180,7 +180,7 @@ describe('a leader that is killed', () => {
 
   const isFromLeader = ({ from, message }: Envelope) => from === 'r1' && message.kind === 'appendRequest';
 
-  it('after appending an entry but before sending it loses the entry, even from its own disk', () => {
+  it('an entry that it appended but never sent is discarded, even from its own disk', () => {
     const inLog = survives((cluster, kill) => {
       cluster.network.dropIf = isFromLeader;
       cluster.clock.after(5, kill);
@@ -189,7 +189,7 @@ describe('a leader that is killed', () => {
     expect(inLog).toBe(false);
   });
 
-  it('after one follower has received an uncommitted entry leaves it to the next leader, which commits it', () => {
+  it('an uncommitted entry that one follower received is committed by the next leader', () => {
     const inLog = survives((cluster, kill) => {
       cluster.network.dropIf = (envelope) => isFromLeader(envelope) && envelope.to === 'r3';
       cluster.network.onSend = ({ to, message }) => {
@@ -200,7 +200,7 @@ describe('a leader that is killed', () => {
     expect(inLog).toBe(true);
   });
 
-  it('after committing an entry but before announcing the commit does not lose the entry', () => {
+  it('an entry that it committed but had not announced as committed is not lost', () => {
     const inLog = survives((cluster, kill) => {
       cluster.listeners.push({
         observe: ({ replica, effects }) => {

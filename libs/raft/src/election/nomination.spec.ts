@@ -12,7 +12,7 @@ function follower(): DrivenReplica {
   return a;
 }
 
-describe('forgetLeader', () => {
+describe("the forgetLeader input (a client's report that the leader has failed)", () => {
   it('is rejected within two heartbeat intervals of a message from the leader', () => {
     const a = follower();
     a.wait(believed - 1);
@@ -37,7 +37,7 @@ describe('forgetLeader', () => {
     expect(a.preVote('c', { term: 4, last: [0, 0] })).toBe(true);
   });
 
-  it('is rejected when the observation is from an older term', () => {
+  it('is rejected when the report refers to an older term', () => {
     const a = follower();
     a.wait(believed + 1);
 
@@ -47,7 +47,7 @@ describe('forgetLeader', () => {
     expect(a.trace.at(-1)).toMatchObject({ kind: 'nominationRefused', term: 3 });
   });
 
-  it('a leader does not forget itself', () => {
+  it('is ignored by the leader itself', () => {
     const a = new DrivenReplica();
     a.becomeLeader();
     a.wait(400);
@@ -57,7 +57,7 @@ describe('forgetLeader', () => {
     expect(a.status.role).toBe('leader');
   });
 
-  it('a leader that was forgotten by mistake is followed again when its next message arrives', () => {
+  it('if mistaken, is undone by the next message from the leader', () => {
     const a = follower();
     a.wait(believed + 1);
     a.give({ kind: 'forgetLeader', observedTerm: toTerm(3) });
@@ -68,7 +68,7 @@ describe('forgetLeader', () => {
   });
 });
 
-describe('nominate', () => {
+describe("the nominate input (a client's request that a replica start an election)", () => {
   it('starts an ordinary campaign with a pre-vote, without incrementing the term', () => {
     const a = follower();
     a.wait(believed + 1);
@@ -115,7 +115,7 @@ describe('nominate', () => {
     expect(a.trace.at(-1)).toMatchObject({ kind: 'nominationRefused', why: 'nominated less than 500 ms ago' });
   });
 
-  it('does not override the voting rules: a nominee that lacks an entry loses to the replica that rejected it', () => {
+  it('does not override the voting rules: a nominee that lacks an entry loses to a replica with a longer log', () => {
     const cluster = new SimulatedCluster({
       seed: 3,
       priorities: [3, 2, 1],
@@ -139,7 +139,7 @@ describe('nominate', () => {
     expect(cluster.leader?.id).toBe('r3');
   });
 
-  it('a flood of nominations does not change the term while the leader is running', () => {
+  it('does not change the term while the leader is running, even when sent in a flood', () => {
     const cluster = new SimulatedCluster({ seed: 8 });
     const leader = cluster.elect();
     const { term } = leader.status;
@@ -153,7 +153,7 @@ describe('nominate', () => {
     expect(leader.status).toMatchObject({ role: 'leader', term });
   });
 
-  it('a flood of nominations neither prevents nor multiplies elections once the leader is dead', () => {
+  it('neither prevents nor multiplies elections after the leader has died, even when sent in a flood', () => {
     for (let seed = 1; seed <= 20; seed += 1) {
       const cluster = new SimulatedCluster({ seed, priorities: [1, 1, 1, 1, 1] });
       const leader = cluster.elect();
@@ -174,8 +174,8 @@ describe('nominate', () => {
   });
 });
 
-describe('peerGone', () => {
-  it('for the leader makes the replica forget it immediately and schedule a campaign by rank', () => {
+describe('the peerGone input (a hint that the process of a peer has exited)', () => {
+  it('about the leader makes a follower drop that leader immediately and schedule an election by priority rank', () => {
     const delays = ['a', 'b', 'c'].map((_name, rank) => {
       const names = ['x', 'b', 'c'];
       const priorities = [3 - rank, rank === 0 ? 2 : 3, rank === 2 ? 2 : 1];
@@ -200,7 +200,7 @@ describe('peerGone', () => {
     expect(delays[2]).toBeLessThanOrEqual(130);
   });
 
-  it('for the candidate that received the vote brings the campaign forward only once, even if repeated', () => {
+  it('about the candidate that the replica voted for moves its own election earlier only once, even if repeated', () => {
     const a = new DrivenReplica({ term: 3 });
     a.receive('c', {
       kind: 'voteRequest',
@@ -221,7 +221,7 @@ describe('peerGone', () => {
     expect(nextDeadline(a.raft)).toBe(due);
   });
 
-  it('for another follower changes nothing', () => {
+  it('about another follower changes nothing', () => {
     const a = follower();
 
     a.give({ kind: 'peerGone', peer: toReplicaId('c') });
@@ -229,7 +229,7 @@ describe('peerGone', () => {
     expect(a.status).toMatchObject({ role: 'follower', leader: 'b' });
   });
 
-  it('a delayed message from the dead leader is processed, but does not restore it as the leader', () => {
+  it('keeps a delayed message from the dead leader from restoring it as leader, though the message is processed', () => {
     const a = follower();
     a.give({ kind: 'peerGone', peer: toReplicaId('b') });
 
@@ -240,7 +240,7 @@ describe('peerGone', () => {
     expect(a.preVote('c', { term: 4, last: [1, 3] })).toBe(true);
   });
 
-  it('after an incorrect hint, the leader is followed again when a later message arrives', () => {
+  it('if incorrect, is undone when a later message from the leader arrives', () => {
     const a = follower();
     a.give({ kind: 'peerGone', peer: toReplicaId('b') });
     a.wait(101);
@@ -250,7 +250,7 @@ describe('peerGone', () => {
     expect(a.status).toMatchObject({ role: 'follower', leader: 'b', term: 3 });
   });
 
-  it('an incorrect hint on one follower does not change the term', () => {
+  it('if incorrect and given to only one follower, does not change the term', () => {
     const cluster = new SimulatedCluster({ seed: 4 });
     const leader = cluster.elect();
     const { term } = leader.status;
@@ -264,12 +264,12 @@ describe('peerGone', () => {
   });
 });
 
-describe('frontends that disagree', () => {
+describe('clients that send conflicting requests to start an election', () => {
   const nominate = (cluster: SimulatedCluster, id: string, observedTerm: number) =>
     cluster.give(id, { kind: 'nominate', observedTerm: toTerm(observedTerm) });
 
   it.each([1, 2, 3, 4, 5])(
-    'concurrent nominations of different replicas elect one leader within a few terms (seed %i)',
+    'cause one leader to be elected within a few terms when they nominate different replicas (seed %i)',
     (seed) => {
       const cluster = new SimulatedCluster({ seed, priorities: [1, 1, 1, 1, 1], noticesGoneProcesses: false });
       const { id } = cluster.elect();
@@ -289,7 +289,7 @@ describe('frontends that disagree', () => {
     },
   );
 
-  it('a stale frontend that keeps reporting the dead leader of an old term is ignored', () => {
+  it('are ignored when they keep reporting the dead leader of an old term', () => {
     const cluster = new SimulatedCluster({ seed: 6 });
     cluster.elect();
     cluster.kill('r1');
@@ -307,7 +307,7 @@ describe('frontends that disagree', () => {
     expect(cluster.leader?.status).toMatchObject({ id, term });
   });
 
-  it('a frontend that reports future terms does not change the term while the leader is running', () => {
+  it('do not change the term by reporting future terms while the leader is running', () => {
     const cluster = new SimulatedCluster({ seed: 7 });
     const { id } = cluster.elect();
 
@@ -320,7 +320,7 @@ describe('frontends that disagree', () => {
     for (const replica of cluster.replicas) expect(replica.status.term).toBe(1);
   });
 
-  it('nominations do not change the term when there is no majority to elect a leader', () => {
+  it('do not change the term when there is no majority to elect a leader', () => {
     const cluster = new SimulatedCluster({ seed: 8 });
     cluster.elect();
     for (const id of ['r1', 'r2']) cluster.kill(id);

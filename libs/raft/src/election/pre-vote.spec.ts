@@ -4,8 +4,8 @@ import { DrivenReplica } from '../testing/driven-replica.js';
 import { SimulatedCluster } from '../testing/simulated-cluster.js';
 
 /** Dissertation §9.6 (PreVote) and §4.2.3 (leader stickiness). */
-describe('requesting pre-votes', () => {
-  it('sends the next term in the request, without incrementing the term of the replica', () => {
+describe('a replica that requests pre-votes', () => {
+  it('sends the next term in the request, without incrementing its own term', () => {
     const a = new DrivenReplica({ term: 3 });
 
     a.tick();
@@ -15,7 +15,7 @@ describe('requesting pre-votes', () => {
     expect(a.last?.persist).toBeUndefined();
   });
 
-  it('without a majority of pre-votes there is no election, however long it takes', () => {
+  it('starts no election without a majority of pre-votes, however long it waits', () => {
     const a = new DrivenReplica({ term: 3 });
 
     while (a.now < 60_000) a.tick();
@@ -23,7 +23,7 @@ describe('requesting pre-votes', () => {
     expect(a.status).toMatchObject({ role: 'preCandidate', term: 3 });
   });
 
-  it('is retried soon after a rejection, and then with increasing delays', () => {
+  it('retries soon after a rejection, and then with increasing delays', () => {
     const a = new DrivenReplica({ raft: { campaignRetryMs: 30, electionTimeoutMinMs: 500 } });
     a.tick();
     const requestedAt = [a.now];
@@ -41,7 +41,7 @@ describe('requesting pre-votes', () => {
     expect(Math.max(...pauses)).toBeLessThanOrEqual(850);
   });
 
-  it('a pre-vote that is granted after the next round was sent still counts', () => {
+  it('counts a pre-vote that is granted after the next round of requests was sent', () => {
     const a = new DrivenReplica();
     a.tick();
     const first = a.latest('preVoteRequest', 'b');
@@ -53,7 +53,7 @@ describe('requesting pre-votes', () => {
     expect(a.status.role).toBe('candidate');
   });
 
-  it('a pre-vote that was granted long ago no longer counts', () => {
+  it('no longer counts a pre-vote that was granted long ago', () => {
     const a = new DrivenReplica({ voters: ['a', 'b', 'c', 'd', 'e'] });
     a.tick();
     a.answer('b', 'preVote', true);
@@ -65,7 +65,7 @@ describe('requesting pre-votes', () => {
     expect(a.status.role).toBe('preCandidate');
   });
 
-  it('stops when the replica votes for another candidate, so that the new leader is not deposed', () => {
+  it('stops when it votes for another candidate, so that the new leader is not deposed', () => {
     const a = new DrivenReplica({ term: 2 });
     a.tick();
     expect(a.vote('b', { term: 2, last: [0, 0] })).toBe(true);
@@ -87,11 +87,11 @@ describe('requesting pre-votes', () => {
   });
 });
 
-describe('handling a PreVote request', () => {
+describe('a replica that receives a PreVote request', () => {
   it.each([
-    ['a term that is known already', { term: 3, last: [2, 2] as const }, false],
-    ['a log that lacks an entry', { term: 4, last: [1, 2] as const }, false],
-    ['an equal log and a new term', { term: 4, last: [2, 2] as const }, true],
+    ['rejects the request if the proposed term is not newer than its own', { term: 3, last: [2, 2] as const }, false],
+    ['rejects the request if the log of the candidate lacks an entry', { term: 4, last: [1, 2] as const }, false],
+    ['grants the request for an equal log and a newer term', { term: 4, last: [2, 2] as const }, true],
   ])('%s', (_name, request, granted) => {
     const a = new DrivenReplica({ term: 3, log: [1, 2] });
 
@@ -99,7 +99,7 @@ describe('handling a PreVote request', () => {
     expect(a.status).toMatchObject({ term: 3, votedFor: undefined });
   });
 
-  it('rejects it within the minimum election timeout after a message from a leader, and grants it later', () => {
+  it("rejects the request within the minimum election timeout after a leader's message, and grants it later", () => {
     const a = new DrivenReplica({ term: 1, raft: { electionTimeoutMinMs: 500 } });
     a.heartbeat('b', { term: 1 });
 
@@ -110,7 +110,7 @@ describe('handling a PreVote request', () => {
     expect(a.preVote('c', { term: 2, last: [0, 0] })).toBe(true);
   });
 
-  it('granting a pre-vote does not reset the election timeout (hashicorp/raft#609)', () => {
+  it('does not reset its election timeout when it grants the pre-vote (hashicorp/raft#609)', () => {
     const a = new DrivenReplica({ term: 1, raft: { electionTimeoutMinMs: 500, electionTimeoutMaxMs: 1000 } });
     a.heartbeat('b', { term: 1 });
     a.wait(500);
@@ -124,7 +124,7 @@ describe('handling a PreVote request', () => {
     expect(a.status.role).toBe('preCandidate');
   });
 
-  it('a leader that is in contact with a quorum rejects it', () => {
+  it('rejects the request if it is a leader in contact with a quorum', () => {
     const a = new DrivenReplica();
     a.becomeLeader();
 
@@ -132,8 +132,8 @@ describe('handling a PreVote request', () => {
   });
 });
 
-describe('handling a RequestVote request while in contact with a leader', () => {
-  it('rejects it and keeps the current term, so that the candidate does not depose the leader', () => {
+describe('a replica that receives a RequestVote request while in contact with a leader', () => {
+  it('rejects the request and keeps its term, so that the candidate does not depose the leader', () => {
     const a = new DrivenReplica({ term: 1 });
     a.heartbeat('b', { term: 1 });
 
@@ -157,7 +157,7 @@ describe('handling a RequestVote request while in contact with a leader', () => 
   });
 });
 
-describe('a group', () => {
+describe('in a group with PreVote', () => {
   it('a follower rejoins after a long partition without changing the term or the leader', () => {
     const cluster = new SimulatedCluster({ seed: 5 });
     const leader = cluster.elect();
@@ -187,7 +187,7 @@ describe('a group', () => {
     expect(leader.status).toMatchObject({ role: 'leader', term });
   });
 
-  it('two followers of equal priority quickly elect one of themselves when both learn that the leader is gone', () => {
+  it('two followers of equal priority quickly elect a new leader when both learn that the leader is gone', () => {
     for (let seed = 1; seed <= 50; seed += 1) {
       const cluster = new SimulatedCluster({ seed, priorities: [1, 1, 1] });
       const leader = cluster.elect();

@@ -26,12 +26,12 @@ function settleAndKill(cluster: SimulatedCluster, ...ids: string[]): void {
 }
 
 describe('replicas with priorityWaitMs', () => {
-  it('elect the highest priority first, however their starts are staggered', () => {
+  it('first elect the highest-priority replica, however their starts are staggered', () => {
     expect(new Set(seeds.map((seed) => startSlowly(clusterOf(seed))))).toEqual(new Set(['r1']));
     expect(seeds.map((seed) => startSlowly(clusterOf(seed, 0)))).toContain('r2');
   });
 
-  it('elect the next priority after one wait if the highest stays down', () => {
+  it('elect the replica with the next priority after priorityWaitMs if the highest-priority replica stays down', () => {
     expect(new Set(seeds.map((seed) => startSlowly(clusterOf(seed), ['r2', 'r3'])))).toEqual(new Set(['r2']));
   });
 
@@ -43,7 +43,7 @@ describe('replicas with priorityWaitMs', () => {
     expect(cluster.runUntil(() => cluster.leader !== undefined, { withinMs: waitMs })).toBeLessThan(200);
   });
 
-  it.each(seeds.slice(0, 10))('do not wait if only a restarted replica has the whole log (seed %i)', (seed) => {
+  it.each(seeds.slice(0, 10))('skip the wait if only a restarted replica has the whole log (seed %i)', (seed) => {
     const cluster = clusterOf(seed);
     cluster.elect();
     settleAndKill(cluster, 'r3');

@@ -33,8 +33,9 @@ function isHoldingBackFor(raft: RaftState, request: PreVoteRequest): boolean {
 }
 
 /**
- * Stops waiting for a candidate that lacks entries. If the wait followed a start, the candidate has only missed the end
- * of the log before the group stopped, so it may take over as soon as it has caught up.
+ * Stops waiting for a higher-ranked candidate that lacks entries. If this replica is still in its `priorityWaitMs`
+ * after a start, the candidate has only missed the end of the log before the group stopped, so it may take over as soon
+ * as it has caught up.
  */
 function campaignInsteadOf({ election, takeoverPatience, now }: RaftState, candidate: ReplicaId): void {
   if (election.isInStartWait(now)) takeoverPatience.waive(candidate, now);

@@ -116,7 +116,7 @@ describe('CheckQuorum', () => {
     expect(cluster.committed.commands).toHaveLength(5);
   });
 
-  it.each([1, 2, 3])('the leader is stable in a chain whose ends cannot reach each other (seed %i)', (seed) => {
+  it.each([1, 2, 3])('the leader is stable in a chain topology whose end replicas cannot reach each other (seed %i)', (seed) => {
     const cluster = new SimulatedCluster({ seed });
     cluster.elect();
     cluster.network.cut('r1', 'r3');
@@ -161,7 +161,7 @@ describe('CheckQuorum', () => {
     cluster.elect();
     cluster.network.cut('r3', 'r1');
     cluster.network.cut('r3', 'r2');
-    // It was the target of a leadership transfer, but its RequestVote messages were lost.
+    // r3 is the target of a leadership transfer, but its RequestVote messages are lost.
     cluster.give('r3', {
       kind: 'message',
       from: cluster.replica('r1').id,

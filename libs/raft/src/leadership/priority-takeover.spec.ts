@@ -20,8 +20,8 @@ function afterRecovery(
   return cluster;
 }
 
-describe('priority takeover', () => {
-  it('transfers leadership to a restarted higher-priority replica only after the stable period', () => {
+describe('automatic leadership transfer to a higher-priority replica', () => {
+  it('happens only after a restarted replica has been stable for priorityTakeoverStableMs', () => {
     const cluster = afterRecovery();
 
     cluster.runFor(stableMs - 200);
@@ -49,7 +49,7 @@ describe('priority takeover', () => {
     expect(proposed.filter((id) => !cluster.committed.has(`c${id}`))).toEqual([]);
   });
 
-  it('also happens when the driver starts the transfers', () => {
+  it('also happens when the code that drives the Raft core starts the transfers itself', () => {
     const cluster = afterRecovery({ driverHandsOver: true });
 
     cluster.runFor(stableMs - 200);
@@ -58,7 +58,7 @@ describe('priority takeover', () => {
     cluster.runUntil(() => cluster.leader?.id === 'r1', { withinMs: 1500 });
   });
 
-  it('never moves leadership between equal priorities', () => {
+  it('never happens between replicas of equal priority', () => {
     const cluster = afterRecovery({ priorities: [2, 2, 2] });
 
     cluster.runFor(20_000);
@@ -121,7 +121,7 @@ describe('priority takeover', () => {
     cluster.runUntil(() => cluster.leader?.id === 'r1', { withinMs: stableMs + 1000 });
   });
 
-  it('waits for a replica whose disk is so slow that it could not be elected in time', () => {
+  it("waits while the replica's disk is so slow that it could not be elected in time", () => {
     const cluster = afterRecovery();
     const { disk } = cluster.replica('r1');
     disk.conditions = { syncMinMs: 3000, syncMaxMs: 3000 };
@@ -136,7 +136,7 @@ describe('priority takeover', () => {
     cluster.runUntil(() => cluster.leader?.id === 'r1', { withinMs: 500 });
   });
 
-  it('is offered less and less often to a replica that reaches the leader but no majority', () => {
+  it('is attempted less and less often if the replica reaches the leader but not a majority', () => {
     const cluster = new SimulatedCluster({
       seed: 3,
       priorities: [5, 4, 3, 2, 1],
@@ -161,7 +161,7 @@ describe('priority takeover', () => {
     cluster.runUntil(() => cluster.leader?.id === 'r1', { withinMs: 33 * stableMs });
   });
 
-  it('leaves leadership in place after the takeover', () => {
+  it('is not followed by further leadership changes', () => {
     const cluster = afterRecovery();
     cluster.runUntil(() => cluster.leader?.id === 'r1', { withinMs: 5000 });
     const term = cluster.leader?.status.term;
@@ -171,7 +171,7 @@ describe('priority takeover', () => {
     expect(cluster.leader?.status).toMatchObject({ id: 'r1', term });
   });
 
-  it('is disabled by a stable period of 0', () => {
+  it('is disabled when priorityTakeoverStableMs is 0', () => {
     const cluster = new SimulatedCluster({ seed: 1, raft: { priorityTakeoverStableMs: 0 } });
     cluster.elect();
     cluster.kill('r1');

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { DrivenReplica } from '../testing/driven-replica.js';
 import { bytesOf } from '../testing/text-bytes.js';
 
-describe('propose', () => {
+describe('a proposal', () => {
   it('on a follower is rejected, and reports the known leader', () => {
     const a = new DrivenReplica({ term: 1 });
     a.heartbeat('b', { term: 2 });
@@ -52,7 +52,7 @@ describe('propose', () => {
     expect(effects.rejected.map(({ id }) => id)).toEqual([2]);
   });
 
-  it('entries of earlier leaders count as uncommitted too', () => {
+  it('is rejected while uncommitted entries of earlier leaders exceed maxUncommittedBytes', () => {
     const a = new DrivenReplica({ log: Array.from({ length: 400 }, () => 1), raft: { maxUncommittedBytes: 1024 } });
     a.becomeLeader();
 
@@ -64,7 +64,7 @@ describe('propose', () => {
     expect(a.propose('x').accepted).toHaveLength(1);
   });
 
-  it('in a group of one is committed when it is durable', () => {
+  it('in a single-voter group is committed as soon as it is durable', () => {
     const a = new DrivenReplica({ voters: ['a'], instantDisk: false });
     a.tick();
     expect(a.status.role).toBe('candidate');
@@ -79,7 +79,7 @@ describe('propose', () => {
     expect(a.status.commitIndex).toBe(2);
   });
 
-  it('the only voter becomes the leader after one tick and one disk write', () => {
+  it('needs no election timeout in a single-voter group: the voter leads after one tick and one disk write', () => {
     const a = new DrivenReplica({ voters: ['a'] });
 
     a.tick();

@@ -12,7 +12,7 @@ function leader(options: ConstructorParameters<typeof DrivenReplica>[0] = {}): D
 }
 
 /** Dissertation §6.4. */
-describe('readIndex', () => {
+describe('a ReadIndex request', () => {
   it('returns the commit index from the time of the request once a quorum confirms leadership', () => {
     const a = leader();
     a.give({ kind: 'readIndex', id: 1 });
@@ -23,7 +23,7 @@ describe('readIndex', () => {
     expect(a.last?.reads).toEqual([{ id: 1, index: 1, term: 1 }]);
   });
 
-  it('returns immediately in a group of one', () => {
+  it('returns immediately in a single-voter group', () => {
     const a = leader({ voters: ['a'] });
 
     expect(a.give({ kind: 'readIndex', id: 1 }).reads).toEqual([{ id: 1, index: 1, term: 1 }]);
@@ -35,7 +35,7 @@ describe('readIndex', () => {
     expect(a.give({ kind: 'readIndex', id: 1 }).reads).toEqual([{ id: 1, index: undefined, term: 0 }]);
   });
 
-  it('concurrent reads share one round, and reads that arrive during a round share the next', () => {
+  it('shares one heartbeat round with concurrent reads, and waits for the next round if it arrives during a round', () => {
     const a = leader();
     const before = a.messages('heartbeatRequest', 'b').length;
     for (const id of [1, 2, 3]) a.give({ kind: 'readIndex', id });
@@ -63,7 +63,7 @@ describe('readIndex', () => {
     expect(a.trace.at(-1)).toMatchObject({ kind: 'messageDropped', messageKind: 'heartbeatResponse' });
   });
 
-  it('counts a duplicated response only for its own round', () => {
+  it('counts a duplicated heartbeat response only for the round that the response belongs to', () => {
     const a = leader();
     a.give({ kind: 'readIndex', id: 1 });
     const { requestId } = a.latest('heartbeatRequest', 'b');
@@ -107,7 +107,7 @@ describe('readIndex', () => {
     expect(a.last?.reads).toHaveLength(1);
   });
 
-  it('returns no index for pending reads when leadership ends', () => {
+  it('returns no index if leadership ends while it is pending', () => {
     const a = leader();
     a.give({ kind: 'readIndex', id: 1 });
     a.give({ kind: 'readIndex', id: 2 });
@@ -121,7 +121,7 @@ describe('readIndex', () => {
     ]);
   });
 
-  it('immediately returns no index for reads beyond the limit', () => {
+  it('immediately returns no index if too many reads are pending', () => {
     const a = leader({ raft: { maxPendingReads: 2 } });
     a.give({ kind: 'readIndex', id: 1 });
     a.give({ kind: 'readIndex', id: 2 });
@@ -129,7 +129,7 @@ describe('readIndex', () => {
     expect(a.give({ kind: 'readIndex', id: 3 }).reads).toEqual([{ id: 3, index: undefined, term: 1 }]);
   });
 
-  it('a leader that was replaced during a pause serves no stale read, even if old responses are duplicated', () => {
+  it('is not served by a leader that was replaced during a pause, even if old responses are duplicated', () => {
     const cluster = new SimulatedCluster({ seed: 21 });
     const old = cluster.elect();
     cluster.network.conditions = { ...cluster.network.conditions, duplication: 1, late: 0.5, lateMs: 3000 };
@@ -152,7 +152,7 @@ describe('readIndex', () => {
   });
 });
 
-describe('the lease', () => {
+describe('the leader lease', () => {
   it('starts when the confirmed heartbeat was sent, not when its response arrived', () => {
     const a = leader({ raft: { electionTimeoutMinMs: 500 } });
     a.wait(100);
@@ -182,7 +182,7 @@ describe('the lease', () => {
     expect(a.status.leaseUntil).toBe(0);
   });
 
-  it('never expires in a group of one', () => {
+  it('never expires in a single-voter group', () => {
     expect(leader({ voters: ['a'] }).status.leaseUntil).toBe(Number.POSITIVE_INFINITY);
   });
 

@@ -43,7 +43,7 @@ describe('leadership transfer', () => {
   });
 
   it.each([
-    ['itself', 'a', 'this replica is already the leader'],
+    ['the current leader', 'a', 'this replica is already the leader'],
     ['a non-member', 'z', 'it is not a voter of this group'],
   ])('to %s is rejected', (_name, target, why) => {
     const a = leader();
@@ -80,7 +80,7 @@ describe('leadership transfer', () => {
     expect(a.propose('x').accepted).toHaveLength(1);
   });
 
-  it('the target skips the pre-vote and marks its requests as a transfer, so that voters do not reject them', () => {
+  it('makes the target skip the pre-vote and flag its RequestVote requests, so that voters do not reject them', () => {
     const a = new DrivenReplica({ term: 4 });
     a.heartbeat('b', { term: 4 });
 
@@ -91,7 +91,7 @@ describe('leadership transfer', () => {
     expect(a.messages('timeoutNowResponse', 'b')).toHaveLength(1);
   });
 
-  it('a TimeoutNow request from an older term gets a response and changes nothing', () => {
+  it('is not started by a TimeoutNow request from an older term, which only gets a response', () => {
     const a = new DrivenReplica({ term: 4 });
 
     a.timeoutNow('b', 3);
@@ -100,7 +100,7 @@ describe('leadership transfer', () => {
     expect(a.messages('timeoutNowResponse', 'b')).toMatchObject([{ term: 4 }]);
   });
 
-  it('in a simulated group takes a few milliseconds, to another replica and back', () => {
+  it('takes a few milliseconds in a simulated group, both to another replica and back', () => {
     const cluster = new SimulatedCluster({ seed: 9, raft: { priorityTakeoverStableMs: 0 } });
     cluster.elect();
 
@@ -151,7 +151,7 @@ describe('stepDown', () => {
     ['is committed', ['a', 'b', 'c']],
     ['is not committed', ['a', 'b', 'c', 'd', 'e']],
   ])(
-    'prefers the longest log to the highest priority, even if its last entry %s, because no follower can catch up first',
+    'picks the follower with the longest log as successor, not the highest priority, when the last entry %s',
     (_, voters) => {
       const a = leader({ voters });
       a.propose('x');
@@ -164,7 +164,7 @@ describe('stepDown', () => {
     },
   );
 
-  it('the replica that stepped down lets the others campaign first', () => {
+  it("delays the former leader's next campaign, so that the other replicas campaign first", () => {
     const a = leader({ raft: { electionTimeoutMaxMs: 1000 } });
     const start = a.now;
 
@@ -184,7 +184,7 @@ describe('stepDown', () => {
     expect(a.propose('x').rejected).toMatchObject([{ reason: 'notLeader' }]);
   });
 
-  it('in a group another replica leads within milliseconds', () => {
+  it('results in another replica leading within milliseconds', () => {
     const cluster = new SimulatedCluster({ seed: 12 });
     const old = cluster.elect();
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
 import { Durability } from './durability.js';
 
-describe('Durability', () => {
-  it('knows after which batch an index is durable', () => {
+describe('Durability, which tracks which log entries are on disk,', () => {
+  it('returns the sequence number of the write batch that makes a given index durable', () => {
     const durability = new Durability(2);
     durability.issue(5, 0);
     durability.issue(5, 1);
@@ -11,14 +11,14 @@ describe('Durability', () => {
     expect([2, 3, 5, 6, 9].map((index) => durability.sequenceFor(index))).toEqual([0, 1, 1, 3, 3]);
   });
 
-  it('assigns an index that is not in an issued batch to the next batch', () => {
+  it('assigns an index that is in no issued write batch to the next batch', () => {
     const durability = new Durability(2);
     durability.issue(5, 0);
 
     expect(durability.sequenceFor(6)).toBe(durability.nextSequence);
   });
 
-  it('a report also covers every earlier batch', () => {
+  it('treats all earlier batches as persisted when a batch is reported as persisted', () => {
     const durability = new Durability(0);
     for (const through of [1, 2, 3]) durability.issue(through, 0);
 
@@ -29,7 +29,7 @@ describe('Durability', () => {
     expect(durability.isDurable(3)).toBe(false);
   });
 
-  it('a repeated report changes nothing', () => {
+  it('ignores a repeated report that a batch was persisted', () => {
     const durability = new Durability(0);
     durability.issue(4, 0);
 
@@ -37,11 +37,11 @@ describe('Durability', () => {
     expect(durability.persisted(1)).toBe(false);
   });
 
-  it('a report of a batch that was never issued violates an invariant', () => {
+  it('throws an invariant violation if a batch that was never issued is reported as persisted', () => {
     expect(() => new Durability(0).persisted(1)).toThrow(/only 0 were issued/);
   });
 
-  it('entries that were truncated while pending do not count when their batch becomes durable', () => {
+  it('does not count entries that were truncated while their batch was pending as durable', () => {
     const durability = new Durability(0);
     durability.issue(7, 0);
     durability.truncatedFrom(5);
@@ -55,7 +55,7 @@ describe('Durability', () => {
     expect(durability.durableIndex).toBe(8);
   });
 
-  it('truncated entries are no longer durable', () => {
+  it('no longer counts entries as durable after they are truncated', () => {
     const durability = new Durability(7);
 
     durability.truncatedFrom(5);

@@ -12,7 +12,7 @@ const snapshot = (index: number, term: number) => ({
 const terms = (log: LogView) => log.slice(log.firstIndex, log.lastIndex + 1).map((entry) => entry.term);
 
 describe('LogView', () => {
-  it('an empty log ends at 0, in term 0', () => {
+  it('reports last index 0 and last term 0 for an empty log', () => {
     const log = new LogView(undefined, []);
 
     expect([log.firstIndex, log.lastIndex, log.lastTerm, log.termAt(0), log.termAt(1)]).toEqual([
@@ -28,7 +28,7 @@ describe('LogView', () => {
     ['a gap', logOf([1], 3)],
     ['an overlap', logOf([1], 2)],
     ['a decreasing term', logOf([0], 3)],
-  ])('rejects %s', (_name, entries) => {
+  ])('rejects appended entries with %s', (_name, entries) => {
     const log = new LogView(undefined, logOf([1, 1]));
 
     expect(() =>
@@ -50,13 +50,13 @@ describe('LogView', () => {
     [3, 4],
     [4, 4],
     [9, 6],
-  ])('the first position of term %i or later is %i', (term, index) => {
+  ])('finds the first entry of term %i or later at index %i', (term, index) => {
     const log = new LogView(undefined, logOf([1, 1, 2, 5, 5]));
 
     expect(log.firstIndexFromTerm(toTerm(term))).toBe(index);
   });
 
-  it('behaves like a plain array of terms behind a compacted prefix', () => {
+  it('behaves like a plain array of terms that follows a compacted prefix', () => {
     const operation = fc.oneof(
       fc.record({
         kind: fc.constant('append' as const),

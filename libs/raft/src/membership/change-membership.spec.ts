@@ -59,7 +59,7 @@ describe('a membership change', () => {
     expect(a.committed.at(-1)).toMatchObject({ index: 2, kind: 'membership' });
   });
 
-  it('is committed by a majority of the new group, not of the old one', () => {
+  it('is committed by a majority of the new configuration, not of the old configuration', () => {
     const a = leader({ voters: ['a', 'b', 'c', 'd'] });
 
     a.changeMembership(change('remove', 'd'));
@@ -68,7 +68,7 @@ describe('a membership change', () => {
     expect(a.status.commitIndex).toBe(2);
   });
 
-  it('applies on a follower as soon as it is appended, including to its own campaigns', () => {
+  it("takes effect on a follower as soon as it is appended, including in the follower's own elections", () => {
     const a = new DrivenReplica({ voters: ['a', 'b', 'c'], log: [1] });
     a.append('b', {
       term: 1,
@@ -98,7 +98,7 @@ describe('a membership change', () => {
     expect(a.status.role).toBe('preCandidate');
   });
 
-  it('survives a restart with the log', () => {
+  it('is restored from the log after a restart', () => {
     const a = new DrivenReplica({ log: [1, configurationEntry({ index: 2, term: 1 }, ['a', 'b'])] });
 
     expect(a.status).toMatchObject({ voters: ['a', 'b'], pendingChange: 2 });
@@ -148,7 +148,7 @@ describe('a membership change', () => {
   });
 });
 
-describe('a change that the new group could not commit', () => {
+describe('a membership change that the resulting group could not commit', () => {
   it('is rejected unless a majority of the remaining voters is in contact', () => {
     const a = leader({ voters: ['a', 'b', 'c', 'd'] });
     for (const peer of ['c', 'd']) a.give({ kind: 'peerGone', peer: toReplicaId(peer) });
@@ -164,7 +164,7 @@ describe('a change that the new group could not commit', () => {
    * 2. r1 restarts without the entry and needs r2's vote, but r2's log is longer. r2 has the entry, according to which
    *    it is not a voter.
    */
-  it('is completed by the removed replica if only it has the entry: it is elected, commits and steps down', () => {
+  it('is completed by the removed replica if no other has the entry: that replica is elected, commits and steps down', () => {
     const cluster = new SimulatedCluster({ seed: 1, priorities: [2, 1] });
     cluster.elect();
     cluster.runFor(50);
@@ -185,7 +185,7 @@ describe('a change that the new group could not commit', () => {
   });
 });
 
-describe('one change at a time', () => {
+describe('only one membership change at a time', () => {
   it('a second change is rejected until the first is committed', () => {
     const a = leader({ voters: ['a', 'b', 'c', 'd', 'e'] });
     a.changeMembership(change('remove', 'e'));
@@ -198,7 +198,7 @@ describe('one change at a time', () => {
     expect(a.changeMembership(change('remove', 'd')).accepted).toMatchObject([{ index: 3 }]);
   });
 
-  it('a leader changes nothing before it has committed an entry of its own term', () => {
+  it('a leader makes no membership change before it has committed an entry of its own term', () => {
     const a = new DrivenReplica();
     a.becomeLeader();
 
@@ -210,7 +210,7 @@ describe('one change at a time', () => {
     expect(a.changeMembership(change('remove', 'c')).accepted).toHaveLength(1);
   });
 
-  it('a leader changes nothing while an inherited change is uncommitted', () => {
+  it('a leader makes no membership change while a change from a previous leader is uncommitted', () => {
     const a = new DrivenReplica({ log: [1, configurationEntry({ index: 2, term: 1 }, ['a', 'b', 'c', 'd'])] });
     a.tick();
     for (const peer of ['b', 'c']) a.answer(peer, 'preVote', true);
@@ -223,7 +223,7 @@ describe('one change at a time', () => {
    * The bug that Ongaro reported on raft-dev on 10 July 2015. hydro#3192 is a real occurrence. The steps follow the
    * comment on `changeMembership`.
    */
-  it('a returning leader with its own change cannot overwrite what its successor committed (raft-dev, July 2015)', () => {
+  it('a former leader with an uncommitted change cannot overwrite what its successor committed (raft-dev, July 2015)', () => {
     const cluster = new SimulatedCluster({ seed: 1, priorities: [9, 8, 7, 1], spares: 1, noticesGoneProcesses: false });
     cluster.elect();
     changeUntilDone(cluster, addLearner('r5'));
@@ -256,8 +256,8 @@ describe('one change at a time', () => {
   });
 });
 
-describe('removing', () => {
-  it('the leader itself: it leads until the removal is committed, without counting itself, and then steps down', () => {
+describe('removing a member', () => {
+  it('a leader that removes itself leads until the removal commits, without counting itself, and then steps down', () => {
     const a = leader();
 
     a.changeMembership(change('remove', 'a'));
@@ -269,7 +269,7 @@ describe('removing', () => {
     expect(a.messages('timeoutNowRequest')).toHaveLength(1);
   });
 
-  it('the leader of a group: another replica leads within milliseconds, and the removed one does not rejoin', () => {
+  it('after the leader is removed, another replica leads within milliseconds, and the removed replica stays out', () => {
     const cluster = new SimulatedCluster({ seed: 3 });
     cluster.elect();
     const proposed = cluster.proposeMany('r1', 10);
@@ -290,7 +290,7 @@ describe('removing', () => {
     expect(cluster.replica('r1').status).toMatchObject({ role: 'learner', voters: ['r2', 'r3'] });
   });
 
-  it('a follower: it learns of its removal', () => {
+  it('a removed follower learns of its removal', () => {
     const cluster = new SimulatedCluster({ seed: 4 });
     cluster.elect();
 
@@ -305,9 +305,9 @@ describe('removing', () => {
   });
 
   it.each([
-    ['by its own timeout', () => undefined],
+    ['when its election timer fires', () => undefined],
     [
-      'nominated again and again',
+      'when it is repeatedly asked to start an election',
       (cluster: SimulatedCluster) => {
         const { term } = cluster.replica('r1').status;
         cluster.give('r1', { kind: 'nominate', observedTerm: term });
@@ -331,7 +331,7 @@ describe('removing', () => {
     expect(cluster.replica('r1').status).toMatchObject({ role: 'preCandidate', term });
   });
 
-  it('two voters of five, one after the other, under load', () => {
+  it('a group of five that removes two voters in turn under load keeps committing with two of the remaining three', () => {
     const cluster = new SimulatedCluster({ seed: 6, priorities: [5, 4, 3, 2, 1] });
     const { id } = cluster.elect();
 
@@ -348,8 +348,8 @@ describe('removing', () => {
   });
 });
 
-describe('growing', () => {
-  it('a group of one becomes a group of three that survives its first member', () => {
+describe('adding members', () => {
+  it('a single-member group grows to three members and survives the loss of its first member', () => {
     const cluster = new SimulatedCluster({ seed: 7, priorities: [1], spares: 2 });
     cluster.elect();
     cluster.proposeMany('r1', 50);
@@ -363,7 +363,7 @@ describe('growing', () => {
     expect(cluster.replica('r2').applied.count).toBe(50);
   });
 
-  it('a new member with the highest priority takes over by transfer after its stable period', () => {
+  it('a new member with the highest priority receives leadership once it has been stable for long enough', () => {
     const cluster = new SimulatedCluster({ seed: 8, spares: 1, raft: { priorityTakeoverStableMs: 2000 } });
     cluster.elect();
 
@@ -375,7 +375,7 @@ describe('growing', () => {
     expect(cluster.leader?.status).toMatchObject({ id: 'r4', term: 2 });
   });
 
-  it('replicates the context of the new member to every replica', () => {
+  it('the opaque context data of a new member is replicated to every replica', () => {
     const cluster = new SimulatedCluster({ seed: 9, spares: 1 });
     cluster.elect();
     const member: ReplicaId = toReplicaId('r4');
@@ -394,7 +394,7 @@ describe('growing', () => {
     }
   });
 
-  it('a replica is replaced: the new one is added, the old one removed, nothing is lost', () => {
+  it('a replica is replaced by adding a new replica and removing the old replica, without losing entries', () => {
     const cluster = new SimulatedCluster({ seed: 10, spares: 1 });
     cluster.elect();
     cluster.proposeMany('r1', 30);
@@ -410,8 +410,8 @@ describe('growing', () => {
   });
 });
 
-describe('the configuration in snapshots', () => {
-  it('is as of the snapshot, not the latest', () => {
+describe('the membership configuration in a snapshot', () => {
+  it("is the configuration at the snapshot's index, not the latest configuration", () => {
     const a = leader();
     a.changeMembership(change('demote', 'c'));
     a.confirmAppend('b');
@@ -428,7 +428,7 @@ describe('the configuration in snapshots', () => {
     ]);
   });
 
-  it('is absent until the first change, so that the options still apply', () => {
+  it('is absent until the first membership change, so that the configured voters still apply', () => {
     const a = leader();
 
     const effects = a.give({ kind: 'snapshotTaken', index: a.status.commitIndex, data: new Uint8Array(1) });

@@ -27,7 +27,7 @@ function withLearner(seed: number, priorities?: readonly number[]): SimulatedClu
 }
 
 describe('a learner', () => {
-  it('gets the log and applies what is committed', () => {
+  it('receives the log and applies committed entries', () => {
     const cluster = withLearner(1);
 
     cluster.proposeMany('r1', 100);
@@ -48,7 +48,7 @@ describe('a learner', () => {
     expect(a.status.commitIndex).toBe(3);
   });
 
-  it('does not confirm reads', () => {
+  it('does not count towards the quorum that confirms reads', () => {
     const a = leader();
     a.give({ kind: 'readIndex', id: 1 });
 
@@ -84,7 +84,7 @@ describe('a learner', () => {
   it.each([
     ['times out', (): void => undefined],
     [
-      'is nominated',
+      'is asked to start an election',
       (cluster: SimulatedCluster) => {
         cluster.give('r4', { kind: 'nominate', observedTerm: toTerm(1) });
       },
@@ -152,10 +152,10 @@ describe('a learner', () => {
   });
 });
 
-describe('promotion', () => {
+describe('promoting a learner to voter', () => {
   const promoteD = { kind: 'promote', member: toReplicaId('d') } as const;
 
-  it('makes a voter of a learner that has caught up', () => {
+  it('succeeds for a learner that has caught up', () => {
     const a = leader();
     a.propose('x');
     for (const peer of ['b', 'd']) a.confirmAppend(peer);

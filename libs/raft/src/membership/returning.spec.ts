@@ -19,7 +19,7 @@ function isWhole(cluster: SimulatedCluster): boolean {
   );
 }
 
-describe('a replica that has lost its store', () => {
+describe('a replica that has lost its log store', () => {
   it('does not vote, because it may have voted in this term and lacks entries that it acknowledged', () => {
     const b = new DrivenReplica({ voters: ['b', 'a', 'c'], storeId: 1 });
 
@@ -39,7 +39,7 @@ describe('a replica that has lost its store', () => {
     expect(after.vote('a', { term: 7, last: [0, 0] })).toBe(false);
   });
 
-  it('does not campaign after a timeout, a nomination, a peerGone hint or TimeoutNow', () => {
+  it('does not campaign after a timeout, a request to start an election, a peerGone hint or TimeoutNow', () => {
     const b = new DrivenReplica({ voters: ['b', 'a', 'c'], storeId: 1 });
     b.heartbeat('a', { term: 3 });
 
@@ -60,7 +60,7 @@ describe('a replica that has lost its store', () => {
     expect(b.heartbeat('a', { term: 1 })).toMatchObject({ storeId: 5 });
   });
 
-  it('is traced once as a lost store, and not as a disk that was rolled back', () => {
+  it('is traced by the leader once as a lost store, and not as a disk that was rolled back', () => {
     const a = new DrivenReplica();
     a.becomeLeader();
     for (const peer of a.peers) a.confirmAppend(peer);
@@ -82,7 +82,7 @@ describe('a replica that has lost its store', () => {
    * The old store of b had acknowledged 4 entries to a. The new store then received different entries at the same
    * indexes from a deposed leader.
    */
-  it('commits nothing based on the acknowledgements of the lost store', () => {
+  it('does not advance its commit index on a heartbeat that relies on acknowledgements from before the loss', () => {
     const b = new DrivenReplica({ voters: ['b', 'a', 'c'], storeId: 1 });
     b.append('c', { term: 2, prev: [0, 0], entries: [2, 2, 2, 2] });
 
@@ -91,7 +91,7 @@ describe('a replica that has lost its store', () => {
     expect(b.status.commitIndex).toBe(0);
   });
 
-  it('is a voter again when the log lists its current store as a voter, including after a restart', () => {
+  it('is a voter again when the log lists its current store id as a voter, including after a restart', () => {
     const returned = configurationEntry({ index: 1, term: 1 }, [member('a'), member('b', { storeId: 1 }), member('c')]);
 
     const b = new DrivenReplica({ voters: ['b', 'a', 'c'], storeId: 1, log: [returned] });
@@ -101,7 +101,7 @@ describe('a replica that has lost its store', () => {
     expect(b.vote('a', { term: 2, last: [1, 1] })).toBe(false);
   });
 
-  it('remains a non-voter if the log lists yet another store', () => {
+  it('remains a non-voter if the log lists a store id other than its current id', () => {
     const returned = configurationEntry({ index: 1, term: 1 }, [member('a'), member('b', { storeId: 1 }), member('c')]);
 
     const b = new DrivenReplica({ voters: ['b', 'a', 'c'], storeId: 2, log: [returned] });
@@ -119,7 +119,7 @@ describe('a replica that has lost its store', () => {
   });
 });
 
-describe('a replica with a lost store, as the other replicas treat it', () => {
+describe('when a replica has lost its log store', () => {
   /** Replica a leads term 1. b responds from store 1, which is not the store in the configuration. */
   function leader(): DrivenReplica {
     const a = new DrivenReplica();
@@ -130,7 +130,7 @@ describe('a replica with a lost store, as the other replicas treat it', () => {
     return a;
   }
 
-  it('its vote does not count, even if it is granted', () => {
+  it("a candidate does not count that replica's vote, even if it is granted", () => {
     const a = new DrivenReplica();
     a.tick();
     a.answer('b', 'preVote', true, 1);
@@ -144,7 +144,7 @@ describe('a replica with a lost store, as the other replicas treat it', () => {
     expect(a.status.role).toBe('leader');
   });
 
-  it('its acknowledgements do not count, because the lost store may have adopted a later term', () => {
+  it("the leader does not count that replica's acknowledgements, because it may have seen a later term before", () => {
     const a = leader();
     a.confirmAppend('b');
     a.propose('x');
@@ -155,7 +155,7 @@ describe('a replica with a lost store, as the other replicas treat it', () => {
     expect(a.status).toMatchObject({ lastLogIndex: 3, commitIndex: 1 });
   });
 
-  it('its acknowledgements neither commit the first entry of a term nor keep the leader in place', () => {
+  it("that replica's acknowledgements neither commit the first entry of a term nor count for CheckQuorum", () => {
     const a = new DrivenReplica();
     a.becomeLeader();
 
@@ -170,7 +170,7 @@ describe('a replica with a lost store, as the other replicas treat it', () => {
     expect(a.status).toMatchObject({ role: 'follower', commitIndex: 0 });
   });
 
-  it('its heartbeat responses neither confirm reads nor keep the leader in place', () => {
+  it("that replica's heartbeat responses neither confirm reads nor count for CheckQuorum", () => {
     const a = leader();
     a.give({ kind: 'readIndex', id: 1 });
     a.confirmHeartbeat('b', 1);
@@ -185,7 +185,7 @@ describe('a replica with a lost store, as the other replicas treat it', () => {
     expect(a.reads).toMatchObject([{ id: 1, index: undefined }]);
   });
 
-  it('the leader immediately removes it from the voters, in a change that the others commit', () => {
+  it('the leader immediately removes that replica from the voters, in a change that the other voters commit', () => {
     const a = leader();
 
     a.confirmHeartbeat('b', 1);
@@ -196,7 +196,7 @@ describe('a replica with a lost store, as the other replicas treat it', () => {
     expect(a.status).toMatchObject({ commitIndex: 2, pendingChange: undefined });
   });
 
-  it('the leader delays that change while another change is pending', () => {
+  it('the leader delays removing that replica from the voters while another membership change is pending', () => {
     const a = leader();
     a.changeMembership({ kind: 'addLearner', member: toReplicaId('d'), priority: 1, context: '' });
 
@@ -207,7 +207,7 @@ describe('a replica with a lost store, as the other replicas treat it', () => {
     expect(a.status).toMatchObject({ lastLogIndex: 3, pendingChange: 3 });
   });
 
-  it('the leader makes it a voter again when it has caught up', () => {
+  it('the leader makes that replica a voter again once it has caught up', () => {
     const a = leader();
     a.confirmHeartbeat('b', 1);
     a.confirmAppend('c');
@@ -223,7 +223,7 @@ describe('a replica with a lost store, as the other replicas treat it', () => {
     expect(a.status.members[1]).toMatchObject({ id: 'b', kind: 'voter', storeId: 1 });
   });
 
-  it('a late response from the lost store is dropped', () => {
+  it('the leader drops a late response that was sent before the store was lost', () => {
     const a = leader();
     a.propose('x');
     const late = a.latest('appendRequest', 'b');
@@ -241,7 +241,7 @@ describe('a replica with a lost store, as the other replicas treat it', () => {
     expect(a.status.learners).toEqual(['b']);
   });
 
-  it('is recognized as the later store by its responses, not by its id, because clocks can go backwards', () => {
+  it('the leader identifies the newest store by the order of responses, not by store id, as clocks can go backwards', () => {
     const a = leader();
     a.confirmHeartbeat('b', 7);
     a.confirmAppend('c');
@@ -255,7 +255,7 @@ describe('a replica with a lost store, as the other replicas treat it', () => {
     expect(a.status.members[1]).toMatchObject({ kind: 'returning', storeId: 3 });
   });
 
-  it('is not treated as the later store after responding to a request sent before the other store first responded', () => {
+  it("the leader drops a response with another store id if its request predates the known store's first response", () => {
     const a = leader();
     const early = a.latest('heartbeatRequest', 'b');
     a.confirmAppend('b');
@@ -266,7 +266,7 @@ describe('a replica with a lost store, as the other replicas treat it', () => {
     expect(a.status.learners).toEqual([]);
   });
 
-  it('leadership is not transferred to it', () => {
+  it('the leader does not transfer leadership to that replica', () => {
     const a = leader();
     a.confirmHeartbeat('b', 1);
 
@@ -276,7 +276,7 @@ describe('a replica with a lost store, as the other replicas treat it', () => {
   });
 });
 
-describe('a group whose member loses its store', () => {
+describe('a group in which a member loses its log store', () => {
   it('has three voters again within a second, and no entry was lost', () => {
     const cluster = new SimulatedCluster({ seed: 1 });
     const { id } = cluster.elect();
@@ -318,7 +318,7 @@ describe('a group whose member loses its store', () => {
     expect(cluster.leader?.status.voters).toEqual(['r1', 'r2', 'r3']);
   });
 
-  it('if the leader loses its store, another replica leads until the old leader has caught up and takes over', () => {
+  it('is led by another replica, if that member was the leader, until the member has caught up and takes over', () => {
     const cluster = new SimulatedCluster({ seed: 3, raft: { priorityTakeoverStableMs: 1000 } });
     cluster.elect();
     cluster.proposeMany('r1', 200);
@@ -333,7 +333,7 @@ describe('a group whose member loses its store', () => {
     expect(cluster.replica('r1').applied.count).toBe(200);
   });
 
-  it('the member recovers even if it loses its store again during the recovery', () => {
+  it('recovers the member even if it loses its store again during the recovery', () => {
     const raft = { trailingEntries: 0, snapshotChunkBytes: 40 };
     const cluster = new SimulatedCluster({ seed: 4, raft });
     for (const replica of cluster.replicas) replica.snapshotEvery = 20;
@@ -372,7 +372,7 @@ describe('a group whose member loses its store', () => {
     expect(cluster.replicas.map(({ disk }) => disk.storesLost)).toEqual([1, 1, 1]);
   });
 
-  it('if the leader changes during the recovery, the new leader completes it', () => {
+  it('completes the recovery under a new leader if the leader changes meanwhile', () => {
     const cluster = new SimulatedCluster({ seed: 6, raft: { priorityTakeoverStableMs: 0 } });
     cluster.elect();
     cluster.network.dropIf = ({ to, message }) => to === 'r3' && message.kind === 'appendRequest';
@@ -389,7 +389,7 @@ describe('a group whose member loses its store', () => {
     expect(cluster.leader?.id).toBe('r2');
   });
 
-  it('a learner that loses its store stays a learner, and gets the log again', () => {
+  it('keeps that member a learner if it was a learner, and sends it the log again', () => {
     const cluster = new SimulatedCluster({ seed: 7, spares: 1 });
     const { id } = cluster.elect();
     cluster.changeMembership(id, { kind: 'addLearner', member: toReplicaId('r4'), priority: 1, context: '' });
@@ -406,7 +406,7 @@ describe('a group whose member loses its store', () => {
     expect(cluster.leader?.status.members[3]).toMatchObject({ id: 'r4', kind: 'learner', storeId });
   });
 
-  it('in a group of two, the intact member recovers the other if it is the leader', () => {
+  it('recovers that member in a group of two if the intact member is the leader', () => {
     const cluster = new SimulatedCluster({ seed: 8, priorities: [2, 1] });
     cluster.elect();
     cluster.proposeMany('r1', 20);

@@ -53,7 +53,7 @@ describe('a replica that missed 100000 entries', () => {
   it.each([
     { how: 'by the log', compacted: false, withinMs: 1500 },
     { how: 'by snapshots, because the log was compacted,', compacted: true, withinMs: 1000 },
-  ])('catches up $how under load, and the commit latency at most doubles', (about) => {
+  ])('catches up $how while the group is under load, and the commit latency at most doubles', (about) => {
     const cluster = withLaggingReplica(about);
     const calmUntil = cluster.clock.now + 300;
     const calm = latencies(cluster, () => cluster.clock.now >= calmUntil);

@@ -28,7 +28,7 @@ function conflictFrom(
   });
 }
 
-describe('the pipeline to a follower', () => {
+describe("the leader's replication pipeline to a follower", () => {
   it('has at most two requests in flight, and batches the entries that are proposed meanwhile', () => {
     const a = leader({ raft: { maxInflightBatches: 2 } });
     const before = a.messages('appendRequest', 'b').length;
@@ -151,7 +151,7 @@ describe('the pipeline to a follower', () => {
     expect(a.status.commitIndex).toBe(2);
   });
 
-  it('a matchIndex beyond the end of the log violates an invariant', () => {
+  it('throws an invariant violation for a matchIndex beyond the end of the log', () => {
     const a = leader();
     a.propose('p');
     const { requestId } = a.latest('appendRequest', 'b');
@@ -178,7 +178,7 @@ describe('the pipeline to a follower', () => {
     expect(a.latest('appendRequest', 'b')).toMatchObject({ prevLogIndex: 0 });
   });
 
-  it('immediately probes for the requests in flight when the process of a follower exits', () => {
+  it('immediately probes which in-flight requests arrived when the process of a follower exits', () => {
     const a = leader();
     a.propose('p');
 
@@ -214,8 +214,8 @@ describe('the pipeline to a follower', () => {
   });
 
   it.each([
-    ['no further request is sent if it still has the entries that it acknowledged', undefined],
-    ['the leader detects a rolled-back disk even without new writes, and resends the log', 1],
+    ['sends one probe and nothing more if the follower still has the entries that it acknowledged', undefined],
+    ['detects a rolled-back disk even without new writes, and resends the log', 1],
   ])('when the follower reconnects, %s', (_name, conflictIndex) => {
     const a = leader();
     a.give({ kind: 'peerGone', peer: toReplicaId('b') });
@@ -235,7 +235,7 @@ describe('the pipeline to a follower', () => {
   });
 });
 
-describe('the conflict hint', () => {
+describe('the conflict hint in a rejected AppendEntries response', () => {
   const leaderLog = [1, 1, 1, 4, 4, 5, 5, 6, 6, 6];
 
   it.each([
@@ -252,7 +252,7 @@ describe('the conflict hint', () => {
     expect(a.latest('appendRequest', 'b').prevLogIndex).toBe(nextIndex - 1);
   });
 
-  it('makes any two logs converge in at most one round per term in the two logs', () => {
+  it('makes any two logs converge in at most one round trip per term in the two logs', () => {
     const terms = fc
       .array(fc.integer({ min: 1, max: 8 }), { maxLength: 40 })
       .map((list) => [...list].sort((left, right) => left - right));
@@ -287,7 +287,7 @@ describe('the conflict hint', () => {
   });
 });
 
-describe('the commit index', () => {
+describe("the leader's commit index", () => {
   it('is sent with the next AppendEntries request', () => {
     const a = leader({ raft: { commitNoticeDelayMs: 4 } });
     a.propose('p');
@@ -299,7 +299,7 @@ describe('the commit index', () => {
     expect(a.messages('heartbeatRequest')).toHaveLength(0);
   });
 
-  it('is otherwise sent once in an early heartbeat after the notice delay', () => {
+  it('is sent once in an early heartbeat after a short delay if no AppendEntries request carries it', () => {
     const a = leader({ raft: { commitNoticeDelayMs: 4 } });
     const start = a.now;
     for (const peer of a.peers) a.confirmAppend(peer);
@@ -329,7 +329,7 @@ describe('the commit index', () => {
     expect(a.latest('heartbeatRequest', 'b').commitIndex).toBe(31);
   });
 
-  it('that is sent to a follower never exceeds its matchIndex', () => {
+  it('that is sent to a follower never exceeds the matchIndex of that follower', () => {
     const a = leader();
     a.propose('p');
     a.confirmAppend('b');
@@ -340,7 +340,7 @@ describe('the commit index', () => {
     expect(a.latest('heartbeatRequest', 'c').commitIndex).toBe(1);
   });
 
-  it('in an idle group is known everywhere long before the next heartbeat', () => {
+  it('reaches every follower of an idle group long before the next regular heartbeat', () => {
     const cluster = new SimulatedCluster({ seed: 40 });
     const { id } = cluster.elect();
     cluster.runFor(50);
@@ -354,7 +354,7 @@ describe('the commit index', () => {
   });
 });
 
-describe('a group', () => {
+describe('a simulated Raft group', () => {
   it.each([1, 2, 3, 4, 5])(
     'commits everything over a network that loses, duplicates and reorders messages (seed %i)',
     (seed) => {
@@ -400,7 +400,7 @@ describe('a group', () => {
     }
   });
 
-  it('a follower with a replaced disk ends with the same log', () => {
+  it('restores the same log on a follower whose disk was replaced', () => {
     const cluster = new SimulatedCluster({ seed: 42, noticesGoneProcesses: false });
     const { id } = cluster.elect();
     cluster.proposeMany(id, 50);

@@ -44,7 +44,7 @@ function compactedLeader(options: ConstructorParameters<typeof DrivenReplica>[0]
 }
 
 describe('taking a snapshot', () => {
-  it('passes it to the log store and discards the entries that it covers', () => {
+  it('passes the snapshot to the log store and discards the entries that it covers', () => {
     const a = compactedLeader();
 
     expect(a.status).toMatchObject({ firstLogIndex: 5, lastLogIndex: 4, lastLogTerm: 2 });
@@ -64,7 +64,7 @@ describe('taking a snapshot', () => {
     { trailingBytes: 5, firstLogIndex: 3 },
     { trailingBytes: 6, firstLogIndex: 2 },
     { trailingBytes: 1000, firstLogIndex: 2 },
-  ])('keeps at most $trailingBytes bytes of them', ({ trailingBytes, firstLogIndex }) => {
+  ])('keeps at most $trailingBytes bytes of trailing entries in memory', ({ trailingBytes, firstLogIndex }) => {
     const a = compactedLeader({ raft: { trailingEntries: 3, trailingBytes } });
 
     expect(a.status.firstLogIndex).toBe(firstLogIndex);
@@ -84,7 +84,7 @@ describe('taking a snapshot', () => {
     expect(a.give({ kind: 'snapshotTaken', index: toLogIndex(3), data: bytesOf('old') }).persist).toBeUndefined();
   });
 
-  it('a replica that starts with a snapshot continues the log after it', () => {
+  it("lets a restarted replica continue its log after the snapshot's index", () => {
     const cluster = new SimulatedCluster({ seed: 1, raft: { trailingEntries: 0 } });
     for (const replica of cluster.replicas) replica.snapshotEvery = 10;
     const { id } = cluster.elect();
@@ -100,8 +100,8 @@ describe('taking a snapshot', () => {
   });
 });
 
-describe('sending a snapshot', () => {
-  it('sends each chunk after the response to the previous one', () => {
+describe('a leader that sends a snapshot', () => {
+  it('sends each chunk only after the response to the previous chunk', () => {
     const a = compactedLeader();
     conflictAtStart(a);
     const chunks: string[] = [];
@@ -131,7 +131,7 @@ describe('sending a snapshot', () => {
     expect(a.latest('snapshotRequest', 'b').offset).toBe(20);
   });
 
-  it('a lost chunk is sent again', () => {
+  it('resends a lost chunk', () => {
     const a = compactedLeader();
     conflictAtStart(a);
     const lost = a.latest('snapshotRequest', 'b');
@@ -156,8 +156,8 @@ describe('sending a snapshot', () => {
   }
 });
 
-describe('receiving a snapshot', () => {
-  it('replaces the log once it is complete, and acknowledges it when it is durable', () => {
+describe('a follower that receives a snapshot', () => {
+  it('replaces its log once the snapshot is complete, and acknowledges the snapshot when it is durable', () => {
     const a = new DrivenReplica({ term: 2, log: [1], instantDisk: false });
     a.receive('b', chunkOf(0, 20));
 
@@ -190,7 +190,7 @@ describe('receiving a snapshot', () => {
     expect(nextOffset(a.receive('c', chunkOf(0, 10, { term: toTerm(3) })))).toBe(10);
   });
 
-  it('starts again when a different snapshot arrives', () => {
+  it('restarts the transfer when a different snapshot arrives', () => {
     const a = new DrivenReplica({ term: 2 });
     a.receive('b', chunkOf(0, 10));
 
@@ -209,7 +209,7 @@ describe('receiving a snapshot', () => {
     expect(nextOffset(a.receive('b', chunkOf(20, 99, damaged)))).toBe(0);
   });
 
-  it('keeps the later entries if the log matches it, because they may have been acknowledged', () => {
+  it('keeps later entries if its log matches the snapshot, because they may have been acknowledged', () => {
     const a = new DrivenReplica({ term: 2, log: [1, 1, 1, 2, 2, 2] });
 
     a.receive('b', chunkOf(0, 99));
@@ -218,7 +218,7 @@ describe('receiving a snapshot', () => {
     expect(a.trace).not.toContainEqual(expect.objectContaining({ kind: 'logTruncated' }));
   });
 
-  it('discards the later entries if the log conflicts with it', () => {
+  it('discards later entries if its log conflicts with the snapshot', () => {
     const a = new DrivenReplica({ term: 2, log: [1, 1, 1, 1, 1, 1] });
 
     a.receive('b', chunkOf(0, 99));
@@ -226,7 +226,7 @@ describe('receiving a snapshot', () => {
     expect(a.status).toMatchObject({ firstLogIndex: 5, lastLogIndex: 4, lastLogTerm: 2 });
   });
 
-  it('that covers no new entries is acknowledged without being installed', () => {
+  it('acknowledges the snapshot without installing it if it covers no new entries', () => {
     const a = new DrivenReplica({ term: 2 });
     a.append('b', { term: 2, prev: [0, 0], entries: [1, 1, 1, 2, 2], commit: 5 });
 
@@ -235,20 +235,20 @@ describe('receiving a snapshot', () => {
     expect(a.status.firstLogIndex).toBe(1);
   });
 
-  it('larger than the limit is dropped', () => {
+  it('drops a snapshot that is larger than the size limit', () => {
     const a = new DrivenReplica({ term: 2, raft: { maxSnapshotBytes: 10 } });
 
     expect(a.receive('b', chunkOf(0, 10))).toBeUndefined();
     expect(a.trace.at(-1)).toMatchObject({ kind: 'messageDropped', messageKind: 'snapshotRequest' });
   });
 
-  it('from an older term is rejected', () => {
+  it('rejects a snapshot from an older term', () => {
     const a = new DrivenReplica({ term: 3 });
 
     expect(a.receive('b', chunkOf(0, 99))).toMatchObject({ term: 3, nextOffset: 0 });
   });
 
-  it('an AppendEntries request for compacted entries succeeds without comparing them', () => {
+  it('accepts an AppendEntries request for compacted entries without comparing them', () => {
     const a = new DrivenReplica({ term: 2 });
     a.receive('b', chunkOf(0, 99));
 
@@ -259,7 +259,7 @@ describe('receiving a snapshot', () => {
   });
 });
 
-describe('a group', () => {
+describe('a simulated Raft group', () => {
   /** r3 was down while everything it lacks was compacted. Snapshots take 14 chunks. */
   function withReplicaFarBehind(seed: number): { cluster: SimulatedCluster; chunks: SnapshotRequest[] } {
     const cluster = new SimulatedCluster({ seed, raft: { trailingEntries: 5, snapshotChunkBytes: 30 } });
@@ -279,7 +279,7 @@ describe('a group', () => {
   const transfersSent = (cluster: SimulatedCluster): number =>
     cluster.events.filter(({ event }) => event.kind === 'snapshotSent' && event.peer === 'r3').length;
 
-  it('sends a snapshot to a replica whose next entry is compacted, even if it crashes between two chunks', () => {
+  it('sends a snapshot to a replica whose next entry is compacted, even if the replica crashes between two chunks', () => {
     const { cluster, chunks } = withReplicaFarBehind(3);
     cluster.runUntil(() => chunks.some(({ offset }) => offset >= 60), { withinMs: 3000 });
     expect(transfersSent(cluster)).toBe(1);
@@ -310,7 +310,7 @@ describe('a group', () => {
     expect(cluster.replica('r3').applied.digest).toBe(cluster.committed.digest);
   });
 
-  it('two of five replicas that lose their stores together recover from a snapshot and vote again', () => {
+  it('recovers two of five replicas from a snapshot after both lose their stores, and both vote again', () => {
     const cluster = new SimulatedCluster({ seed: 4, priorities: [5, 4, 3, 2, 1], raft: { trailingEntries: 0 } });
     for (const replica of cluster.replicas) replica.snapshotEvery = 10;
     const { id } = cluster.elect();

@@ -33,7 +33,7 @@ describe('ElectionClock', () => {
   it.each([
     ['high', 0, 125],
     ['low', 250, 375],
-  ])('with campaignsAtStart %s first campaigns between %i and %i ms, unless a leader contacts it', (id, min, max) => {
+  ])('with campaignsAtStart, the replica "%s" first campaigns after %i to %i ms, unless a leader contacts it', (id, min, max) => {
     const clock = startClock(
       parseRaftOptions({ id: toReplicaId(id), voters, seed: 1, campaignsAtStart: true }),
       new Prng(1),
@@ -53,7 +53,7 @@ describe('ElectionClock', () => {
     ['middle', 700, 800],
     ['low', 800, 900],
     ['last', 1900, 2000],
-  ])('%s waits between %i and %i ms: each rank has its own slot, and priority 0 comes last', (id, min, max) => {
+  ])('gives the replica "%s" a timeout of %i to %i ms: each priority rank has its own range, and priority 0 is last', (id, min, max) => {
     const timeouts = Array.from({ length: 200 }, (_unused, seed) => clockOf(id, seed).campaignAt);
 
     expect(Math.min(...timeouts)).toBeGreaterThanOrEqual(min);
@@ -61,7 +61,7 @@ describe('ElectionClock', () => {
     expect(Math.max(...timeouts) - Math.min(...timeouts)).toBeGreaterThan(80);
   });
 
-  it('is due immediately in a group of one', () => {
+  it('times out immediately in a single-voter group', () => {
     const options = parseRaftOptions({
       id: toReplicaId('a'),
       voters: [{ id: toReplicaId('a'), priority: 0 }],
@@ -71,7 +71,7 @@ describe('ElectionClock', () => {
     expect(startClock(options, new Prng(1), 7).campaignAt).toBe(7);
   });
 
-  it('equal priorities are ranked by id, so that they do not campaign at the same moment', () => {
+  it('ranks replicas of equal priority by id, so that they do not campaign at the same moment', () => {
     const equal = voters.map(({ id }) => ({ id, priority: 1 }));
     const delays = equal.map(({ id }) => {
       const clock = startClock(parseRaftOptions({ id, voters: equal, seed: 1 }), new Prng(1), 0);
@@ -85,7 +85,7 @@ describe('ElectionClock', () => {
     expect(middle - low).toBeGreaterThan(40);
   });
 
-  it('defers to a better rank in short steps, for at most one election timeout in total', () => {
+  it('postpones an election for a higher-ranked replica in short steps, by at most one election timeout in total', () => {
     const clock = clockOf('low');
     clock.lostLeader(0);
     clock.campaignAt = 5;
@@ -95,7 +95,7 @@ describe('ElectionClock', () => {
     expect(clock.campaignAt).toBe(1000);
   });
 
-  it('does not defer to a lower rank', () => {
+  it('does not postpone an election for a lower-ranked replica', () => {
     const clock = clockOf('high');
     clock.campaignAt = 5;
 
@@ -104,7 +104,7 @@ describe('ElectionClock', () => {
     expect(clock.campaignAt).toBe(5);
   });
 
-  it('treats a peer as gone for one heartbeat interval, in terms up to the one in which it exited', () => {
+  it('treats an exited peer as gone for one heartbeat interval, and not in terms later than its exit', () => {
     const clock = clockOf('low');
     const peer = toReplicaId('high');
     clock.peerGone(0, { peer, term: toTerm(3) });

@@ -89,7 +89,7 @@ export class ElectionClock {
     if (this.ranking.length > 0) this.campaignAt = now + this.randomTimeout();
   }
 
-  /** Whether this replica still leaves the first election after its start to voters with a higher priority. */
+  /** Whether this replica is still postponing its first campaign after a start. See `priorityWaitMs`. */
   isInStartWait(now: number): boolean {
     return now < this.startWaitUntil;
   }

@@ -36,7 +36,10 @@ export class Leadership {
   /** When to send the commit index to followers that have not received it with an AppendEntries request by then. */
   commitNoticeAt = Number.POSITIVE_INFINITY;
   transfer: Transfer | undefined;
-  /** No follower's stable period begins before this. */
+  /**
+   * The contact that a follower needs for a priority takeover (`priorityTakeoverStableMs`) counts from this time at the
+   * earliest.
+   */
   takeoverPostponedAt = Number.NEGATIVE_INFINITY;
   /** The durations of the most recent batches on the leader's own disk, oldest first. */
   readonly recentWritesMs: number[] = [];

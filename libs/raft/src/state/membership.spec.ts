@@ -16,8 +16,8 @@ function namesIn(membership: Membership, index: number): boolean {
   return configuration !== undefined && memberOf(configuration, toReplicaId(`m${index}`)) !== undefined;
 }
 
-describe('the configurations that a log holds', () => {
-  it('are those since the last compacted entry, however often the group was changed before', () => {
+describe('the membership configurations that a replica retains from its log', () => {
+  it('are only those since the last compacted entry, however often the membership changed before', () => {
     const membership = new Membership(initial, nothing);
 
     for (let index = 1; index <= 1000; index += 1) {
@@ -29,7 +29,7 @@ describe('the configurations that a log holds', () => {
     for (const index of [998, 999, 1000]) expect(namesIn(membership, index)).toBe(true);
   });
 
-  it('include the one as of the last compacted entry, to which a later truncation reverts', () => {
+  it('include the configuration at the last compacted entry, to which a later truncation reverts', () => {
     const membership = new Membership(initial, nothing);
     membership.appended([change(3), change(7)]);
 
@@ -40,7 +40,7 @@ describe('the configurations that a log holds', () => {
     expect(namesIn(membership, 3)).toBe(true);
   });
 
-  it('begin with the one in the snapshot, and exclude earlier ones', () => {
+  it('begin with the configuration in the snapshot, and exclude earlier configurations', () => {
     const membership = new Membership(initial, nothing);
     membership.appended([change(3), change(7), change(9)]);
     const snapshot = { index: change(7).index, term: change(7).term, data: new Uint8Array(0), configuration: initial };

@@ -7,7 +7,7 @@ const b = toReplicaId('b');
 const c = toReplicaId('c');
 const stableMs = 1000;
 
-describe('the stable period of a higher-priority follower', () => {
+describe('the time for which a higher-priority follower must be stable before it receives leadership', () => {
   it('doubles with each failed transfer, up to a factor of 32', () => {
     const patience = new TakeoverPatience(stableMs);
     const needed = [0, 1, 2, 3, 4, 5, 6].map((round) => {
@@ -33,7 +33,7 @@ describe('the stable period of a higher-priority follower', () => {
     expect([patience.neededMs(b, 0), patience.neededMs(c, 0)]).toEqual([stableMs, stableMs]);
   });
 
-  it('counts each failed transfer once', () => {
+  it('doubles only once for each failed transfer', () => {
     const patience = new TakeoverPatience(stableMs);
     patience.offered(b);
 
@@ -43,7 +43,7 @@ describe('the stable period of a higher-priority follower', () => {
     expect(patience.neededMs(b, 0)).toBe(2 * stableMs);
   });
 
-  it('forgets failures that are older than twice the longest stable period', () => {
+  it('ignores failed transfers that are older than twice the maximum of that time', () => {
     const patience = new TakeoverPatience(stableMs);
     patience.refused(b, 0);
 

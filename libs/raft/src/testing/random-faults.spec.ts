@@ -13,7 +13,7 @@ const count = Number(process.env['RAFT_SCHEDULES'] ?? 60);
 const seeds = replay === undefined ? Array.from({ length: count }, (_unused, offset) => offset + 1) : [Number(replay)];
 
 describe('random schedules of crashes, pauses, partitions, slow disks and bad networks', () => {
-  it(`keep the paper's properties, and everything finishes after the faults end (${seeds.length} seeds)`, () => {
+  it(`uphold the Raft safety properties, and all work finishes after the faults end (${seeds.length} seeds)`, () => {
     const failures: string[] = [];
     for (const seed of seeds) {
       try {
@@ -26,7 +26,7 @@ describe('random schedules of crashes, pauses, partitions, slow disks and bad ne
     expect(failures).toEqual([]);
   }, 600_000);
 
-  it('are the same whenever they are run again', () => {
+  it('produce identical results when they are run again with the same seed', () => {
     for (const seed of [1, 2, 3]) expect(runSchedule({ seed })).toEqual(runSchedule({ seed }));
   }, 60_000);
 });

@@ -38,14 +38,14 @@ class Bank implements SimulatedStateMachine<Transfer, boolean, string> {
   }
 }
 
-/** Its snapshots forget an account. */
+/** A faulty bank whose snapshots omit an account. */
 class ForgetfulBank extends Bank {
   override snapshot(): unknown {
     return [...this.balances].slice(1);
   }
 }
 
-/** Its results depend on state that is not in the log. */
+/** State outside the log, which makes the results of `DicingBank` nondeterministic. */
 let dice = 0;
 class DicingBank extends Bank {
   override apply(transfer: Transfer): boolean {
@@ -99,13 +99,13 @@ describe('simulate', () => {
     expect(broken).toThrow(/Same Result|State Machine Safety/);
   });
 
-  it('detects behavior that does not depend only on the log', () => {
+  it('detects a nondeterministic state machine whose results do not depend only on the log', () => {
     const broken = () => simulate({ stateMachine: () => new DicingBank(), operations });
 
     expect(broken).toThrow(/Same Result/);
   });
 
-  it('detects results that the model does not allow', () => {
+  it("detects results that the user's reference model does not allow", () => {
     const broken = () =>
       simulate({
         stateMachine: () => new Bank(),
@@ -123,7 +123,7 @@ describe('simulate', () => {
     expect(broken).toThrow(/Linearizability/);
   });
 
-  it('reports a shrunk schedule', () => {
+  it('reports a failure with a fault schedule that is shrunk to a minimum', () => {
     const { plan, sequence } = errorOf({ stateMachine: () => new ForgetfulBank(), operations });
 
     expect(plan.faults.length).toBeLessThan(10);
@@ -131,13 +131,13 @@ describe('simulate', () => {
   });
 });
 
-describe('a shrunk plan', () => {
+describe('a shrunk (minimized) fault plan', () => {
   const broken = { stateMachine: () => new ForgetfulBank(), operations };
 
-  it('replayed with the same machine and operations fails again in the same way', () => {
+  it('fails again in the same way when it is replayed with the same state machine and operations', () => {
     const first = errorOf(broken);
 
-    // Without the plan nothing would be run at all.
+    // `schedules: 0` ensures that only the given plan runs.
     const second = errorOf({ ...broken, plan: first.plan, schedules: 0 });
 
     expect(second.failure).toEqual(first.failure);
@@ -154,7 +154,7 @@ describe('a shrunk plan', () => {
     expect(second.message).toBe(first.message);
   });
 
-  it('reproduces a failure that only the check of the caller detects', () => {
+  it("reproduces a failure that only the caller's own check function detects", () => {
     const checked = {
       stateMachine: () => new Bank(),
       operations,
@@ -168,7 +168,7 @@ describe('a shrunk plan', () => {
     expect(errorOf({ ...checked, plan: first.plan }).failure).toEqual(first.failure);
   });
 
-  it('passes once the bug is gone, and only that schedule is run', () => {
+  it('passes once the bug is fixed, and is the only schedule that runs', () => {
     const { plan } = errorOf(broken);
 
     const report = simulate({ stateMachine: () => new Bank(), operations, plan, schedules: 50 });
@@ -183,7 +183,7 @@ describe('a shrunk plan', () => {
     expect(run).toThrow(/plan must be the `plan` of a SimulationError.*Nothing was run/);
   });
 
-  it('that is too long for the message is still available on the error', () => {
+  it('that is too long for the error message is still available as a property of the error', () => {
     const first = errorOf(broken);
     const faults = Array.from({ length: 1_000 }, () => ({
       atMs: first.plan.faultsMs,
@@ -213,7 +213,7 @@ describe('a nondeterministic failure', () => {
   });
 });
 
-describe('a group and faults of the caller’s choice', () => {
+describe('simulate, with a group size and fault kinds chosen by the caller,', () => {
   /** The group and the kinds of faults that a schedule really had. */
   function planOf(options: Partial<Options>): SchedulePlan {
     const fails = { stateMachine: () => new Bank(), operations, check: () => fail('always'), ...options };
@@ -227,11 +227,11 @@ describe('a group and faults of the caller’s choice', () => {
     throw Object.assign(new Error(why), { name: `Failure${failures}` });
   }
 
-  it.each([1, 2, 4, 7])('has %i replicas', (replicas) => {
+  it.each([1, 2, 4, 7])('plans a group of %i replicas when that number is requested', (replicas) => {
     for (const seed of [1, 2, 3]) expect(planOf({ replicas, seed }).group.priorities).toHaveLength(replicas);
   });
 
-  it('contains only the chosen kinds of faults', () => {
+  it('injects only the chosen kinds of faults', () => {
     const kinds = [1, 2, 3, 4].flatMap((seed) =>
       planOf({ faults: ['kill', 'slowDisk'], seed, faultsMs: 3000 }).faults.map(({ fault }) => fault.kind),
     );
@@ -239,21 +239,21 @@ describe('a group and faults of the caller’s choice', () => {
     expect(new Set(kinds)).toEqual(new Set(['kill', 'slowDisk']));
   });
 
-  it.each([1, 2, 5, 7])('satisfies every property with %i replicas', (replicas) => {
+  it.each([1, 2, 5, 7])('finds no violation with %i replicas', (replicas) => {
     const report = simulate({ stateMachine: () => new Bank(), operations, replicas, schedules: 8, repeatEvery: 4 });
 
     expect(report.schedules).toBe(8);
     expect(report.elections).toBeGreaterThanOrEqual(8);
   });
 
-  it('without faults has one election per schedule, and injects no fault', () => {
+  it('has one election per schedule and injects nothing if no faults are chosen', () => {
     const report = simulate({ stateMachine: () => new Bank(), operations, replicas: 3, faults: [], schedules: 5 });
 
     expect(report.faults).toBe(0);
     expect(report.elections).toBeGreaterThanOrEqual(5);
   });
 
-  it('finds a bug that needs a certain kind of fault with that kind alone', () => {
+  it('finds a bug that needs a certain kind of fault when only that kind is chosen', () => {
     const { plan } = errorOf({
       stateMachine: () => new ForgetfulBank(),
       operations,
@@ -265,7 +265,7 @@ describe('a group and faults of the caller’s choice', () => {
     expect(plan.faults.every(({ fault }) => fault.kind === 'kill')).toBe(true);
   });
 
-  it('is rejected with a list of all problems if it is invalid', () => {
+  it('rejects invalid options with a list of all problems', () => {
     const run = () =>
       simulate({ stateMachine: () => new Bank(), operations, replicas: 0, faults: ['flood' as unknown as Recipe] });
 
@@ -273,7 +273,7 @@ describe('a group and faults of the caller’s choice', () => {
   });
 });
 
-describe('the examples in the manual', () => {
+describe('the simulate() examples in the manual', () => {
   const page = readFileSync(new URL('../../../../docs/raft/README.md', import.meta.url), 'utf8');
 
   function example(name: string): string {
@@ -299,7 +299,7 @@ describe('the examples in the manual', () => {
     ]);
   });
 
-  it('run unchanged: the faulty state machine, and the replay of its shrunk schedule', () => {
+  it('run unchanged for the faulty state machine and for the replay of its shrunk schedule', () => {
     const [, ...lines] = run('simulate', 'replay');
 
     expect(lines).toHaveLength(2);

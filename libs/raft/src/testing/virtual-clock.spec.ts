@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { VirtualClock } from './virtual-clock.js';
 
 describe('VirtualClock', () => {
-  it('runs events in the order of their time, and of scheduling where that is equal', () => {
+  it('runs events in time order, and events with equal times in the order in which they were scheduled', () => {
     fc.assert(
       fc.property(fc.array(fc.integer({ min: 0, max: 20 })), (times) => {
         const clock = new VirtualClock();

@@ -43,7 +43,7 @@ const firstUserOid = 16384;
 /** The keywords that read the clock, in the order of PostgreSQL's enum `SQLValueFunctionOp`. */
 const clockKeywords = [
   'CURRENT_DATE',
-  // Each of these has a second form with a precision.
+  // These are listed twice, because the enum has a second form of each, with a precision.
   ...['CURRENT_TIME', 'CURRENT_TIMESTAMP', 'LOCALTIME', 'LOCALTIMESTAMP'].flatMap((keyword) => [keyword, keyword]),
 ];
 

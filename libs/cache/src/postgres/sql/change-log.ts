@@ -11,7 +11,10 @@ const version = 2;
 const briefWait = `set lock_timeout = '500ms'`;
 
 const heapOid = 2;
-/** Bounds the list of logged tables. A table that has dropped off the list is logged again, which is harmless. */
+/**
+ * The maximum length of the list of tables whose writes a transaction has already logged. A table that has dropped off
+ * the list is logged again, which is harmless.
+ */
 const loggedCharactersMax = 1000;
 
 const asOwner = 'language plpgsql security definer set search_path = pg_catalog, pg_temp';
@@ -39,7 +42,7 @@ const logTable = (name: string): string =>
 const hasKey = (name: string): string =>
   `exists (select from pg_catalog.pg_index where indrelid = ${logTable(name)} and indisprimary)`;
 
-/** An SQL condition that is true if the log exists without its key, which a restore adds after it has loaded all data. */
+/** An SQL condition that is true if the change log has no primary key, which a restore adds after loading all data. */
 export const lacksKey = `(${logTable('changes')} is not null and not ${hasKey('changes')})`;
 
 const hasKeys = `(${hasKey('changes')} and ${hasKey('last_trim')})`;

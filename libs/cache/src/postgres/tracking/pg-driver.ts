@@ -36,7 +36,7 @@ export interface DriverHost {
 /** The cache's own connections. Their statements are not reads of the application. */
 export const ownClients = new WeakSet<object>();
 
-/** The methods of a cursor or stream that `pg` calls when its statement ends, and those that it calls before. */
+/** The methods that `pg` calls on a cursor or stream when its statement ends. */
 const finalHandlers = ['handleReadyForQuery', 'handleError'];
 const handlers = [
   ...finalHandlers,
@@ -108,7 +108,8 @@ export class PgDriver {
     const statement = statementOf(typeof text === 'string' ? text : undefined);
     const scope = this.tracker.current;
     const server = identityOf(client);
-    // A SET may come from a pool's `connect` listener, which does not wait for it. `pg` warns of a longer queue.
+    // Send no extra query before a SET, which may come from a pool's `connect` listener. The pool does not wait for
+    // that listener, and `pg` warns if several queries are queued.
     const isSetting = statement.kind === 'neutral' && statement.leavesTransactionOpen !== true;
     if (!isSetting) this.identifyIfIdle(client, call);
     const transaction = transactions.transactionOf(client, statement);
@@ -132,7 +133,10 @@ export class PgDriver {
     });
   }
 
-  /** An additional query must stay out of transactions, where it could fix the snapshot or abort the transaction. */
+  /**
+   * Queries which server the client is connected to. The query must stay out of transactions, where it could fix the
+   * snapshot or abort the transaction.
+   */
   private identifyIfIdle(client: PgClient, call: Call): void {
     if (client.readyForQuery !== true || this.transactions.isOpenOn(client)) return;
     identify(client, this.host.followedServer(), (...query) => this.tracker.runDetached(() => call(query)));

@@ -31,7 +31,7 @@ export class ReadScope {
   readonly reads = new Map<Read, 'own' | 'borrowed'>();
   /** The open transactions in which this scope has run statements. */
   readonly transactions = new Set<Transaction>();
-  /** The tick at which the last read that was dropped because of `readsMax` ended, or 0 if none was dropped. */
+  /** The logical time at which the last read that was dropped because of `readsMax` ended, or 0 if none was dropped. */
   forgottenThrough = 0;
   /** The number of connections that the scope has requested from a pool, and has not received yet. */
   connectionsAwaited = 0;
@@ -40,7 +40,7 @@ export class ReadScope {
   /** Receives the scope's own reads from the time when it is set. */
   onRead: ((read: Read) => void) | undefined;
 
-  /** @param since - The tick at which the scope's request arrived. */
+  /** @param since - The logical time at which the scope's request arrived. */
   constructor(
     readonly since: number,
     readonly outer?: ReadScope,
@@ -75,10 +75,10 @@ export class ReadScope {
   }
 
   /**
-   * Adds to this scope everything that the lender has read since this scope's request arrived.
+   * Adds to this scope everything that another scope, `lender`, has read since this scope's request arrived.
    *
-   * @param workSince - The tick at which the lender began the work whose result this scope receives. If that was before
-   * the request arrived, the reads in between are added too.
+   * @param workSince - The logical time at which `lender` began the work whose result this scope receives. If that was
+   * before the request arrived, the reads in between are added too.
    */
   borrow(lender: ReadScope, workSince = Infinity): void {
     if (lender.isWithin(this)) return;

@@ -3,10 +3,10 @@ import { promiseHooks } from 'node:v8';
 
 import { ReadScope } from './read-scope.js';
 
-/** The promise of another scope that a promise waits for. */
+/** Records that a promise awaits a promise of another scope, `lender`, and so depends on that scope's reads. */
 interface Loan {
   readonly lender: ReadScope;
-  /** The tick at which the awaited promise was created, or undefined if it had already settled. */
+  /** The logical time at which the awaited promise was created, or undefined if it had already settled. */
   readonly since: number | undefined;
 }
 
@@ -43,7 +43,8 @@ export class ReadTracker {
         if (parent === undefined || scope === background) return;
         const { [owner]: lender, [pendingSince]: since } = parent as Marked;
         if (lender === undefined || lender === scope) return;
-        // A settled promise of the background, such as that of an initialization, owes nothing to what runs there now.
+        // A background promise that has settled, such as that of an initialization, does not depend on current
+        // background reads.
         if (lender !== background || since !== undefined) (promise as Marked)[loan] = { lender, since };
       },
       settled: (promise: object) => {

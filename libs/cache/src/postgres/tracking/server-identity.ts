@@ -20,7 +20,7 @@ interface Address {
 
 type Callback = (error: unknown, result?: { readonly rows: readonly (readonly string[])[] }) => void;
 
-/** Its result has the format in which a poll of the change log reports the start time. */
+/** Returns the server's start time, in the same format as a poll of the change log. */
 export const identitySql = 'select extract(epoch from pg_catalog.pg_postmaster_start_time())';
 
 const asText = { getTypeParser: () => (text: string) => text };

@@ -41,7 +41,10 @@ export class ResponseRecord {
     private readonly setHeader: SetHeader,
   ) {}
 
-  /** Checked on use, because most hits do not need it, and each property of an Express response is slow to look up. */
+  /**
+   * The response, or undefined if it lacks the required methods. The check runs on use, because most hits do not need
+   * the response, and each property of an Express response is slow to look up.
+   */
   private get response(): AnyResponse | undefined {
     const candidate = Object(this.given) as Partial<AnyResponse>;
     const isUsable = typeof candidate.getHeaders === 'function' && typeof candidate.removeHeader === 'function';

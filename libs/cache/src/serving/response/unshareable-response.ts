@@ -30,11 +30,9 @@ export class UnshareableResponse extends Error {
   }
 }
 
-/** The properties of a response that determine whether it can be shared. */
 export interface ResponseFacts {
   /** The status and headers that the handler set while it ran. */
   readonly set: CachedResponse | undefined;
-  /** The current status of the response. */
   readonly status: number;
   /** The `Cache-Control` value from the handler or from the route's `@Header`. */
   readonly cacheControl: string | undefined;

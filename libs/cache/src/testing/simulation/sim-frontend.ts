@@ -27,7 +27,6 @@ import type { SimWorld } from './sim-world.js';
 
 const loadTimeoutMs = 40;
 
-/** A read that waits for a load. */
 interface Waiter {
   readonly read: PendingRead;
   /** Whether the read joined a load that was already in flight, whose result may be too old for it. */

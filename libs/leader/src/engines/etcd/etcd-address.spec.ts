@@ -19,7 +19,7 @@ describe('an etcd address', () => {
     expect(parseEtcdAddress(urls).endpoints.map(({ origin, path }) => `${origin}${path}`)).toEqual(expected);
   });
 
-  it('is named by its hosts', () => {
+  it('has a display name that consists of its hosts', () => {
     expect(parseEtcdAddress('etcds://db1,[::1]:23790/etcd').name).toBe('db1:2379,[::1]:23790/etcd');
   });
 

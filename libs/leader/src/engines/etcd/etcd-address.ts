@@ -1,4 +1,3 @@
-/** The address of one member of an etcd cluster. */
 export interface EtcdEndpoint {
   /** For example, `http://host:2379`. */
   readonly origin: string;
@@ -39,7 +38,6 @@ export function parseEtcdAddress(urls: unknown): EtcdAddress {
   return { endpoints: known, name: known.map(nameOf).join(',') };
 }
 
-/** Formats an endpoint for log and error messages. */
 export function nameOf({ origin, path }: EtcdEndpoint): string {
   return `${new URL(origin).host}${path}`;
 }

@@ -14,7 +14,7 @@ describe('a password file for etcd', () => {
     ['UTF-8 with a byte-order mark', Buffer.from('\uFEFF sésame\r\n')],
     ['UTF-16', Buffer.from('\uFEFF sésame\r\n', 'utf16le')],
     ['big-endian UTF-16', Buffer.from('\uFEFF sésame', 'utf16le').swap16()],
-  ])('is read in %s', (_, bytes) => {
+  ])('is read correctly when it is encoded as %s', (_, bytes) => {
     const passwordFile = join(folder, 'password');
     writeFileSync(passwordFile, bytes);
 

@@ -12,7 +12,6 @@ export const grpcCodes = {
 /** The context that determines which advice an error message gives. */
 export interface EtcdErrorContext {
   readonly endpoint: EtcdEndpoint;
-  /** The username in the credentials, if there are any. */
   readonly username: string | undefined;
   /** Whether this process presents a client certificate. */
   readonly hasCertificate: boolean;

@@ -4,7 +4,7 @@ import { parseConnectionOptions, type PostgresConnectionOptions } from './connec
 import { postgres } from './index.js';
 import { tlsCandidates } from './postgres-tls.js';
 
-describe('the connection options of pg', () => {
+describe('connection options in the format of the pg driver', () => {
   it('are accepted in place of a URL, without a connection being made', () => {
     const signer = { getAuthToken: (): Promise<string> => Promise.resolve('token') };
 
@@ -19,7 +19,7 @@ describe('the connection options of pg', () => {
     expect(engine.server).toBe('PostgreSQL at db.internal/shop');
   });
 
-  it('take precedence over the environment, and need no encoding', () => {
+  it('take precedence over environment variables, and need no percent-encoding', () => {
     const config: PoolConfig = { host: 'db', port: 5433, user: 'ada', password: 'p%2F@', database: 'shop', max: 20 };
 
     const address = parseConnectionOptions(config, { PGHOST: 'other', PGPORT: '1', PGPASSWORD: 'other' });
@@ -27,7 +27,7 @@ describe('the connection options of pg', () => {
     expect(address).toMatchObject({ user: 'ada', password: 'p%2F@', database: 'shop', name: 'db:5433/shop' });
   });
 
-  it('fill in what connectionString leaves out, and a password function always applies', () => {
+  it('fill in what connectionString omits, and a password function overrides the password in the string', () => {
     const password = (): string => 'token';
     const connectionString = 'postgres://ada:old@db1,db2/shop';
 
@@ -42,11 +42,11 @@ describe('the connection options of pg', () => {
     [{ ssl: true }, { rejectUnauthorized: true }],
     [{ connectionString: 'postgres://db?sslmode=require', ssl: { ca: 'pem' } }, { ca: 'pem' }],
     [{ connectionString: 'postgres://db?sslmode=verify-full', ssl: false }, { rejectUnauthorized: true }],
-  ])('%j allow one kind of connection', (options, candidate) => {
+  ])('%j result in exactly one TLS mode, with no fallback, even under PGSSLMODE=prefer', (options, candidate) => {
     expect(tlsCandidates(parseConnectionOptions(options, { PGSSLMODE: 'prefer' }).tls, 'db')).toEqual([candidate]);
   });
 
-  it('keep the private key of an ssl object that pg has used before', () => {
+  it('keep the TLS private key of an ssl object that was already passed to a pg Client', () => {
     const config = { ssl: { key: 'pem' } };
     new Client(config);
 
@@ -59,7 +59,7 @@ describe('the connection options of pg', () => {
     [{ host: 'db', schema: 'jobs' }, /second argument/],
     [{ host: 'db', port: 'db' }, /port must be a number/],
     [new Pool(), /not the instance/],
-  ])('are rejected if they would select another server or log: case %#', (options, message) => {
+  ])('are rejected if a missing, misnamed or invalid option could select the wrong server or log (case %#)', (options, message) => {
     expect(() => parseConnectionOptions(options, {})).toThrow(message);
   });
 });

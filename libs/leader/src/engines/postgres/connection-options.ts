@@ -37,7 +37,7 @@ export interface PostgresConnectionOptions {
 }
 
 const secondArgument = 'it belongs in the second argument of postgres()';
-/** Ignoring one of these would silently select another server, role or log. */
+/** Rejected options and the advice for each. Ignoring one would silently select another server, role or log. */
 const mistakes: Readonly<Record<string, string>> = {
   url: 'use connectionString',
   username: 'use user',
@@ -74,7 +74,7 @@ export function parseConnectionOptions(
     user: address.user ?? user,
     password: typeof password === 'function' ? password : address.password,
     isPasswordEncoded: address.isPasswordEncoded && typeof password !== 'function',
-    // `pg` hides the private key from enumeration in an object that it has been given before.
+    // Copy `key` explicitly, because `pg` makes it non-enumerable in an object that it has been given before.
     tls:
       ssl && typeof ssl === 'object'
         ? { ...address.tls, given: { ...ssl, ...(ssl.key && { key: ssl.key }) } }
@@ -97,7 +97,7 @@ function rejectMistakes(given: PostgresConnectionOptions): void {
 /** The options that have an equivalent among the parameters of a URL. */
 function defaultParameters(given: PostgresConnectionOptions): Readonly<Partial<Record<string, string>>> {
   const { stream, options, application_name, fallback_application_name, sslnegotiation } = given;
-  // A connector's socket is encrypted already.
+  // A socket from `stream`, such as that of the Cloud SQL connector, is already encrypted, so TLS is off by default.
   const { ssl = stream ? false : undefined } = given;
   return {
     options,

@@ -50,7 +50,7 @@ export async function openLog(client: Client, options: OpeningOptions, schemaInU
   await client.query(`SELECT pg_advisory_xact_lock(${creationLock})`);
   // Another instance may have created the group before it released the lock.
   const { isNew, place, surveys } = await locate(client, options, schemaInUse);
-  // A side log belongs to a group that already exists, which must keep working.
+  // Skip the check for an additional log of an existing group (`schemaInUse`), because that group must keep working.
   const risk =
     isNew && schemaInUse === undefined && !options.acceptLoss ? lossRiskOf(await stateOf(client)) : undefined;
   if (risk !== undefined) throw rejection(options, risk);

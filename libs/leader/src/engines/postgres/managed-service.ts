@@ -35,7 +35,7 @@ export function serviceOf({ neon, rds, azure, cloud_sql, alloydb }: ServiceSigns
   if (rds?.includes('aurora_stat_utils')) return { name: 'Amazon Aurora', isStorageReplicated: true, failover: '' };
   if (rds) return { ...ownSettings, name: 'Amazon RDS', failover: 'a Multi-AZ failover' };
   if (azure) return { ...ownSettings, name: 'Azure Database', failover: 'a high-availability failover' };
-  // AlloyDB Omni has the same signs but runs on the user's own disks, so the storage cannot be assumed to be
+  // AlloyDB Omni is detected in the same way but runs on the user's own disks, so the storage cannot be assumed to be
   // replicated.
   if (alloydb) return { ...ownSettings, name: 'AlloyDB', failover: 'a failover within its region on Google Cloud' };
   if (cloud_sql) return { ...ownSettings, name: 'Cloud SQL', failover: 'a high-availability failover' };

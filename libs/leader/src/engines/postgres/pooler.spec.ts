@@ -13,7 +13,7 @@ const poolers: readonly [Pooler, string, RegExp][] = [
   ['pgpool', 'load_balance_mode=off', /the connection goes through Pgpool-II.*use the address of the server itself/],
 ];
 
-describe('a pooler in front of PostgreSQL', () => {
+describe('a connection pooler in front of PostgreSQL', () => {
   let server: TestServer;
   beforeAll(async () => {
     if (hasPostgres) server = await startPostgres();
@@ -22,7 +22,7 @@ describe('a pooler in front of PostgreSQL', () => {
 
   for (const [name, setting, message] of poolers)
     (hasPostgres && hasPooler(name) ? it : it.skip)(
-      `is detected: ${name} with ${setting} [needs a POSIX shell]`,
+      `is detected and rejected when the log is opened: ${name} with ${setting} [needs a POSIX shell]`,
       async () => {
         const pooler = await startPooler(name, server, [setting]);
         const log = postgres(pooler.url).open('pooled');

@@ -15,7 +15,7 @@ describe('a PostgreSQL address', () => {
     ['postgres:///shop?host=db1,db2&port=5433,5434', ['db1 5433', 'db2 5434']],
     ['postgres://localhost/shop?host=/cloudsql/one:two:three', ['/cloudsql/one:two:three 5432']],
     ['postgres:///shop', ['localhost 5432']],
-  ])('lists hosts in the syntax of libpq: %s', (url, hosts) => {
+  ])('is parsed into hosts according to the libpq syntax: %s', (url, hosts) => {
     expect(hostsOf(url)).toEqual(hosts);
   });
 
@@ -60,12 +60,12 @@ describe('a PostgreSQL address', () => {
     'postgres://::1/shop',
     'postgres://db?sslmode=on',
     'postgres://db?acceptLoss=yes',
-  ])('is rejected immediately if it cannot work: %s', (url) => {
+  ])('is rejected at parse time if it is invalid: %s', (url) => {
     expect(() => parsePostgresAddress(url)).toThrow(TypeError);
   });
 });
 
-describe('encryption', () => {
+describe('TLS for a PostgreSQL address', () => {
   const verified = { rejectUnauthorized: true };
   const unverified = { rejectUnauthorized: false };
   const anyName = { ...verified, checkServerIdentity: expect.any(Function) };
@@ -85,7 +85,7 @@ describe('encryption', () => {
     ['sslmode=verify-ca', [verified]],
     ['ssl=true', [verified]],
     ['sslmode=no-verify', [unverified]],
-  ])('is configured as in psql for ?%s', (query, candidates) => {
+  ])('is configured as in psql for the query string "?%s"', (query, candidates) => {
     const { tls } = parsePostgresAddress(`postgres://db/shop?${query.replace('ROOT', process.execPath)}`);
 
     const found = tlsCandidates({ ...tls, rootCertificate: undefined }, 'db');
@@ -93,7 +93,7 @@ describe('encryption', () => {
     expect(found).toEqual(candidates);
   });
 
-  it('is not needed on a Unix socket', () => {
+  it('is not used on a Unix socket', () => {
     const { tls } = parsePostgresAddress('postgres://%2Frun/shop?sslmode=require');
 
     expect(tlsCandidates(tls, '/run')).toEqual([false]);

@@ -1,7 +1,6 @@
 import type { Duplex } from 'node:stream';
 import { parsePostgresTls, type PostgresTls } from './postgres-tls.js';
 
-/** One of the servers that an address lists. */
 export interface PostgresHost {
   /** A host name, an IP address, or the directory of a Unix socket, which starts with `/`. */
   readonly host: string;

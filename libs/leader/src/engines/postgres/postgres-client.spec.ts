@@ -9,7 +9,7 @@ import { hasPostgres, startPostgres, type TestServer } from '../testing/server-p
 import type { PostgresConnectionOptions } from './connection-options.js';
 import { postgres } from './index.js';
 
-(hasPostgres ? describe : describe.skip)('a PostgreSQL server that requires TLS [needs a POSIX shell]', () => {
+(hasPostgres ? describe : describe.skip)('the client of a PostgreSQL server that requires TLS [needs a POSIX shell]', () => {
   const folder = mkdtempSync(join(tmpdir(), 'certificates-'));
   let authority: TestAuthority;
   let server: TestServer;
@@ -48,7 +48,7 @@ import { postgres } from './index.js';
   };
 
   it.each(['', 'sslmode=allow', 'sslmode=require', 'sslmode=verify-full&sslrootcert=ROOT', 'channel_binding=require'])(
-    'is used as psql uses it with ?%s',
+    'connects, as psql does, with the query string "?%s"',
     async (query) => {
       expect(await opened(query)).toBe('opened');
     },
@@ -57,18 +57,18 @@ import { postgres } from './index.js';
   it.each([
     ['sslmode=disable', /pg_hba.conf rejects/],
     ['sslmode=verify-full', /certificate/],
-  ])('is not used with ?%s', async (query, reason) => {
+  ])('fails to connect with the query string "?%s"', async (query, reason) => {
     expect(await opened(query)).toMatch(reason);
   });
 
-  it('explains how to encode a rejected password, without revealing it', async () => {
+  it('explains how to percent-encode a password that the server rejected, without revealing the password', async () => {
     const message = await opened('', 'wrong');
 
     expect(message).toMatch(/password authentication failed.*write \/ as %2F/);
     expect(message).not.toMatch(/wrong/);
   });
 
-  describe('with the connection options of pg', () => {
+  describe('with connection options in the format of the pg driver', () => {
     const password = 's/c?r#t@%';
     const openedWith = async (options: PostgresConnectionOptions): Promise<string> => {
       const { hostname: host, port } = new URL(server.url);
@@ -106,7 +106,7 @@ import { postgres } from './index.js';
       expect(message).toMatch(/: the password function failed: no token\)/);
     });
 
-    it('uses the sockets of a connector', async () => {
+    it('connects through the sockets that a custom connector provides', async () => {
       const sockets: Socket[] = [];
       const stream = (): Socket => sockets[sockets.push(new Socket()) - 1] as Socket;
 

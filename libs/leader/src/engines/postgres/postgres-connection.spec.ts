@@ -53,7 +53,7 @@ class ForgetfulFirewall {
 }
 
 (hasPostgres ? it : it.skip)(
-  'reconnects soon after a firewall has silently dropped its idle connections [needs a POSIX shell]',
+  'a PostgreSQL log reconnects soon after a firewall has silently dropped its idle connections [needs a POSIX shell]',
   async () => {
     const server = await startPostgres();
     const firewall = await ForgetfulFirewall.before(server.url);

@@ -34,7 +34,7 @@ export interface PostgresLogOptions extends OpeningOptions {
 const durableChannel = 'quorumkit_kept';
 /** Appends within this period are announced in a single notification, in ms. */
 const notifyEveryMs = 5;
-/** How long after its last append a side log keeps its writer's connection open, in ms. */
+/** How long after its last append an auxiliary log (`SideLog`) keeps its writer's connection open, in ms. */
 const writerIdleMs = 60_000;
 
 /**
@@ -70,7 +70,8 @@ export class PostgresLog implements SharedLog {
       ...options,
       primary,
       settings: 'SET synchronous_commit = on',
-      // A member must always be ready to claim its group's log. A side log, whose name has a dot, is often only read.
+      // A member must always be ready to claim its group's log. An auxiliary log, whose name has a dot, is often only
+      // read.
       staysOpen: () => !group.includes('.') || performance.now() < this.appendedAt + writerIdleMs,
     });
     this.reader = new PostgresConnection({
@@ -117,9 +118,9 @@ export class PostgresLog implements SharedLog {
         values: [this.options.group, slot, id, record, after],
       });
       const isThere = rowCount === 1 || (await this.isThere(client, slot, id));
-      // A barrier is needed in two cases. A row that was already in the slot may not be durable, whether it is this
-      // write or another one. And if a commit is cancelled while it waits for the standby, the server reports success
-      // with only a warning.
+      // Two cases need another commit to confirm durability. A row that was already in the slot may not be durable,
+      // whether it is this write or another one. And if a commit is cancelled while it waits for the standby, the
+      // server reports success with only a warning.
       if (rowCount !== 1 || this.writer.warning !== undefined) await this.barriers.pass(this.writer, client);
       if (!isThere) return 'refused';
       this.durable.note(slot);

@@ -9,7 +9,10 @@ import type { Presence, PresencePoll } from '../../log-store/shared-log.js';
 const serverRun = `concat(extract(epoch FROM pg_postmaster_start_time()), '/',
   (SELECT extract(epoch FROM stats_reset) FROM pg_stat_bgwriter))`;
 
-/** Takes a session-level advisory lock with a random key. The presence consists of that key and the server's run. */
+/**
+ * Takes a session-level advisory lock with a random key, which shows other members that this process is alive. The
+ * `Presence` that identifies the lock consists of that key and `serverRun`.
+ */
 export async function holdPresence(client: Client, changed: (presence: Presence | undefined) => void): Promise<void> {
   const key = randomBytes(8).readBigInt64BE().toString();
   const { rows } = await client.query<{ run: string }>(`SELECT pg_advisory_lock($1), ${serverRun} AS run`, [key]);
@@ -17,7 +20,10 @@ export async function holdPresence(client: Client, changed: (presence: Presence 
   changed(`${key} ${rows[0]?.run}`);
 }
 
-/** Writes nothing. The shared lock lasts only for the statement, and does not conflict with other followers' polls. */
+/**
+ * Checks for new slots, and otherwise whether another member still holds its advisory lock. The query writes nothing.
+ * Its shared lock lasts only for the statement, and does not conflict with other followers' polls.
+ */
 export async function pollPresence(
   client: Client,
   presence: Presence,

@@ -40,13 +40,13 @@ const stateOf = (letter: string, bytes = 700_001): Buffer => Buffer.alloc(bytes,
   const rows = (): Promise<readonly { readonly name: string; readonly state: Buffer }[]> =>
     connection.use(async (client) => (await client.query(`SELECT name, state FROM ${table} ORDER BY name`)).rows);
 
-  it('are stored as one value that earlier releases can read, and leave no pieces behind', async () => {
+  it('are stored in a single row that earlier releases can read, with no leftover chunk rows', async () => {
     await snapshots().save(markAt(1), stateOf('a'));
 
     expect(await rows()).toEqual([expect.objectContaining({ name: 'orders', state: stateOf('a') })]);
   });
 
-  it('stay in pieces if they exceed the size limit of one value', async () => {
+  it('are stored in several chunks if they exceed the size limit of a single value', async () => {
     await snapshots(1000).save(markAt(2), stateOf('b'));
 
     expect(await snapshots().load()).toEqual({ mark: markAt(2), state: stateOf('b') });
@@ -55,7 +55,7 @@ const stateOf = (letter: string, bytes = 700_001): Buffer => Buffer.alloc(bytes,
     expect(JSON.parse(String((await rows())[0]?.state)).version).toMatch(/^5 \(in pieces: this release is too old/);
   });
 
-  it('delete pieces that other members left behind, but not those of a newer snapshot', async () => {
+  it('delete leftover chunks of other members when saved, but not the chunks of a newer snapshot', async () => {
     await connection.use((client) =>
       client.query(
         `INSERT INTO ${table} VALUES ('orders/died/000000000000', 0, 0, 3, '', 'x'), ('orders-2', 1, 1, 1, '', 'x')`,
@@ -70,7 +70,7 @@ const stateOf = (letter: string, bytes = 700_001): Buffer => Buffer.alloc(bytes,
     expect(await rows()).toHaveLength(2 + 3);
   });
 
-  it('fail to load with an explanation if a piece is permanently missing', async () => {
+  it('fail to load with an explanation if a chunk is permanently missing', async () => {
     await connection.use((client) => client.query(`DELETE FROM ${table} WHERE name LIKE 'orders/%/000000262144'`));
 
     await expect(snapshots().load()).rejects.toThrow('Pieces of the snapshot of the first 40 entries are missing');

@@ -3,7 +3,7 @@ import { Client } from 'pg';
 import { hasPostgres, startPostgres, type TestServer } from '../testing/server-process.js';
 import { postgres } from './index.js';
 
-(hasPostgres ? describe : describe.skip)('a PostgreSQL role made by an administrator [needs a POSIX shell]', () => {
+(hasPostgres ? describe : describe.skip)('the engine, under a restricted PostgreSQL role [needs a POSIX shell]', () => {
   let server: TestServer;
   let admin: Client;
   beforeAll(async () => {
@@ -31,7 +31,7 @@ import { postgres } from './index.js';
   /** Extracts the statements that the error message recommends. */
   const remedyIn = (message: string): string => message.replace(/^.* run: /s, '').replace(/ \(or .*/, '');
 
-  it('uses a schema that it owns, although it may not create schemas', async () => {
+  it('uses a schema that the role owns, although the role may not create schemas', async () => {
     await admin.query('CREATE SCHEMA "Our ""jobs""" AUTHORIZATION app');
 
     expect(await opened('Our "jobs"')).toBe('appended');
@@ -53,7 +53,7 @@ import { postgres } from './index.js';
     ['new', /the schema "new" does not exist, and the role "app" is not allowed to create it/],
     ['public', /the role "app" is not allowed to create tables in the schema "public"/],
   ])(
-    'gets an error with the statements for the administrator if it may not use the schema %s',
+    'fails with the SQL statements that an administrator must run if the role may not use the schema "%s"',
     async (schema, problem) => {
       const rejection = await opened(schema);
       expect(rejection).toMatch(problem);
@@ -63,7 +63,7 @@ import { postgres } from './index.js';
     },
   );
 
-  it('finds a group in the same schema regardless of parameters that other programs add to the address', async () => {
+  it("finds the same group when the URL has another tool's parameter, such as ?schema=prisma", async () => {
     const [log, other] = ['', '?schema=prisma'].map((query) => postgres(`${server.url}${query}`).open('shared'));
     await log?.open();
     await log?.append(1, 'genesis', 's1', Buffer.from('x'));

@@ -38,7 +38,7 @@ async function createTables(client: Client, place: SchemaSurvey): Promise<void> 
       `the schema ${schema} does not exist, and the role ${role} is not allowed to create it`,
       `CREATE SCHEMA ${schema} AUTHORIZATION ${role}`,
     );
-  // Only a group with `schema: 'public'` gets here while the guard exists.
+  // Drop the domain that blocks the log table's name in `public`. Only a group with `schema: 'public'` finds one here.
   if (place.domains.includes(guardName)) await client.query(`DROP DOMAIN ${qualified(place.schema, guardName)}`);
   const tables = missingTables(place);
   for (const table of tables) {
@@ -59,8 +59,8 @@ function missingTables({ tables }: SchemaSurvey): readonly TableName[] {
 }
 
 /**
- * The guard is skipped if the role may not create it, because an earlier release could not create tables in `public`
- * with that role either.
+ * Returns the domains to create. The one in `public` (`guardName`) is skipped if the role may not create it, because an
+ * earlier release could not create tables in `public` with that role either.
  */
 function missingDomains(place: SchemaSurvey, surveys: readonly SchemaSurvey[]): readonly Domain[] {
   const missing: Domain[] = [];

@@ -24,15 +24,15 @@ export interface SchemaSurvey {
   readonly tables: readonly TableName[];
   readonly domains: readonly string[];
   /**
-   * Whether the schema contains rows of the requested log. `group` means that the log is a side log without rows, but
-   * its group has rows here. `unknown` means that the role may not read the table.
+   * Whether the schema contains rows of the requested log. `group` means that the log is an auxiliary log (`SideLog`)
+   * without rows, but its group has rows here. `unknown` means that the role may not read the table.
    */
   readonly holds: 'log' | 'group' | 'nothing' | 'unknown';
 }
 
 type CatalogRow = Omit<SchemaSurvey, 'holds'> & { readonly mayRead: boolean };
 
-// One statement, so that it sees all or none of what another instance creates. The catalog needs no privileges.
+// A single statement sees all or none of what another instance creates. Reading the catalog needs no privileges.
 const catalogQuery = `SELECT wanted.name AS schema, current_user::text AS role, place.oid IS NOT NULL AS exists,
     coalesce(has_schema_privilege(place.oid, 'CREATE') AND has_schema_privilege(place.oid, 'USAGE'),
       has_database_privilege(current_database(), 'CREATE')) AS "mayCreate",
@@ -58,7 +58,7 @@ export async function surveySchemas(
   return surveys;
 }
 
-/** The name of a side log is the name of its group, a dot and a suffix. A group's own name has no dot. */
+/** The name of an auxiliary log is the name of its group, a dot and a suffix. A group's own name has no dot. */
 async function contentOf(client: Client, schema: string, log: string): Promise<SchemaSurvey['holds']> {
   const table = qualified(schema, 'quorumkit_log');
   const { rows } = await client.query<Pick<SchemaSurvey, 'holds'>>(

@@ -1,6 +1,6 @@
 /**
- * Tracks the schemas of one engine's open logs. Side logs are opened on demand, and must use the same schema as their
- * group.
+ * Tracks the schemas of one engine's open logs. Auxiliary logs (`SideLog`) are opened on demand, and must use the same
+ * schema as their group.
  */
 export class SchemasInUse {
   private readonly open = new Map<object, { readonly group: string; readonly schema: string }>();
@@ -13,7 +13,7 @@ export class SchemasInUse {
     this.open.delete(log);
   }
 
-  /** The schema of an open log with this name, or of the open group whose side log has this name. */
+  /** The schema of an open log with this name, or of the open group whose auxiliary log has this name. */
   of(name: string): string | undefined {
     return [...this.open.values()].find(({ group }) => name === group || name.startsWith(`${group}.`))?.schema;
   }

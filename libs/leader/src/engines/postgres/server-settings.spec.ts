@@ -4,7 +4,7 @@ import { Client } from 'pg';
 import { hasPostgres, program, startPostgres, startStandby, type TestServer } from '../testing/server-process.js';
 import { postgres, type PostgresOptions } from './index.js';
 
-(hasPostgres ? describe : describe.skip)('a PostgreSQL role without special privileges [needs a POSIX shell]', () => {
+(hasPostgres ? describe : describe.skip)('the engine, under a PostgreSQL role without special privileges [needs a POSIX shell]', () => {
   let server: TestServer;
   let standby: TestServer | undefined;
   let admin: Client;
@@ -56,7 +56,7 @@ import { postgres, type PostgresOptions } from './index.js';
     await untilFollowedBy(0);
   });
 
-  it('keeps its connections, regardless of the timeouts that are configured for it', async () => {
+  it('keeps its connections, regardless of the timeouts that are configured for the role', async () => {
     await admin.query(`ALTER ROLE app SET idle_session_timeout = '100ms'; ALTER ROLE app SET statement_timeout = '1s'`);
     const log = postgres(server.url.replace('test@', 'app@')).open('idle');
     await log.open();
@@ -74,7 +74,7 @@ import { postgres, type PostgresOptions } from './index.js';
     await log.close();
   });
 
-  it('cannot start a new group if a failover could lose writes, or if it lacks the privilege to check', async () => {
+  it('does not start a new group if a failover could lose writes, or if the role lacks the privilege to check', async () => {
     standby = await startStandby(server);
     // A standby starts streaming before it sends its first progress report, and only that report distinguishes it from
     // a tool that copies the log.
@@ -93,7 +93,7 @@ import { postgres, type PostgresOptions } from './index.js';
 });
 
 (hasPostgres ? it : it.skip)(
-  'of two PostgreSQL servers, the one that is not read-only is used [needs a POSIX shell]',
+  'given two PostgreSQL servers, the engine uses the server that is not read-only [needs a POSIX shell]',
   async () => {
     const [old, next] = await Promise.all([
       startPostgres({ settings: ['default_transaction_read_only=on'] }),

@@ -16,11 +16,11 @@ const masked = (client: ReplicationClient): ReplicationClient => ({
 const risk = (synchronous: string, ...clients: readonly ReplicationClient[]): string | undefined =>
   riskOfFailover({ clients, synchronous, role: 'app' }, undefined);
 
-describe('a failover', () => {
+describe('the check whether a PostgreSQL failover could lose writes', () => {
   it.each<[string, string, readonly ReplicationClient[]]>([
-    ['nobody follows', '', []],
-    ['the log is archived, and read by others', '', [archive, subscriber]],
-    ['the same is seen by a role without rights', '', [masked(archive), masked(subscriber)]],
+    ['there are no replication clients', '', []],
+    ['the only replication clients are a WAL archiver and a logical subscriber', '', [archive, subscriber]],
+    ['an unprivileged role sees only a WAL archiver and a logical subscriber', '', [masked(archive), masked(subscriber)]],
     [
       'a backup is taken',
       '',
@@ -30,37 +30,37 @@ describe('a failover', () => {
       ],
     ],
     ['a standby is synchronous', '*', [seen(standby, 'sync'), seen(archive, 'potential')]],
-    ['nothing may be seen of a synchronous standby', 's1', [masked(standby)]],
-    ['the synchronous standby is away', 's2', [standby]],
-    ['the archive is synchronous, and there is no standby', '*', [seen(archive, 'sync')]],
-    ['two are awaited, one of them a standby', 'FIRST 2 (*)', [seen(archive, 'sync'), seen(standby, 'sync')]],
-    ['any two of three are awaited', 'ANY 2 (*)', [archive, standby, standby].map((each) => seen(each, 'quorum'))],
-  ])('loses nothing when %s', (_what, synchronous, clients) => {
+    ['a synchronous standby is configured but the role may not see its state', 's1', [masked(standby)]],
+    ['the synchronous standby is disconnected', 's2', [standby]],
+    ['a WAL archiver is synchronous and there is no standby', '*', [seen(archive, 'sync')]],
+    ['commits wait for two replication clients, one of which is a standby', 'FIRST 2 (*)', [seen(archive, 'sync'), seen(standby, 'sync')]],
+    ['commits wait for any two of a WAL archiver and two standbys', 'ANY 2 (*)', [archive, standby, standby].map((each) => seen(each, 'quorum'))],
+  ])('reports no risk when %s', (_what, synchronous, clients) => {
     expect(risk(synchronous, ...clients)).toBeUndefined();
   });
 
   it.each<[string, RegExp, string, readonly ReplicationClient[]]>([
     ['no standby is synchronous', /1 standby, none of them synchronous.*acceptLoss/, '', [standby]],
-    ['one still catches up', /1 standby/, '', [{ ...standby, state: 'catchup' }]],
+    ['an asynchronous standby is still catching up', /1 standby/, '', [{ ...standby, state: 'catchup' }]],
     [
-      'nobody can tell',
+      'the role lacks the privilege to check the standby',
       /"app" lacks the privilege to check.*pg_read_all_stats \(or pg_monitor\).*acceptLoss/,
       '',
       [masked(standby)],
     ],
     [
-      'the archive alone is awaited',
+      'commits wait only for a WAL archiver, not for the standby',
       /only for pg_receivewal,/,
       '*',
       [seen(archive, 'sync'), seen(standby, 'potential')],
     ],
     [
-      'any one of two is awaited',
+      'commits wait for either a logical subscriber or a standby',
       /only for debezium,/,
       'ANY 1 (*)',
       [subscriber, standby].map((each) => seen(each, 'quorum')),
     ],
-  ])('may lose something when %s', (_what, message, synchronous, clients) => {
+  ])('reports a risk when %s', (_what, message, synchronous, clients) => {
     expect(risk(synchronous, ...clients)).toMatch(message);
   });
 });

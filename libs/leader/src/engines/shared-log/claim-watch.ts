@@ -7,17 +7,17 @@ const driftShare = 0.05;
 /** How much longer than the others a reluctant member (one that cannot serve) waits before it claims the log. */
 const reluctanceMs = 500;
 const pollsInLease = 10;
-/** The longest interval between checks of the leader's presence, in ms. */
+/** The longest interval between checks that the leader's session on the server is still open, in ms. */
 const presencePollMs = 600;
-/** The time that a running leader has to notice that its presence has ended, in ms. */
+/** The time that a running leader has to notice that its session on the server has ended, in ms. */
 const presenceGraceMs = 300;
-/** The successor in a release that names no member. The first member to claim the log becomes the leader. */
+/** The successor if a `release` record names no member. The first member to claim the log becomes the leader. */
 export const anyMember = '*';
 
 /**
  * Decides when a follower may claim the log. Normally that is when no slot has been appended for the duration of a
- * lease plus a margin. A leader that states a presence gives up its lease when that presence ends, so followers then
- * wait only for a short grace period.
+ * lease plus a margin. If the leader's records name its session on the server (a `Presence`), it gives up its lease
+ * when that session ends, so followers then wait only for a short grace period.
  */
 export class ClaimWatch {
   private movedAt = 0;
@@ -36,9 +36,9 @@ export class ClaimWatch {
   private claimedTerm = 0;
   /** The lease duration that the last record states. */
   private statedLeaseMs: number | undefined;
-  /** The time since which every poll has found that the leader's presence has ended. */
+  /** The time since which every poll has found that the leader's session on the server has ended. */
   private absentSince = Infinity;
-  /** The presence that the last record states. */
+  /** The leader's session on the server, according to the last record. */
   private leaderPresence: Presence | undefined;
   private presenceCheckedAt = -Infinity;
   private hasReadFailed = false;
@@ -57,14 +57,14 @@ export class ClaimWatch {
     return this.movedAt;
   }
 
-  /** This member, as its records describe it. */
+  /** The description of this member that is written into its records. */
   get claimant(): Claimant {
     const { self, leaseMs } = this.options;
     const { isReluctant, ownPresence: presence } = this;
     return { ...self, leaseMs, ...(presence !== undefined && { presence }), ...(isReluctant && { isReluctant }) };
   }
 
-  /** The lease that the leader relies on. */
+  /** The leader's lease duration according to the last record, or otherwise this member's own. */
   get leaseMs(): number {
     return this.statedLeaseMs ?? this.options.leaseMs;
   }
@@ -75,14 +75,14 @@ export class ClaimWatch {
   }
 
   /**
-   * Returns the presence that a read which is sent now should check. The check costs an extra call if there are slots,
-   * so it is omitted while the leader keeps writing.
+   * Returns the leader's session on the server if a read that is sent now should check it. The check costs an extra
+   * call if there are new slots, so it is omitted while the leader keeps writing.
    */
   presenceToCheck(now: number, { isLeaderLive }: { readonly isLeaderLive: boolean }): Presence | undefined {
     const { hasReadFailed } = this;
     this.hasReadFailed = false;
     const isQuiet = now >= Math.max(this.movedAt, this.presenceCheckedAt) + this.pollMs;
-    // The check itself may be what failed, and that must not keep this member from reading.
+    // Skip the session check after a failed read. The check itself may have failed, and must not block further reads.
     if (hasReadFailed || !(isQuiet || !isLeaderLive || this.absentSince !== Infinity)) return undefined;
     this.presenceCheckedAt = now;
     return this.leaderPresence;
@@ -93,7 +93,7 @@ export class ClaimWatch {
     this.absentSince = Infinity;
   }
 
-  /** Called after each read that found no new slots, with what it found out about the leader's presence. */
+  /** Called after each read that found no new slots, with the state of the leader's session on the server. */
   sawPresence(found: PresencePoll | undefined, now: number): void {
     this.absentSince = found === 'ended' ? Math.min(this.absentSince, now) : Infinity;
   }
@@ -145,8 +145,8 @@ export class ClaimWatch {
   }
 
   /**
-   * Called after each read that found no new slots. The wait after a start applies only to a log that is new or was
-   * released. Any other log has a leader, whose failure must not take longer to repair.
+   * Called after each read that found no new slots. `startWaitUntil` applies only to a log that is new or was released.
+   * Any other log has a leader, and the wait must not delay its failover.
    */
   caughtUp(): void {
     this.hasCaughtUp = true;
@@ -171,7 +171,7 @@ export class ClaimWatch {
     this.claimedBy = isRelease ? undefined : record.by.bootId;
     this.isClaimRequested = false;
     this.vacantAt = undefined;
-    // No lease runs after a release. The wait only gives the named successor time to claim the log.
+    // A `release` record ends the lease. The wait only gives the named successor time to claim the log.
     this.statedLeaseMs = isRelease ? Math.min(record.by.leaseMs ?? Infinity, defaultLeaseMs) : record.by.leaseMs;
     this.leaderPresence = isRelease ? undefined : record.by.presence;
     this.absentSince = Infinity;
@@ -218,7 +218,7 @@ export class ClaimWatch {
 
   /** The time at which a claim becomes due if the log does not grow. */
   private get dueAt(): number {
-    // Other members may find the presence ended up to one poll later, and a reluctant member must not overtake them.
+    // A member that cannot serve must claim last, and the others may detect the ended session up to one poll later.
     const graceMs = presenceGraceMs + (this.isReluctant ? this.pollMs : 0);
     return Math.min(this.movedAt + this.timeoutMs, this.absentSince + graceMs);
   }

@@ -52,8 +52,8 @@ class QuietGroup {
   }
 }
 
-describe('a group whose leader has the lease for jobs and a presence', () => {
-  it.each([jobsLeaseMs, 1000])('makes few calls while it is idle, if the lease of the follower is %d ms', (leaseMs) => {
+describe('a shared-log group whose leader has the long lease for jobs and a liveness signal on the server', () => {
+  it.each([jobsLeaseMs, 1000])('makes few calls to the server while idle, if the lease of the follower is %d ms', (leaseMs) => {
     const group = new QuietGroup();
     group.startLeader();
     group.start('follower', { leaseMs });
@@ -76,7 +76,7 @@ describe('a group whose leader has the lease for jobs and a presence', () => {
     expect(follower.status().leader).toBe('leader');
   });
 
-  it.each([0, 200, 400])('replaces a killed leader within a second, also %d ms behind a reluctant member', (lagMs) => {
+  it.each([0, 200, 400])('replaces a killed leader within a second, even if a member that prefers not to lead polls %d ms earlier', (lagMs) => {
     const group = new QuietGroup();
     const kill = group.startLeader();
     group.start('api', { isReluctant: true });
@@ -90,7 +90,7 @@ describe('a group whose leader has the lease for jobs and a presence', () => {
     expect(worker.status().role).toBe('leader');
   });
 
-  it('lets a member that starts after the kill take over within a second', () => {
+  it('lets a member that starts after the leader was killed take over within a second', () => {
     const group = new QuietGroup();
     group.startLeader()();
 

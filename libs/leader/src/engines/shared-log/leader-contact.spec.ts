@@ -88,7 +88,7 @@ describe('LeaderContact', () => {
     expect(contact.gone()).toBe('a');
   });
 
-  it('reports nothing if a connection breaks but the process is still listening', async () => {
+  it('does not report the leader as gone if a connection breaks but its process is still listening', async () => {
     const leader = await listen('boot-1');
     const contact = contactWith(leader.url);
     await contact.ask();
@@ -99,7 +99,7 @@ describe('LeaderContact', () => {
     expect([contact.found, contact.gone()]).toEqual([['alive'], undefined]);
   });
 
-  it('reports nothing if a port refuses connections and only another process has responded there', async () => {
+  it('does not report the leader as gone if its port refuses connections but only another process responded there', async () => {
     const other = await listen('boot-2');
     const contact = contactWith(other.url);
     await contact.ask();
@@ -110,7 +110,7 @@ describe('LeaderContact', () => {
     expect([contact.found, contact.gone()]).toEqual([[], undefined]);
   });
 
-  it('reports nothing if a port refuses connections and no process has ever responded there', async () => {
+  it('does not report the leader as gone if its port refuses connections but no process ever responded there', async () => {
     const nobody = await listen('boot-1');
     nobody.kill();
     const contact = contactWith(nobody.url);

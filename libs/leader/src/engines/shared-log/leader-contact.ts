@@ -11,7 +11,7 @@ export interface LeaderContactOptions {
   readonly probe?: (url: string) => Promise<ProbeResult>;
   /** Called when the leader's process has ended. It may be called more than once for the same leader. */
   readonly gone: (leader: string) => void;
-  /** A leader's process has responded at its URL, or has ended since. */
+  /** Called when a leader's process has responded at its URL, and with `isGone` when that process has ended. */
   readonly sighted?: ((bootId: string, found: { readonly isGone: boolean }) => void) | undefined;
 }
 

@@ -15,7 +15,7 @@ export class LogPlaces {
   private places: Place[] = [];
 
   note(place: Place): void {
-    // If the previous slot had no entries, this one replaces it, so an idle group needs only one place.
+    // If the previous slot had no entries, this one replaces it, so the list does not grow in an idle group.
     if (this.places.at(-1)?.first === place.first) this.places.pop();
     this.places.push(place);
   }
@@ -29,7 +29,7 @@ export class LogPlaces {
     return place && { index, term, slot: place.slot, after: place.after };
   }
 
-  /** Discards the places that are only needed for entries up to and including `index`. */
+  /** Discards the slot positions that are only needed for entries up to and including `index`. */
   forget(index: number): void {
     const kept = this.places.findLastIndex(({ first }) => first <= index + 1);
     if (kept > 0) this.places = this.places.slice(kept);

@@ -11,7 +11,7 @@ export interface Claimant {
   readonly bootId: string;
   /** The lease for which followers wait. Records written by 0.1.2 and earlier do not have it. */
   readonly leaseMs?: number;
-  /** If set, the member gives up its lease as soon as this presence ends. */
+  /** If set, the member gives up its lease as soon as this session on the server ends. */
   readonly presence?: Presence;
   /** Identifies the member's secret. See `CallAuthenticator.fingerprints`. */
   readonly fingerprint?: string | undefined;

@@ -1,9 +1,9 @@
 import type { Presence, SharedLog } from '../../log-store/shared-log.js';
 
-/** The minimum time between a follower's attempts, in ms. */
+/** The minimum time between a follower's attempts to open its session, in ms. */
 const retryMs = 5000;
 
-/** Keeps this member's presence on the server, and takes a new one after it has ended. */
+/** Maintains the server session that shows other members that this process is alive, and reopens it after it ends. */
 export class OwnPresence {
   private state: 'none' | 'requested' | 'held' = 'none';
   private requestedAt = -Infinity;
@@ -14,8 +14,9 @@ export class OwnPresence {
   ) {}
 
   /**
-   * Called after each successful call to the log. Only an append permits an immediate attempt. A server that rejects
-   * writes ends the presence with each claim, which would otherwise be repeated without a pause.
+   * Reopens the session if it has ended. Call it after each successful call to the log. Only an append permits an
+   * immediate attempt, because a server that rejects writes ends the session with each claim, which would otherwise be
+   * repeated without a pause.
    */
   renew(after: 'read' | 'write', now: number): void {
     if (this.state !== 'none' || (after === 'read' && now < this.requestedAt + retryMs)) return;

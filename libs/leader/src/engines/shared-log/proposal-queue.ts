@@ -2,7 +2,6 @@ import type { Proposal } from '@quorumkit/raft/internal';
 
 const batchEntriesMax = 4096;
 
-/** The proposals that are waiting for the leader's next slot. */
 export class ProposalQueue {
   private waiting: Proposal[] = [];
   private sum = 0;

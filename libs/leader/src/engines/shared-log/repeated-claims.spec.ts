@@ -2,8 +2,8 @@ import { describe, expect, it } from '@jest/globals';
 import type { LogInput } from './member-effects.js';
 import { SharedLogMember } from './shared-log-member.js';
 
-describe('a member whose server serves reads but rejects writes', () => {
-  it('keeps trying to claim the log, and reports the election once', () => {
+describe('a member whose log server serves reads but rejects writes', () => {
+  it('keeps trying to claim leadership, and traces the start of the election only once', () => {
     let ids = 0;
     const member = new SharedLogMember({
       self: { id: 'a', url: 'http://a', priority: 1, bootId: 'boot' },

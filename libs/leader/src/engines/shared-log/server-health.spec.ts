@@ -7,7 +7,7 @@ function health(): { readonly server: ServerHealth; readonly told: (string | und
 }
 
 describe('ServerHealth', () => {
-  it('reports a problem once, and reports the recovery', () => {
+  it('reports a problem of the log server once, and then reports the recovery', () => {
     const { server, told: reported } = health();
 
     for (let now = 0; now < 5; now++) server.answered('read', 'no route', now);
@@ -28,7 +28,7 @@ describe('ServerHealth', () => {
     expect(reported).toEqual(['full', undefined]);
   });
 
-  it('clears a write problem when it reads a new slot from another member', () => {
+  it('clears a write problem when it reads a new log entry that another member wrote', () => {
     const { server, told: reported } = health();
 
     server.saw(7, 0);
@@ -40,7 +40,7 @@ describe('ServerHealth', () => {
     expect(reported).toEqual(['full', undefined]);
   });
 
-  it('reports a different problem only some time after the first report', () => {
+  it('rate-limits reports: a different problem is reported only some time after the previous report', () => {
     const { server, told: reported } = health();
 
     server.answered('read', 'no route', 0);

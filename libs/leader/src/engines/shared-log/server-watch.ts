@@ -32,7 +32,7 @@ export class ServerWatch {
   private async inspect(): Promise<void> {
     const { log, clock, findings: before } = this;
     if (log.inspect === undefined) return;
-    // The member's own calls report an unreachable server. The last findings stay until it responds again.
+    // Ignore a failure, because reads and appends already report an unreachable server. The last findings remain.
     this.findings = await log.inspect().catch(() => before);
     if (this.isStopped) return;
     for (const warning of this.findings?.warnings ?? []) if (!before?.warnings.includes(warning)) this.warn(warning);

@@ -8,7 +8,7 @@ function play(seed: number, flaws?: GroupFlaws): RunReport {
   return new SimulatedGroup({ seed, ...(flaws && { flaws }) }).play();
 }
 
-describe('a group on a shared log', () => {
+describe('a simulated group on a shared log', () => {
   it(`keeps every guarantee through pauses, crashes, outages and lost responses (${seeds} seeds)`, () => {
     const totals = { acknowledged: 0, refused: 0, terms: 0, restores: 0 };
     for (let seed = first; seed < first + seeds; seed++) {
@@ -28,12 +28,12 @@ describe('a group on a shared log', () => {
 
   it.each<[string, GroupFlaws]>([
     ['repeats a write under another id', { newIds: true }],
-    ['has a server that lets one write take the place of another', { overwrites: true }],
-    ['has a server that shows what a failover may lose', { showsUndurable: true }],
+    ['has a server that lets one write overwrite another', { overwrites: true }],
+    ['has a server that exposes writes that are not durable yet', { showsUndurable: true }],
     ['has followers that do not wait for the end of a lease', { impatient: true }],
-    ['has a leader that keeps its lease after its presence has ended', { outlivesPresence: true }],
-    ['has a server that reports a presence as ended after a restart', { hidesRestarts: true }],
-  ])('is caught when it %s', (_what, flaws) => {
+    ['has a leader that keeps its lease after its liveness signal has ended', { outlivesPresence: true }],
+    ['has a server that reports the leader as gone after a server restart', { hidesRestarts: true }],
+  ])('fails the safety checks when it deliberately %s', (_what, flaws) => {
     const caught = Array.from({ length: 200 }, (_, offset) => offset + 1).find(
       (seed) => play(seed, flaws).violations.length > 0,
     );

@@ -249,7 +249,8 @@ export class SharedLogMember {
     this.watch.caughtUp();
     this.watch.sawPresence(presence, now);
     this.vacantSince = this.watch.isVacant(this.readRequestedAt) ? (this.vacantSince ?? now) : undefined;
-    // Like a write, a presence proves that the leader uses this database and not the original of a copy.
+    // Like a write, an open session of the leader proves that it uses this database, and not one that this database was
+    // copied from.
     const isLive = (this.isLeaderLive || presence === 'held') && !this.watch.hasLeaseExpired(this.readRequestedAt);
     if (isLive !== this.isLeaderLive) {
       this.isLeaderLive = isLive;
@@ -353,7 +354,7 @@ export class SharedLogMember {
 
   private presenceChanged(presence: Presence | undefined, now: number): void {
     this.watch.ownPresence = presence;
-    // A leader states a new presence immediately, instead of with its next heartbeat.
+    // A leader writes its new session to the log immediately, instead of with its next heartbeat.
     if (presence !== undefined) this.lastSentAt = -Infinity;
     else if (this.role === 'leader') this.depose('its connection to the log server was closed', now);
     else if (this.role === 'candidate') this.sawNothingOfClaim(now);

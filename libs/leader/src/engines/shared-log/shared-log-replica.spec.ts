@@ -29,7 +29,7 @@ function replicaOn(log: Partial<SharedLog>) {
   return { replica, host, clock, told: reported, stop: () => void (isStopped = true) };
 }
 
-describe('a replica whose server is unreachable at startup', () => {
+describe('a replica whose log server is unreachable at startup', () => {
   it('keeps retrying, and reports the problem once', async () => {
     let tries = 0;
     const {
@@ -49,7 +49,7 @@ describe('a replica whose server is unreachable at startup', () => {
     expect(reported).toEqual(['refused, try 1']);
   });
 
-  it('reports a different problem, and reports the recovery', async () => {
+  it('reports again when the connection error changes, and reports the recovery', async () => {
     let problem: string | undefined = 'nobody listens';
     const {
       replica,

@@ -37,7 +37,7 @@ function firstClaimAt(writes: readonly (readonly [at: number, kind: 'claim' | 'r
 }
 
 describe('a member that starts while another has a higher priority', () => {
-  it('leaves a new or released log to that member for a limited time', () => {
+  it('waits a limited time before claiming a new or released log, so that the higher priority can claim it first', () => {
     const released = [
       [0, 'claim'],
       [0, 'release'],
@@ -49,7 +49,7 @@ describe('a member that starts while another has a higher priority', () => {
     }
   });
 
-  it('replaces a failed leader after the usual lease', () => {
+  it('replaces a failed leader after the usual lease, without an extra wait', () => {
     expect(firstClaimAt([[0, 'claim']])).toBeLessThan(1500);
     expect(firstClaimAt([[500, 'claim']])).toBeLessThan(2000);
   });

@@ -27,7 +27,7 @@ function setUp() {
   return { candidacy, events, apply, change };
 }
 
-describe('Candidacy', () => {
+describe('Candidacy, which decides when an elected replica starts serving as leader,', () => {
   it('serves only after applying everything up to the first commit of its term', async () => {
     const { candidacy, events, apply, change } = setUp();
     candidacy.admit();
@@ -43,7 +43,7 @@ describe('Candidacy', () => {
     expect([before, events]).toEqual([[], ['elected in 3']]);
   });
 
-  it('does not serve before it is admitted, however much it has applied', async () => {
+  it('does not start serving until admit() is called, however many entries were applied', async () => {
     const { candidacy, events, apply, change } = setUp();
     await change({});
     await apply(7);
@@ -55,7 +55,7 @@ describe('Candidacy', () => {
     expect([before, events]).toEqual([[], ['elected in 3']]);
   });
 
-  it('stops serving while leadership is handed over, when it is lost, and when it is withdrawn', async () => {
+  it('stops serving during a leadership transfer, when leadership is lost, and after withdraw()', async () => {
     const { candidacy, events, apply, change } = setUp();
     candidacy.admit();
     await change({});

@@ -24,24 +24,24 @@ const throwing = (thrown: unknown) => ({
   },
 });
 
-describe('Fitness', () => {
+describe("Fitness, which runs the application's fit-to-lead check methods,", () => {
   it.each<[string, unknown, string]>([
     ['an error', new Error('no route to it'), 'no route to it'],
     ['a string', 'no route to it', 'no route to it'],
-    ['nothing', undefined, 'undefined'],
+    ['the value undefined', undefined, 'undefined'],
     [
-      'what cannot be made a string',
+      'a value that cannot be converted to a string',
       Object.assign(Object.create(null), { code: 7 }),
       '[Object: null prototype] { code: 7 }',
     ],
     ['a very long message', new Error('x'.repeat(100_000)), `${'x'.repeat(500)}…`],
-  ])('counts a method as unfit if it throws %s', async (_, thrown, why) => {
+  ])('reports the member as unfit if a method throws %s', async (_, thrown, why) => {
     const { fitness } = setUp(throwing(thrown));
 
     expect(await fitness.objection()).toBe(`Database.isReachable failed: ${why}`);
   });
 
-  it('returns the first objection if several methods object, and none if all return true', async () => {
+  it('returns the first reason if several methods report unfit, and no reason if all return true', async () => {
     const yes = { name: 'a', run: () => true };
 
     expect(await setUp(yes, yes).fitness.objection()).toBeUndefined();
@@ -81,7 +81,7 @@ describe('Fitness', () => {
     expect(await before).toBe('Database.isReachable returned false');
   });
 
-  it('limits the calls of a method that never settles, and calls it again when one of them settles', async () => {
+  it('limits the pending calls of a method that never settles, and calls the method again once a call settles', async () => {
     const check = new HeldCheck();
     const { clock, fitness } = setUp(check);
     for (let count = 1; count <= 50; count++) {

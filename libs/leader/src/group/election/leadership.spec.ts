@@ -33,7 +33,7 @@ function gate(): { readonly open: () => void; readonly passed: Promise<void> } {
 }
 
 describe('Leadership', () => {
-  it('elects, then deposes', async () => {
+  it('runs @OnElected when leadership is gained, and @OnDeposed when it is lost', async () => {
     const { clock, events, leadership } = setUp();
 
     leadership.wish(3);
@@ -59,7 +59,7 @@ describe('Leadership', () => {
     expect([before, leadership.isServing]).toEqual([false, true]);
   });
 
-  it('aborts the signal when deposed during @OnElected, and deposes only after it has finished', async () => {
+  it('aborts the signal when deposed during @OnElected, and runs @OnDeposed only after @OnElected has finished', async () => {
     const { open, passed } = gate();
     const signals: AbortSignal[] = [];
     const { clock, events, leadership } = setUp({
@@ -92,7 +92,7 @@ describe('Leadership', () => {
     expect(events).toEqual([]);
   });
 
-  it('skips terms that began and ended while a hook ran', async () => {
+  it('runs no hooks for terms that began and ended while another hook was running', async () => {
     const { open, passed } = gate();
     const { clock, events, leadership } = setUp({ elected: ({ term }) => (term === 1 ? passed : Promise.resolve()) });
     leadership.wish(1);
@@ -106,7 +106,7 @@ describe('Leadership', () => {
     expect(leadership.isServing).toBe(true);
   });
 
-  it('deposes between two terms even when leadership was never seen to be lost', async () => {
+  it('runs @OnDeposed between two consecutive terms, even if no loss of leadership was observed', async () => {
     const { clock, events, leadership } = setUp();
     leadership.wish(1);
     await clock.settle();
@@ -127,7 +127,7 @@ describe('Leadership', () => {
     expect(leadership.isServing).toBe(false);
   });
 
-  it('gives up on an @OnElected that hangs', async () => {
+  it('stops waiting for an @OnElected hook that hangs', async () => {
     const { clock, events, leadership } = setUp({ elected: () => new Promise(() => undefined) });
     leadership.wish(1);
 
@@ -140,7 +140,7 @@ describe('Leadership', () => {
     ]);
   });
 
-  it('awaits @OnDeposed before release resolves', async () => {
+  it('awaits @OnDeposed before release() resolves', async () => {
     const { open, passed } = gate();
     const { clock, leadership } = setUp({ deposed: () => passed });
     leadership.wish(1);
@@ -156,7 +156,7 @@ describe('Leadership', () => {
     expect(leadership.isServing).toBe(false);
   });
 
-  it('serves again when readmitted in the same term', async () => {
+  it('runs @OnElected again in the same term when readmit() follows release()', async () => {
     const { clock, events, leadership } = setUp();
     leadership.wish(1);
     await clock.settle();

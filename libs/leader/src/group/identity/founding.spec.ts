@@ -28,8 +28,8 @@ function leaderOf(others: Readonly<Record<string, string | undefined>>) {
   return { identity, status, founding: new Founding(peerIdentities, () => 'drawn') };
 }
 
-describe('the leader of a group without an id', () => {
-  it('generates an id when every member runs a release that preserves it', () => {
+describe('the leader of a group that has no group id yet', () => {
+  it('generates a group id when every member runs a release that supports group ids', () => {
     const { founding, status } = leaderOf({ n2: '- http://n2.invalid', n3: '- http://n3.invalid' });
 
     expect(founding.consider({ ...status, committedInTerm: false }, 0)).toBeUndefined();
@@ -37,13 +37,13 @@ describe('the leader of a group without an id', () => {
     expect(founding.consider(status, 500)).toBeUndefined();
   });
 
-  it('generates no id while a member runs a release without ids, or has never made contact', () => {
+  it('generates no group id while a member runs a release without group ids, or has never made contact', () => {
     const { founding, status } = leaderOf({ n2: '- http://n2.invalid', n3: undefined });
 
     expect(founding.consider(status, 0)).toBeUndefined();
   });
 
-  it('generates no id if its log has one that may be committed, or if its followers already have one', () => {
+  it('generates no group id if its log has a possibly committed id, or if its followers already have an id', () => {
     const first = leaderOf({ n2: '- http://n2.invalid' });
     first.identity.logged({ truncateFrom: undefined, entries: [founding(2, 'earlier')] });
     const second = leaderOf({ n2: 'theirs http://n2.invalid' });
@@ -55,7 +55,7 @@ describe('the leader of a group without an id', () => {
 });
 
 describe('the id of a group', () => {
-  it('is the first one that is committed, whatever a member had in its log before', () => {
+  it('is the first id that is committed, even if a member had another uncommitted id in its log', () => {
     const settled: string[] = [];
     const identity = new GroupIdentity(undefined, (groupId) => settled.push(groupId));
 
@@ -69,7 +69,7 @@ describe('the id of a group', () => {
     expect(settled).toEqual(['of-the-log']);
   });
 
-  it('is stored in an entry that the state machine never sees, and that other entries are not mistaken for', () => {
+  it('is stored in a log entry that the state machine never sees and that no other entry is mistaken for', () => {
     const notes = new Notes();
     const state = new AppliedState(notes, { resultsMax: 1, resultTtlMs: 1 });
     const before = JSON.stringify(notes.snapshot());

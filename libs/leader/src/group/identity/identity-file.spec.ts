@@ -17,12 +17,12 @@ describe('the identity file of a data directory', () => {
 
   afterEach(() => rm(folder, { recursive: true }));
 
-  it('does not exist in a new directory, or in one from a release without ids', async () => {
+  it('does not exist in a new directory, or in a directory written by a release without group ids', async () => {
     expect(await file.read('n1')).toBeUndefined();
     expect(await new IdentityFile(nodeFileOps, join(folder, 'missing'), 'orders').read('n1')).toBeUndefined();
   });
 
-  it('returns the last of several writes', async () => {
+  it('contains the content of the last write after concurrent writes', async () => {
     await Promise.all([file.write({ member: 'n1' }), file.write({ member: 'n1', groupId: 'a' })]);
 
     expect(await file.read('n1')).toEqual({ member: 'n1', groupId: 'a' });
@@ -40,7 +40,7 @@ describe('the identity file of a data directory', () => {
     expect(await readFile(join(folder, 'orders.identity'))).toEqual(before);
   });
 
-  it('is treated as missing if it is invalid, because the log also has the id', async () => {
+  it('is treated as missing if it is invalid, because the log also contains the group id', async () => {
     for (const text of ['', '{"member":', '[]', '{"groupId":"a"}']) {
       await writeFile(join(folder, 'orders.identity'), text);
       expect(await file.read('n1')).toBeUndefined();

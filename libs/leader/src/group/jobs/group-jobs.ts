@@ -102,7 +102,7 @@ export class GroupJobs {
     const name = recordName(target);
     return {
       declaresHandler: this.declared.get(target.job)?.handler && true,
-      // A call that has timed out may hang for days, so a request in that time is taken to come from outside.
+      // A call that has timed out may hang for days, so requests in that time are not attributed to the job's method.
       isRunning: (own.isBusy(name) && !own.isOverrunning(name)) || undefined,
     };
   }
@@ -292,7 +292,7 @@ export class GroupJobs {
     const { calls } = this.running;
     const caller = this.callerOf(request);
     const isHandler = caller?.declaresHandler ?? this.ledger.jobs.get(request.job)?.state.isHandler ?? false;
-    // A stored request may be acknowledged before a leader has checked it.
+    // Check here, because a request that is stored on the server may be acknowledged before a leader has checked it.
     if (request.kind === 'schedule' && !isHandler) throw new UnknownJobError(request.job, { needsHandler: true });
     return calls.request({ ...request, caller });
   }
@@ -309,7 +309,7 @@ export class GroupJobs {
    */
   async take(replica: GroupReplica, request: JobRequest, timeoutMs: number): Promise<JobReceipt> {
     const { runtime } = this.running;
-    // A leader without any job has no scheduler yet.
+    // Start the scheduler if necessary, because a leader without any job has none yet.
     if (request.caller?.declaresHandler && replica.termLed !== undefined) runtime.lead(replica.termLed);
     const { scheduler } = runtime;
     if (scheduler === undefined && replica.leadership.isServing) throw new UnknownJobError(request.job);

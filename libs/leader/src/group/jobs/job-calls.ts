@@ -53,7 +53,7 @@ export class JobCalls {
     const { replica, server } = this.ports;
     const { clock } = replica.ports;
     const deadline = clock.now() + timeoutMs;
-    // Just after startup, the list is incomplete until a leader has recorded its jobs.
+    // Just after startup, the ledger lacks this process's jobs until a leader has recorded them.
     const needsLeader = server === undefined || replica.status?.role === 'leader' || this.ports.hasUnrecorded();
     const index = needsLeader ? this.indexAtLeader(deadline) : server.readEnd();
     await new Promise<void>((resolve, reject) => {
@@ -65,7 +65,6 @@ export class JobCalls {
     });
   }
 
-  /** To be called when entries have been applied. */
   ledgerChanged(): void {
     this.stored?.ledgerChanged();
   }

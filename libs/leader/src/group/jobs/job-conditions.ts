@@ -25,7 +25,7 @@ export type Conditions = Readonly<Record<JobCondition, boolean>> & { readonly wa
  */
 export function conditionsOf({ state, history }: RecordedJob, handler: JobState | undefined, now: number): Conditions {
   const running = runningRowOf(state) !== undefined;
-  // The last attempt of a removed schedule still occupies a slot.
+  // A removed schedule can still count as running, because its last attempt occupies a concurrency slot.
   const exists = state.isUnscheduled !== true;
   const hasProblem = exists && state.problem !== undefined;
   const hasFailed = exists && needsAttention(history.at(-1));
@@ -41,7 +41,7 @@ export function conditionsOf({ state, history }: RecordedJob, handler: JobState 
   };
 }
 
-/** Whether the pause in force keeps runs. A schedule's own pause takes precedence over its handler's. */
+/** Whether the job is paused with `hold`. A schedule's own pause takes precedence over its handler's. */
 export function isHeld(state: JobState, handler: JobState | undefined): boolean {
   const pausing = state.paused ? state : handler;
   return pausing?.paused === true && pausing.isHeld === true;

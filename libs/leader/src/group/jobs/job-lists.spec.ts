@@ -19,17 +19,17 @@ it.each<[string, StoredJob, string[], number?]>([
   ['cannot be evaluated', { problem: 'Unknown time zone', nextDueAt: now - 1 }, ['failing']],
   ['failed and was removed', { history: [failed], isUnscheduled: true }, []],
   ['was removed while running', { open: [running], isUnscheduled: true }, ['running']],
-  ['failed for good 23 hours ago', { history: [failed], retiredAt: now - 23 * hourMs }, ['failing']],
-  ['failed for good 25 hours ago', { history: [failed], retiredAt: now - 25 * hourMs }, ['failedEarlier']],
-  ['waits for a slot', { open: [queued] }, ['waiting'], 5000],
+  ['failed permanently 23 hours ago', { history: [failed], retiredAt: now - 23 * hourMs }, ['failing']],
+  ['failed permanently 25 hours ago', { history: [failed], retiredAt: now - 25 * hourMs }, ['failedEarlier']],
+  ['waits for a concurrency slot', { open: [queued] }, ['waiting'], 5000],
   ['is due without a leader', { nextDueAt: now - 3000 }, ['waiting'], 3000],
   ['is not due yet', { nextDueAt: now + 1 }, []],
   ['waits for its retry delay', { open: [{ ...failed, retryAt: now + 1 }] }, ['waiting']],
-  ['waits for a slot to retry', { open: [{ ...failed, retryAt: now - 40 }] }, ['waiting'], 40],
-  ['is held', { open: [queued], paused: true, isHeld: true }, ['waiting', 'paused']],
-  ['was held, and resumed by a release without hold', { open: [queued], isHeld: true }, ['waiting'], 5000],
+  ['waits for a concurrency slot to retry', { open: [{ ...failed, retryAt: now - 40 }] }, ['waiting'], 40],
+  ['is paused with the hold option', { open: [queued], paused: true, isHeld: true }, ['waiting', 'paused']],
+  ['was paused with hold, and resumed by an older version that lacks that option', { open: [queued], isHeld: true }, ['waiting'], 5000],
   ['is due while paused without hold', { nextDueAt: now - 1, paused: true }, ['paused']],
-])('counts and lists a schedule that %s', (_, schedule, expected, ...[waitMs]) => {
+])('the job list filters and counts by the correct status a schedule that %s', (_, schedule, expected, ...[waitMs]) => {
   const lists = listsWith({ sync: { isHandler: true }, 'sync/a': schedule, 'sync/b': { history: [done] } }, now);
 
   const [{ schedules, failing = false } = {}] = lists.summaries();
@@ -55,11 +55,11 @@ it.each<[ListOptions, string]>([
   [{ offset: 6 }, ''],
   [{ only: 'failing' }, 'a, a / 2'],
   [{ search: 'x', limit: 1 }, 'b / X'],
-])('lists %j as %p', (options, titles) => {
+])('listJobs with the options %j returns the jobs and schedules %p', (options, titles) => {
   expect(listJobs(groups, options).map(titleOf).join(', ')).toBe(titles);
 });
 
-it('returns the same schedules and rows with and without paging', () => {
+it('the job list returns the same schedules and history rows with and without paging', () => {
   const ids = Array.from({ length: 101 }, (_, offset) => (offset * 37) % 101);
   const records = Object.fromEntries(ids.map((id) => [`a/${id}`, { history: [{ ...done, dueAt: id % 20 }] }]));
   const lists = listsWith({ a: { isHandler: true }, ...records }, now);

@@ -142,15 +142,14 @@ export class JobLists {
 type Visitor = (name: string, recorded: RecordedJob, conditions: Conditions) => void;
 
 interface ScannedHandler {
-  /** The start of the record names of its schedules. */
+  /** The common prefix of the record names of the handler's schedules. */
   readonly prefix: string;
-  /** The start of their titles. */
+  /** The common prefix of the titles of the handler's schedules. */
   readonly title: string;
   readonly state: JobState | undefined;
   readonly visit: Visitor;
 }
 
-/** Accumulates the summary of one handler's schedules. */
 class Tally {
   private readonly counts = {
     total: 0,

@@ -72,7 +72,7 @@ describe('Membership', () => {
     );
   });
 
-  it('adds a member that fetches the log, votes, and can lead like any other', async () => {
+  it('adds a member that fetches the log, votes, and can lead like any other member', async () => {
     const { clock, cluster, done, write, grow, leader } = await setUp();
     await write('a');
 
@@ -140,7 +140,7 @@ describe('Membership', () => {
     expect(shape(cluster.member('r2'))).toBe('r2 voter');
   });
 
-  it('replaces a member by a new one under another id while the group works', async () => {
+  it('replaces a member with a new member under another id while the group keeps working', async () => {
     const { cluster, done, write, grow, leader } = await setUp();
     await cluster.crash('r1');
     const newcomer = await grow();
@@ -183,7 +183,7 @@ describe('Membership', () => {
     await expect(first.membership.promote(newcomer.id)).rejects.toMatchObject({ reason: 'notCaughtUp' });
   });
 
-  it('reports an indeterminate outcome if leadership is lost during a change', async () => {
+  it('reports an unknown outcome if leadership is lost during a membership change', async () => {
     const { cluster, leader, done } = await setUp();
     const first = await leader();
     cluster.network.isolate(first.id, cluster.ids);

@@ -148,14 +148,14 @@ async function leaderOf(servers: readonly INestApplicationContext[]): Promise<IN
   return servers.find((app) => electionOf(app).state().serving) as INestApplicationContext;
 }
 
-describe('a script alongside a running application', () => {
+describe('a one-off script that starts the module of an already running application', () => {
   it.each([
     ['the leader', (servers: INestApplicationContext[], leads: INestApplicationContext) => servers.indexOf(leads)],
     [
       'a follower',
       (servers: INestApplicationContext[], leads: INestApplicationContext) => servers.findIndex((app) => app !== leads),
     ],
-  ])('reads and proposes, and runs no jobs or hooks: on the machine of %s', async (_, place) => {
+  ])('can read and propose commands, but runs no jobs or hooks, on the machine of %s', async (_, place) => {
     const members = await membersOf('a', 'b');
     const servers = await Promise.all(members.map((member) => serve(member, members)));
     const leads = await leaderOf(servers);
@@ -185,7 +185,7 @@ describe('a script alongside a running application', () => {
     expect(await logOf(leads).propose({ add: 1 })).toMatchObject({ result: 9 });
   });
 
-  it('switches to another member when its own stops, and finds the next leader', async () => {
+  it('switches to another member when the member it is connected to stops, and finds the next leader', async () => {
     const members = await membersOf('a', 'b', 'c');
     const servers = await Promise.all(members.map((member) => serve(member, members)));
     const leads = await leaderOf(servers);
@@ -212,8 +212,8 @@ describe('a script alongside a running application', () => {
   });
 });
 
-describe('a process without HTTP', () => {
-  it('is rejected as a duplicate if its member also has no HTTP server, unless it is declared an observer', async () => {
+describe('a process without an HTTP server', () => {
+  it('fails with MemberInUseError if a process without HTTP has the same member id, unless observer is set', async () => {
     const members = await membersOf('a', 'b');
     const workers = await Promise.all(members.map(({ id }) => command(appModule(id, members))));
     const leads = await leaderOf(workers);
@@ -225,7 +225,7 @@ describe('a process without HTTP', () => {
     expect(worked).toEqual(new Set([leads.get(Jobs)]));
   });
 
-  it('is a member if the application is not running', async () => {
+  it('becomes a full member if the application is not running', async () => {
     const [member] = (await membersOf('a')) as [MemberOptions];
 
     const app = await command(appModule('a', [member]));
@@ -247,14 +247,14 @@ for (const [name, isInstalled, start] of [
   ['PostgreSQL', hasPostgres, startPostgres],
   ['etcd', hasEtcd, startEtcd],
 ] as const) {
-  (isInstalled ? describe : describe.skip)(`a script whose group logs to ${name} [needs a POSIX shell]`, () => {
+  (isInstalled ? describe : describe.skip)(`a one-off script whose group stores its log on ${name} [needs a POSIX shell]`, () => {
     let server: TestServer;
     beforeAll(async () => {
       server = await start();
     });
     afterAll(() => server.dispose());
 
-    it('reads and proposes, and leaves leading to the application', async () => {
+    it('can read and propose commands, and leaves leadership to the running application', async () => {
       const [member] = (await membersOf('a')) as [MemberOptions];
       const instance = (id: string): DynamicModule =>
         appModule(id, [{ ...member, id }], { engine: engineAt(server.url) });

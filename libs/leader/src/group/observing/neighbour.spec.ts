@@ -27,7 +27,7 @@ function command({ isFit = true, leader = 'web' } = {}) {
   return { clock, application, neighbour: new Neighbour(() => replica, calls) };
 }
 
-it('does not lead until the application at its address has been gone for longer than a deployment takes', async () => {
+it('a script does not lead until the application at its address has been down for longer than a deployment takes', async () => {
   const { clock, application, neighbour } = command();
 
   const mayLead = [await neighbour.run()];
@@ -43,9 +43,9 @@ it('does not lead until the application at its address has been gone for longer 
 });
 
 it.each([
-  ['does not want to lead', { isFit: false }],
-  ['belongs to another group of this name', { leader: 'somebody else' }],
-])('is an ordinary member if the application %s', async (_, circumstances) => {
+  ['is not fit to lead', { isFit: false }],
+  ['belongs to another group with the same name', { leader: 'somebody else' }],
+])('a script may lead like an ordinary member if the application at its address %s', async (_, circumstances) => {
   const { neighbour } = command(circumstances);
 
   expect([await neighbour.run(), neighbour.leadsInstead]).toEqual([true, false]);

@@ -55,7 +55,7 @@ export class Neighbour implements FitnessCheck {
     // The leader runs the same application, so its URL provides the route prefix.
     const url = splitMemberUrl(self.url).path === '' ? self.url + splitMemberUrl(leader.url).path : self.url;
     const reply = await this.calls.status({ ...anyone, url }, requestTimeoutMs);
-    // Comparing the leaders rules out a group of the same name on another server.
+    // Compare the leaders, to rule out a group with the same name whose log is on another server.
     if (reply.kind !== 'status' || reply.status.standalone !== false || reply.status.leader !== leader.id) return false;
     return this.calls.isFit({ ...self, url, id: reply.status.id }, requestTimeoutMs).catch(() => false);
   }

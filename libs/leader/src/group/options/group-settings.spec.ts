@@ -7,7 +7,7 @@ import { sharedSecret } from '../../wire/signing/shared-secret.js';
 const members = 'a=http://10.0.0.1:3000, b=http://10.0.0.2:3000/api';
 
 describe('completeGroup', () => {
-  it('takes everything from the environment', () => {
+  it('reads all group settings from environment variables', () => {
     const secret = 'correct horse battery'.replaceAll(' ', '-');
 
     const group = completeGroup(
@@ -56,12 +56,12 @@ describe('completeGroup', () => {
   const rejected: [string, GroupSettings, RegExp][] = [
     ['no members', { name: 'main' }, /^members: set this option or LEADER_MEMBERS, .* For a single process/],
     [
-      'no word on which of them this is',
+      'a member list without a nodeId for this process',
       { name: 'main', members },
       /^nodeId: set this option or LEADER_NODE_ID to one of a, b/,
     ],
     [
-      'members that are none',
+      'an invalid member list',
       { name: 'main', members: 'a' },
       /^members: must be a comma-separated list of ID=URL, got "a"/,
     ],
@@ -98,8 +98,8 @@ describe('sharedSecret', () => {
   });
 });
 
-describe('the address of an instance on a shared log', () => {
-  it('is an IP address in a Kubernetes pod, and the name of the machine elsewhere', () => {
+describe('the default address of an instance whose log is on PostgreSQL or etcd', () => {
+  it('is the IP address in a Kubernetes pod, and the host name elsewhere', () => {
     const settings = { name: 'main', engine: { kind: 'sharedLog' } } as never;
     const urlIn = (environment: Record<string, string>) => completeGroup(settings, environment, 'pod').members[0]?.url;
     const own = Object.values(networkInterfaces())

@@ -37,7 +37,7 @@ function copyOf(state: AppliedState): ReturnType<typeof newState> {
 }
 
 describe('AppliedState', () => {
-  it('applies a key once, however often it is in the log', () => {
+  it('applies a command once, however often its idempotency key appears in the log', () => {
     const { state, seen } = newState();
     const first = state.apply(entry(1, 'k', 0));
 
@@ -48,7 +48,7 @@ describe('AppliedState', () => {
     expect(seen.map(({ index }) => index)).toEqual([1]);
   });
 
-  it('throws for a repeated or skipped index', () => {
+  it('throws for a repeated or skipped log index', () => {
     const { state, seen } = newState();
     state.apply(entry(1, undefined, 0));
 
@@ -83,7 +83,7 @@ describe('AppliedState', () => {
     expect(state.appliedIndex).toBe(1);
   });
 
-  it('carries the needs of commands from snapshot to snapshot, so that earlier releases stop at them', () => {
+  it('keeps the required command version in later snapshots, so that an older application cannot restore them', () => {
     const { state } = newState(2);
     const versions = [JSON.parse(state.snapshot().toString('utf8')) as unknown];
     state.apply(entry(1, undefined, 0, 1, 2));
@@ -101,7 +101,7 @@ describe('AppliedState', () => {
     expect(earlier.appliedIndex).toBe(0);
   });
 
-  it('restores the log time and the keys from a snapshot, and expires the keys when other replicas do', () => {
+  it("restores the log's clock and the idempotency keys from a snapshot, and expires keys when other replicas do", () => {
     const { state } = newState();
     state.apply(entry(1, 'k', 0));
     state.apply(entry(2, 'l', 4 * minute));
@@ -122,7 +122,7 @@ describe('AppliedState', () => {
     expect(copy.logTime).toBe(state.logTime);
   });
 
-  it('measures a leader’s time from the snapshot on, not from the start of its term', () => {
+  it("advances the log's clock after a restore by the time since the snapshot, not since the start of the term", () => {
     const { state } = newState();
     state.apply(entry(1, undefined, 0));
     state.apply(entry(2, undefined, 60 * minute, 2));

@@ -11,7 +11,6 @@ import { jsonPieces } from './json-pieces.js';
 import type { CommittedEntry, StateMachine } from './state-machine.js';
 import { TextBytes } from './text-bytes.js';
 
-/** The result of applying one entry. */
 export type Applied =
   /** The entry is not a command, so the state machine did not receive it. */
   | { readonly kind: 'internal' }

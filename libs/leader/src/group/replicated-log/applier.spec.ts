@@ -41,7 +41,7 @@ function entries(from: number, to: number, bytes = 0): Entry[] {
 }
 
 describe('Applier', () => {
-  it('applies cheap entries immediately', () => {
+  it('applies entries immediately when they are cheap to apply', () => {
     const { applier, applied } = setUp();
 
     applier.enqueue(entries(1, 100));
@@ -49,7 +49,7 @@ describe('Applier', () => {
     expect([applied.length, applier.backlog, applier.appliedIndex]).toEqual([100, 0, 100]);
   });
 
-  it('yields between slices of expensive entries, and keeps the order of entries that arrive meanwhile', async () => {
+  it('yields to the event loop between batches of expensive entries, and keeps the order of entries', async () => {
     const { clock, applier, applied, slices } = setUp(1);
 
     applier.enqueue(entries(1, 100));
@@ -61,7 +61,7 @@ describe('Applier', () => {
     expect(slices()).toBeGreaterThan(2);
   });
 
-  it('ends a slice after the large entry that exhausts it, so that a leader replaying its log can send heartbeats', () => {
+  it('yields after a large entry uses up the time slice, so that a leader replaying its log can send heartbeats', () => {
     const { applier, applied } = setUp(5);
 
     applier.enqueue(entries(1, 100, 2000));

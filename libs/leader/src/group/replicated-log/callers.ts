@@ -52,7 +52,6 @@ export class Callers {
     }
   }
 
-  /** Rejects the callers whose deadline has passed. */
   expire(now: number): void {
     this.flights.expire(now);
     this.reads.expire(now);

@@ -15,7 +15,7 @@ function appended(index: number, term: number) {
   return { flights, outcome };
 }
 
-describe('Flights', () => {
+describe('a proposal in flight, as tracked by Flights,', () => {
   it('resolves with the outcome of the appended entry', async () => {
     const { flights, outcome } = appended(7, 2);
 
@@ -24,7 +24,7 @@ describe('Flights', () => {
     await expect(outcome).resolves.toEqual({ index: 7, term: 2, result: 'somebody’s result', replayed: false });
   });
 
-  it('rejects definitely when another leader’s command is applied at the same index', async () => {
+  it('rejects as definitely not applied when another leader’s command is applied at the same index', async () => {
     const { flights, outcome } = appended(7, 2);
 
     flights.applied(7, 3, done(7, 3));
@@ -33,7 +33,7 @@ describe('Flights', () => {
     expect(flights.size).toBe(0);
   });
 
-  it('rejects as indeterminate when a snapshot has replaced the entry', async () => {
+  it('rejects with an unknown outcome when an installed snapshot covers the index of its entry', async () => {
     const { flights, outcome } = appended(7, 2);
     const { flights: others, outcome: behind } = appended(8, 2);
 
@@ -45,7 +45,7 @@ describe('Flights', () => {
     await expect(behind).resolves.toMatchObject({ index: 8 });
   });
 
-  it('rejects at the deadline: as indeterminate if the entry was appended, and definitely if it was not', async () => {
+  it('rejects at the deadline: with an unknown outcome if its entry was appended, otherwise as not applied', async () => {
     const flights = new Flights(() => 0);
     const first = flights.begin(undefined, 1000);
     const second = flights.begin(undefined, 1000);

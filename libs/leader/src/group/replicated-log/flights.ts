@@ -47,7 +47,6 @@ export class Flights {
     private readonly ended: (end: ProposalEnd, durationMs: number) => void = () => undefined,
   ) {}
 
-  /** The number of waiting callers. */
   get size(): number {
     return this.waiting;
   }
@@ -122,7 +121,6 @@ export class Flights {
     }
   }
 
-  /** Rejects the callers whose deadline has passed. */
   expire(now: number): void {
     if (now < this.earliestDeadline) return;
     let earliest = Infinity;

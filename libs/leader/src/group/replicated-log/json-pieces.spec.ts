@@ -30,7 +30,7 @@ function generated(random: () => number, depth: number): unknown {
   return kind % 2 === 0 ? values : Object.fromEntries(values.map((value, at) => [at % 3 === 0 ? at : `k${at}`, value]));
 }
 
-describe('JSON in pieces', () => {
+describe('JSON that is serialized in chunks', () => {
   it('equals the output of JSON.stringify for any value', () => {
     for (let seed = 1; seed <= 60; seed++) {
       const value = [generated(seededRandom(seed), 0), generated(seededRandom(-seed), 0)];
@@ -47,7 +47,7 @@ describe('JSON in pieces', () => {
     ],
     ['an object with many keys', Object.fromEntries(Array.from({ length: 100_000 }, (_, id) => [`key-${id}`, { id }]))],
     ['many long strings', Array.from({ length: 200 }, () => 'x'.repeat(20_000))],
-  ])('yields many small pieces for %s', (_what, value) => {
+  ])('consists of many small chunks for %s', (_what, value) => {
     const lengths = [...jsonPieces(value)].map(({ length }) => length);
 
     expect(Math.max(...lengths)).toBeLessThan(150_000);

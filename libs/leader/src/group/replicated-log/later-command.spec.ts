@@ -9,7 +9,7 @@ class NotesOfRelease extends Notes {
   }
 }
 
-it('a member on an earlier release stops with advice at a command that it cannot apply, and the others continue', async () => {
+it('a member on an older release stops with advice at a command that it cannot apply, while the others continue', async () => {
   const clock = new ManualClock();
   let release = 1;
   const cluster = new InMemoryCluster({ clock, stateMachine: () => new NotesOfRelease(release) });
@@ -45,7 +45,7 @@ it('a member on an earlier release stops with advice at a command that it cannot
   await cluster.stop();
 });
 
-it('a command that the leader itself could not apply is rejected before anything is written', async () => {
+it('a command that requires a newer version than the leader supports is rejected before anything is written', async () => {
   const clock = new ManualClock();
   const cluster = new InMemoryCluster({ clock, stateMachine: () => new NotesOfRelease(2) });
   await cluster.start();

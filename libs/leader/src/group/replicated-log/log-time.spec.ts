@@ -51,7 +51,7 @@ function run(steps: readonly Step[]): { readonly time: LogTime; readonly measure
   });
 }
 
-describe('log time', () => {
+describe('log time (the clock that replicas derive from the timestamps of log entries)', () => {
   it('between any two entries is within 1/24 of the time that the leaders measured, regardless of the wall clocks', () => {
     fc.assert(
       fc.property(fc.array(anyStep, { minLength: 2, maxLength: 30 }), fc.nat(), fc.nat(), (steps, one, other) => {
@@ -70,7 +70,7 @@ describe('log time', () => {
     );
   });
 
-  it('never decreases, even with stamps in an order that no leader produces', () => {
+  it('never decreases, even if the timestamps are in an order that no leader would produce', () => {
     const anyStamp = fc.record({
       wallMs: fc.integer({ min: -noon, max: 100 * noon }),
       term: fc.nat(3),
@@ -96,7 +96,7 @@ describe('log time', () => {
     });
   });
 
-  it('catches up on an unmeasured day by one hour per day', () => {
+  it('catches up by one hour per day after falling a day behind the wall clock', () => {
     const before: LogTime = { ms: noon, term: 1, leadingMs: 0 };
     const wallMs = (leadingMs: number): number => noon + day + leadingMs;
     let time = before;
@@ -108,7 +108,7 @@ describe('log time', () => {
     expect(Math.round(time.ms)).toBe(wallMs(25 * day));
   });
 
-  it('advances by 23 hours per day after a clock that was ahead is corrected', () => {
+  it('advances by only 23 hours per day after a wall clock that was ahead is corrected', () => {
     const ahead: LogTime = { ms: noon + 25 * hour, term: 1, leadingMs: 0 };
 
     const time = advanceLogTime(ahead, { wallMs: noon + day, term: 1, leadingMs: day }, 1);
@@ -116,13 +116,13 @@ describe('log time', () => {
     expect(Math.round(time.ms)).toBe(noon + 25 * hour + 23 * hour);
   });
 
-  it('does not advance for an entry that was stamped in one term and appended in a later one', () => {
+  it('does not advance for an entry that was timestamped in one term and appended in a later term', () => {
     const before: LogTime = { ms: noon, term: 4, leadingMs: 50 };
 
     expect(advanceLogTime(before, { wallMs: noon + 30 * day, term: 4, leadingMs: 30 * day }, 5)).toBe(before);
   });
 
-  it('follows the wall clock forward for entries from before stamps had a monotonic part', () => {
+  it('follows the wall clock, but only forward, for old-format entries without a monotonic timestamp', () => {
     const before: LogTime = { ms: noon, term: 0, leadingMs: 0 };
 
     expect(advanceToWallClock(before, noon + day).ms).toBe(noon + day);

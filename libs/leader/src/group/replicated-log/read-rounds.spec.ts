@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { ReadRounds } from './read-rounds.js';
 
-describe('ReadRounds', () => {
+describe('ReadRounds, which batches the leadership confirmations for linearizable reads,', () => {
   it('shares one round among all readers that arrived before it started', async () => {
     const rounds = new ReadRounds(10);
     const readers = [rounds.request(1000), rounds.request(1000)];
@@ -15,7 +15,7 @@ describe('ReadRounds', () => {
     expect([rounds.size, rounds.start()]).toEqual([0, undefined]);
   });
 
-  it('adds no reader to a running round, which may have been confirmed before the request', async () => {
+  it('does not add a reader to a running round, because that round may have been confirmed before the read began', async () => {
     const rounds = new ReadRounds(10);
     const early = rounds.request(1000);
     const first = rounds.start() as number;

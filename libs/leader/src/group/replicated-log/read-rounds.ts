@@ -32,7 +32,6 @@ export class ReadRounds {
    */
   constructor(private readonly readersMax: number) {}
 
-  /** The number of waiting readers. */
   get size(): number {
     return this.waiting;
   }

@@ -10,7 +10,7 @@ function recorded(index: number, time: number) {
   return { index, term: 1, time, outcome: { kind: 'done' as const, result: index } };
 }
 
-describe('ResultTable', () => {
+describe('ResultTable, which stores command results by idempotency key,', () => {
   it('remembers a result until its TTL has passed, to the millisecond', () => {
     const results = table();
     results.record('a', recorded(1, 5000));
@@ -45,7 +45,7 @@ describe('ResultTable', () => {
     expect(restored.rows().map(([key]) => key)).toEqual(['b']);
   });
 
-  it('evicts like a plain list for any sequence of recording, expiry and snapshots', () => {
+  it('evicts the same results as a reference model for any sequence of inserts, expiry and snapshots', () => {
     const steps = fc.array(
       fc.oneof(
         fc.record({ kind: fc.constant('record' as const), passed: fc.nat(300) }),

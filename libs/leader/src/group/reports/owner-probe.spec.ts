@@ -19,7 +19,7 @@ it.each([
   ['a server', ['itself', 'another'], false],
   ['a server', ['itself', 'refused'], true],
 ])(
-  'with %s, judges an owner on another machine whose URL responds %j as ended: %p',
+  "with the log on %s, if probes of a remote job owner's URL return %j, hasEnded() returns %p",
   async (engine, kinds, hasEnded) => {
     const left = [...kinds];
     const status = () => Promise.resolve(replies[left.shift() as string] as MemberReply);

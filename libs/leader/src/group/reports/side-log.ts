@@ -63,7 +63,8 @@ export class SideLog {
     if (this.isClosed) return;
     this.timer = clock.setTimer(clock.now() + (this.poll === undefined ? idleMs : pollMs), () => {
       if (this.poll === undefined) return void Promise.allSettled([this.disconnect()]);
-      // The next use replaces this timer. A reader that is busy skips the poll, and needs the next one.
+      // Re-arm the timer before polling, because a busy reader skips the poll. The next use of the log replaces the
+      // timer.
       this.rest();
       this.poll();
     });

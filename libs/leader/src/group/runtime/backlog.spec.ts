@@ -100,7 +100,7 @@ async function load(
 const unwritten = ({ replica }: Member): number => replica?.running.unwrittenBytes ?? 0;
 
 describe('a leader whose disk hangs while its followers commit', () => {
-  it('rejects proposals with the name of the limit instead of piling up unwritten entries', async () => {
+  it('rejects proposals with an error that names the limit, instead of accumulating unwritten entries', async () => {
     const { clock, hung, leader } = await setUp({ tuning: { storageStallMs: 0 } });
     hung.add(leader.id);
     let most = 0;
@@ -116,7 +116,7 @@ describe('a leader whose disk hangs while its followers commit', () => {
   });
 });
 
-describe('a follower that is slow to apply', () => {
+describe('a follower that is slow to apply entries', () => {
   it('accepts no more entries than its memory limit allows, receives the rest later, and applies everything', async () => {
     const maxBatchBytes = 50 * commandBytes;
     const { clock, dropped, leader } = await setUp({ tuning: { maxBatchBytes } });
@@ -139,7 +139,7 @@ describe('a follower that is slow to apply', () => {
   });
 });
 
-describe('a leader that is slow to apply', () => {
+describe('a leader that is slow to apply entries', () => {
   it('rejects proposals and names the limit when applyBacklogMax entries are waiting', async () => {
     const limits = { applyBacklogMax: 40, backlogBytesMax: 1000 * commandBytes };
     const { clock, leader } = await setUp({ size: 1, limits });
@@ -159,8 +159,8 @@ describe('a leader that is slow to apply', () => {
   });
 });
 
-describe('callers', () => {
-  it('that read are rejected with the name of the limit when too many reads are waiting', async () => {
+describe('the limits on waiting callers', () => {
+  it('reject a read with an error that names the limit when too many reads are waiting', async () => {
     const { clock, leader } = await setUp({ limits: { readsMax: 2 } });
     const read = (): Promise<number> => leader.log.read(() => 1, { consistency: 'linearizable' });
     const waiting = Promise.allSettled([read(), leader.election.verifyLeader()]);
@@ -174,7 +174,7 @@ describe('callers', () => {
     await expect(later).resolves.toBe(1);
   });
 
-  it('whose reads have timed out no longer count towards the limit', async () => {
+  it('no longer count reads that have timed out', async () => {
     const { clock, leader } = await setUp({ limits: { readsMax: 1 } });
     running.network.isolate(leader.id, running.ids);
     const read = (): Promise<number> =>
@@ -189,7 +189,7 @@ describe('callers', () => {
     await next;
   });
 
-  it('that wait for an index get an error that names waitsMax when too many are waiting', async () => {
+  it('reject a wait for a log index with an error that names waitsMax when too many callers are waiting', async () => {
     const { clock, leader } = await setUp({ limits: { waitsMax: 2 } });
     const index = leader.log.appliedIndex + 1;
     const waiting = Promise.allSettled([leader.log.waitFor(index), leader.log.waitFor(index)]);

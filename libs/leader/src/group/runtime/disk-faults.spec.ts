@@ -112,7 +112,7 @@ async function onFiles(options: Partial<InMemoryClusterOptions<Notes>> = {}) {
 }
 
 describe('a disk that fills up', () => {
-  it('makes its leader hand over, loses nothing that was acknowledged, and keeps the replica as a follower', async () => {
+  it('makes the leader transfer leadership and stay as a follower, and loses no acknowledged write', async () => {
     const { clock, cluster, disk } = await onFiles();
     const first = cluster.leader as Member;
     const acknowledged: string[] = [];
@@ -152,9 +152,9 @@ describe('a disk that fills up', () => {
   });
 
   it.each([
-    ['while it rotates', {}],
-    ['while it takes snapshots', { limits: { snapshotEveryEntries: 5 }, tuning: { trailingEntries: 0 } }],
-  ])('repeatedly, %s, corrupts no log', async (_, options) => {
+    ['during segment rotation', {}],
+    ['during snapshots', { limits: { snapshotEveryEntries: 5 }, tuning: { trailingEntries: 0 } }],
+  ])('corrupts no log when it happens repeatedly %s', async (_, options) => {
     const { clock, cluster, disk } = await onFiles(options);
     const acknowledged: string[] = [];
     for (let round = 0; round < 12; round++) {
@@ -185,7 +185,7 @@ describe('a disk that fills up', () => {
     expect(new Set(counts(cluster)).size).toBe(1);
   });
 
-  it('makes the leader reject proposals immediately, with a definite error', async () => {
+  it('makes the leader reject proposals immediately, with an error that says they were not applied', async () => {
     const { clock, cluster, disk } = await onFiles();
     const leader = cluster.leader as Member;
     disk(leader.id).fill();
@@ -198,7 +198,7 @@ describe('a disk that fills up', () => {
     await expect(rejected).rejects.toMatchObject({ definite: true });
   });
 
-  it('keeps a replica from campaigning and from being nominated until there is free space', async () => {
+  it('keeps a replica from campaigning, even on request, until there is free space', async () => {
     const { clock, cluster, disk } = await onFiles();
     const { id } = cluster.leader as Member;
     disk(id).fill();
@@ -217,7 +217,7 @@ describe('a disk that fills up', () => {
     await clock.until(() => cluster.leader?.id === id, 'it to lead again, for its priority', 60_000);
   });
 
-  it('lets a group of one step down, and lead again when there is space, with everything that was acknowledged', async () => {
+  it('makes a single-member group step down, and lead again with all acknowledged writes once there is space', async () => {
     const { clock, cluster, disk } = await onFiles({ size: 1 });
     const only = cluster.leader as Member;
     await write(clock, only, 'a');
@@ -280,7 +280,7 @@ describe('a slow disk', () => {
     expect(elections).toEqual(['r2: leader r3 transfers leadership']);
   });
 
-  it('that stalls repeatedly makes the leader transfer leadership, which does not return while the stalls continue', async () => {
+  it('that stalls repeatedly makes the leader transfer leadership and not take it back while the stalls continue', async () => {
     const { cluster, syncMs, elections, load } = await onSlowDisks({ tuning: { priorityTakeoverStableMs: 2000 } });
     syncMs.set('r3', 700);
 
@@ -292,7 +292,7 @@ describe('a slow disk', () => {
     expect(cluster.leader?.id).toBe('r3');
   });
 
-  it('on every member: the leader stays, because a transfer would not help', async () => {
+  it('on every member does not cause a leadership transfer, because a transfer would not help', async () => {
     const { cluster, syncMs, elections, transfers, load } = await onSlowDisks();
     for (const id of cluster.ids) syncMs.set(id, 700);
 
@@ -301,7 +301,7 @@ describe('a slow disk', () => {
     expect([cluster.leader?.id, elections, transfers]).toEqual(['r3', [], []]);
   });
 
-  it('on a leader whose successor cannot take over: the leader stays, and retries the transfer with backoff', async () => {
+  it('on a leader whose successor cannot take over: the leader keeps leading, and retries the transfer with backoff', async () => {
     const { cluster, syncMs, transfers, load } = await onSlowDisks();
     syncMs.set('r3', 700);
     await load(1000);
@@ -315,7 +315,7 @@ describe('a slow disk', () => {
     expect(transfers.length).toBeLessThanOrEqual(5);
   });
 
-  it('that caused failed transfers does not delay a later transfer to a higher priority', async () => {
+  it('that caused failed leadership transfers does not delay a later transfer to a higher-priority member', async () => {
     const { clock, cluster, syncMs, transfers, load } = await onSlowDisks({
       tuning: { priorityTakeoverStableMs: 5000 },
     });
@@ -344,7 +344,7 @@ describe('a slow disk', () => {
     expect(cluster.member('r2').stateMachine.notes.length).toBeGreaterThan(250);
   });
 
-  it('runs @OnDeposed before leadership moves', async () => {
+  it('on the leader causes @OnDeposed to run before leadership is transferred', async () => {
     const events: string[] = [];
     const roles = new Map<string, () => string>();
     const hooks = (id: string) => ({ deposed: async () => void events.push(`${id} deposed as ${roles.get(id)?.()}`) });

@@ -26,7 +26,6 @@ export type QueryPeerHistory = (member: GroupMember) => Promise<PeerHistory>;
 export interface FirstStartSettings {
   /** All other members that this member knows of. */
   readonly others: readonly GroupMember[];
-  /** The boot id of this process. */
   readonly bootId: string;
   readonly clock: Clock;
   readonly ask: QueryPeerHistory;
@@ -84,7 +83,8 @@ export async function decideFirstStart(settings: FirstStartSettings): Promise<Fi
     );
     if (isStopped()) return { kind: 'stopped' };
     const term = Math.max(0, ...peers.map((peer) => peer.term)) as Term;
-    // The companion's term is at least that of any election in which this member can have voted with an earlier store.
+    // Look for a peer that started the group together with this process. Its term is at least that of any election in
+    // which this member can have voted with an earlier store.
     const companion = peers.find(({ beganWith }) => beganWith?.includes(bootId));
     if (companion?.beganWith !== undefined) return { kind: 'newGroup', term, beganWith: companion.beganWith };
     const witness = others.find((_, position) => peers[position]?.history === 'some');

@@ -64,7 +64,7 @@ async function setUp({ stableMs = 0 } = {}) {
   return { clock, cluster, says: fitnessById, objections, handOvers, problems, leaderIs };
 }
 
-describe('a leader whose application is not fit to lead', () => {
+describe('a leader whose application fails its fit-to-lead check', () => {
   it('transfers leadership to the fit member with the highest priority', async () => {
     const { cluster, clock, says: fitnessById, objections, leaderIs } = await setUp();
     fitnessById.set('r3', false).set('r2', false);
@@ -80,7 +80,7 @@ describe('a leader whose application is not fit to lead', () => {
   it.each<[string, Fitness]>([
     ['throws', () => Promise.reject(new Error('no route to it'))],
     ['does not settle in time', () => new Promise(() => undefined)],
-  ])('also transfers leadership when the method %s', async (_, response) => {
+  ])('transfers leadership when the check method %s', async (_, response) => {
     const { says: fitnessById, leaderIs } = await setUp();
     fitnessById.set('r3', response);
 
@@ -98,12 +98,12 @@ describe('a leader whose application is not fit to lead', () => {
     await leaderIs('r1');
   });
 
-  it('keeps its leadership when a dependency that all members lacked recovers for all of them', async () => {
+  it('keeps its leadership when a dependency that was down for all members recovers for all of them', async () => {
     const { clock, cluster, says: fitnessById, handOvers } = await setUp();
     for (const id of cluster.ids) fitnessById.set(id, false);
     await clock.advance(5000);
 
-    // The others notice first.
+    // r1 and r2 notice the recovery before the leader r3 does.
     fitnessById.set('r1', true).set('r2', async () => {
       fitnessById.set('r3', true);
       return true;
@@ -114,7 +114,7 @@ describe('a leader whose application is not fit to lead', () => {
   });
 });
 
-describe('while fitness checks are pending', () => {
+describe('while the leader waits for the results of fit-to-lead checks', () => {
   /** r3 leads and is unfit. The fitness checks of the other members stay pending until `answer` is called. */
   async function checkedSuccessors() {
     const setting = await setUp();
@@ -130,7 +130,7 @@ describe('while fitness checks are pending', () => {
     return { ...setting, answer: response };
   }
 
-  it('the leader may stop, and then transfers nothing', async () => {
+  it('a leader that is stopped does not transfer leadership afterwards', async () => {
     const { cluster, clock, answer: response, objections, problems } = await checkedSuccessors();
 
     await cluster.stopMember('r3');
@@ -140,7 +140,7 @@ describe('while fitness checks are pending', () => {
     expect([objections, problems]).toEqual([['r3: Database.isReachable of r3 returned false'], []]);
   });
 
-  it('the leader may be deposed, and then transfers nothing, even in its next term', async () => {
+  it('a leader that is deposed does not transfer leadership afterwards, even in its next term', async () => {
     const { cluster, clock, says: fitnessById, answer: response, problems } = await checkedSuccessors();
     await cluster.member('r3').election.resign();
     fitnessById.set('r3', true);
@@ -154,7 +154,7 @@ describe('while fitness checks are pending', () => {
     expect(problems).toEqual([]);
   });
 
-  it('a successor may leave the group: leadership goes to another one', async () => {
+  it('leadership goes to another member if the intended successor leaves the group', async () => {
     const { cluster, clock, answer: response, handOvers, problems, leaderIs } = await checkedSuccessors();
     let isRemoved = false;
     const removed = cluster.member('r3').membership.remove('r2');
@@ -168,7 +168,7 @@ describe('while fitness checks are pending', () => {
     expect([handOvers, problems]).toEqual([['r3'], []]);
   });
 
-  it('a late result does not override that of a newer check', async () => {
+  it('a late result does not override the result of a newer check', async () => {
     const { clock, cluster, says: fitnessById, objections, handOvers } = await setUp();
     for (const id of cluster.ids) fitnessById.set(id, false);
     await clock.advance(2500);
@@ -189,7 +189,7 @@ describe('while fitness checks are pending', () => {
   });
 });
 
-describe('a leader that is not fit to lead while members change', () => {
+describe('a leader that fails its fit-to-lead check during a membership change', () => {
   async function withNewcomer() {
     const setting = await setUp();
     const { cluster, clock } = setting;
@@ -214,10 +214,10 @@ describe('a leader that is not fit to lead while members change', () => {
   });
 
   it.each<[string, (leader: Membership) => Promise<void>, string, readonly string[]]>([
-    ['promotes', (leader) => leader.promote('r4'), 'r4', ['r1', 'r2', 'r3', 'r4']],
+    ['promotes a learner', (leader) => leader.promote('r4'), 'r4', ['r1', 'r2', 'r3', 'r4']],
     ['removes itself', (leader) => leader.remove('r3'), 'r2', ['r1', 'r2']],
     ['removes a follower', (leader) => leader.remove('r2'), 'r1', ['r1', 'r3']],
-  ])('and %s: both happen, whichever is first', async (_, change, successor, voters) => {
+  ])('completes both the leadership transfer and the change when it %s', async (_, change, successor, voters) => {
     const { clock, cluster, says: fitnessById, problems } = await withNewcomer();
     const { membership } = cluster.member('r3');
     let settled = false;
@@ -240,7 +240,7 @@ describe('a leader that is not fit to lead while members change', () => {
   });
 });
 
-describe('a higher priority whose application is not fit to lead', () => {
+describe('a higher-priority member whose application fails its fit-to-lead check', () => {
   it('does not receive leadership until it is fit', async () => {
     const { clock, cluster, says: fitnessById, handOvers, leaderIs } = await setUp({ stableMs: 2000 });
     fitnessById.set('r3', false);

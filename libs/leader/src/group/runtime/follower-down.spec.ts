@@ -37,7 +37,7 @@ async function setUp(options: Partial<InMemoryClusterOptions<Counter>>) {
 }
 
 describe('a follower that is down for 50,000 proposals', () => {
-  it('costs the leader a bounded log and no queue, and catches up by a snapshot', async () => {
+  it("does not make the leader's log or send queue grow without bound, and catches up from a snapshot", async () => {
     const limits = { snapshotEveryEntries: 2000 };
     const tuning = { trailingEntries: 500 };
     const { clock, cluster, leader } = await setUp({ limits, tuning });
@@ -64,7 +64,7 @@ describe('a follower that is down for 50,000 proposals', () => {
 });
 
 describe('a leader that can commit nothing', () => {
-  it('rejects proposals beyond its limits with a definite error that names the limit, and holds no more than the limits allow', async () => {
+  it('rejects proposals beyond its limits as not applied, names the limit, and buffers no more than the limits allow', async () => {
     const { clock, cluster, leader } = await setUp({
       limits: { proposalsMax: 300 },
       tuning: { maxUncommittedBytes: 16_384 },

@@ -50,7 +50,6 @@ export interface GroupDriver {
   setReluctant?(isReluctant: boolean): void;
   /** Stops accepting entries while `held` is true, because this member's disk is full. */
   holdAppends(held: boolean): void;
-  /** Stops the driver, which then accepts no more input. */
   stop(): void;
 }
 

@@ -76,8 +76,8 @@ const write = (clock: ManualClock, { log }: Member, note: string, key?: string):
 
 const allNotes = (cluster: Cluster): string[] => cluster.members.map((member) => member.stateMachine.digest());
 
-describe('a group of three', () => {
-  it('elects the highest priority at first and follows it', async () => {
+describe('a group of three replicas', () => {
+  it('initially elects the replica with the highest priority, which the others follow', async () => {
     const { clock, cluster, leader } = await setUp();
 
     await clock.advance(300);
@@ -87,7 +87,7 @@ describe('a group of three', () => {
     expect(cluster.members.map((member) => member.election.isLeader())).toEqual([false, false, true]);
   });
 
-  it('applies proposals on every replica in one order', async () => {
+  it('applies proposals in the same order on every replica', async () => {
     const { clock, cluster, leader } = await setUp();
 
     const results = await outcome(clock, Promise.all(['a', 'b', 'c'].map((note) => leader.log.propose({ note }))));
@@ -115,7 +115,7 @@ describe('a group of three', () => {
     });
   });
 
-  it('continues after the leader crashed, and the crashed one catches up when it is back', async () => {
+  it('continues after the leader crashes, and the crashed replica catches up after its restart', async () => {
     const { clock, cluster, leader } = await setUp();
     await write(clock, leader, 'a');
 
@@ -129,7 +129,7 @@ describe('a group of three', () => {
     expect(allNotes(cluster)).toEqual(['a,b', 'a,b', 'a,b']);
   });
 
-  it('hands leadership back to a higher priority that has been steady for a while', async () => {
+  it('transfers leadership back to a higher-priority replica that has been stable for a while', async () => {
     const { clock, cluster } = await setUp({ tuning: { priorityTakeoverStableMs: 2000 } });
     await cluster.crash('r3');
     await leaderOf(clock, cluster);
@@ -152,7 +152,7 @@ describe('a group of three', () => {
     expect(allNotes(cluster)).toEqual(['a,b,c', 'a,b,c', 'a,b,c']);
   });
 
-  it('reports an unknown outcome to the caller of a partitioned leader, and steps down', async () => {
+  it('makes a partitioned leader step down and report an unknown outcome for its pending proposal', async () => {
     const { clock, cluster, leader } = await setUp();
     cluster.network.isolate('r3', cluster.ids);
 
@@ -163,7 +163,7 @@ describe('a group of three', () => {
     expect(leader.election.isLeader()).toBe(false);
   });
 
-  it('rejects a command that a later leader overwrote, definitely if that is known in time', async () => {
+  it('rejects a proposal whose entry a later leader overwrote, and applies it on no replica', async () => {
     const { clock, cluster, leader } = await setUp();
     await clock.advance(200);
     cluster.network.isolate('r3', cluster.ids);
@@ -203,7 +203,7 @@ describe('a group of three', () => {
     await expect(cluster.member('r1').election.verifyLeader()).rejects.toThrow(NotLeaderError);
   });
 
-  it('does not verify leadership of a partitioned leader', async () => {
+  it('rejects verifyLeader() on a partitioned leader', async () => {
     const { clock, cluster, leader } = await setUp();
     cluster.network.isolate('r3', cluster.ids);
 
@@ -226,8 +226,8 @@ describe('a group of three', () => {
   });
 });
 
-describe('resigning', () => {
-  it('resolves earlier proposals when the successor commits them', async () => {
+describe('a leader that resigns', () => {
+  it('still resolves its pending proposals when its successor commits them', async () => {
     const { clock, cluster, leader } = await setUp();
     await clock.advance(300);
     const proposals = Promise.all(['a', 'b'].map((note) => leader.log.propose({ note })));
@@ -241,7 +241,7 @@ describe('resigning', () => {
   });
 });
 
-describe('leadership', () => {
+describe('the leader of a group', () => {
   it('runs @OnElected only after everything committed was applied, and @OnDeposed before leadership is handed over', async () => {
     const events: string[] = [];
     const machines = new Map<string, Notebook>();
@@ -265,7 +265,7 @@ describe('leadership', () => {
     expect(events.slice(-2)).toEqual(['r3 deposed as leader', 'r2 elected with a']);
   });
 
-  it('stops serving before it transfers leadership to a higher priority', async () => {
+  it('stops serving before it transfers leadership to a higher-priority replica', async () => {
     const events: string[] = [];
     const { clock, cluster } = await setUp({
       tuning: { priorityTakeoverStableMs: 1000 },
@@ -293,8 +293,8 @@ describe('leadership', () => {
   });
 });
 
-describe('keys', () => {
-  it('returns the first result for a repeated key, also from the next leader', async () => {
+describe('a group that receives proposals with idempotency keys', () => {
+  it('returns the first result for a repeated key, even after a leader change', async () => {
     const { clock, cluster, leader } = await setUp();
     const first = await write(clock, leader, 'a', 'key-1');
 
@@ -309,7 +309,7 @@ describe('keys', () => {
     expect(next.stateMachine.digest()).toBe('a');
   });
 
-  it('joins a proposal in flight under the same key', async () => {
+  it('gives a second proposal the result of the proposal in flight with the same key', async () => {
     const { clock, leader } = await setUp();
     const before = leader.election.state().lastLogIndex;
 
@@ -325,7 +325,7 @@ describe('keys', () => {
     expect(leader.election.state().lastLogIndex - before).toBe(1);
   });
 
-  it('forgets a key after its time in the log, on every replica alike', async () => {
+  it('expires a key after its TTL, measured by log timestamps, identically on every replica', async () => {
     const { clock, cluster, leader } = await setUp({ limits: { resultTtlMs: 60_000 } });
     await write(clock, leader, 'a', 'k');
 
@@ -340,8 +340,8 @@ describe('keys', () => {
   });
 });
 
-describe('rejections', () => {
-  it('records a command on which apply throws, for its caller and for retries, and goes on', async () => {
+describe('propose()', () => {
+  it('rejects if apply() throws, replays that error for a retry with the same key, and accepts later commands', async () => {
     const { clock, cluster, leader } = await setUp();
 
     await expect(write(clock, leader, 'poison', 'p')).rejects.toMatchObject({
@@ -358,7 +358,7 @@ describe('rejections', () => {
     expect(allNotes(cluster)).toEqual(['a', 'a', 'a']);
   });
 
-  it('names the limit that is reached', async () => {
+  it('rejects with a BackpressureError that names the limit that was reached', async () => {
     const { leader } = await setUp({ limits: { proposalsMax: 2 } });
     const waiting = [leader.log.propose({ note: 'a' }), leader.log.propose({ note: 'b' })];
     waiting.forEach((proposal) => proposal.catch(() => undefined));
@@ -372,8 +372,8 @@ describe('rejections', () => {
   const unusable: [string, unknown, object, string][] = [
     ['undefined', undefined, {}, 'notEncodable'],
     ['a BigInt', 1n, {}, 'notEncodable'],
-    ['a key with a space', { note: 'a' }, { key: 'a b' }, 'notEncodable'],
-    ['a command above the limit', { note: 'x'.repeat(300) }, {}, 'tooLarge'],
+    ['an idempotency key with a space', { note: 'a' }, { key: 'a b' }, 'notEncodable'],
+    ['a command above the size limit', { note: 'x'.repeat(300) }, {}, 'tooLarge'],
     ['a deadline in the past', { note: 'a' }, { deadline: 1 }, 'deadlinePassed'],
   ];
   it.each(unusable)('rejects %s', async (_, command, options, reason) => {
@@ -383,8 +383,8 @@ describe('rejections', () => {
   });
 });
 
-describe('reads', () => {
-  it('sees what was acknowledged before, through the leader', async () => {
+describe('reading from the replicated log', () => {
+  it('on the leader sees every write that was acknowledged before the read', async () => {
     const { clock, cluster, leader } = await setUp();
     await write(clock, leader, 'a');
 
@@ -399,7 +399,7 @@ describe('reads', () => {
     );
   });
 
-  it('waits on a follower until an index is applied, or the deadline passes', async () => {
+  it('on a follower can wait until an index is applied or the deadline passes', async () => {
     const { clock, cluster, leader } = await setUp();
     const follower = cluster.member('r1');
     const { index } = await outcome(clock, leader.log.propose({ note: 'a' }));
@@ -414,7 +414,7 @@ describe('reads', () => {
     await expect(never).rejects.toThrow(DeadlineExceededError);
   });
 
-  it('emits commands from the requested index, without gaps or duplicates of a key', async () => {
+  it('as a subscription emits commands from the requested index, without gaps or repeated idempotency keys', async () => {
     const { clock, leader } = await setUp();
     await write(clock, leader, 'a');
     const seen: string[] = [];
@@ -429,7 +429,7 @@ describe('reads', () => {
 });
 
 describe('snapshots', () => {
-  it('restores state, results and log time from a snapshot after a restart', async () => {
+  it("restore the state, the stored command results and the log's clock after a restart", async () => {
     const { clock, cluster, leader } = await setUp({ limits: { snapshotEveryEntries: 5 } });
     for (let count = 0; count < 12; count++) await write(clock, leader, `n${count}`, `key-${count}`);
     await clock.advance(300);
@@ -445,7 +445,7 @@ describe('snapshots', () => {
     expect(repeated).toMatchObject({ result: 1, replayed: true });
   });
 
-  it('installs a snapshot on a replica that was away while the log was compacted', async () => {
+  it('are installed on a replica that was down while the log was compacted', async () => {
     const { clock, cluster, leader } = await setUp({
       limits: { snapshotEveryEntries: 5 },
       tuning: { trailingEntries: 0 },
@@ -459,7 +459,7 @@ describe('snapshots', () => {
     expect(cluster.member('r1').stateMachine.digest()).toBe(leader.stateMachine.digest());
   });
 
-  it('are also taken after a number of bytes, at a different index on each replica', async () => {
+  it('are also triggered by a byte threshold, at a different index on each replica', async () => {
     const takenAt = new Map<string, number[]>([
       ['r1', []],
       ['r2', []],
@@ -485,8 +485,8 @@ describe('snapshots', () => {
   });
 });
 
-describe('a group of one', () => {
-  it('ends a wait at its deadline, although nothing else happens', async () => {
+describe('a single-member group', () => {
+  it('times out a waiting caller at its deadline, even when the group is otherwise idle', async () => {
     const { clock, leader } = await setUp({ size: 1 });
 
     const wait = outcome(clock, leader.log.waitFor(1000, { deadline: clock.now() + 50 }));
@@ -494,7 +494,7 @@ describe('a group of one', () => {
     await expect(wait).rejects.toThrow(DeadlineExceededError);
   });
 
-  it('leads, commits and recovers alone', async () => {
+  it('elects itself, commits, and recovers after a restart', async () => {
     const { clock, cluster, leader } = await setUp({ size: 1 });
     await write(clock, leader, 'a', 'k');
 

@@ -39,7 +39,6 @@ export class GroupReplica {
   readonly leadership: Leadership;
   /** Notifies listeners of every change to `ElectionState`, except changes of its indexes. */
   readonly changes: StatusWatch;
-  /** Creates the time stamps for this replica's proposals. */
   readonly timeStamps: TimeStamps;
   private readonly callers: Callers;
   private readonly appliedLog: AppliedLog;

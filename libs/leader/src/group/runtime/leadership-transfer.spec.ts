@@ -42,7 +42,7 @@ async function setUp({ hookMs = 0 } = {}) {
 }
 
 describe('a leader with a follower of higher priority', () => {
-  it('runs @OnDeposed before it starts the transfer', async () => {
+  it('runs @OnDeposed before it starts the leadership transfer to that follower', async () => {
     const { clock, cluster, happened } = await setUp({ hookMs: 300 });
 
     await clock.until(() => cluster.leader?.id === 'r3', 'r3 to lead again');
@@ -50,7 +50,7 @@ describe('a leader with a follower of higher priority', () => {
     expect(happened).toEqual(['elected', 'deposed', 'offered']);
   });
 
-  it('serves for the full stable period, however long @OnElected took', async () => {
+  it('serves for the full stabilization period before transferring leadership, however long @OnElected took', async () => {
     const { clock, cluster } = await setUp({ hookMs: stableMs + 500 });
 
     await clock.advance(stableMs - 200);
@@ -59,9 +59,9 @@ describe('a leader with a follower of higher priority', () => {
   });
 
   it.each([
-    ['does not take it', 'timeoutNowRequest'],
+    ['never receives the TimeoutNow request', 'timeoutNowRequest'],
     ['campaigns and cannot win', 'voteResponse'],
-  ])('offers leadership less and less often to a rival that %s', async (_, lost) => {
+  ])('backs off exponentially between leadership transfers if that follower %s', async (_, lost) => {
     const { clock, cluster, happened } = await setUp();
     cluster.network.filter = ({ to, message }) =>
       to !== 'r3' || (message.kind !== lost && message.kind !== 'preVoteResponse');

@@ -130,7 +130,8 @@ export class LeadershipTransfer {
     const successor = await this.firstFit(successors, reason);
     if (!this.leads(term)) return;
     if (successor === undefined) {
-      // For a priority, the next attempt follows another stable period. For the other reasons, it follows this pause.
+      // A transfer for a higher priority is retried after another `priorityTakeoverStableMs`. For the other reasons, it
+      // is retried after this pause.
       this.pauses[reason]?.again(this.replica.ports.clock.now(), fitnessIntervalMs);
       return;
     }
@@ -149,7 +150,8 @@ export class LeadershipTransfer {
     const fit = await Promise.all(
       successors.map(async (successor) => {
         const member = members.find(({ id }) => id === successor);
-        // A member that lacks jobs would pass leadership back, so its priority does not count.
+        // A transfer for priority also requires the leader's jobs, because a member without them would pass leadership
+        // back.
         return member !== undefined && (await queryFitness(member, { jobs: reason === 'priority' }).catch(() => false));
       }),
     );

@@ -74,7 +74,7 @@ describe('a group that starts for the first time', () => {
     expect([waiting.includes('r3 waits for r2'), lost]).toEqual([true, []]);
   });
 
-  it('survives the immediate loss of its leader, even if one member queried both before and after the first election', async () => {
+  it("survives losing its first leader immediately, even if a member's startup check overlapped the first election", async () => {
     const { clock, cluster, leader, write, lost, kinds } = setUp();
     await cluster.startMember('r1');
     await clock.advance(200);
@@ -93,7 +93,7 @@ describe('a group that starts for the first time', () => {
     expect([lost, kinds()]).toEqual([[], ['voter', 'voter', 'voter']]);
   });
 
-  it('lets a member that comes late fetch what it missed', async () => {
+  it('lets a member that starts late fetch the entries that it missed', async () => {
     const { clock, cluster, write, kinds } = setUp();
     await cluster.start();
     await write('a');
@@ -108,7 +108,7 @@ describe('a group that starts for the first time', () => {
 });
 
 describe('a member whose disk was lost', () => {
-  it('rejoins without a vote, fetches the whole log, and then becomes a voter again', async () => {
+  it('rejoins as a non-voter, fetches the whole log, and then becomes a voter again', async () => {
     const { clock, cluster, write, wipe, lost, stores, kinds } = setUp();
     await cluster.start();
     for (const note of ['a', 'b', 'c']) await write(note);
@@ -126,7 +126,7 @@ describe('a member whose disk was lost', () => {
     expect(cluster.member('r1').stateMachine.notes.slice(0, 4)).toEqual(['a', 'b', 'c', 'd']);
   });
 
-  it('does not help to elect a leader that lacks what was committed', async () => {
+  it('does not help to elect a leader that lacks committed entries', async () => {
     const { clock, cluster, write, wipe } = setUp();
     await cluster.start();
     await write('a');
@@ -170,8 +170,8 @@ describe('a member whose disk was lost', () => {
   });
 });
 
-describe('a member whose store is empty', () => {
-  it('reports that its group has a log as soon as it knows, even before it has any entry', async () => {
+describe('a member whose log store is empty', () => {
+  it('reports that its group already has a log as soon as it learns this, even before it receives any entry', async () => {
     const { clock, cluster, write, wipe } = setUp();
     await cluster.start();
     await write('a');
@@ -185,7 +185,7 @@ describe('a member whose store is empty', () => {
     expect([replica?.history, replica?.status?.lastLogIndex]).toEqual(['some', 0]);
   });
 
-  it('starts no election and declines nominations, with a reason, until it knows whether the group is new', async () => {
+  it('starts no election, and rejects requests to campaign with a reason, until it knows whether the group is new', async () => {
     const { clock, cluster } = setUp();
     await cluster.startMember('r1');
     await clock.advance(300);
@@ -229,7 +229,7 @@ class FileStorage implements MemberStorage {
 
 describe('a member whose log is damaged in the middle', () => {
   it.each(['r1', 'r3'])(
-    'keeps it aside, fetches everything from the leader, and is a voter again (%s)',
+    'archives the damaged log, fetches everything from the leader, and becomes a voter again (member %s)',
     async (victim) => {
       const storages = new Map<string, FileStorage>();
       const storage = (id: string): FileStorage => {
@@ -253,7 +253,7 @@ describe('a member whose log is damaged in the middle', () => {
 
       const { disk } = storages.get(victim) as FileStorage;
       expect([...disk.contents().keys()].filter((path) => /damaged-log-.*wal$/.test(path))).toHaveLength(1);
-      // It counts again: with one of the others gone there is a majority.
+      // The recovered member votes again, so the group still has a majority after another member crashes.
       await cluster.crash(victim === 'r1' ? 'r3' : 'r2');
       await write('e');
       expect(cluster.member(victim).stateMachine.notes.slice(0, 4)).toEqual(['a', 'b', 'c', 'd']);
@@ -261,7 +261,7 @@ describe('a member whose log is damaged in the middle', () => {
   );
 });
 
-describe('decideFirstStart', () => {
+describe('decideFirstStart, which determines whether an empty store means a new group or a lost disk,', () => {
   const others: GroupMember[] = ['b', 'c'].map((id) => ({ id, url: `http://${id}`, priority: 1, kind: 'voter' }));
   const none = (term = 0, bootId?: string): PeerHistory => ({ history: 'none', term, bootId });
   const some: PeerHistory = { history: 'some', term: 4 };
@@ -292,21 +292,21 @@ describe('decideFirstStart', () => {
   }
 
   const cases: [string, (PeerHistory | undefined)[][], unknown][] = [
-    ['all others are empty', [[none(), none()]], newGroup()],
-    ['all others are empty and say who they are', [[none(0, 'b1'), none(0, 'c1')]], newGroup(0, 'b1', 'c1')],
-    ['all others are empty and one has begun to campaign', [[none(), none(3)]], newGroup(3)],
-    ['one has a log', [[none(), some]], { kind: 'lostStore', witness: 'c' }],
-    ['one has a log and the other is silent', [[some, undefined]], { kind: 'lostStore', witness: 'b' }],
-    ['one has a log since it found this process empty', [[undefined, someSince('a1', 'b1')]], newGroup(4, 'a1', 'b1')],
+    ['decides on a new group when all other members are empty', [[none(), none()]], newGroup()],
+    ['decides on a new group and records the boot ids that the other empty members report', [[none(0, 'b1'), none(0, 'c1')]], newGroup(0, 'b1', 'c1')],
+    ['decides on a new group when all other members are empty and one is already campaigning', [[none(), none(3)]], newGroup(3)],
+    ['decides on a lost disk when another member has a log', [[none(), some]], { kind: 'lostStore', witness: 'c' }],
+    ['decides on a lost disk when one member has a log and the other does not respond', [[some, undefined]], { kind: 'lostStore', witness: 'b' }],
+    ['decides on a new group when a member started its log after seeing this same process empty', [[undefined, someSince('a1', 'b1')]], newGroup(4, 'a1', 'b1')],
     [
-      'one has a log since it found an earlier process of this member empty',
+      'decides on a lost disk when a member started its log after seeing an earlier run of this member empty',
       [[none(), someSince('a0', 'b1')]],
       { kind: 'lostStore', witness: 'c' },
     ],
-    ['one is silent', [[none(), undefined]], 'undecided'],
-    ['one has not opened its store', [[none(), unknown]], 'undecided'],
+    ['stays undecided while a member does not respond', [[none(), undefined]], 'undecided'],
+    ['stays undecided while a member has not opened its store', [[none(), unknown]], 'undecided'],
     [
-      'one responds later',
+      'decides on a new group once a late member also reports an empty store',
       [
         [none(), undefined],
         [none(), none()],
@@ -315,7 +315,7 @@ describe('decideFirstStart', () => {
     ],
     // b was empty in the first round, but c may have elected it before responding in the second.
     [
-      'answers of different rounds never come together',
+      'stays undecided when the other members report empty stores only in different polling rounds',
       [
         [none(), undefined],
         [undefined, none()],
@@ -324,11 +324,11 @@ describe('decideFirstStart', () => {
       'undecided',
     ],
   ];
-  it.each(cases)('when %s', async (_, rounds, expected) => {
+  it.each(cases)('%s (three members)', async (_, rounds, expected) => {
     expect(await decide(...rounds)).toEqual(expected);
   });
 
-  it('records a vote in the term that others report, because it may have voted with an earlier store', async () => {
+  it('records a self-vote in the term that other members report, because it may have voted before losing its store', async () => {
     const store = new MemoryLogStore();
     const stored = await store.open();
 
@@ -344,7 +344,7 @@ describe('decideFirstStart', () => {
     expect(isEmptyStore(store.durableState())).toBe(false);
   });
 
-  it('gives a lost store its own id, durably', async () => {
+  it('assigns and persists a new store id if the previous store was lost', async () => {
     const store = new MemoryLogStore({ newStoreId: () => 7 });
     const stored = await store.open();
 

@@ -20,7 +20,7 @@ describe('MemberList', () => {
     expect([hasChanged, list.all.map(({ url }) => url)]).toEqual([true, ['http://proxy-to-a', 'http://d']]);
   });
 
-  it('returns false when nothing has changed', () => {
+  it('reports no change when it is updated with the same members', () => {
     const list = new MemberList([]);
     const members = [member('a', 'http://a')];
 

@@ -121,7 +121,7 @@ describe('ReplicaDriver', () => {
     ]);
   });
 
-  it('ignores entries but responds to heartbeats while too many wait for the disk, and accepts them when resent', async () => {
+  it('drops new entries while its disk queue is full, still responds to heartbeats, and accepts resent entries later', async () => {
     const { clock, driver, kinds, finishSyncs, ignored, dropped } = await setUp({ overloadBytes: 250 });
     driver.message(b, heartbeat(1, 1));
     await finishSyncs();
@@ -153,7 +153,7 @@ describe('ReplicaDriver', () => {
     ]);
   });
 
-  it('limits the responses that wait for a hanging disk to a few thousand', async () => {
+  it('queues at most a few thousand responses while its disk hangs', async () => {
     const { clock, driver, kinds, finishSyncs, dropped } = await setUp();
     driver.message(b, heartbeat(1, 1));
     await finishSyncs();
@@ -194,7 +194,7 @@ describe('ReplicaDriver', () => {
     expect(kinds()).not.toContain('preVoteRequest');
   });
 
-  it('starts an election when the leader is silent, but not after quiesce', async () => {
+  it('starts an election when the leader is silent, but not after quiesce() was called', async () => {
     const loud = await setUp();
     const quiet = await setUp();
 

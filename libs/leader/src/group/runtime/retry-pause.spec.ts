@@ -7,8 +7,8 @@ function remaining(pause: RetryPause, now: number): number {
   return Infinity;
 }
 
-describe('RetryPause', () => {
-  it('is over before anything has failed', () => {
+describe('RetryPause, the backoff between attempts to transfer leadership,', () => {
+  it('imposes no delay before the first failure', () => {
     expect(new RetryPause().isOver(0)).toBe(true);
   });
 
@@ -34,7 +34,7 @@ describe('RetryPause', () => {
     expect(remaining(pause, 60_000)).toBe(5000);
   });
 
-  it('is not shortened by finding no successor', () => {
+  it('is not shortened when a later attempt finds no successor', () => {
     const pause = new RetryPause();
     pause.failed(0);
 

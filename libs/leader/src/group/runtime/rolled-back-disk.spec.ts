@@ -81,7 +81,7 @@ async function withBackup() {
 }
 
 describe('a follower whose disk was rolled back', () => {
-  it('is detected by the leader to which it had acknowledged more entries, and receives them again', async () => {
+  it('is detected by the leader to which it had acknowledged more entries, and receives the lost entries again', async () => {
     const { cluster, leader, victim, storage, restart, rollbacks } = await withBackup();
     storage.rollBack();
 
@@ -92,7 +92,7 @@ describe('a follower whose disk was rolled back', () => {
     expect(cluster.member(victim).stateMachine.notes).toEqual(['a', 'b', 'c', 'd']);
   });
 
-  it('is not reported after an ordinary restart', async () => {
+  it('is not falsely reported after an ordinary restart', async () => {
     const { restart, rollbacks } = await withBackup();
 
     await restart();

@@ -1,7 +1,6 @@
 import { DeadlineExceededError } from '../../primitives/errors/leader-errors.js';
 import type { Clock } from '../../primitives/clock.js';
 
-/** Notifies listeners when the replica's status has changed. */
 export class StatusWatch {
   private readonly listeners = new Set<() => void>();
 

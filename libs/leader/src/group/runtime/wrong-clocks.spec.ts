@@ -58,8 +58,8 @@ async function write(
   return proposal;
 }
 
-describe('a wall clock that is wrong', () => {
-  it('by a day and an hour does not make a retry under an earlier key apply again, at this or the next leader', async () => {
+describe('a wrong wall clock', () => {
+  it('that is off by 25 hours does not make a retry with the same idempotency key apply twice, under any leader', async () => {
     const { clock, leader } = await setUp();
     await write(clock, leader, 'k');
 
@@ -78,7 +78,7 @@ describe('a wall clock that is wrong', () => {
     expect(next.stateMachine.times).toHaveLength(3);
   });
 
-  it('and is then corrected does not stop log time, so keys still expire', async () => {
+  it("that is later corrected does not stop the log's clock, so idempotency keys still expire", async () => {
     const { clock, leader } = await setUp();
     clock.epochOffsetMs += 48 * hour;
     await write(clock, leader, 'k');
@@ -92,7 +92,7 @@ describe('a wall clock that is wrong', () => {
     expect(second - first).toBeLessThanOrEqual(61_000);
   });
 
-  it('suspends a leader’s lease until the next contact with its group, as system sleep does, and never extends it', async () => {
+  it('that jumps forward suspends the leader’s lease until the next quorum contact, and no jump extends the lease', async () => {
     const { clock, leader } = await setUp();
     const { term } = leader.election.state();
     const believed: [atOnce: boolean, soon: boolean][] = [];
@@ -117,7 +117,7 @@ describe('a wall clock that is wrong', () => {
     expect([after, awake]).toEqual([term, false]);
   });
 
-  it('never makes log time go back', async () => {
+  it("never makes the log's clock go backwards", async () => {
     const { clock, leader } = await setUp();
     await write(clock, leader, 'a');
 
@@ -128,7 +128,7 @@ describe('a wall clock that is wrong', () => {
     expect(second).toBeGreaterThanOrEqual(first);
   });
 
-  it('leaves all replicas at the same log time, those that start from a snapshot among them', async () => {
+  it("leaves the log's clock identical on all replicas, including replicas that start from a snapshot", async () => {
     const { clock, leader } = await setUp({ snapshotEveryEntries: 3 });
     for (const key of ['a', 'b', 'c', 'd']) {
       clock.epochOffsetMs += 5 * hour;
@@ -148,7 +148,7 @@ describe('a wall clock that is wrong', () => {
     expect(times[0]).toHaveLength(6);
   });
 
-  it('does not affect subscribers, which receive the log time that was applied', async () => {
+  it('does not affect subscribers, which receive the log timestamp with which each command was applied', async () => {
     const { clock, leader } = await setUp();
     for (const key of ['a', 'b', 'a', 'c']) {
       clock.epochOffsetMs -= hour;

@@ -38,9 +38,9 @@ async function writeUntilKilled(notes: number): Promise<{ readonly found: string
   return { found: JSON.parse(opened.slice('open '.length)), acknowledged: Number(lines.at(-1)) };
 }
 
-describe('a replica that is killed with SIGKILL while it writes the parts of its snapshots', () => {
+describe('a replica that is killed with SIGKILL while it writes the part files of its snapshots', () => {
   it(
-    'restarts intact each time, with every note that it acknowledged',
+    'restarts intact each time, with every write that it acknowledged',
     async () => {
       let acknowledged = 0;
       for (const notes of [150, 43, 61, 7]) {

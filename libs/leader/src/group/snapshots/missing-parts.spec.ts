@@ -65,8 +65,8 @@ function chunksOf(index: number, count: number): SnapshotRequest[] {
   }));
 }
 
-describe('a snapshot whose parts are missing', () => {
-  it('is restored when they are on this disk, and not before', async () => {
+describe('a snapshot whose separately stored parts are missing on the follower', () => {
+  it("is restored only after the parts have been fetched to the follower's disk", async () => {
     const { receive, restored, saved, failures } = follower([new Error('busy'), Buffer.from('another page'), page]);
     const [first, last] = chunksOf(10, 2) as [SnapshotRequest, SnapshotRequest];
 

@@ -60,8 +60,8 @@ function setUp({ leads = false, cells = 1, newest = (): number | undefined => un
   return { clock, taken, failures, commit, applier, looks: () => polls };
 }
 
-describe('snapshots that a server keeps for all members', () => {
-  it('are written in slices, between which everything except apply continues', async () => {
+describe('snapshots that are stored on PostgreSQL or etcd for all members', () => {
+  it('are serialized in time slices, between which all work except applying commands continues', async () => {
     const { clock, taken, commit, applier } = setUp({ cells: 10_000 });
 
     commit(everyEntries);
@@ -80,7 +80,7 @@ describe('snapshots that a server keeps for all members', () => {
     expect(applier.appliedIndex).toBe(everyEntries + 5);
   });
 
-  it('are left to the followers, as long as they take them', async () => {
+  it('are taken by followers, and by the leader only if no follower takes them', async () => {
     const follower = setUp();
     const leader = setUp({ leads: true });
 
@@ -104,7 +104,7 @@ describe('snapshots that a server keeps for all members', () => {
     expect([polls(), taken]).toEqual([1, []]);
   });
 
-  it('are postponed while the server does not respond, without querying it constantly', async () => {
+  it('are postponed while the server does not respond, without polling the server constantly', async () => {
     let isAway = true;
     const {
       clock,

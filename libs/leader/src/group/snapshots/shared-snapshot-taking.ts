@@ -72,8 +72,7 @@ export class SharedSnapshotTaking implements SnapshotTaker {
     try {
       found = await shared.useNewest(this.state.appliedIndex);
     } catch {
-      // The server would not accept a snapshot either. The code that appends to the log and reads it reports the
-      // failure.
+      // Retry later, because the server would not accept a snapshot either. Reads and appends report the failure.
       this.notBefore = this.clock.now() + pollMs;
       return;
     }

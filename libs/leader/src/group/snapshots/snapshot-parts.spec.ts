@@ -140,8 +140,8 @@ async function lead(member: Member): Promise<void> {
   await until('it to lead', () => member.election.state().serving === true);
 }
 
-describe('the parts of snapshots', () => {
-  it('are sent only to a member that lacks them, and read from its own disk after a restart', async () => {
+describe('the separately stored parts of a snapshot', () => {
+  it('are sent only to a member that lacks them, which reads them from its own disk after a restart', async () => {
     const [leader, second, third] = (await membersOf(3)) as [Member, Member, Member];
     await Promise.all([leader, second, third].map((member) => member.start()));
     await lead(leader);

@@ -28,7 +28,7 @@ function gaps(taken: readonly number[]): number[] {
 }
 
 describe('SnapshotSchedule', () => {
-  it('bounds the log in bytes, however few entries it has', () => {
+  it('bounds the log size in bytes, however few entries the log has', () => {
     const limits = { snapshotEveryEntries: 50_000, snapshotEveryBytes: 64 * kibibyte };
 
     const taken = positions('a', limits, { entries: 1000, entryBytes: kibibyte, stateBytes: 10 });
@@ -38,7 +38,7 @@ describe('SnapshotSchedule', () => {
     expect(Math.min(...gaps(taken))).toBeGreaterThanOrEqual(32);
   });
 
-  it('bounds it in entries, however small they are', () => {
+  it('bounds the number of log entries, however small the entries are', () => {
     const limits = { snapshotEveryEntries: 100, snapshotEveryBytes: 64 * kibibyte };
 
     const taken = positions('a', limits, { entries: 1000, entryBytes: 1, stateBytes: 1 });
@@ -51,7 +51,7 @@ describe('SnapshotSchedule', () => {
   it.each([
     ['entries', { snapshotEveryEntries: 100, snapshotEveryBytes: off }],
     ['bytes', { snapshotEveryEntries: off, snapshotEveryBytes: kibibyte }],
-  ])('with a threshold in %s, writes at most twice as many bytes of state as of log', (_, limits) => {
+  ])('with a threshold in %s, writes at most twice as many snapshot bytes as log bytes', (_, limits) => {
     const stateBytes = 200 * kibibyte;
 
     const taken = positions('a', limits, { entries: 5000, entryBytes: kibibyte, stateBytes });
@@ -90,7 +90,7 @@ describe('SnapshotSchedule', () => {
     expect(twoAtOnce.length).toBeLessThan(a.length / 10);
   });
 
-  it('keeps the same schedule when its replica restarts from a snapshot', () => {
+  it('takes the next snapshot at the same index whether or not its replica restarted from a snapshot', () => {
     const limits = { snapshotEveryEntries: 100, snapshotEveryBytes: off };
     const run = { entries: 1000, entryBytes: 1, stateBytes: 1 };
     const [first, second] = positions('a', limits, run) as [number, number];
@@ -104,7 +104,7 @@ describe('SnapshotSchedule', () => {
     expect(index).toBe(second);
   });
 
-  it('takes the next snapshot early after restoring one without parts, however large it was', () => {
+  it('takes the next snapshot early after restoring a snapshot that is not split into parts, however large', () => {
     const schedule = new SnapshotSchedule({ snapshotEveryEntries: 100, snapshotEveryBytes: off }, 'a');
     const snapshot = { index: 5 as LogIndex, term: 1 as Term, data: new Uint8Array(kibibyte) };
     const entry = { index: 6 as LogIndex, term: 1 as Term, kind: 'command', data: new Uint8Array(1) } satisfies Entry;

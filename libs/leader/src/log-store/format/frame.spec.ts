@@ -9,7 +9,7 @@ function frameAt(offset: number, salt: number, records = 'records'): Buffer {
   return Buffer.concat([Buffer.alloc(place.offset), frame]);
 }
 
-describe('a frame', () => {
+describe('a checksummed frame in a log segment file', () => {
   it('is valid at its own offset in its own file', () => {
     const file = frameAt(place.offset, place.salt);
 

@@ -46,7 +46,6 @@ export function findFrame(file: Buffer, from: number, salt: number): number | un
   return undefined;
 }
 
-/** The result of scanning the bytes that follow a segment's header. */
 export interface SegmentScan {
   /** Valid frames in order, as [offset, end). */
   readonly frames: readonly (readonly [offset: number, end: number])[];

@@ -10,20 +10,20 @@ const gone: ProcessLookup = { kind: 'gone' };
 
 type Case = [string, Partial<ProcessIdentity>, ProcessLookup, Verdict, LockEvidence?];
 
-describe('classifyHolder', () => {
+describe('classifyHolder, which classifies the holder of a lock file as alive, dead or on another host,', () => {
   it.each<Case>([
     ['the same run of the same process', {}, running('7'), 'alive'],
-    ['a pid that is not there', {}, gone, 'dead'],
+    ['a pid that does not exist', {}, gone, 'dead'],
     ['a pid that was given to another process', {}, running('8'), 'dead'],
-    ['a machine that was booted since', { boot: 'earlier' }, running('7'), 'dead'],
+    ['a holder from before the last reboot', { boot: 'earlier' }, running('7'), 'dead'],
     ['a system without start times', { started: undefined }, running(undefined), 'alive'],
-    ['a process of this machine from before it got another name', { host: 'old' }, running('7'), 'alive'],
-    ['a killed one of this machine from before it got another name', { host: 'old' }, gone, 'dead'],
+    ['a running local holder from before the host name changed', { host: 'old' }, running('7'), 'alive'],
+    ['a killed local holder from before the host name changed', { host: 'old' }, gone, 'dead'],
     ['another machine', { host: 'x', boot: 'x' }, gone, 'elsewhere'],
-    ['another machine whose disk is here now', { host: 'x', boot: 'x' }, running('7'), 'dead', { isOnOwnDisk: true }],
+    ['another machine whose disk is now attached to this machine', { host: 'x', boot: 'x' }, running('7'), 'dead', { isOnOwnDisk: true }],
     ['another machine that holds the lock over the network', { boot: 'x' }, gone, 'alive', { kernelLock: 'held' }],
     [
-      'another machine whose lock is not seen here',
+      'another machine whose kernel lock is not visible on this machine',
       { host: 'x', boot: 'x' },
       gone,
       'elsewhere',
@@ -32,11 +32,11 @@ describe('classifyHolder', () => {
     ['another container that runs', { pidSpace: 'q' }, gone, 'alive', { kernelLock: 'held' }],
     ['another container that is gone', { pidSpace: 'q' }, running('7'), 'dead', { kernelLock: 'free' }],
     ['another container without a kernel lock', { pidSpace: 'q' }, gone, 'elsewhere'],
-    ['an earlier version under this name', { pidSpace: undefined }, gone, 'dead'],
-    ['an earlier version under another name', { pidSpace: undefined, host: 'x' }, gone, 'elsewhere'],
-    ['another name on a system without boot ids', { boot: undefined, host: 'x' }, gone, 'elsewhere'],
+    ['a lock file of an earlier version with this host name', { pidSpace: undefined }, gone, 'dead'],
+    ['a lock file of an earlier version with another host name', { pidSpace: undefined, host: 'x' }, gone, 'elsewhere'],
+    ['another host name on a system without boot ids', { boot: undefined, host: 'x' }, gone, 'elsewhere'],
     ['a Windows process, seen from WSL', onWindows, gone, 'elsewhere'],
-  ])('judges %s', (_, ...[holder, lookup, verdict, evidence]) => {
+  ])('returns the expected result for %s', (_, ...[holder, lookup, verdict, evidence]) => {
     const table = { self: () => self, look: () => lookup };
 
     const classified = classifyHolder(
@@ -57,7 +57,7 @@ describe('classifyHolder', () => {
   it.each<[ProcessLookup, Verdict]>([
     [running('7'), 'alive'],
     [gone, 'dead'],
-  ])('searches other containers where it can: %j', (found, verdict) => {
+  ])('uses the result of searching the processes of other containers, if that is possible: %j', (found, verdict) => {
     const table = { self: () => self, look: () => gone, search: () => found };
 
     expect(classifyHolder({ pid: 7, host: 'x', started: '7', boot: 'b' }, table)).toBe(verdict);

@@ -82,7 +82,7 @@ describe('takeFolderLock', () => {
     await expect(machine.take(11)).rejects.toThrow(StoreInUseError);
   });
 
-  it('is free again after it was released, any number of times', async () => {
+  it('acquires the lock again after each release, any number of times', async () => {
     const machine = new Machine();
 
     for (const pid of [11, 12, 11, 13]) await (await machine.take(pid)).release();
@@ -122,7 +122,7 @@ describe('takeFolderLock', () => {
     await expect(machine.take(13)).rejects.toMatchObject({ holder: { pid: 12 } });
   });
 
-  it('takes over from a container that is gone, and not from one that runs', async () => {
+  it('takes over the lock from a container that is gone, but not from a running container', async () => {
     const machine = new Machine();
     const first = new Container(machine, 'first');
     const second = new Container(machine, 'second');
@@ -138,7 +138,7 @@ describe('takeFolderLock', () => {
   it.each([
     ['before this machine started', 1000, true],
     ['while this machine ran', -1000, false],
-  ])('handles an earlier version’s lock from another boot and host, taken %s', async (_, bootedLaterMs, isTaken) => {
+  ])('takes over an earlier version’s lock from another host only if it predates this boot (lock taken %s)', async (_, bootedLaterMs, isTaken) => {
     const machine = new Machine();
     const since = '2026-01-01T00:00:00.000Z';
     const record = { pid: 11, host: 'name-of-yesterday', started: '11', boot: 'earlier', since, released: false };
@@ -154,7 +154,7 @@ describe('takeFolderLock', () => {
     expect(await taking.then(Boolean, (error: unknown) => !(error instanceof StoreInUseError))).toBe(isTaken);
   });
 
-  it('judges a holder on Windows by its named pipe, even if its pid is in use again', async () => {
+  it('checks whether a holder on Windows is alive by its named pipe, even if its pid was reused', async () => {
     const machine = new Machine();
     const pipes = new Set<string>();
     const take = (pid: number, host = 'here'): Promise<FolderLock> =>
@@ -194,7 +194,7 @@ describe('takeFolderLock', () => {
     await machine.take(12);
   });
 
-  it('is not acquired by a process that found the holder dead and then slept while others acquired and released it', async () => {
+  it('rejects a process that found the holder dead but then stalled while others acquired and released the lock', async () => {
     const machine = new Machine();
     await machine.take(11);
     machine.dead.add(11);
@@ -217,7 +217,7 @@ describe('takeFolderLock', () => {
     await expect(late).rejects.toMatchObject({ name: 'StoreInUseError', holder: { pid: 13 } });
   });
 
-  it('is held by one process at a time when many contend while holders die or release it', async () => {
+  it('grants the lock to one process at a time when many contend while holders die or release it', async () => {
     for (let seed = 1; seed <= 150; seed++) {
       const violations = await contend(seed);
       expect({ seed, violations }).toEqual({ seed, violations: [] });

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
 import { queryKernelLock, takeKernelLock } from './kernel-lock.js';
 
-it('is exclusive until it is released, unless the system has no kernel locks', async () => {
+it('a kernel file lock is exclusive until it is released, unless the system has no kernel locks', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'kernel-lock-'));
   const path = join(folder, 'lock');
   await writeFile(path, '');
@@ -23,6 +23,6 @@ it('is exclusive until it is released, unless the system has no kernel locks', a
   }
 });
 
-it('is unavailable for a file that is not on the disk', async () => {
+it('a kernel file lock is unavailable for a file that is not on the disk', async () => {
   expect(await takeKernelLock('/nowhere/at/all')).toBeUndefined();
 });

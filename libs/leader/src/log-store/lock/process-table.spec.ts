@@ -9,17 +9,17 @@ describe('parseProcStat', () => {
   const stat = (state: string) => `42 (a (strange) name) ${state} 1 42 42 0 -1 0 0 0 0 0 0 0 0 0 20 0 11 0 123456 0 0`;
 
   it.each<[string, string, number, ProcessLookup]>([
-    ['a sleeping process runs', 'S', 1, running('123456')],
-    ['a stopped process runs', 'T', 1, running('123456')],
-    ['a zombie is gone', 'Z', 1, gone],
-    ['a zombie with a thread inside a write is not gone', 'Z', 2, running('123456')],
+    ['reports a sleeping process as running', 'S', 1, running('123456')],
+    ['reports a stopped process as running', 'T', 1, running('123456')],
+    ['reports a zombie process as gone', 'Z', 1, gone],
+    ['reports a zombie process as running while another of its threads may still be writing', 'Z', 2, running('123456')],
   ])('%s', (_, state, threads, expected) => {
     expect(parseProcStat(stat(state), () => threads)).toEqual(expected);
   });
 });
 
 describe('systemProcessTable', () => {
-  it('reports its own process as running, with the start time of its own identity', () => {
+  it('reports the current process as running, with the same start time as self()', () => {
     const { pid, started } = systemProcessTable.self();
 
     expect(pid).toBe(process.pid);
@@ -30,7 +30,7 @@ describe('systemProcessTable', () => {
     expect(systemProcessTable.look(2 ** 30)).toEqual({ kind: 'gone' });
   });
 
-  it('finds its own process among all processes of the machine, or reports that it cannot see them all', () => {
+  it('finds the current process among all processes of the machine, or reports that it cannot see them all', () => {
     const self = systemProcessTable.self();
     const found = systemProcessTable.search?.(self);
 

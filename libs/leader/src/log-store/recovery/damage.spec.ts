@@ -79,7 +79,7 @@ async function closedLog(): Promise<{ disk: SimulatedDisk; state: string }> {
   return { disk, state: await recovered(disk.copy()) };
 }
 
-describe('recovery of a write that a crash interrupted', () => {
+describe('log recovery after a crash interrupted a write', () => {
   const endings: [string, (bytes: Buffer, cut: number, end: number) => Buffer][] = [
     ['the file ends there', (bytes, cut) => bytes.subarray(0, cut)],
     ['zeros follow', (bytes, cut) => Buffer.concat([bytes.subarray(0, cut)], bytes.length)],
@@ -128,7 +128,7 @@ describe('recovery of a write that a crash interrupted', () => {
     expect(await recovered(disk)).toMatch(/^term 2 vote b .*5:2:c/);
   });
 
-  it('is not misled by a frame that a user hid in the data of a torn entry', async () => {
+  it('does not mistake a valid-looking frame inside the payload of a torn entry for a real frame', async () => {
     const { disk, frame, before } = await withUnacknowledgedFrame();
     const segment = bytesOf(disk, first);
     const hidden = Buffer.concat([
@@ -142,8 +142,8 @@ describe('recovery of a write that a crash interrupted', () => {
   });
 });
 
-describe('recovery of a long interrupted write', () => {
-  it('leaves no remains that would later look like damage', async () => {
+describe('log recovery after a crash interrupted a long write', () => {
+  it('leaves no leftover bytes that would later look like corruption', async () => {
     const { disk, frame } = await withUnacknowledgedFrame();
     disk.overwrite(first, Buffer.concat([bytesOf(disk, first).subarray(0, frame.end - 1), Buffer.alloc(3000, 0xa5)]));
     const store = storeOn(disk);
@@ -157,8 +157,8 @@ describe('recovery of a long interrupted write', () => {
   });
 });
 
-describe('recovery of a damaged folder', () => {
-  it('never returns less than was acknowledged when any one bit of any file has flipped', async () => {
+describe('log recovery of a corrupted data directory', () => {
+  it('never returns fewer entries than were acknowledged when any single bit of any file has flipped', async () => {
     const { disk, state } = await closedLog();
     const outcomes = { refused: 0, recovered: 0 };
     for (const [path, bytes] of disk.contents()) {
@@ -181,12 +181,12 @@ describe('recovery of a damaged folder', () => {
         }
       }
     }
-    // Bit flips in the note and in preallocated space are harmless. All others must have been rejected.
+    // Bit flips in the `AcknowledgedNote` and in preallocated space are harmless. All others must have been rejected.
     expect(outcomes.refused).toBeGreaterThan(500);
     expect(outcomes.recovered).toBeGreaterThan(16);
   });
 
-  it('reports a segment, a snapshot, or the end of a segment that is gone, and changes no other file', async () => {
+  it('reports a missing segment, a missing snapshot or a truncated segment, and changes no other file', async () => {
     const { disk } = await closedLog();
     const snapshotPath = [...disk.contents().keys()].find((path) => path.endsWith('.snapshot'))!;
     const { end: headerEnd } = readSegmentHeader(bytesOf(disk, second)) as { end: number };
@@ -226,7 +226,7 @@ describe('recovery of a damaged folder', () => {
     await expect(rejection).rejects.toThrow(/Nothing was changed.*it may have voted/);
   });
 
-  it('rejects damage before an intact frame, even if the record of acknowledged bytes was lost', async () => {
+  it('fails on corruption that precedes an intact frame, even if the record of acknowledged bytes was lost', async () => {
     const { disk } = await closedLog();
     const bytes = bytesOf(disk, second);
     const { end } = readSegmentHeader(bytes) as { end: number };
@@ -237,7 +237,7 @@ describe('recovery of a damaged folder', () => {
     await expect(recovered(disk)).rejects.toThrow(/not a valid frame, but a valid frame follows/);
   });
 
-  it('rejects damage in the very last frame if that frame is recorded as acknowledged', async () => {
+  it('fails on corruption in the very last frame if that frame is recorded as acknowledged', async () => {
     const { disk } = await closedLog();
     const bytes = bytesOf(disk, second);
     const last = bytes.lastIndexOf('command 7');
@@ -291,7 +291,7 @@ describe('recovery of a damaged folder', () => {
     await expect(recovered(disk)).rejects.toMatchObject({ reason: 'contradiction', path: first });
   });
 
-  it('releases the lock when it rejects the folder', async () => {
+  it('releases the directory lock when recovery fails', async () => {
     const { disk } = await closedLog();
     disk.erase(second);
 

@@ -57,8 +57,8 @@ const logFiles = (disk: SimulatedDisk): Map<string, string> =>
       .map(([path, bytes]) => [path, bytes.toString('hex')]),
   );
 
-describe('a damaged log that may be set aside', () => {
-  it('is preserved byte for byte, and replaced by an empty store with a new id', async () => {
+describe('a corrupted log that the store may archive and replace', () => {
+  it('is archived byte for byte, and replaced by an empty store with a new id', async () => {
     const disk = await damagedLog();
     const before = logFiles(disk);
     const events: StoreTrace[] = [];
@@ -77,7 +77,7 @@ describe('a damaged log that may be set aside', () => {
     );
   });
 
-  it('continues as the new store after a restart', async () => {
+  it('stays replaced by the new store after a restart', async () => {
     const disk = await damagedLog();
     const store = storeOn(disk);
     await store.open();
@@ -90,7 +90,7 @@ describe('a damaged log that may be set aside', () => {
     expect(kept(disk).size).toBeGreaterThan(2);
   });
 
-  it('is rejected and left unchanged unless setting it aside is enabled', async () => {
+  it('is rejected and left unchanged unless archiving is enabled', async () => {
     const disk = await damagedLog();
     const before = logFiles(disk);
 
@@ -99,7 +99,7 @@ describe('a damaged log that may be set aside', () => {
     expect(logFiles(disk)).toEqual(before);
   });
 
-  it('is rejected, and not treated as damaged, if a later version wrote it', async () => {
+  it('is rejected instead of being archived if a later version wrote it', async () => {
     const disk = await damagedLog();
     const path = join('/data/log.00000002.wal');
     const text = disk.contents().get(path)!;
@@ -115,7 +115,7 @@ describe('a damaged log that may be set aside', () => {
     expect(kept(disk).size).toBe(0);
   });
 
-  it('never comes back as half a log, and nothing of it is overwritten, whenever the process dies', async () => {
+  it('is never reopened partially or overwritten, at whichever step of archiving the process dies', async () => {
     for (let at = 1, survived = false; !survived; at++) {
       const disk = await damagedLog();
       const before = [...logFiles(disk).values()];

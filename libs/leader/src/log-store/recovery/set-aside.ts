@@ -11,14 +11,13 @@ export interface SetAside {
   readonly folder: string;
   /** The id of the replacement store. */
   readonly storeId: number;
-  /** A description of the damage. */
   readonly why: string;
 }
 
 /**
- * Durably records the decision to set the log aside. This must happen before any file is moved, because a partially
- * moved log could look like a complete, shorter one. After a crash, the next process that opens the folder finds the
- * record and continues with `moveAside`.
+ * Durably records the decision to move the damaged log away. This must happen before any file is moved, because a
+ * partially moved log could look like a complete, shorter one. After a crash, the next process that opens the folder
+ * finds the record and continues with `moveAside`.
  */
 export async function decideSetAside(
   files: FileOps,

@@ -81,7 +81,7 @@ describe('FaultDisk', () => {
     expect((await store.open()).entries).toHaveLength(2);
   });
 
-  it('writes what fits, then reports a full disk, and accepts writes again after it is cleared', async () => {
+  it('when full, writes the bytes that fit and then fails, and accepts writes again once the fault is cleared', async () => {
     const file = await faults.wrap(disk).create('/log/other');
     const write = (): Promise<number> => file.write(Buffer.alloc(60), 0);
     faults.fill(100);
@@ -94,7 +94,7 @@ describe('FaultDisk', () => {
     expect(await write()).toBe(60);
   });
 
-  it('fails syncs with EIO', async () => {
+  it('fails syncs with EIO when that fault is active', async () => {
     faults.failSyncs();
 
     await expect(append(1)).rejects.toMatchObject({ reason: 'io' });
@@ -102,7 +102,7 @@ describe('FaultDisk', () => {
     expect(faults.counts.failedSyncs).toBeGreaterThan(0);
   });
 
-  it('makes every sync slower', async () => {
+  it('delays every sync when the slow-disk fault is active', async () => {
     faults.slowSyncs(20);
     const startedAt = performance.now();
 

@@ -9,7 +9,7 @@ export function processFiles(inner: FileOps): { readonly files: FileOps; closeAl
   const openFiles = new Set<WritableFile>();
   const track = (file: WritableFile): WritableFile => {
     let inFlight: Promise<unknown> = Promise.resolve();
-    // The descriptor of a closed file may already belong to another file.
+    // Reject operations on a closed file, whose descriptor may already belong to another file.
     const whileOpen = <T>(operation: () => Promise<T>): Promise<T> => {
       if (!openFiles.has(tracked)) return Promise.reject(diskError('EBADF', 'a file that was closed'));
       const result = operation();

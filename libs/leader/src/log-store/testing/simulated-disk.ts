@@ -108,7 +108,7 @@ export class SimulatedDisk implements FileOps {
     this.#incarnation += 1;
   }
 
-  /** Simulates a power failure. `lottery` decides which unsynced changes survive. */
+  /** Simulates a power failure. `random` decides which unsynced changes survive. */
   crash(random: CrashRandom = keepNothing): void {
     this.kill();
     const survives = (): boolean => random() < 0.5;

@@ -11,8 +11,8 @@ const path = join('/data/fences.json');
 const open = (files: FileOps): Promise<DurableFences> => DurableFences.open('/data', { files });
 const fence = (term: number, group = 'orders'): { group: string; term: number } => ({ group, term });
 
-describe('DurableFences', () => {
-  it('refuses a lower term after the machine lost power, of each group for itself', async () => {
+describe('DurableFences, which persists the highest fencing token (term) seen,', () => {
+  it('still rejects a lower term after a power loss, separately for each group', async () => {
     const disk = new SimulatedDisk();
     const before = await open(disk);
     await before.admit(fence(7));
@@ -55,7 +55,7 @@ describe('DurableFences', () => {
     );
   });
 
-  it('admits a new term only after it is on disk, and a known term without I/O', async () => {
+  it('accepts a new term only after it is on disk, and a known term without I/O', async () => {
     const { files, release } = heldSyncs();
     const fences = await open(files);
     const passed: string[] = [];
@@ -129,7 +129,7 @@ describe('DurableFences', () => {
 
   it.each([
     ['a flipped digit', (text: string) => text.replace('7', '6')],
-    ['half of it', (text: string) => text.slice(0, 20)],
+    ['only half of its content', (text: string) => text.slice(0, 20)],
     ['nothing', () => ''],
   ])('fails to start if its file contains %s', async (_, damage) => {
     const disk = new SimulatedDisk();

@@ -96,7 +96,7 @@ class ShelvesController {
 class WarehouseModule {}
 // end
 
-describe('fences, as the manual shows them', () => {
+describe("fencing tokens, as used in the manual's example,", () => {
   let folder: string;
   let from: string;
   let election: Election;
@@ -183,7 +183,7 @@ describe('fences, as the manual shows them', () => {
       })
     ).status;
 
-  it('travel from the leader to the handler of another service, which rejects those of a former leader', async () => {
+  it('are sent by the leader to another service, which rejects the tokens of a former leader', async () => {
     const older = await election.verifyLeader();
     expect(await fill(3)).toBe(200);
     expect(shelves.get('top')).toEqual({ toys: 3, term: older.term });
@@ -202,7 +202,7 @@ describe('fences, as the manual shows them', () => {
     expect(shelves.get('top')).toBe(afterwards);
   });
 
-  it('change nothing if they are unauthenticated or implausible', async () => {
+  it('are rejected without any effect if the caller is unauthenticated or the term is implausibly high', async () => {
     expect(await put('orders;999999', {})).toBe(401);
     expect(await put('orders;999999999999999', proof)).toBe(400);
 
@@ -274,10 +274,10 @@ describe('@RequireFence and authentication', () => {
   };
 
   it.each([
-    ['below it on the handler', '/below', false],
+    ['below @RequireFence on the handler', '/below', false],
     ['on the controller', '/controller', false],
     ['on the application', '/application', true],
-  ])('stores no term from an unauthenticated caller when the guard is %s', async (_, path, isGlobal) => {
+  ])('stores no term from an unauthenticated caller when the authentication guard is %s', async (_, path, isGlobal) => {
     const app = await setUp({ isGlobal });
 
     expect(await app.get(path, 'orders;900000', {})).toBe(401);
@@ -285,7 +285,7 @@ describe('@RequireFence and authentication', () => {
     await app.close();
   });
 
-  it('runs first and trusts any caller if the authentication guard is above it on the handler, which is the wrong order', async () => {
+  it("stores an unauthenticated caller's term if the authentication guard is written above it (the wrong order)", async () => {
     const app = await setUp({ isGlobal: false });
 
     expect(await app.get('/above', 'orders;900000', {})).toBe(401);

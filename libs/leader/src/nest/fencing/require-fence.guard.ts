@@ -17,7 +17,7 @@ import { FenceMemory } from './fence-memory.js';
 
 const requireFenceMetadata = Symbol.for('@quorumkit/leader:require-fence');
 
-// Each application has one keeper, regardless of how many modules use the guard. Those modules need no imports.
+// Each application has one `FenceStore`, however many modules use the guard. Those modules need no imports.
 const fenceStores = new WeakMap<ModulesContainer, FenceStore>();
 
 /** The guard that `@RequireFence` applies. */

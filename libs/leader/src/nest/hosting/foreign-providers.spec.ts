@@ -41,7 +41,7 @@ function hostileProxy(): object {
   return new Proxy({}, new Proxy({}, { get: (_handler, trap) => (trap === 'get' ? get : fail) }));
 }
 
-describe("another package's provider", () => {
+describe('a provider from another package', () => {
   const getters = { doesExist: { get: fail }, config: { get: fail } };
 
   it.each<[string, () => unknown]>([
@@ -63,11 +63,11 @@ describe("another package's provider", () => {
     expect(calls).toHaveLength(1);
   });
 
-  it('is not taken for the SchedulerRegistry if it returns a function for every property', () => {
+  it('is not mistaken for the SchedulerRegistry if it returns a function for every property', () => {
     expect(findSchedulerRegistry(discovering(new Proxy({}, { get: () => fail })))).toBeUndefined();
   });
 
-  it('keeps its jobs if it is wrapped in a transparent proxy', async () => {
+  it('still has its jobs run if it is wrapped in a transparent proxy', async () => {
     const Reports = everyTenSeconds();
 
     await start([], { modules: [moduleOf([{ provide: Reports, useValue: new Proxy(new Reports() as object, {}) }])] });
@@ -77,7 +77,7 @@ describe("another package's provider", () => {
   });
 });
 
-describe('a shutdown', () => {
+describe('an application shutdown', () => {
   class Pool {
     constructor() {
       Object.freeze(this);
@@ -134,13 +134,13 @@ describe('a shutdown', () => {
   });
 });
 
-describe('the warnings at startup', () => {
+describe('the startup warnings', () => {
   it.each([
     [3_600_000, {}, 1],
     [3_599_999, {}, 0],
     [86_400_000, { record: true }, 0],
     [86_400_000, { record: false }, 0],
-  ])('for an interval of %d ms with %j are %d', async (intervalMs, options, count) => {
+  ])('for a @LeaderInterval of %d ms with the options %j include %d warning(s) that the job may never run', async (intervalMs, options, count) => {
     await start([provider(LeaderInterval(intervalMs, options))]);
 
     expect(warnings.filter((text) => /Reports.write may never run.*Set record: true/.test(text))).toHaveLength(count);
@@ -151,7 +151,7 @@ describe('the warnings at startup', () => {
     ['another schema in ignoreSchema', { dbName: 'shop', schemaGenerator: { ignoreSchema: ['auth'] } }, true],
     ["the group's schema in ignoreSchema", { dbName: 'shop', schemaGenerator: { ignoreSchema: ['jobs'] } }, false],
     ['another database', { dbName: 'archive' }, false],
-  ])('for MikroORM with %s', (_what, options: Record<string, unknown>, warns) => {
+  ])("advise ignoreSchema only if MikroORM would manage the group's schema (MikroORM with %s)", (_what, options: Record<string, unknown>, warns) => {
     const config = { get: (name: string) => options[name], getDriver: fail, getNamingStrategy: fail };
 
     const warning = mikroOrmWarning(discovering(hostileProxy(), { config }), { database: 'shop', schema: 'jobs' });

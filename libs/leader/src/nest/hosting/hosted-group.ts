@@ -143,7 +143,7 @@ export class HostedGroup {
    */
   usedOnlyForJobs({ hasJobs }: { readonly hasJobs: boolean }): void {
     const engine = this.config.sharedLog?.forJobs;
-    // A process that has no jobs and may lead takes part for the sake of the election itself.
+    // A process that has no jobs but may lead uses the group for leader election, so it keeps the default lease.
     if (engine === undefined || (!hasJobs && this.options.lead !== false)) return;
     this.options = { ...this.options, engine };
     this.parsed = parseGroupOptions(this.options, this.seed);
@@ -296,7 +296,6 @@ export class HostedGroup {
     const transport = ports.transport ?? (this.http as HttpPeerTransport);
     const { decorate } = ports;
     const files = decorate?.files?.(nodeFileOps);
-    // The replica itself ends the process when an append fails. The store's `onFailure` callback covers other failures.
     const onTrace = (event: StoreTrace): void => {
       if (event.kind === 'setAside')
         user.observer.storeLost?.(`it was damaged and is kept in ${join(dataDir, event.folder)}: ${event.why}`);

@@ -197,7 +197,7 @@ describe('a group in applications with a global prefix and versions in URIs, on 
       expect(await response.json()).toMatchObject({ code: 'NOT_LEADER', leader: { id, url: leaderUrl }, leaderUrl });
   });
 
-  it('handles forwarded requests with their bodies and responses unchanged', async () => {
+  it('forwards requests to the leader with their bodies and responses unchanged', async () => {
     const results: unknown[] = [];
 
     for (const { url } of members) {
@@ -214,7 +214,7 @@ describe('a group in applications with a global prefix and versions in URIs, on 
     expect(await form.json()).toMatchObject({ result: 8 });
   });
 
-  it('is healthy for @nestjs/terminus, leader and followers alike', async () => {
+  it('is reported as healthy by @nestjs/terminus, on the leader and on followers', async () => {
     const responses = await Promise.all(members.map(({ url }) => fetch(`${url}/api/v1/health`)));
 
     for (const response of responses)
@@ -224,7 +224,7 @@ describe('a group in applications with a global prefix and versions in URIs, on 
       ]);
   });
 
-  it('reports the leader to the senders of messages that @LeaderOnly rejects', async () => {
+  it('includes the current leader in the error when @LeaderOnly rejects a microservice message', async () => {
     const responses = await Promise.all(
       apps.map(async (app) => {
         const port = await freePort();
@@ -247,7 +247,7 @@ describe('a group in applications with a global prefix and versions in URIs, on 
   });
 });
 
-describe('a group elects a leader', () => {
+describe('a group in applications with API versioning', () => {
   afterEach(stopAll);
 
   it.each([
@@ -259,14 +259,14 @@ describe('a group elects a leader', () => {
       'the media type names the version, and URLs name the prefix',
       { versioning: { type: VersioningType.MEDIA_TYPE, key: 'v=' }, prefix: 'api', path: '/api/' },
     ],
-  ] satisfies [string, Place][])('where %s', async (_, place) => {
+  ] satisfies [string, Place][])('elects a leader when %s', async (_, place) => {
     const { leads } = await startAll(place, 2);
 
     expect(leads.isLeader()).toBe(true);
   });
 });
 
-it('a member with a wrong URL is logged, with the URL and its response', async () => {
+it('a member whose URL leads to an unrelated server is logged as an error, with the URL and the response', async () => {
   folder = await mkdtemp(join(tmpdir(), 'leader-any-'));
   const stranger = createServer((_, response) => response.writeHead(404).end('<h1>No such  page</h1>.'));
   await new Promise<void>((resolve) => stranger.listen(0, '127.0.0.1', resolve));
@@ -286,7 +286,7 @@ it('a member with a wrong URL is logged, with the URL and its response', async (
   await new Promise((resolve) => stranger.close(resolve));
 });
 
-it('two LeaderModules in one application fail the start with an error that names their importers', async () => {
+it('two LeaderModules in one application fail startup with an error that names the importing modules', async () => {
   const options = {
     groups: [
       {

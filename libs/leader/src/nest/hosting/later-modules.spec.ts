@@ -92,7 +92,7 @@ async function until(what: string, isTrue: () => boolean): Promise<void> {
 
 const election = (): Election => (app as INestApplicationContext).get(electionToken());
 
-describe('a module that is loaded while this process serves as leader', () => {
+describe('a module that is lazy-loaded while this process serves as leader', () => {
   it('runs its hooks and jobs once, however often it is loaded, and stops them when leadership ends', async () => {
     const loader = await start();
     await until('leadership', () => election().state().serving === true);
@@ -158,7 +158,7 @@ describe('a module that is loaded while this process serves as leader', () => {
   });
 });
 
-it('a module that is loaded while the application starts has its jobs run once', async () => {
+it('a module that is lazy-loaded during application startup has its jobs run once, not twice', async () => {
   @Injectable()
   class Loading implements OnModuleInit {
     constructor(private readonly modules: LazyModuleLoader) {}

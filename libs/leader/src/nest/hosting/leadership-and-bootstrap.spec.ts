@@ -125,8 +125,8 @@ async function newApplication(clock: ManualClock, options: ProcessOptions = {}):
   return app;
 }
 
-describe('leadership and the start of the application', () => {
-  it('no hook runs before every onApplicationBootstrap has finished and the application listens', async () => {
+describe('leadership during application startup and shutdown', () => {
+  it('no leadership hook runs before every onApplicationBootstrap has finished and the application listens', async () => {
     const clock = new ManualClock();
     const started = await newApplication(clock);
     const listening = started.listen(0, '127.0.0.1');
@@ -144,7 +144,7 @@ describe('leadership and the start of the application', () => {
     expect(events).toEqual(['bootstrap begins', 'bootstrap ends', 'elected', 'interval', 'interval']);
   });
 
-  it('no hook runs in an application that is initialised and never listens, and none when it is closed', async () => {
+  it('no leadership hook runs in an application that is initialised but never listens, even when it is closed', async () => {
     const clock = new ManualClock();
     const started = await newApplication(clock);
     bootstrap.resolve();
@@ -158,7 +158,7 @@ describe('leadership and the start of the application', () => {
     expect(events).toEqual(['bootstrap begins', 'bootstrap ends', 'service destroyed', 'connections destroyed']);
   });
 
-  it.each(['serveFrom', 'takeOffice'])('hooks run without a listener if %s is bootstrap', async (option) => {
+  it.each(['serveFrom', 'takeOffice'])('leadership hooks run without an HTTP listener if the option %s is "bootstrap"', async (option) => {
     const clock = new ManualClock();
     const started = await newApplication(clock, { [option]: 'bootstrap' });
     bootstrap.resolve();
@@ -169,7 +169,7 @@ describe('leadership and the start of the application', () => {
     expect(events).toContain('elected');
   });
 
-  it('leadership ends before its providers and their dependencies are destroyed', async () => {
+  it('leadership ends before the providers with hooks and their dependencies are destroyed', async () => {
     const clock = new ManualClock();
     const started = await newApplication(clock);
     bootstrap.resolve();

@@ -16,7 +16,8 @@ interface Configuration {
  * package does not depend on MikroORM.
  */
 export function mikroOrmWarning(discovery: DiscoveryService, { database, schema }: TableLocation): string | undefined {
-  // Ignoring `public` would also exclude the application's tables. The engine warns of that schema itself.
+  // Do not advise ignoring `public`, which would also exclude the application's tables. The engine has its own warning
+  // for that schema.
   if (schema === 'public') return undefined;
   const dropsTables = discovery
     .getProviders()

@@ -6,7 +6,7 @@ import { InvalidOptionsError } from '../../primitives/errors/leader-errors.js';
 
 /**
  * Checks the private Nest APIs whose absence would otherwise go unnoticed: no job or hook would be found, or
- * `@ForwardToLeader` would match no route. See docs/private-apis.md.
+ * `@ForwardToLeader` would match no route. See docs/internals/protocols.md#private-apis-of-dependencies.
  *
  * @param provider - Any singleton of the application that has already been constructed.
  * @throws `InvalidOptionsError` if one of the APIs is missing.

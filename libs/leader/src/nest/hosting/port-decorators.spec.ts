@@ -34,8 +34,8 @@ async function start(decorate: PortDecorators): Promise<HostedGroup> {
   return group;
 }
 
-describe('decorated ports', () => {
-  it('are used by the group', async () => {
+describe('wrappers around the file system, the log store and the transport (PortDecorators)', () => {
+  it('are used by the group in place of the unwrapped implementations', async () => {
     let disk: FaultyFileOps | undefined;
     const used: string[] = [];
     const decorate: PortDecorators = {

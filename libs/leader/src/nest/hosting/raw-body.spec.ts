@@ -3,11 +3,11 @@ import { describe, expect, it } from '@jest/globals';
 import { storedBody, readBody } from './raw-body.js';
 
 describe('readBody', () => {
-  it('returns the buffer that a parser has produced', async () => {
+  it('returns the buffer that a body parser has produced', async () => {
     expect(await readBody({ body: Buffer.from('abc') })).toEqual(Buffer.from('abc'));
   });
 
-  it('reads the stream if no parser has (Express without a raw parser)', async () => {
+  it('reads the request stream if no body parser has consumed it (Express without a raw parser)', async () => {
     const request = Readable.from([Buffer.from('ab'), Buffer.from('c')], { objectMode: false });
 
     expect(await readBody(request as unknown as { body?: unknown })).toEqual(Buffer.from('abc'));

@@ -97,8 +97,8 @@ const beat = (
 const listen = (app: INestApplication, { url }: MemberOptions): Promise<unknown> =>
   app.listen(Number(new URL(url).port), '127.0.0.1');
 
-describe('two processes under one member id', () => {
-  it('the second one does not start, names the running process, and leaves its folder unchanged', async () => {
+describe('two processes with the same member id', () => {
+  it('cannot both start: the second fails, names the running process, and leaves its data directory unchanged', async () => {
     const member = { id: 'n1', url: await freeUrl(), priority: 1 };
     await listen(await processOfN1([member], join(folder, 'first'), []), member);
     const { bootId } = (await (await fetch(`${member.url}/leader/status`)).json()) as { bootId: string };
@@ -155,8 +155,8 @@ describe('a data directory', () => {
   });
 });
 
-describe('a member of group a that is called by members of group b', () => {
-  it('rejects votes, heartbeats, nominations and hints, logs this once, and keeps working', async () => {
+describe('a member of one group that is called by members of a different group', () => {
+  it('rejects their votes, heartbeats, election requests and leader hints, logs this once, and keeps working', async () => {
     const members = [
       { id: 'n1', url: await freeUrl(), priority: 1 },
       { id: 'n2', url: await freeUrl(), priority: 1 },

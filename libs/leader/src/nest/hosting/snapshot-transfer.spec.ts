@@ -228,7 +228,7 @@ describe('a snapshot transfer over HTTP', () => {
     expect(restarted.notes.notes).toEqual(leader.notes.notes);
   });
 
-  it('begins again when its receiver was restarted in the middle: unfinished ones are not kept', async () => {
+  it('restarts from the beginning if the receiver restarted midway, because partial snapshots are discarded', async () => {
     const { leader, start, watch, toR3 } = await setUp();
     const cutAt = 10 * chunkBytes;
     const after: number[] = [];

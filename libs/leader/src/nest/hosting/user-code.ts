@@ -88,7 +88,6 @@ export class UserCode {
   private hasLeaderRoutes = false;
   /** Warnings about decorated methods that may never be called. They do not prevent the application from starting. */
   readonly warnings: string[] = [];
-  /** Whether a provider has a hook or a job. */
   hasLeaderWork = false;
 
   /**

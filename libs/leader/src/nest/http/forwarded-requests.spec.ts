@@ -203,7 +203,7 @@ const json = { 'content-type': 'application/json' };
 const file = randomBytes(300_000);
 const large = Buffer.alloc(20_000_000, 'x');
 
-describe.each(adapters)('a request that a follower on %s has forwarded', (_, adapter) => {
+describe.each(adapters)('a request that a follower on %s forwards to the leader', (_, adapter) => {
   const apps: INestApplication[] = [];
   const ids = new Map<string, string>();
   let folder: string;
@@ -274,7 +274,7 @@ describe.each(adapters)('a request that a follower on %s has forwarded', (_, ada
     ['a body of DELETE', { method: 'DELETE', headers: { ...json, 'content-length': 7 }, body: '{"a":1}' }],
     ['a body of GET', { method: 'GET', headers: { ...json, 'content-length': 7 }, body: '{"a":1}' }],
     [
-      'the question whether to go on',
+      'an Expect: 100-continue header',
       { method: 'POST', headers: { ...json, expect: '100-continue' }, body: '{"a":1}' },
     ],
     ['OPTIONS', { method: 'OPTIONS' }],
@@ -283,7 +283,7 @@ describe.each(adapters)('a request that a follower on %s has forwarded', (_, ada
     ['dots in its path', { path: '/echo/%2e%2e?x=1' }],
     ['cookies', { headers: { cookie: 'a=1; b="2"' } }],
     [
-      'the word of a trusted proxy',
+      'the X-Forwarded headers of a trusted proxy',
       {
         headers: {
           'x-forwarded-for': '192.0.2.6, 192.0.2.7',
@@ -309,7 +309,7 @@ describe.each(adapters)('a request that a follower on %s has forwarded', (_, ada
     expect(seenIn(forwarded)).toEqual(seenIn(direct));
   });
 
-  it('is forwarded only if its own handler is decorated', async () => {
+  it('is forwarded only if the handler that matches it has @ForwardToLeader', async () => {
     const [own, leads] = [follower, leader].map((url) => ids.get(url));
 
     const responses = await Promise.all(

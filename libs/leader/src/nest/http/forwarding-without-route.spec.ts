@@ -88,19 +88,19 @@ async function start(type: Type): Promise<void> {
   await app.init();
 }
 
-describe('@ForwardToLeader fails the start', () => {
+describe('@ForwardToLeader', () => {
   it.each([
     [Messages, 'Messages.buy would have no effect: .* a message handler; use @LeaderOnly'],
     [OnlyMessages, 'OnlyMessages.buy would have no effect: .* a message handler; use @LeaderOnly'],
     [Service, 'Service.buy would have no effect: .* a method without a route; put it on an HTTP request handler'],
     [Toys, 'Toys.buy would have no effect: .* a GraphQL resolver; use @LeaderOnly'],
     [Jobs, 'Jobs.clean would have no effect: .* a @nestjs/schedule job; use @LeaderCron'],
-  ])('on a target without a route: %p', async (type, problem) => {
+  ])('fails application startup when it decorates something that is not an HTTP route: %p', async (type, problem) => {
     await expect(start(type)).rejects.toThrow(new RegExp(`@ForwardToLeader on ${problem}`));
   });
 });
 
-it('on a controller that also has routes, @ForwardToLeader logs the handlers that it does not forward', async () => {
+it('@ForwardToLeader on a controller with routes and other handlers warns about the handlers it cannot forward', async () => {
   await start(Mixed);
   expect(warnings).toEqual([expect.stringContaining('@ForwardToLeader on Mixed.oneMore would have no effect')]);
 });

@@ -18,7 +18,7 @@ function request(): PassThrough & IncomingMessage {
   return stream as unknown as PassThrough & IncomingMessage;
 }
 
-it('waits for a body that arrives in pieces', async () => {
+it('holdBody waits for the whole request body when it arrives in several chunks', async () => {
   const incoming = request();
   incoming.write('half');
   const held = holdBody(incoming, 100_004);
@@ -30,7 +30,7 @@ it('waits for a body that arrives in pieces', async () => {
   expect((await held)?.length).toBe(100_004);
 });
 
-it('returns undefined for a body that is cut short', async () => {
+it('holdBody returns undefined for a truncated request body', async () => {
   const incoming = request();
   incoming.write('half');
   const held = holdBody(incoming, 10);

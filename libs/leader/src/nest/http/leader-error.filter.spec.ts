@@ -67,10 +67,10 @@ async function statusesWith(providers: Provider[]): Promise<readonly number[]> {
   return responses.map(({ statusCode }) => statusCode);
 }
 
-describe('errors of this package outside an HTTP request', () => {
+describe('errors of the leader package outside an HTTP request', () => {
   const reported = { code: 'NOT_LEADER', definite: true, leader: { id: 'b', url: 'http://b.example' }, term: 3 };
 
-  it('go to the sender of a message', async () => {
+  it('are returned to the sender of a microservice message', async () => {
     @Module({ imports: [LeaderTestingModule.forGroups()], controllers: [FollowerController] })
     class AppModule {}
     const options = { transport: Transport.TCP, options: { host: '127.0.0.1', port: await freePort() } } as const;
@@ -95,7 +95,7 @@ describe('errors of this package outside an HTTP request', () => {
         send: (text: string) => sent.push(JSON.parse(text)),
       }),
     ],
-  ])('go to the client of a WebSocket: %s', (_, clientOf) => {
+  ])('are sent to the WebSocket client: %s', (_, clientOf) => {
     const sent: unknown[] = [];
     const host = new ExecutionContextHost([clientOf(sent)]);
     host.setType('ws');
@@ -106,12 +106,12 @@ describe('errors of this package outside an HTTP request', () => {
   });
 });
 
-describe('errors of this package', () => {
+describe('errors of the leader package in an HTTP request', () => {
   it('are returned with their HTTP status', async () => {
     expect(await statusesWith([])).toEqual([421, 421]);
   });
 
-  it("go to the application's own global filter first, unless the package's filter is bound explicitly", async () => {
+  it("are handled by the application's global filter first, unless LeaderErrorFilter is bound explicitly", async () => {
     expect(await statusesWith([{ provide: APP_FILTER, useClass: TeapotFilter }])).toEqual([418, 421]);
   });
 });

@@ -83,7 +83,7 @@ describe('forwardToLeader', () => {
     expect([response.status, await response.json()]).toMatchObject([503, { code: 'NO_LEADER', definite: true }]);
   });
 
-  it('waits for an election to end', async () => {
+  it('waits for a running election to end before it forwards', async () => {
     const state$ = following(undefined);
     const url = await memberIn(state$, { timeoutMs: 30_000 });
     servers[0]?.on('request', () => state$.next({ ...state$.value, role: 'leader' }));
@@ -111,7 +111,7 @@ describe('forwardToLeader', () => {
     expect(warnings).toEqual([expect.stringContaining('announce the same address')]);
   });
 
-  it('bypasses a global dispatcher that uses a proxy', async () => {
+  it('bypasses a global fetch dispatcher that uses a proxy', async () => {
     const leader = await listen((_, response) => response.end('leader'));
     const url = await memberIn(following(leader), { timeoutMs: 30_000 });
     const original = getGlobalDispatcher();

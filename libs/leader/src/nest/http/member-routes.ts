@@ -82,7 +82,7 @@ export class MemberRoutes {
   }
 
   /**
-   * Runs `answer` on a plain Node response and converts its errors into HTTP responses, because no framework does that
+   * Runs `handler` on a plain Node response and converts its errors into HTTP responses, because no framework does that
    * here.
    */
   async serve(response: ServerResponse, handler: (reply: MemberReply) => Promise<void>): Promise<void> {

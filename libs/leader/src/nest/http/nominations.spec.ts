@@ -27,7 +27,7 @@ afterEach(async () => {
 
 const terms = (members = group.members): number[] => members.map(({ election }) => election.state().term);
 
-describe('nominations while the leader is alive', () => {
+describe('requests to start an election (nominations) while the leader is alive', () => {
   // The heartbeat interval is longer than any stall of the machine, so followers consider the leader alive despite any
   // nomination.
   beforeEach(() => setUp(10_000), 60_000);
@@ -61,7 +61,7 @@ describe('nominations while the leader is alive', () => {
     await Promise.all(Array.from({ length: inFlight }, send));
   }
 
-  it('a flood of them from two senders changes no term, starts no election, and fails no proposal', async () => {
+  it('change no term, start no election and fail no proposal, even when two senders flood the group', async () => {
     const leader = group.member('n3');
     const [term = 0] = terms();
     const { lastLogIndex } = leader.election.state();
@@ -113,7 +113,7 @@ function onlyFor(nominee: string): MemberCalls {
   };
 }
 
-describe('nominations when the leader is gone', () => {
+describe('requests to start an election (nominations) after the leader is gone', () => {
   const heartbeatIntervalMs = 500;
   beforeEach(() => setUp(heartbeatIntervalMs), 60_000);
 
@@ -130,7 +130,7 @@ describe('nominations when the leader is gone', () => {
     return [first, second];
   }
 
-  it('a stale one has no effect, and a current one elects a leader in the next term without waiting for an election timeout', async () => {
+  it('are ignored if their term is stale, and otherwise elect a leader without waiting for an election timeout', async () => {
     const [first, second] = await leaderGone();
     const [term = 0] = terms();
     for (const { sent } of group.members) sent.clear();
@@ -161,7 +161,7 @@ describe('nominations when the leader is gone', () => {
     await until('n3 to follow', () => group.leader() === first);
   }, 120_000);
 
-  it('those with far-future terms advance the term by only one, and start one election per election timeout', async () => {
+  it('advance the term by only one and start one election per election timeout, even with far-future terms', async () => {
     const [first, second] = await leaderGone();
     const [term = 0] = terms();
     await second.nominate(term + 1000, 'n1');
@@ -179,7 +179,7 @@ describe('nominations when the leader is gone', () => {
     expect(terms([first, second])).toEqual([term + 1, term + 1]);
   }, 120_000);
 
-  it('two directories that nominate different members end with one leader, in few terms', async () => {
+  it('elect a single leader within a few terms when two clients nominate different members', async () => {
     const [first, second] = await leaderGone();
     const [term = 0] = terms();
     const nominated: string[] = [];

@@ -117,7 +117,7 @@ function openReplicaOf({ replica, config }: HostedGroup): GroupReplica {
 }
 
 /**
- * Runs `answer` and converts a `LeaderError` into an HTTP error that includes the error's fields, so that the caller
+ * Runs `handler` and converts a `LeaderError` into an HTTP error that includes the error's fields, so that the caller
  * can reconstruct it.
  */
 async function withHttpErrors<T>(handler: () => T | Promise<T>): Promise<T> {

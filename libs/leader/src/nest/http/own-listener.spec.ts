@@ -58,7 +58,7 @@ beforeAll(async () => {
 
 afterAll(() => rm(folder, { recursive: true }));
 
-describe('three applications without HTTP', () => {
+describe('three applications without an HTTP server of their own', () => {
   const workers: INestApplicationContext[] = [];
   let urls: string[];
   const electionOf = (worker: INestApplicationContext): Election => worker.get(electionToken());
@@ -73,7 +73,7 @@ describe('three applications without HTTP', () => {
 
   afterAll(() => Promise.all(workers.map((worker) => worker.close())));
 
-  it('elect a leader that runs the jobs, and another one when it is gone', async () => {
+  it('elect a leader that runs the jobs, and a new leader when the first is gone', async () => {
     await until('a run', () => runs.length > 0);
     const first = workers.findIndex((worker) => electionOf(worker).state().serving);
 
@@ -85,7 +85,7 @@ describe('three applications without HTTP', () => {
     urls.splice(first, 1);
   });
 
-  it("serve only callers that have the secret, and only the package's routes", async () => {
+  it("serve only the package's own routes on their member port, and only to callers that have the secret", async () => {
     const call = async (method: string, path: string, headers = {}, body?: string): Promise<number> => {
       const init = { method, headers, ...(body !== undefined && { body }) };
       return (await fetch(`${urls[0]}/workers${path}`, init)).status;

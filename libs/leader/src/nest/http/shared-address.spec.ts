@@ -113,7 +113,7 @@ function post(
 describe.each([
   ['Express', () => new ExpressAdapter()],
   ['Fastify', () => new FastifyAdapter({ https: mutualTls() })],
-])('the local socket of a leader on %s with mutual TLS [needs OpenSSL]', (_, adapter) => {
+])('the same-machine socket of a leader on %s with mutual TLS [needs OpenSSL]', (_, adapter) => {
   let pair: Pair;
   let socketPath: string;
 
@@ -129,10 +129,10 @@ describe.each([
   });
 
   it.each<[string, (bootId: string) => Record<string, string | undefined>]>([
-    ['no proof', () => ({})],
+    ['no proof of the secret', () => ({})],
     ["only a follower's header", (bootId) => ({ [colocatedHeader]: bootId })],
     ['another secret', (bootId) => ({ [socketProofHeader]: socketProofs(sharedSecret('x'.repeat(16)), bootId)[0] })],
-    ['the proof for another process', () => ({ [socketProofHeader]: socketProofs(sharedSecret(oldSecret), 'b')[0] })],
+    ['a proof of the secret that was made for another process', () => ({ [socketProofHeader]: socketProofs(sharedSecret(oldSecret), 'b')[0] })],
     ['an incomplete upgrade', () => ({ upgrade: 'quorumkit-stream/1' })],
   ])('rejects a request with %s', async (_name, headersOf) => {
     const response = await post({ socketPath, headers: headersOf(pair.leader.bootId) });
@@ -146,7 +146,7 @@ describe.each([
     await expect(response).rejects.toMatchObject({ code: 'ECONNRESET' });
   });
 
-  it('accepts a stream, whose handshake proves the secret', async () => {
+  it('accepts a stream connection whose handshake proves knowledge of the secret', async () => {
     const parties = { purpose: 'tests', host: 'a', caller: 'b' };
     const place = { baseUrl: 'http://127.0.0.1', path: '/stream', socketPath, openTimeoutMs: 30_000 };
     const caller = new StreamCaller({ ...place, secret: stream.secret, parties, now: () => 0 });
@@ -158,8 +158,8 @@ describe.each([
   });
 });
 
-describe('the local socket of a leader without TLS', () => {
-  it('serves a follower that runs 0.1.2, which sends no proof, and rejects other requests', async () => {
+describe('the same-machine socket of a leader without TLS', () => {
+  it('serves a follower on version 0.1.2, which sends no proof of the secret, and rejects other requests', async () => {
     const { leader } = await startPair({ adapter: new ExpressAdapter(), isTls: false, hasSecret: true });
     const socketPath = processSocketOf(leader.bootId);
 
@@ -179,11 +179,11 @@ describe('a leader with TLS and no secret [needs OpenSSL]', () => {
     pair = await startPair({ adapter: new ExpressAdapter(), isTls: true, hasSecret: false });
   });
 
-  it('has no local socket', async () => {
+  it('opens no same-machine socket', async () => {
     expect(await isColocated(pair.leader.bootId)).toBe(false);
   });
 
-  it('is unreachable at a shared address, so the follower responds with 503 and logs the cause once', async () => {
+  it('is unreachable for a follower that shares its address, so the follower responds with 503 and logs why once', async () => {
     const responses = [await post({ port: pair.followerPort }), await post({ port: pair.followerPort })];
 
     expect(responses).toMatchObject(responses.map(() => ({ status: 503, body: { definite: true } })));

@@ -167,8 +167,8 @@ async function ask(
   return [response.status, text.startsWith('{') ? JSON.parse(text) : text];
 }
 
-describe.each(['Express', 'Fastify'] as const)('a call that the group has verified, on %s', (kind) => {
-  it.each(everything)('bypasses %s', async (_, bound) => {
+describe.each(['Express', 'Fastify'] as const)('an authenticated request from another member, on %s,', (kind) => {
+  it.each(everything)("bypasses the application's global request handling: %s", async (_, bound) => {
     const [group] = (await groupOf(1, sharedSecret(secret))) as [GroupSettings];
     await start(kind, [group], bound);
     const body = JSON.stringify({ term: 0, leader: 'n1' });
@@ -211,7 +211,7 @@ async function until<T>(what: string, check: () => T | undefined | false): Promi
 
 const electionOf = (app: INestApplication, name = 'g'): Election => app.get<Election>(electionToken(name));
 
-describe('a group of three in applications with every kind of global binding', () => {
+describe('a group of three in applications with global guards, interceptors, pipes, filters and middleware', () => {
   const all: Bound = {
     bodyParser: false,
     providers: everything.flatMap(([, { providers = [] }]) => providers),
@@ -219,8 +219,8 @@ describe('a group of three in applications with every kind of global binding', (
   };
   it.each([
     ['a secret', sharedSecret(secret)],
-    ['signatures of its own, and no streams', signing],
-  ])('finds a leader with %s', async (_, auth) => {
+    ['custom signatures and without streams', signing],
+  ])('elects a leader when its members authenticate with %s', async (_, auth) => {
     const groups = await groupOf(3, auth);
 
     const members = await Promise.all(
@@ -233,8 +233,8 @@ describe('a group of three in applications with every kind of global binding', (
   });
 });
 
-describe.each(['Express', 'Fastify'] as const)('a call that the group has not verified, on %s', (kind) => {
-  it("passes through the application's protection, with its body intact", async () => {
+describe.each(['Express', 'Fastify'] as const)("a request that fails the group's authentication, on %s,", (kind) => {
+  it("is handled by the application's own guards and middleware, with its body intact", async () => {
     const [group] = (await groupOf(1, signing)) as [GroupSettings];
     const seen: unknown[] = [];
     const watching = {
@@ -292,7 +292,7 @@ describe.each(['Express', 'Fastify'] as const)('a call that the group has not ve
 });
 
 it.each(['Express', 'Fastify'] as const)(
-  'a web page that has the secret can read the response, on %s',
+  "a cross-origin web page that sends the group's secret can read the response, on %s",
   async (kind) => {
     const [group] = (await groupOf(1, sharedSecret(secret))) as [GroupSettings];
     await start(kind, [group], { bind: (app) => app.enableCors({ origin: 'http://dashboard.test' }) });
@@ -325,7 +325,7 @@ it('each group of a process authenticates its members with its own secret', asyn
 
 describe('a group that cannot authenticate its members', () => {
   it.each(['Express', 'Fastify'] as const)(
-    'finds a leader although the application wraps responses, on %s',
+    'elects a leader although the application wraps responses, on %s',
     async (kind) => {
       const groups = await groupOf(2, 'none');
       const bound: Bound = {
@@ -343,12 +343,12 @@ describe('a group that cannot authenticate its members', () => {
 
   it.each<readonly [string, Bound, RegExp]>([
     [
-      'refuses them',
+      'rejects requests from members',
       { providers: [{ provide: APP_GUARD, useValue: rejecting }] },
       /answered 401: no key\. .* set LEADER_SECRET on all members/,
     ],
     [
-      'has a global prefix for some of their routes',
+      'has a global prefix for only some of the member routes',
       { bind: (app) => app.setGlobalPrefix('api', { exclude: ['leader/{*rest}'] }) },
       /raft\/g\/messages answered 404: .* excluded from a global prefix must be both/,
     ],

@@ -58,17 +58,17 @@ it.each([
   [{ guards: [AdminGuard], public: true }, 'contradict'],
   [{ public: true, decorators: [undefined] }, 'decorators:'],
   [{ path: 'jobs/*', public: true }, 'path:'],
-])('rejects the options %p', (options, problem) => {
+])('LeaderJobsModule rejects the options %p', (options, problem) => {
   expect(() => LeaderJobsModule.forRoot(options as never)).toThrow(problem);
 });
 
-it('fails to start without LeaderModule', async () => {
+it('LeaderJobsModule fails to start without LeaderModule', async () => {
   const started = NestFactory.createApplicationContext(LeaderJobsModule.forRoot({ public: true }), { logger: false });
 
   await expect(started).rejects.toThrow('has no LeaderModule');
 });
 
-describe('in an application without a secret', () => {
+describe('the jobs page in an application without a group secret', () => {
   let app: INestApplication;
   afterEach(() => app.close());
 
@@ -93,7 +93,7 @@ describe('in an application without a secret', () => {
     return app.getUrl();
   }
 
-  it('lets a global guard see the metadata of decorators', async () => {
+  it('exposes the metadata of its configured decorators to a global guard', async () => {
     const origin = await serve({ public: true, decorators: [SetMetadata('isPublic', true)] });
 
     expect((await fetch(`${origin}/jobs/list`)).status).toBe(200);
@@ -102,7 +102,7 @@ describe('in an application without a secret', () => {
   it.each([
     [{ guards: [{ canActivate: () => false }] }, 409, 0],
     [{ public: true }, 200, 1],
-  ])('with the page %p, responds to an anonymous job request with %i', async (page, status, runs) => {
+  ])('with the page options %p, responds to an anonymous request to run a job with %i', async (page, status, runs) => {
     const response = await fetch(`${await serve(page)}/leader/job-requests`, {
       method: 'POST',
       headers: { 'content-type': 'application/json' },
@@ -117,7 +117,7 @@ describe('in an application without a secret', () => {
 describe.each([
   ['Express', () => new ExpressAdapter()],
   ['Fastify', () => new FastifyAdapter()],
-])('on %s, with a prefix, versions, an interceptor and CORS for all', (_, adapter) => {
+])('the jobs page on %s, with a global prefix, versioning, an interceptor and CORS for all origins,', (_, adapter) => {
   const report = 'name=report&group=mail';
   let app: INestApplication;
   let origin: string;
@@ -148,20 +148,20 @@ describe.each([
   afterAll(() => app.close());
 
   it.each(['GET', 'GET /list', 'GET /history', 'POST /run', 'POST /pause', 'POST /resume'])(
-    'guards %s',
+    'responds with 403 to an unauthorized "%s" request',
     async (route) => {
       expect((await request(route, { authorization: 'guest' })).status).toBe(403);
     },
   );
 
-  it('runs once for a key', async () => {
+  it('runs a job only once for a repeated idempotency key', async () => {
     const responses = [await json(`POST /run?${report}&key=k`), await json(`POST /run?${report}&key=k`)];
 
     expect(responses).toMatchObject([{ replayed: false }, { replayed: true }]);
     expect(await json(`GET /history?${report}&limit=5`)).toMatchObject([{ key: 'k' }]);
   });
 
-  it('rejects a run between pause and resume', async () => {
+  it('responds with 409 to a request to run a paused job', async () => {
     await request(`POST /pause?${report}`);
     const whilePaused = [await json('GET /list?group=mail'), await json(`POST /run?${report}`)];
     await request(`POST /resume?${report}`);
@@ -173,7 +173,7 @@ describe.each([
   it.each([
     ['&hold=true', true],
     ['', undefined],
-  ])('pauses with the query %p as held: %p', async (query, held) => {
+  ])('pauses a job with the query suffix %p, and reports held: %p', async (query, held) => {
     const response = await json(`POST /pause?${report}${query}`);
     const [job] = await app.get(LeaderJobs).list({ group: 'mail' });
     await request(`POST /resume?${report}`);
@@ -182,7 +182,7 @@ describe.each([
     expect([job?.paused, job?.held]).toEqual([true, held]);
   });
 
-  it('pages the list across groups', async () => {
+  it('paginates the job list across groups', async () => {
     expect(await json('GET /list?limit=2&offset=1')).toMatchObject([
       { group: 'main', name: 'report' },
       { group: 'mail', name: 'report' },
@@ -213,7 +213,7 @@ describe.each([
     { origin: 'null' },
     { origin: 'http://other.test', 'x-forwarded-host': 'other.test' },
     { origin: 'http://other.test', cookie: 'leader-jobs-token=a', 'leader-jobs-token': 'b' },
-  ])('rejects actions from a page that sends %j', async (headers) => {
+  ])('rejects job actions from another site whose request has the headers %j', async (headers) => {
     const responses = await Promise.all(
       ['run', 'pause', 'resume'].map((action) => request(`POST /${action}?${report}`, headers)),
     );
@@ -221,7 +221,7 @@ describe.each([
     expect(responses.map(({ status }) => status)).toEqual([403, 403, 403]);
   });
 
-  it('accepts actions from its own page, even behind a proxy', async () => {
+  it('accepts job actions from its own origin, even behind a proxy', async () => {
     const pages: Record<string, string>[] = [
       { origin },
       { origin: 'https://shop.test', 'sec-fetch-site': 'same-origin' },
@@ -231,7 +231,7 @@ describe.each([
     for (const headers of pages) expect((await request(`POST /resume?${report}`, headers)).status).toBe(200);
   });
 
-  it('escapes names, keys, errors and search terms', async () => {
+  it('HTML-escapes job names, keys, errors and search terms', async () => {
     const name = encodeURIComponent(oddName);
     await request(`POST /run?name=${name}&key=%3Ci%3E`);
     while ((await app.get(LeaderJobs).history(oddName))[0]?.outcome !== 'failed') await sleep(2);

@@ -30,7 +30,7 @@ it.each([
   [{ page: 'x', show: 'nonsense' }, 100],
   [{ show: 'paused' }, 7],
   [{ search: 'JOB-24' }, 11],
-])('with 250 jobs and the selection %j, lists %i', (selection, count) => {
+])('the jobs page with 250 jobs and the query %j lists %i jobs', (selection, count) => {
   const lists = listsWith(
     many('job-', 250, (offset) => ({ paused: offset < 7 })),
     now,
@@ -48,7 +48,7 @@ const tenants = listsWith(
   now,
 );
 
-it('shows a handler as one row after the jobs, and not as done while a tenant fails', () => {
+it("the jobs page shows a handler's schedules as one row after the jobs, not marked done while any schedule fails", () => {
   const page = render(tenants, {});
 
   expect(titlesIn(page)).toEqual(['zip', 'sync']);
@@ -62,7 +62,7 @@ it.each<[Selection, number, string | undefined]>([
   [{ ...open, only: 'failing', part: '7' }, 1, 'sync / t900'],
   [{ search: 'T77' }, 11, 'sync / t77'],
   [{ search: 'T77', open: '' }, 0, undefined],
-])('with the selection %j, expands %i schedules, starting with %p', (selection, count, first) => {
+])('the jobs page with the query %j expands %i schedules of a handler, starting with %p', (selection, count, first) => {
   const schedules = titlesIn(render(tenants, selection)).filter((title) => title.includes('/'));
 
   expect([schedules.length, schedules[0]]).toEqual([count, first]);
@@ -75,7 +75,7 @@ it.each<[string, Record<string, StoredJob>, boolean?]>([
   ['held by a pause', { sync: { isHandler: true, paused: true, isHeld: true } }],
   ['because the leader does not have this handler', { sync: { isHandler: true, absentSince: now } }],
   ['because there is no leader', {}, false],
-])('explains on the handler and on the schedule that a run waits %s', (reason, records, ...[hasLeader]) => {
+])('the jobs page shows, on both the handler row and the schedule row, that a run is waiting: %s', (reason, records, ...[hasLeader]) => {
   const lists = listsWith({ sync: { isHandler: true, concurrency: 2 }, 'sync/a': queued, ...records }, now);
 
   const page = render(lists, open, { hasLeader });
@@ -98,7 +98,7 @@ it.each<StoredJob>([
   { data: '{"<i>' },
   { history: [{ ...failed, error: { text: '<i>' } as never }] },
   ...absurd,
-])('shows the stored values %j as text', (record) => {
+])('the jobs page renders the malformed stored job record %j as escaped text', (record) => {
   const lists = listsWith({ job: record, sync: { isHandler: true }, 'sync/<i>': record }, now);
   const history = lists.history({ job: 'sync' }) ?? [];
 

@@ -71,7 +71,7 @@ export function listView(source: Source, selection: Selection): Markup {
     ${pager('Pages', { pageOffset, pages: Math.ceil(shown.length / jobsPerPage) }, (number) => queryOf({ ...here, page: number }))}`;
 }
 
-/** Maps each job that the search finds to a status in which a handler counts only the schedules that it finds. */
+/** Maps each job that matches the search to a status in which a handler counts only its matching schedules. */
 function searchIn({ jobs, listsOf }: Source, search: string): ReadonlyMap<JobStatus, JobStatus> {
   if (search === '') return new Map(jobs.map((job) => [job, job]));
   const keyOf = ({ group, name }: JobStatus): string => JSON.stringify([group, name]);

@@ -45,7 +45,7 @@ class Hooks {
   }
 }
 
-describe('an idle group in an instrumented application', () => {
+describe('an idle group in an application with OpenTelemetry instrumentation', () => {
   const apps: INestApplication[] = [];
   let folder: string;
 
@@ -63,8 +63,8 @@ describe('an idle group in an instrumented application', () => {
   it.each<[string, Pick<GroupSettings, 'auth' | 'engine'>, string]>([
     ['Raft over POST', { auth: 'none' }, 'served POST'],
     ['Raft over streams', { auth: sharedSecret('a-secret-for-tests') }, 'connect'],
-    ['a server', { auth: 'none', engine: memoryEngine(() => instrument('query')) }, 'query'],
-  ])('on %s creates no spans, and its hooks start traces of their own', async (_, settings, typical) => {
+    ['a log server', { auth: 'none', engine: memoryEngine(() => instrument('query')) }, 'query'],
+  ])('creates no spans when it uses %s, and its hooks start their own root traces', async (_, settings, typical) => {
     const members = await Promise.all(
       ['a', 'b'].map(async (id) => ({ id, url: `http://127.0.0.1:${await freePort()}` })),
     );
@@ -92,8 +92,8 @@ describe('an idle group in an instrumented application', () => {
   });
 });
 
-describe('the trace headers in the log', () => {
-  it('exclude the baggage that a member running 0.1.2 sends', () => {
+describe('the trace headers that are stored in the replicated log', () => {
+  it('exclude the OpenTelemetry baggage that a member on version 0.1.2 sends', () => {
     const trace = { 'uber-trace-id': '1:2:0:1', 'uberctx-user': 'ann', 'ot-baggage-user': 'ann', baggage: 'user=ann' };
 
     const call = parseJobCall({ kind: 'run', job: 'report', key: 'once', timeoutMs: 1, trace });
@@ -101,7 +101,7 @@ describe('the trace headers in the log', () => {
     expect(call).toHaveProperty('trace', { 'uber-trace-id': '1:2:0:1' });
   });
 
-  it('exclude baggage, whatever the propagator calls its headers', () => {
+  it('exclude OpenTelemetry baggage, whichever header names the propagator uses', () => {
     const propagator: TextMapPropagator = {
       inject: (from, carrier, setter) => {
         setter.set(carrier, 'x-trace', '1');

@@ -64,7 +64,7 @@ afterEach(async () => {
   await rm(dataDir, { recursive: true });
 });
 
-it('begins each series of a job at 0', async () => {
+it('job metrics initialize every time series of a job to 0', async () => {
   expect(await scraped()).toEqual({
     done: 0,
     failed: 0,
@@ -77,7 +77,7 @@ it('begins each series of a job at 0', async () => {
   });
 });
 
-it('counts outcome and lateness once for a due time, and the duration of each attempt', async () => {
+it('job metrics record the outcome and lateness once per run, and the duration once per attempt', async () => {
   await run({ failures: 2 });
   await run({ failures: 1 });
 
@@ -90,7 +90,7 @@ it('counts outcome and lateness once for a due time, and the duration of each at
   });
 });
 
-it('reports success, failure and pause after a restart, without counting anything again', async () => {
+it('job metrics report the last success, failing and paused after a restart, without counting old runs again', async () => {
   await run({ failures: 0 });
   await run({ failures: 2 });
   await app.get(LeaderJobs).pause('report');
@@ -108,7 +108,7 @@ it('reports success, failure and pause after a restart, without counting anythin
   });
 });
 
-it('reports a failing job that was removed from the code as unassigned, until its record is removed', async () => {
+it('job metrics report a failing job that was removed from the code as unassigned, until its record is removed', async () => {
   await run({ failures: 2 });
 
   await app.close();
@@ -120,7 +120,7 @@ it('reports a failing job that was removed from the code as unassigned, until it
   expect(await scraped()).toEqual({});
 });
 
-it('reports a handler as failing while one tenant is, although another succeeded later', async () => {
+it('job metrics report a handler as failing while any of its schedules fails, even if another succeeded later', async () => {
   class Tenants {
     @LeaderJob('report')
     write(_fence: unknown, _signal: unknown, { id }: JobRun): void {
@@ -146,7 +146,7 @@ it('reports a handler as failing while one tenant is, although another succeeded
   expect(await scraped()).toMatchObject({ failing: 0, schedules_failing: 0 });
 });
 
-it('counts rejected requests, also for a job that this process does not declare', async () => {
+it('job metrics count rejected job requests, even for a job that this process does not declare', async () => {
   metrics = new Registry();
   const observe = (observer: JobObserver): void => observer.rejected?.('report');
   const jobs = { observe, lists: { summaries: () => [] }, unassigned: [] };

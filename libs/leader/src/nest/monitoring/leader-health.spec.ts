@@ -92,9 +92,9 @@ describe('LeaderHealthIndicator', () => {
   });
 
   it.each([
-    ['has its store', false],
-    ['has lost its store: it has no vote yet', true],
-  ])('reports the readiness of a follower that %s', async (_, recovering) => {
+    ['ready if its log store is intact', false],
+    ['not ready if it has lost its log store and cannot vote yet', true],
+  ])('reports a follower as %s', async (_, recovering) => {
     const clock = new ManualClock();
     const store = new MemoryLogStore({ name: 'a' });
     await store.open();

@@ -80,7 +80,7 @@ describe('LeaderMetrics', () => {
       return new RegExp(`^${name}\\{.*\\} (.*)$`, 'm').exec(await registry.metrics())?.[1];
     };
 
-    it('report the free space on its disk', async () => {
+    it("report the free space on the log's disk", async () => {
       const dataDir = await mkdtemp(join(tmpdir(), 'leader-metrics-'));
       const group = new HostedGroup({ name: 'orders', nodeId: 'a', members, dataDir, auth: 'none' });
 
@@ -100,7 +100,7 @@ describe('LeaderMetrics', () => {
       expect(await valueOf('leader_role', group)).toBe('0');
     });
 
-    it('report infinite silence for a server that has never responded', async () => {
+    it('report Infinity as the time since the last response if the log server has never responded', async () => {
       const open = () => {
         throw new Error('not called before the start');
       };

@@ -90,7 +90,7 @@ function inOwnSpan<T>(name: string, work: () => Promise<T>): Promise<T> {
 describe.each([
   ['Express', () => new ExpressAdapter()],
   ['Fastify', () => new FastifyAdapter()],
-])('traces on %s', (_, adapter) => {
+])('OpenTelemetry tracing on %s', (_, adapter) => {
   let folder: string;
   let leader: INestApplicationContext;
   let other: INestApplicationContext;
@@ -140,7 +140,7 @@ describe.each([
     expect(forwarded.attributes).toMatchObject({ 'leader.id': 'a', 'http.response.status_code': 201 });
   });
 
-  it("follows a script's command to the leader", async () => {
+  it("continues a script's trace when the script's command is sent to the leader", async () => {
     await inOwnSpan('script', () => other.get<ReplicatedLog<string, string>>(replicatedLogToken()).propose('hello'));
 
     expect(ancestry(await ended('propose main'))).toEqual(['script', 'propose main', 'propose main']);
@@ -153,13 +153,13 @@ describe.each([
     expect(ancestry(await ended('propose main'))).toEqual(['ticket', 'job report', 'propose main']);
   });
 
-  it('starts a new trace for a scheduled run, and marks its failure', async () => {
+  it('starts a new trace for a scheduled job run, and marks the span as failed if the run fails', async () => {
     const { parentSpanContext, status } = await ended('job tick');
 
     expect([parentSpanContext, status]).toEqual([undefined, { code: 2, message: 'no paper' }]);
   });
 
-  it('marks a command that fails, whose caller still gets the error', async () => {
+  it('marks the span of a failing command as failed, and the caller still gets the error', async () => {
     const proposed = leader.get<ReplicatedLog<string, string>>(replicatedLogToken()).propose('');
 
     await expect(proposed).rejects.toThrow('nothing was said');

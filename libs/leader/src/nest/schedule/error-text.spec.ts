@@ -16,6 +16,6 @@ it.each([
   [new AggregateError([...'abcdefg'], 'some failed'), 'some failed [a; b; c; d; e; 2 more]'],
   [new TypeError(), 'TypeError'],
   [cyclic, 'again'],
-])('describes %p as %p', (thrown, text) => {
+])('errorText formats the thrown value %p as %p', (thrown, text) => {
   expect(errorText(thrown)).toBe(text);
 });

@@ -70,8 +70,8 @@ async function startApi(options: SoleGroupOptions = {}) {
 
 const requestSlots = async () => (await engine.open('main.requests').read(1, Infinity)).length;
 
-describe('job requests on a server', () => {
-  it('reach a worker that has no listener, in order and in few writes', async () => {
+describe('job requests (schedule, pause, run) that are queued on the log server', () => {
+  it('reach a worker that has no HTTP listener, in order and in few writes', async () => {
     await startWorker();
     const { jobs } = await startApi();
 
@@ -83,12 +83,12 @@ describe('job requests on a server', () => {
     await expect(jobs.run('mail')).rejects.toMatchObject({ reason: 'needsId' });
   });
 
-  it("are not overtaken by the leader's own, when the leader is slow to read them", async () => {
+  it("are applied before the leader's own later requests, even when the leader is slow to read the queue", async () => {
     const worker = await startWorker();
     const { jobs } = await startApi({ limits: { deadlineMs: 200 } });
     const log = engine.open('main.requests');
     const { read } = log;
-    // Callers read single slots.
+    // Fail only the leader's reads. It reads several slots at a time, whereas callers read single slots.
     log.read = (from, count) => (count > 1 ? Promise.reject(new Error('timed out')) : read(from, count));
     await jobs.schedule('mail', { id: 'user-1', at: nextWeek });
 
@@ -98,12 +98,12 @@ describe('job requests on a server', () => {
     expect(await removed).toBe(true);
   });
 
-  it('wait in order until an instance that has just started has read the handler', async () => {
+  it('keep their order while a newly started instance is still reading the log to find their handler', async () => {
     const worker = await startWorker();
     const log = engine.open('main');
     const { read } = log;
     const gate = sleep(1500);
-    // Only a member that follows the log reads several slots.
+    // Delay only the reads that follow the log, which request several slots at a time.
     log.read = async (from, count) => (count > 1 ? gate.then(() => read(from, count)) : read(from, count));
     const { jobs } = await start({ lead: false }, await freePort());
 
@@ -112,7 +112,7 @@ describe('job requests on a server', () => {
     expect((await worker.jobs.list()).at(-1)).toMatchObject({ id: 'user-1', data: 2 });
   });
 
-  it('do not stop the leader if they are damaged', async () => {
+  it('do not stop the leader if they are corrupted', async () => {
     const worker = await startWorker();
     const log = engine.open('main.requests');
     const damaged = ['{"requ', 'null', '{"requests":[null,{"kind":"schedule","job":"mail","id":"a"}]}'];
@@ -125,7 +125,7 @@ describe('job requests on a server', () => {
     expect(warnings.filter((text) => text.includes('was rejected'))).toHaveLength(4);
   });
 
-  it('do not undo pauseJobs with a resume that was stored before', async () => {
+  it('do not let an earlier queued resume undo the pauseJobs option of the next worker', async () => {
     const worker = await startWorker();
     const { jobs } = await startApi();
     await worker.stop();
@@ -165,7 +165,7 @@ describe('job requests on a server', () => {
     expect(await next.jobs.unschedule('mail', 'user-1')).toBe(false);
   });
 
-  it('are stored once although the server loses its response', async () => {
+  it('are stored only once when the response of the server is lost', async () => {
     await startWorker();
     const { jobs } = await startApi();
     const log = engine.open('main.requests');
@@ -202,7 +202,7 @@ describe('job requests on a server', () => {
     await expect(script.jobs.pause('mail')).rejects.toThrow(/another secret.*Nothing was changed/);
   });
 
-  it('never reach the original from a copy of its database, whichever release wrote the copy', async () => {
+  it('sent on a copy of the database never reach the original deployment, whichever release wrote the copy', async () => {
     const production = await startWorker({}, await freePort());
     await production.jobs.schedule('mail', { id: 'acme', at: nextWeek });
     const slots = await engine.open('main').read(0, Infinity);
@@ -224,7 +224,7 @@ describe('job requests on a server', () => {
 });
 
 describe('job requests with embedded Raft', () => {
-  it('travel in batches over a connection that stays open', async () => {
+  it('are sent to the leader in batches over a persistent connection', async () => {
     const ports = [await freePort(), await freePort(), await freePort()];
     const members = ports.map((port) => ({ id: `m${port}`, url: `http://127.0.0.1:${port}` }));
     const options = { engine: undefined as never, members, electionTimeoutMs: [3000, 4000] as const };

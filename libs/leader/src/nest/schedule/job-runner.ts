@@ -36,7 +36,6 @@ interface End {
   readonly error?: string;
 }
 
-/** One call of the method. */
 export interface Call {
   readonly run: ObservedRun;
   readonly abort: WatchedSignal;

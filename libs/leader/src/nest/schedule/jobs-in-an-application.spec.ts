@@ -119,7 +119,7 @@ describe('jobs of an application without HTTP, a state machine or group names', 
   it.each([
     ['deleted', 'sweep', () => registry.deleteInterval('sweep')],
     ['cleared', 'tidy', () => clearInterval(registry.getInterval('Jobs.tidy') as NodeJS.Timeout)],
-  ])('stop when they are %s in the registry', async (_, name, end) => {
+  ])('stop running when they are %s in the SchedulerRegistry', async (_, name, end) => {
     end();
     const before = runsOf(name);
 
@@ -128,7 +128,7 @@ describe('jobs of an application without HTTP, a state machine or group names', 
     expect(runsOf(name)).toBe(before);
   });
 
-  it('are never called on a request-scoped provider, which is logged', () => {
+  it('are never run on a request-scoped provider, and this is logged', () => {
     expect(runsOf('request-scoped')).toBe(0);
     expect(warnings).toEqual([
       expect.stringMatching(/^@LeaderInterval on PerRequest.tick is never called, because .* non static provider/),

@@ -14,7 +14,7 @@ function setUp(run: () => unknown) {
 }
 
 describe('LeaderIntervals', () => {
-  it('runs one interval after serving begins, until leadership is over', async () => {
+  it('first runs a method one interval after the leader starts serving, and repeats until leadership ends', async () => {
     const { clock, runs, intervals } = setUp(() => undefined);
 
     await clock.advance(500);

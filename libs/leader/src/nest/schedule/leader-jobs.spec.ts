@@ -31,8 +31,8 @@ import {
 beforeEach(reset);
 afterEach(stop);
 
-describe('a recorded job', () => {
-  it('has one row for a time at which it fails twice and then succeeds', async () => {
+describe('a job whose runs are recorded in the history', () => {
+  it('has a single history row for a run that fails twice and then succeeds', async () => {
     const flaky: JobMethod = (_, __, { attempt }) => (attempt < 3 ? Promise.reject(new Error('no paper')) : sleep(500));
     await start([everyTenSeconds({ retries: 3, retryDelayMs: 2000 }, flaky)]);
 
@@ -56,8 +56,8 @@ describe('a recorded job', () => {
   it.each([
     ['a long error', new Error(`x${'🧸'.repeat(400)}`), `x${'🧸'.repeat(249)}`],
     ['a string', 'no paper', 'no paper'],
-    ['nothing', undefined, 'undefined'],
-  ])('keeps historyMax rows, with a text for %s that was thrown', async (_, thrown, error) => {
+    ['the value undefined', undefined, 'undefined'],
+  ])('keeps only historyMax history rows, and stores an error text when its method throws %s', async (_, thrown, error) => {
     await start([everyTenSeconds({ historyMax: 1 }, () => Promise.reject(thrown as Error))]);
 
     await clock.advance(21_000);
@@ -65,7 +65,7 @@ describe('a recorded job', () => {
     expect(await finished(jobs.history('report'))).toMatchObject([{ outcome: 'failed', error }]);
   });
 
-  it('fails at its timeout, and starts nothing until the method has settled', async () => {
+  it('fails at its timeout, and starts no further attempt until the timed-out method has settled', async () => {
     const signals: AbortSignal[] = [];
     await start([
       everyTenSeconds({ timeoutMs: 1000, retries: 1 }, (_, signal) => (signals.push(signal), sleep(15_000))),
@@ -80,7 +80,7 @@ describe('a recorded job', () => {
   it.each([
     [60_000, 'done #1'],
     [0, 'no leader'],
-  ])('with catchUpMs %d, records the most recent due time without a leader as "%s"', async (catchUpMs, outcome) => {
+  ])('with catchUpMs %d, records the most recent run that was due while there was no leader as "%s"', async (catchUpMs, outcome) => {
     await start([everyTenSeconds({ catchUpMs })]);
     await stop();
 
@@ -94,7 +94,7 @@ describe('a recorded job', () => {
   it.each([
     [3_600_000, 359],
     [365 * 86_400_000, null],
-  ])('has one row for an absence of %d ms', async (absenceMs, count) => {
+  ])('has a single history row for all runs missed during %d ms of downtime', async (absenceMs, count) => {
     await start([everyTenSeconds()]);
     await stop();
 
@@ -108,9 +108,9 @@ describe('a recorded job', () => {
 
   it.each<[string, JobMethod, string]>([
     ['ends in time', () => sleep(2000), 'done #1'],
-    ['gives up', (_, signal) => sleep(2000).then(() => signal.throwIfAborted()), 'done #2'],
+    ['throws on its abort signal', (_, signal) => sleep(2000).then(() => signal.throwIfAborted()), 'done #2'],
     ['hangs', () => new Promise(nothing), 'done #2'],
-  ])('that %s at a shutdown is retried only if it was interrupted', async (_, method, outcome) => {
+  ])('that %s during a shutdown is retried after the restart only if it was interrupted', async (_, method, outcome) => {
     await start([everyTenSeconds({ retries: 1 }, method)]);
     await clock.advance(10_500);
 
@@ -121,7 +121,7 @@ describe('a recorded job', () => {
     expect((await history())[0]).toBe(`00:00:10 ${outcome}`);
   });
 
-  it('does not run again under a leader that begins in the repeated hour', async () => {
+  it('does not run twice when a leader starts during the hour that repeats as daylight saving time ends', async () => {
     const nightly = provider(LeaderCron('30 2 * * *', { name: 'report', timeZone: 'Europe/Berlin' }));
     clock.epochOffsetMs = Date.parse('2030-10-27T00:29:58Z');
     await start([nightly]);
@@ -148,7 +148,7 @@ describe('a recorded job', () => {
     expect(await finished(jobs.list())).toMatchObject([{ schedule: 'every 4000 ms' }]);
   });
 
-  it('obeys the SchedulerRegistry: start, setTime, added callbacks, delete', async () => {
+  it('respects start, setTime, addCallback and deleteCronJob through the SchedulerRegistry', async () => {
     await start([everyTenSeconds({ disabled: true })]);
     const registry = (app as TestingModule).get(SchedulerRegistry);
     const cron = registry.getCronJob('report');
@@ -165,7 +165,7 @@ describe('a recorded job', () => {
     expect([calls, timeOf(cron.lastDate() as Date)]).toEqual([['callback', '00:00:14 #1'], '00:00:14']);
   });
 
-  it('is forgotten 30 days after the last leader that had it', async () => {
+  it('is removed from the records 30 days after the last leader that declared it', async () => {
     await start([everyTenSeconds()]);
     await stop();
     await start([]);
@@ -187,7 +187,7 @@ describe('a recorded job', () => {
     ['retries to be an integer from 0 to 1000, got NaN', [everyTenSeconds({ retries: Number.NaN })]],
     ['needs a name of 1–200 characters', [everyTenSeconds({ name: '' })]],
     ['like another recorded job', [everyTenSeconds(), everyTenSeconds()]],
-  ])('fails the start: %s', async (problem, providers) => {
+  ])('fails application startup if its options are invalid, with an error that contains "%s"', async (problem, providers) => {
     await expect(start(providers)).rejects.toThrow(problem);
   });
 });
@@ -202,7 +202,7 @@ const Wrapped: MethodDecorator = (_prototype, _name, descriptor: PropertyDescrip
   };
 };
 
-describe('a method that returns early when its signal is aborted', () => {
+describe('a job method that returns early when its AbortSignal fires at shutdown', () => {
   async function work(signal: AbortSignal): Promise<void> {
     for (let step = 0; step < 10 && !signal.aborted; step++) await sleep(300);
   }
@@ -220,7 +220,7 @@ describe('a method that returns early when its signal is aborted', () => {
     }
   }
 
-  it.each([Plain, BelowAWrapper])('is interrupted and retried: %p', async (reports) => {
+  it.each([Plain, BelowAWrapper])('counts as interrupted and is retried after the restart: %p', async (reports) => {
     await start([reports]);
     await clock.advance(11_000);
 
@@ -232,7 +232,7 @@ describe('a method that returns early when its signal is aborted', () => {
   });
 });
 
-describe('@OnJobEnded', () => {
+describe('an @OnJobEnded hook', () => {
   let ended: JobEnded[];
   class Listener {
     @OnJobEnded()
@@ -247,7 +247,7 @@ describe('@OnJobEnded', () => {
   }
   beforeEach(() => void (ended = []));
 
-  it.each([true, false])('receives each attempt with the original error (record: %p)', async (record) => {
+  it.each([true, false])('is called for each attempt, with the original error (record: %p)', async (record) => {
     const error = new Error('no report', { cause: new Error('no paper') });
     await start([
       Listener,
@@ -256,7 +256,7 @@ describe('@OnJobEnded', () => {
 
     await clock.advance(10_500);
     const cron = (app as TestingModule).get(SchedulerRegistry).getCronJob('report');
-    // The timer of a job without a record is real.
+    // An unrecorded job uses a real timer instead of the manual clock, so trigger it directly.
     while (calls.length < 2) await finished(Promise.resolve(cron.fireOnTick()).then(() => sleep(1)));
 
     const event = { group: 'main', name: 'report', attempt: 1, dueAt: expect.any(Date) };
@@ -267,7 +267,7 @@ describe('@OnJobEnded', () => {
     expect(ended[0]?.error).toBe(error);
   });
 
-  it('receives a timeout when it occurs, and only once', async () => {
+  it('is called for a timeout as soon as it occurs, and only once', async () => {
     await start([Listener, everyTenSeconds({ timeoutMs: 1000 }, () => sleep(5000))]);
 
     await clock.advance(11_500);
@@ -292,7 +292,7 @@ describe('job decorators', () => {
     expect(await names()).toEqual(['Reports.write: 0 3 * * *', 'Reports.write 2: 0 15 * * *']);
   });
 
-  it('work below a decorator that wraps the method, as hooks do', async () => {
+  it('work below another decorator that wraps the method, and so do the hook decorators', async () => {
     class Reports {
       @Wrapped
       @OnElected()
@@ -325,7 +325,7 @@ describe('job decorators', () => {
     expect(await names()).toEqual(['Reports.kept: 0 3 * * *']);
   });
 
-  it('fail the start when two modules list the provider', async () => {
+  it('fail application startup when two modules list the same provider', async () => {
     const providers = [provider(LeaderCron('0 3 * * *'))];
     const modules = [class MailModule {}, class BillingModule {}].map((module) => ({ module, providers }));
 
@@ -334,7 +334,7 @@ describe('job decorators', () => {
     );
   });
 
-  it('fail the start for a date that does not exist, unless the job is disabled', async () => {
+  it('fail application startup for a cron date that does not exist, unless the job is disabled', async () => {
     await expect(start([provider(LeaderCron('0 0 31 2 *'))])).rejects.toThrow(/Reports\.write .* does not exist/);
 
     await start([provider(LeaderCron('0 0 31 2 *', { disabled: true }))]);
@@ -347,7 +347,7 @@ describe('job decorators', () => {
 it.each([
   ['stop', false, '00:00:10 stopped'],
   ['start', true, '00:00:10 done #1'],
-] as const)('respects %s() of the SchedulerRegistry that is called before leadership', async (call, disabled, row) => {
+] as const)('a job respects a call to %s() through the SchedulerRegistry that is made before the process becomes leader', async (call, disabled, row) => {
   @Injectable()
   class Settings {
     constructor(private readonly registry: SchedulerRegistry) {}
@@ -364,7 +364,7 @@ it.each([
 });
 
 describe('LeaderJobs', () => {
-  it('runs once for a key, even with concurrent requests and after a restart', async () => {
+  it('runs a job once per idempotency key, even with concurrent requests and after a restart', async () => {
     await start([everyTenSeconds()]);
     const request = () => jobs.run('report', { key: 'ticket-4711' });
 
@@ -378,7 +378,7 @@ describe('LeaderJobs', () => {
     expect(calls).toHaveLength(1);
   });
 
-  it('reports that a pause cancelled the run of a key', async () => {
+  it('reports to a repeated run() with the same idempotency key that a pause cancelled the queued run', async () => {
     await start([everyTenSeconds({}, () => sleep(1000))]);
     await finished(jobs.run('report'));
     const queued = await finished(jobs.run('report', { key: 'k' }));
@@ -391,7 +391,7 @@ describe('LeaderJobs', () => {
     ]);
   });
 
-  it('queues 16 runs, and rejects more', async () => {
+  it('queues up to 16 manual runs of a job, and rejects further runs', async () => {
     await start([everyTenSeconds({}, () => sleep(100))]);
 
     const requested = await finished(Promise.allSettled(Array.from({ length: 17 }, () => jobs.run('report'))));
@@ -402,7 +402,7 @@ describe('LeaderJobs', () => {
     expect([atOnce, calls.length]).toEqual([1, 16]);
   });
 
-  it('keeps a pause across a restart, and catches nothing up', async () => {
+  it('keeps a job paused across a restart, and does not catch up on the runs missed during the pause', async () => {
     await start([everyTenSeconds()]);
     await finished(jobs.pause('report'));
     await stop();
@@ -416,7 +416,7 @@ describe('LeaderJobs', () => {
     expect(await history()).toEqual(['00:00:10 paused', '00:00:20 done #1']);
   });
 
-  it('accepts a run from an @OnElected method, and does not pass the caller’s context to the job', async () => {
+  it('accepts run() from an @OnElected method, and does not pass the caller’s async context to the job', async () => {
     const user = new AsyncLocalStorage<string>();
     const seen: unknown[] = [];
     class Eager {
@@ -433,7 +433,7 @@ describe('LeaderJobs', () => {
     expect(seen).toEqual([undefined, undefined]);
   });
 
-  it("rejects invalid arguments, and requires the group only if two groups have the job's name", async () => {
+  it('rejects invalid arguments, and requires a group name only if two groups have a job with that name', async () => {
     const inGroup = (group: string): Type => provider(LeaderCron(group, '0 3 * * *'));
     await start([inGroup('one'), inGroup('two'), inGroup('two')], { names: ['one', 'two'] });
 

@@ -65,7 +65,7 @@ const clockSkewMsMax = 60_000;
  */
 @Injectable()
 export class LeaderJobs {
-  /** The lookups in flight, by group and job. Calls share them, so that they keep their order. */
+  /** The lookups in flight, by group and job. Concurrent calls share a lookup, so that the calls stay in order. */
   private readonly lookups = new Map<string, Promise<void>>();
 
   constructor(private readonly groups: LeaderGroups) {}

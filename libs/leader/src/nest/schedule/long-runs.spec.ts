@@ -34,12 +34,12 @@ const steps =
     for (let step = 0; step < count && !signal.aborted; step++) await sleep(1000);
   };
 
-describe('a run that outlasts its term', () => {
+describe('a job run that is still in progress when its process loses leadership', () => {
   it.each<[string, object, JobMethod, string]>([
-    ['never uses its signal', {}, () => sleep(5000), 'done #1'],
-    ['uses its signal', {}, steps(5), 'done #2'],
-    ['has graceMs', { graceMs: 8000 }, steps(5), 'done #1'],
-  ])('and %s', async (_, options, method, outcome) => {
+    ['completes on the first attempt if it never uses its AbortSignal', {}, () => sleep(5000), 'done #1'],
+    ['is aborted and retried if it uses its AbortSignal', {}, steps(5), 'done #2'],
+    ['completes on the first attempt if it finishes within graceMs', { graceMs: 8000 }, steps(5), 'done #1'],
+  ])('%s (with retries enabled)', async (_, options, method, outcome) => {
     await start([everyTenSeconds({ retries: 3, ...options }, method)]);
     await clock.advance(10_500);
 
@@ -49,7 +49,7 @@ describe('a run that outlasts its term', () => {
     expect(await history()).toEqual([`00:00:10 ${outcome}`]);
   });
 
-  it('is not aborted after graceMs if its process leads again', async () => {
+  it('is not aborted after graceMs if its process has become the leader again', async () => {
     await start([everyTenSeconds({ graceMs: 3000 }, steps(8))]);
     await clock.advance(10_500);
 
@@ -59,7 +59,7 @@ describe('a run that outlasts its term', () => {
     expect(await history()).toEqual(['00:00:10 done #1']);
   });
 
-  it('still times out', async () => {
+  it('is still subject to its timeout', async () => {
     await start([everyTenSeconds({ timeoutMs: 4000 }, () => sleep(6000))]);
     await clock.advance(10_500);
 
@@ -69,7 +69,7 @@ describe('a run that outlasts its term', () => {
     expect(await history()).toEqual(['00:00:10 failed #1']);
   });
 
-  it('ends before @OnDeposed if it reacts to its signal', async () => {
+  it('ends before @OnDeposed runs if it reacts to its AbortSignal', async () => {
     class Connection {
       @OnDeposed()
       close() {
@@ -86,12 +86,12 @@ describe('a run that outlasts its term', () => {
   });
 });
 
-describe('a shutdown', () => {
+describe('an application shutdown', () => {
   it.each<[string, number | undefined, JobMethod, number, string]>([
-    ['waits for a run', undefined, () => sleep(9000), 9, 'done #1'],
-    ['waits 25 s at most', undefined, () => new Promise(nothing), 25, 'interrupted #1'],
-    ['waits for the graceMs of the module', 60_000, steps(40), 40, 'done #1'],
-    ['aborts the signal after graceMs', 3000, steps(40), 4, 'interrupted #1'],
+    ['waits for a running job to finish', undefined, () => sleep(9000), 9, 'done #1'],
+    ['waits at most 25 s for a running job by default', undefined, () => new Promise(nothing), 25, 'interrupted #1'],
+    ['waits for a running job for up to the graceMs of the module', 60_000, steps(40), 40, 'done #1'],
+    ['aborts the signal of a running job after graceMs', 3000, steps(40), 4, 'interrupted #1'],
   ])('%s', async (_, graceMs, method, seconds, outcome) => {
     await start([everyTenSeconds({}, method)], { settings: { graceMs } });
     await clock.advance(10_100);
@@ -105,7 +105,7 @@ describe('a shutdown', () => {
   });
 });
 
-it('logs a stall with the name of the job, which runs once', async () => {
+it('a job that blocks the event loop is named in a warning, and is not run a second time', async () => {
   await start([everyTenSeconds({ retries: 3 }, () => clock.jump(1500))]);
 
   await clock.advance(12_000);
@@ -116,7 +116,7 @@ it('logs a stall with the name of the job, which runs once', async () => {
   ]);
 });
 
-describe('cancel', () => {
+describe('LeaderJobs.cancel', () => {
   it('aborts the running attempt, which is not retried', async () => {
     await start([everyTenSeconds({ retries: 3 }, steps(8))]);
     await clock.advance(10_500);
@@ -130,7 +130,7 @@ describe('cancel', () => {
     ]);
   });
 
-  it('ends a run that waits for its retry', async () => {
+  it('ends a run that is waiting for its retry', async () => {
     await start([everyTenSeconds({ retries: 3, retryDelayMs: 3000 }, () => Promise.reject(new Error('no paper')))]);
     await clock.advance(10_500);
 
@@ -141,10 +141,10 @@ describe('cancel', () => {
   });
 });
 
-describe('catch-up', () => {
+describe('catching up on missed job runs', () => {
   const cron = (expression: string) => provider(LeaderCron(expression, { name: 'report', utcOffset: 0 }));
 
-  it('survives a leader that did not have the job', async () => {
+  it('still runs a missed run after an intermediate leader that did not declare the job', async () => {
     await start([everyTenSeconds()]);
     await stop();
     clock.jump(12_000);
@@ -156,7 +156,7 @@ describe('catch-up', () => {
     expect(await history()).toEqual(['00:00:10 done #1']);
   });
 
-  it('does not repeat a time that a leader may have run without a record', async () => {
+  it('skips a due time that an intermediate leader may have run with record: false', async () => {
     await start([everyTenSeconds()]);
     await stop();
     await start([everyTenSeconds({ record: false })]);
@@ -168,7 +168,7 @@ describe('catch-up', () => {
     expect(await history()).toEqual(['00:00:10 another release or schedule led']);
   });
 
-  it('includes the most recent due time that matches both the old and the new expression', async () => {
+  it('after the cron expression changed, runs the most recent missed time that matches both expressions', async () => {
     await start([everyTenSeconds()]);
     await stop();
     clock.jump(32_000);
@@ -182,7 +182,7 @@ describe('catch-up', () => {
     ]);
   });
 
-  it('repeats nothing when the clock goes back further than the history reaches', async () => {
+  it('repeats no run when the clock is set back to before the oldest history row', async () => {
     await start([provider(LeaderCron('*/5 * * * *', { name: 'report', utcOffset: 0, historyMax: 2 }))]);
     const pass = async (minutes: number) => {
       for (let step = 0; step < minutes / 5; step++) {

@@ -30,7 +30,7 @@ const handler = (options?: LeaderJobOptions, method?: JobMethod) =>
 const schedule = (options: ScheduleOptions) => finished(jobs.schedule('report', options));
 const ids = async () => (await finished(jobs.list())).map(({ id }) => id);
 
-describe('a schedule', () => {
+describe('a job schedule that is created at run time', () => {
   it('passes its id and a fresh copy of its data to each run, also after a restart', async () => {
     const seen: unknown[] = [];
     class Digests {
@@ -60,7 +60,7 @@ describe('a schedule', () => {
     ]);
   });
 
-  it('is replaced by one with the same id, and keeps its history when it is removed', async () => {
+  it('is replaced by a new schedule with the same id, and keeps its history when it is removed', async () => {
     await start([handler()]);
     await schedule({ id: 'a', ...tenSeconds });
     await clock.advance(11_000);
@@ -75,7 +75,7 @@ describe('a schedule', () => {
     await expect(finished(jobs.run('report', { id: 'a' }))).rejects.toThrow('no schedule "a"');
   });
 
-  it('waits for a slot in the order of arrival, however long that takes', async () => {
+  it('waits for a free concurrency slot in first-come order, however long that takes', async () => {
     let [running, most] = [0, 0];
     const slow = async () => {
       most = Math.max(most, ++running);
@@ -91,7 +91,7 @@ describe('a schedule', () => {
     expect(await history()).toEqual([...'abcde'].map(() => '00:00:05 done #1'));
   });
 
-  it('pauses with its handler, or alone', async () => {
+  it('is paused when its whole handler is paused, and can also be paused individually by its id', async () => {
     await start([handler()]);
     for (const id of ['a', 'b']) await schedule({ id, ...tenSeconds });
 
@@ -108,7 +108,7 @@ describe('a schedule', () => {
     ]);
   });
 
-  it('is kept indefinitely while its handler is missing, until the handler is removed', async () => {
+  it('stays stored indefinitely while no code declares its handler, until the handler is explicitly removed', async () => {
     await start([handler()]);
     await schedule({ id: 'a', ...tenSeconds });
     await expect(finished(jobs.remove('report'))).rejects.toMatchObject({ reason: 'declared' });
@@ -129,11 +129,11 @@ describe('a schedule', () => {
   });
 });
 
-describe('a one-off run', () => {
+describe('a one-off job run', () => {
   it.each<[LeaderJobOptions, string]>([
     [{}, 'done #1'],
     [{ catchUpMs: 60_000 }, 'no leader'],
-  ])('with %p ends as "%s" after a day of downtime', async (options, outcome) => {
+  ])('with the handler options %p is recorded as "%s" after a day of downtime', async (options, outcome) => {
     await start([handler(options)]);
     await schedule({ id: 'a', at: at(5000) });
     await stop();
@@ -160,7 +160,7 @@ describe('a one-off run', () => {
     expect(calls).toEqual(['a 00:00:05 #1']);
   });
 
-  it('can schedule its own successor', async () => {
+  it('can schedule the next run from within its own handler', async () => {
     const again: JobMethod = async (_, __, { dueAt }) => {
       if (calls.length < 3) await jobs.schedule('report', { id: 'a', at: new Date(dueAt.getTime() + 1000) });
       await sleep(2000);
@@ -173,7 +173,7 @@ describe('a one-off run', () => {
     expect(await history('a')).toEqual(['00:00:01 done #1', '00:00:02 done #1', '00:00:03 done #1']);
   });
 
-  it('does not count towards the limit once it has run, and the oldest histories are evicted', async () => {
+  it('does not count towards schedulesMax once it has run, and the oldest histories are evicted', async () => {
     await start([handler()], { settings: { schedulesMax: 2 } });
 
     for (const id of 'abcd') {
@@ -188,7 +188,7 @@ describe('a one-off run', () => {
   });
 });
 
-describe('a replaced schedule', () => {
+describe('replacing a job schedule', () => {
   const nextWeek = at(7 * 86_400_000);
   let seen: unknown[];
   beforeEach(() => void (seen = []));
@@ -200,7 +200,7 @@ describe('a replaced schedule', () => {
   it.each<[string, object]>([
     ['a one-off run', { at: at(10_000) }],
     ['a recurring run', tenSeconds],
-  ])('cancels %s that waits for a slot', async (_, timing) => {
+  ])('cancels %s that is waiting for a concurrency slot', async (_, timing) => {
     await start([handler({ concurrency: 1 }, () => sleep(15_000))]);
     await schedule({ id: 'slow', at: at(1) });
     await schedule({ id: 'a', ...timing } as ScheduleOptions);
@@ -212,7 +212,7 @@ describe('a replaced schedule', () => {
     expect([calls, await history('a')]).toEqual([['slow 00:00:00 #1'], ['00:00:10 cancelled']]);
   });
 
-  it('cancels the retries of a one-off run that is moved from outside', async () => {
+  it('cancels the pending retries of a one-off run if the call comes from outside that run', async () => {
     await start([handler({ retries: 2, retryDelayMs: 5000 }, failing)]);
     await schedule({ id: 'a', at: at(1), data: 'today' });
     await clock.advance(1000);
@@ -227,7 +227,7 @@ describe('a replaced schedule', () => {
     ['one-off', { at: at(10_000) }, false],
     ['recurring', { cron: '10 0 * * * *', timeZone: 'UTC' }, false],
     ['manual', { at: nextWeek }, true],
-  ])('leaves a %s run that has started its data, also after a restart', async (_, timing, isManual) => {
+  ])('does not change the data passed to retries of a %s run that already started, even after a restart', async (_, timing, isManual) => {
     const providers = [handler({ retries: 2, retryDelayMs: 5000 }, failing)];
     await start(providers);
     await schedule({ id: 'a', ...timing, data: 'old' } as ScheduleOptions);
@@ -246,7 +246,7 @@ describe('a replaced schedule', () => {
   it.each<[string, object]>([
     ['one-off', { at: at(2000) }],
     ['recurring', { cron: '2 0 * * * *', timeZone: 'UTC' }],
-  ])('keeps the retries of a run whose own %s next step is due before them', async (_, timing) => {
+  ])("from within a failing run keeps that run's retries, even if the new %s schedule is due before them", async (_, timing) => {
     const step: JobMethod = async (fence, signal, run) => {
       if (run.data === 'second') return;
       await jobs.schedule('report', { id: 'a', ...timing, data: 'second' } as ScheduleOptions);
@@ -261,7 +261,7 @@ describe('a replaced schedule', () => {
     expect(await history('a')).toEqual(['00:00:01 failed #3', '00:00:02 done #1']);
   });
 
-  it('does not retry an attempt that was unscheduled, even if the id is scheduled again', async () => {
+  it('after it was unscheduled does not revive the retries of its earlier run', async () => {
     await start([handler({ retries: 2 }, (...run) => sleep(2000).then(() => failing(...run)))]);
     await schedule({ id: 'a', at: at(1), data: 'today' });
     await clock.advance(500);
@@ -274,10 +274,10 @@ describe('a replaced schedule', () => {
   });
 });
 
-describe('a run that waits for a slot', () => {
+describe('a job run that waits for a concurrency slot', () => {
   const hanging: JobMethod = (_, __, { id }) => (id === 'healthy' ? undefined : sleep(30_000));
 
-  it('is missed once it is later than catchUpMs', async () => {
+  it('is recorded as missed once it is more than catchUpMs late', async () => {
     await start([handler({ concurrency: 1, catchUpMs: 3000 }, () => sleep(8000))]);
     for (const [offset, id] of [...'ab'].entries()) await schedule({ id, at: at(1000 + offset) });
 
@@ -286,7 +286,7 @@ describe('a run that waits for a slot', () => {
     expect(await history('b')).toEqual(['00:00:01 too late']);
   });
 
-  it('is logged once if it waits for long', async () => {
+  it('is logged once if it waits for a long time', async () => {
     await start([handler({ concurrency: 1 }, hanging)]);
     for (const id of ['slow', 'healthy']) await schedule({ id, at: at(1) });
 
@@ -295,7 +295,7 @@ describe('a run that waits for a slot', () => {
     expect(warnings).toEqual([expect.stringMatching(/1 run\(s\) of job "report" wait for a slot.*id "slow"/)]);
   });
 
-  it('gets the slot of an attempt that has timed out, which still blocks its own retry', async () => {
+  it('gets the slot of a timed-out attempt, while the retry of that attempt waits for the hung call to return', async () => {
     await start([handler({ concurrency: 1, timeoutMs: 500, retries: 1 }, hanging)]);
     for (const id of ['hung', 'healthy']) await schedule({ id, at: at(1) });
 
@@ -305,7 +305,7 @@ describe('a run that waits for a slot', () => {
     expect(warnings).toEqual([expect.stringMatching(/wait for their own previous call.*id "hung"/)]);
   });
 
-  it('keeps waiting while more than 100 calls have timed out and not returned', async () => {
+  it('keeps waiting while more than 100 handler calls have timed out and not returned', async () => {
     await start([handler({ concurrency: 20, timeoutMs: 100 }, hanging)]);
     const all = Array.from({ length: 130 }, (_, id) => jobs.schedule('report', { id: `${id}`, at: at(1) }));
     await finished(Promise.all(all));
@@ -319,8 +319,8 @@ describe('a run that waits for a slot', () => {
   });
 });
 
-describe('a pause', () => {
-  it.each([undefined, 'a'])('with hold and the id %p keeps a retry and a one-off run that becomes due', async (id) => {
+describe('pausing a job', () => {
+  it.each([undefined, 'a'])('with hold: true and the id %p defers a pending retry and a due one-off run until the job is resumed', async (id) => {
     const failsFirst: JobMethod = (_, __, { attempt, dueAt }) => {
       if (attempt === 1 && dueAt < at(2000)) throw new Error('declined');
     };
@@ -342,7 +342,7 @@ describe('a pause', () => {
     expect([await history(), warnings]).toEqual([['00:00:01 done #2', '00:00:05 done #1'], []]);
   });
 
-  it('with hold keeps the retry of a decorated job, and misses its recurring due times', async () => {
+  it('with hold: true defers the pending retry of a cron job, but skips the runs that are due during the pause', async () => {
     const failsFirst: JobMethod = (_, __, { attempt }) => (attempt === 1 ? Promise.reject(new Error('no')) : undefined);
     await start([everyTenSeconds({ retries: 1, retryDelayMs: 3000 }, failsFirst)]);
     await clock.advance(11_000);
@@ -355,7 +355,7 @@ describe('a pause', () => {
     expect(await history()).toEqual(['00:00:10 done #2', '00:00:20 paused']);
   });
 
-  it('without hold logs in one line what it drops, and those runs can be scheduled again', async () => {
+  it('without hold logs the dropped runs in one line, and those runs can be scheduled again', async () => {
     await start([handler({ concurrency: 1 }, () => sleep(1000))]);
     const scheduleAll = () =>
       finished(Promise.all([...'abcd'].map((id) => jobs.schedule('report', { id, at: at(1) }))));
@@ -373,7 +373,7 @@ describe('a pause', () => {
   });
 });
 
-describe('an invalid schedule', () => {
+describe('an invalid job schedule', () => {
   it.each<[string, object]>([
     ['is not valid', { cron: '61 * * * *' }],
     ['does not exist', { cron: '0 0 31 2 *' }],
@@ -392,7 +392,7 @@ describe('an invalid schedule', () => {
     ['An id must', { ...tenSeconds, id: 'x'.repeat(201) }],
     ['the limit is 4096', { ...tenSeconds, data: 'ü'.repeat(2048) }],
     ['cannot be converted', { ...tenSeconds, data: 1n }],
-  ])('is rejected, and nothing is stored: %s', async (problem, options) => {
+  ])('is rejected without being stored, with an error that contains "%s"', async (problem, options) => {
     await start([handler()]);
 
     await expect(schedule({ id: 'a', ...options } as ScheduleOptions)).rejects.toMatchObject({
@@ -403,7 +403,7 @@ describe('an invalid schedule', () => {
   });
 
   it.each([
-    ['no job', []],
+    ['not declared', []],
     ['a decorated job', [everyTenSeconds()]],
   ])('is rejected if its handler is %s', async (_, providers) => {
     await start(providers);
@@ -413,8 +413,8 @@ describe('an invalid schedule', () => {
   });
 });
 
-describe('run', () => {
-  it('passes an earlier due time to the method', async () => {
+describe('LeaderJobs.run', () => {
+  it('passes a past dueAt to the job method, and rejects a dueAt in the future', async () => {
     await start([everyTenSeconds()]);
     await clock.advance(9000);
 
@@ -424,15 +424,15 @@ describe('run', () => {
     await expect(jobs.run('report', { dueAt: at(3_600_000) })).rejects.toThrow('in the future');
   });
 
-  it('needs an id for a handler', async () => {
+  it('rejects a call without a schedule id if the job is a handler for run-time schedules', async () => {
     await start([handler()]);
 
     await expect(finished(jobs.run('report'))).rejects.toMatchObject({ reason: 'needsId' });
   });
 });
 
-describe('the overrides of the module', () => {
-  it('replace the expression, the time zone and disabled', async () => {
+describe('the per-job overrides in the module option jobs.overrides', () => {
+  it('replace the cron expression, the time zone and the disabled flag of a job', async () => {
     const other = provider(LeaderInterval(1000));
     const report = { cron: '5 0 9 * * *', timeZone: 'Asia/Tokyo', disabled: false };
     const overrides = { report, 'Reports.write': { disabled: true }, reprot: {} };
@@ -444,7 +444,7 @@ describe('the overrides of the module', () => {
     expect(warnings).toEqual([expect.stringContaining('jobs.overrides names "reprot"')]);
   });
 
-  it('show a disabled job as stopped', async () => {
+  it('make a job that they disable appear as stopped', async () => {
     await start([everyTenSeconds()], { settings: { overrides: { report: { disabled: true } } } });
 
     expect(await finished(jobs.list())).toMatchObject([{ stopped: true }]);
@@ -454,7 +454,7 @@ describe('the overrides of the module', () => {
     ['Reports.write, with jobs.overrides, cannot be scheduled', { cron: 'never' }],
     ["must be a boolean, got 'false'", { disabled: 'false' }],
     ['only cron, timeZone and disabled', { retries: 1 }],
-  ])('fail the start: %s', async (problem, report) => {
+  ])('fail application startup if they are invalid, with an error that contains "%s"', async (problem, report) => {
     await expect(start([everyTenSeconds()], { settings: { overrides: { report } } })).rejects.toThrow(problem);
   });
 });

@@ -43,13 +43,13 @@ function jobsOf(
 
 const minutes = (count: number): Promise<void> => jest.advanceTimersByTimeAsync(count * 60_000);
 
-describe('jobs without a record', () => {
+describe('the scheduler for cron jobs that record no history', () => {
   it.each([
     ['30 2,3 * * *', '00:00', ['00:30', '02:30']],
     ['30 2,3 * * *', '01:10', ['02:30']],
     ['30 2 * * *', '01:10', []],
     ['30 * * * *', '00:00', ['00:30', '01:30', '02:30']],
-  ])('follow %s when daylight saving time ends, under a leader elected at %s UTC', async (cron, elected, expected) => {
+  ])('runs "%s" at the expected times when daylight saving time ends, under a leader elected at %s UTC', async (cron, elected, expected) => {
     jest.setSystemTime(new Date(`2025-10-26T${elected}Z`));
     const runs: string[] = [];
     const jobs = jobsOf(cron, () => runs.push(new Date().toISOString().slice(11, 16)), { timeZone: 'Europe/Berlin' });
@@ -60,7 +60,7 @@ describe('jobs without a record', () => {
     expect(runs).toEqual(expected);
   });
 
-  it('runs a cron method at its times, only while serving, with the fence of the term', async () => {
+  it('runs a cron method at its due times, only while serving as leader, with the fencing token of the term', async () => {
     const runs: string[] = [];
     const jobs = jobsOf('*/10 * * * *', (given) =>
       runs.push(`${new Date().toISOString().slice(11, 16)} ${given.term}`),
@@ -76,7 +76,7 @@ describe('jobs without a record', () => {
     expect(runs).toEqual(['02:20 3', '02:30 3']);
   });
 
-  it('stays stopped or started across leadership changes, as the application has set it', async () => {
+  it('keeps a job stopped or started across leadership changes, as the application has set it', async () => {
     let runs = 0;
     const registry = new SchedulerRegistry();
     const jobs = jobsOf('* * * * *', () => (runs += 1), {}, registry);
@@ -133,7 +133,7 @@ describe('jobs without a record', () => {
     expect(log).toEqual(Array.from({ length: 2 }, () => 'error: Jobs.report failed: the printer is out'));
   });
 
-  it('signals a run that leadership has ended, and waits for it', async () => {
+  it('aborts the signal of a running job when leadership ends, and waits for the job to finish', async () => {
     const events: string[] = [];
     const leadership = new AbortController();
     const jobs = jobsOf('* * * * *', async (_, signal) => {
@@ -169,7 +169,7 @@ describe('jobs without a record', () => {
     expect(log).toEqual([expect.stringMatching(/^warn: Jobs.report still runs 5000 ms after leadership ended/)]);
   });
 
-  it('does not let a run wait for itself when it ends leadership', async () => {
+  it('does not deadlock when a running job itself ends leadership and waits for all jobs to finish', async () => {
     const events: string[] = [];
     const leadership = new AbortController();
     const jobs = jobsOf('* * * * *', async () => {

@@ -69,7 +69,7 @@ export class ScheduledJobs {
   }
 
   /**
-   * Resolves when leadership may move, and after `patienceMs` at the latest.
+   * Resolves when leadership may move, and after `timeoutMs` at the latest.
    *
    * Recorded runs are normally not awaited, because the record keeps the next leader from repeating an attempt. A
    * recorded run is awaited if it is reacting to its aborted signal and `@OnDeposed` methods are about to tear down the
@@ -149,7 +149,7 @@ export class ScheduledJobs {
     const like = cronJobOf(method, fire);
     const cron = isRecorded(method) ? new RecordedCronJob(like, fire) : new UnrecordedCronJob(like, fire);
     this.registered.addCronJob(method, cron);
-    // As with @Cron, only the application starts or stops it from now on.
+    // As with `@Cron`, only the application starts or stops the job from now on.
     if (method.options.disabled !== true) cron.start();
     if (cron instanceof UnrecordedCronJob) return cron;
     this.host.jobs.declare(job.publicName, new RecordedMethod(job, policyOf(method), cron));

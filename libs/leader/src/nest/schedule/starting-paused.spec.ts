@@ -34,7 +34,7 @@ async function leaveOverdueRun(): Promise<void> {
 }
 
 describe('the option pauseJobs', () => {
-  it('starts no run, and keeps an overdue one-off run until its handler is resumed', async () => {
+  it('prevents all runs, and keeps an overdue one-off run pending until its handler is resumed', async () => {
     await leaveOverdueRun();
 
     await start([reminders, everyTenSeconds()], paused);
@@ -48,7 +48,7 @@ describe('the option pauseJobs', () => {
     expect(warnings).toContainEqual(expect.stringMatching(/pausing these jobs.*report, remind/));
   });
 
-  it('pauses a handler that only the records know, and the pause outlasts the option', async () => {
+  it('also pauses a stored handler that the code does not declare, and the pause persists without the option', async () => {
     await leaveOverdueRun();
 
     await start([everyTenSeconds()], paused);
@@ -60,7 +60,7 @@ describe('the option pauseJobs', () => {
     expect(await pausedJobs()).toEqual(['remind', 'report']);
   });
 
-  it('runs no unrecorded job, and pauses a job that has no record yet', async () => {
+  it('prevents runs of jobs that record no history, and pauses a recorded job that has never been stored', async () => {
     const unrecorded = [LeaderInterval(1000), LeaderCron('* * * * * *', { record: false })];
 
     await start([everyTenSeconds(), ...unrecorded.map((decorator) => provider(decorator))], paused);
@@ -72,13 +72,13 @@ describe('the option pauseJobs', () => {
 
   it.each([
     ['leaves it resumed under the next leader', [paused], ['remind']],
-    ['pauses it again after a leader without the option', [{}, paused], ['remind', 'report']],
+    ['pauses it again if a leader without the option ran in between', [{}, paused], ['remind', 'report']],
     [
-      'pauses it again in a copy with another secret',
+      'pauses it again in a copy of the data that runs with another secret',
       [{ group: { pauseJobs: true, auth: sharedSecret('the-secret-of-staging') } }],
       ['remind', 'report'],
     ],
-  ])('after a job was resumed, %s', async (_title, setups, expected) => {
+  ])('after a job was manually resumed, %s', async (_title, setups, expected) => {
     await start([reminders, everyTenSeconds()], paused);
     await finished(jobs.resume('report'));
 
@@ -90,7 +90,7 @@ describe('the option pauseJobs', () => {
     expect(await pausedJobs()).toEqual(expected);
   });
 
-  it('is set by LEADER_PAUSE_JOBS', () => {
+  it('can be set by the environment variable LEADER_PAUSE_JOBS', () => {
     const group = completeGroup({ name: 'main', members: 'a=http://a.invalid' }, { LEADER_PAUSE_JOBS: 'true' });
 
     expect(group.pauseJobs).toBe(true);

@@ -11,7 +11,7 @@ it.each<[string, (signal: AbortSignal) => unknown]>([
   ['a timer', (signal) => setTimeout(60_000, undefined, { signal })],
   ['AbortSignal.any', (signal) => AbortSignal.any([signal])],
   ['a Request', (signal) => new Request('http://localhost', { signal })],
-])('notices a use through %s', async (_, use) => {
+])('WatchedSignal detects that a job has used its AbortSignal through %s', async (_, use) => {
   const watched = new WatchedSignal(true);
 
   const work = use(watched.signal);
@@ -21,7 +21,7 @@ it.each<[string, (signal: AbortSignal) => unknown]>([
   expect([watched.isUsed, watched.signal.aborted, watched.signal instanceof AbortSignal]).toEqual([true, true, true]);
 });
 
-it('does not count its own abort as a use', () => {
+it('WatchedSignal does not count its own abort() call as a use of the signal by the job', () => {
   const watched = new WatchedSignal(true);
 
   watched.abort();

@@ -10,8 +10,8 @@ const watchingPrototype = new Proxy(Object.create(AbortSignal.prototype) as obje
 const seesEveryUse = !('bun' in process.versions || 'deno' in process.versions);
 
 /**
- * An abort signal that records whether the job has used it. A method must declare the signal to reach its third argument,
- * but if it never uses the signal, an abort cannot have cut its work short.
+ * An abort signal that records whether the job has used it. A method may declare the signal only because it needs the
+ * third parameter. If it never uses the signal, an abort cannot have interrupted its work.
  */
 export class WatchedSignal {
   readonly signal: AbortSignal;

@@ -22,7 +22,6 @@ export function members(...ids: readonly string[]): Configuration {
   return { members: all };
 }
 
-/** Builds a `PersistBatch` from the fields that matter to a test. */
 export function batch(parts: {
   readonly hardState?: HardState;
   readonly truncateFrom?: number;

@@ -16,9 +16,9 @@ describe('classifyFailure', () => {
     ['NoLeaderError', new NoLeaderError('g', 1), 'notLeader'],
     ['a response with status 421', { status: 421 }, 'notLeader'],
     ['a refused connection', coded('ECONNREFUSED'), 'unreachable'],
-    ['a name that does not resolve', coded('ENOTFOUND'), 'unreachable'],
+    ['a host name that does not resolve', coded('ENOTFOUND'), 'unreachable'],
     [
-      'fetch that was refused',
+      'a fetch whose connection was refused',
       Object.assign(new TypeError('fetch failed'), { cause: coded('ECONNREFUSED') }),
       'unreachable',
     ],
@@ -28,7 +28,7 @@ describe('classifyFailure', () => {
       Object.assign(coded('EHOSTUNREACH'), { syscall: 'read' }),
       'indeterminate',
     ],
-    ['a reset', coded('ECONNRESET'), 'indeterminate'],
+    ['a connection reset', coded('ECONNRESET'), 'indeterminate'],
     ['a socket that closed under undici', coded('UND_ERR_SOCKET'), 'indeterminate'],
     ['an aborted request', new DOMException('aborted', 'AbortError'), 'indeterminate'],
     ['IndeterminateError', new IndeterminateError(1, 1, 'leadershipLost'), 'indeterminate'],
@@ -38,11 +38,11 @@ describe('classifyFailure', () => {
     ['an unknown error', new Error('x'), 'final'],
     ['something that is not an error', 'x', 'final'],
   ];
-  it.each(cases)('classifies %s', (_, error, kind) => {
+  it.each(cases)('returns the expected failure category for %s', (_, error, kind) => {
     expect(classifyFailure(error)).toBe(kind);
   });
 
-  it('terminates on a cycle of causes', () => {
+  it('terminates when the cause chain of an error is circular', () => {
     const ring: { cause?: unknown } = {};
     ring.cause = ring;
 

@@ -29,7 +29,7 @@ function newCalls(): HttpMemberCalls {
 const status = { id: 'a', term: 3, role: 'follower', leader: null, lastLogIndex: 5, lastLogTerm: 2, inOffice: false };
 
 describe('HttpMemberCalls', () => {
-  it('returns the members of the group', async () => {
+  it("returns the group's member list as part of a member's status", async () => {
     const configuration = {
       asOfIndex: 4,
       members: [{ id: 'a', url: 'http://127.0.0.1:1', priority: 1, kind: 'voter' }],
@@ -87,20 +87,20 @@ describe('HttpMemberCalls', () => {
   });
 
   it.each([
-    ['is fit', 200, { id: 'a', fit: true }, true],
-    ['is not fit', 200, { id: 'a', fit: false, why: 'no catalog' }, false],
-    ['is of a release that does not know the question: it has no objections', 404, { statusCode: 404 }, true],
-  ])('reports that a member %s', async (_what, statusCode, response, expected) => {
+    ['is fit to lead', 200, { id: 'a', fit: true }, true],
+    ['is not fit to lead', 200, { id: 'a', fit: false, why: 'no catalog' }, false],
+    ['is fit if it runs an older release that responds with 404', 404, { statusCode: 404 }, true],
+  ])('isFit() reports that a member %s', async (_what, statusCode, response, expected) => {
     const url = await startMember(response, statusCode);
 
     expect(await newCalls().isFit({ id: 'a', url, priority: 1 }, 5000)).toBe(expected);
   });
 
   it.each([
-    ['of another member', 200, { id: 'b', fit: true }],
+    ['from another member', 200, { id: 'b', fit: true }],
     ['without a result', 200, { id: 'a' }],
-    ['that failed', 500, { id: 'a', fit: true }],
-  ])('rejects a response %s to a fitness request', async (_what, statusCode, response) => {
+    ['with status 500', 500, { id: 'a', fit: true }],
+  ])('isFit() rejects a response %s', async (_what, statusCode, response) => {
     const url = await startMember(response, statusCode);
 
     await expect(newCalls().isFit({ id: 'a', url, priority: 1 }, 5000)).rejects.toThrow(

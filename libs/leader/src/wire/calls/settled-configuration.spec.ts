@@ -19,7 +19,7 @@ describe('settledConfigurationOf', () => {
     });
   });
 
-  it('returns null while the latest change is uncommitted', () => {
+  it('returns null while the latest membership change is uncommitted', () => {
     expect(settledConfigurationOf({ commitIndex, pendingChange: 41 as LogIndex, members: inTheLog })).toBeNull();
   });
 });
@@ -31,7 +31,7 @@ describe('parseSettledConfiguration', () => {
     expect(parseSettledConfiguration(JSON.parse(JSON.stringify(logged)))).toEqual({ asOfIndex: 40, members: [a, d] });
   });
 
-  it('accepts two members at one address, because a new member may reuse the address of one that is leaving', () => {
+  it('accepts two members at one address, because a new member may reuse the address of a leaving member', () => {
     expect(parseSettledConfiguration({ asOfIndex: 1, members: [a, { ...d, url: a.url }] })).toMatchObject({
       asOfIndex: 1,
     });
@@ -64,18 +64,18 @@ describe('parseSettledConfiguration', () => {
   });
 
   const rejected: [string, unknown, RegExp][] = [
-    ['nothing', null, /asOfIndex/],
-    ['a list', [a], /asOfIndex/],
+    ['a missing configuration', null, /asOfIndex/],
+    ['an array instead of an object', [a], /asOfIndex/],
     ['a negative index', { asOfIndex: -1, members: [a] }, /asOfIndex: .* got -1/],
-    ['an index that is none', { asOfIndex: 1e300, members: [a] }, /asOfIndex/],
+    ['an invalid index', { asOfIndex: 1e300, members: [a] }, /asOfIndex/],
     ['no members', { asOfIndex: 1, members: [] }, /1 to 31/],
-    ['members that are no list', { asOfIndex: 1, members: { length: 1 } }, /1 to 31/],
+    ['members that are not an array', { asOfIndex: 1, members: { length: 1 } }, /1 to 31/],
     [
       'more members than a group can have',
       { asOfIndex: 1, members: Array.from({ length: 32 }, (_, id) => ({ ...a, id: `m${id}` })) },
       /1 to 31/,
     ],
-    ['one id twice', { asOfIndex: 1, members: [a, { ...d, id: 'a' }] }, /members\[1\]\.id: a is used twice/],
+    ['a duplicate member id', { asOfIndex: 1, members: [a, { ...d, id: 'a' }] }, /members\[1\]\.id: a is used twice/],
     ['an id with a line break', { asOfIndex: 1, members: [{ ...a, id: 'a\nb' }] }, /members\[0\]\.id/],
     ['a fractional priority', { asOfIndex: 1, members: [{ ...a, priority: 1.5 }] }, /members\[0\]\.priority/],
     [
@@ -83,7 +83,7 @@ describe('parseSettledConfiguration', () => {
       { asOfIndex: 1, members: [a, { ...d, kind: 'witness' }] },
       /members\[1\]\.kind: is not valid, got "witness"/,
     ],
-    ['a member that is none', { asOfIndex: 1, members: ['a'] }, /members\[0\]\.id/],
+    ['an invalid member', { asOfIndex: 1, members: ['a'] }, /members\[0\]\.id/],
     ['learners only', { asOfIndex: 1, members: [d] }, /at least one must be a voter/],
   ];
   it.each(rejected)('rejects %s', (_, value, problem) => {

@@ -20,24 +20,24 @@ function member(groupId: string | undefined) {
   return { peerIdentities, told: reported, pass: (ms: number) => void (now += ms) };
 }
 
-describe('a member of group a', () => {
+describe('a member that knows its group id', () => {
   const callers: [string, unknown, boolean][] = [
-    ['of its own group', `a ${peerUrl}`, true],
-    ['of its own group behind another address', `a ${otherUrl}`, true],
-    ['of a release without ids', undefined, true],
-    ['that has not read its id yet', `- ${peerUrl}`, true],
-    ['whose id is not committed, and another one', `b? ${peerUrl}`, true],
-    ['of another group', `b ${otherUrl}`, false],
-    ['of another group that reports the member’s URL', `b ${peerUrl}`, false],
-    ['without an id, from elsewhere', `- ${otherUrl}`, false],
+    ['accepts a caller of its own group', `a ${peerUrl}`, true],
+    ['accepts a caller of its own group at an unexpected address', `a ${otherUrl}`, true],
+    ['accepts a caller that runs a release without group ids', undefined, true],
+    ['accepts a caller at the expected address that has not read the group id yet', `- ${peerUrl}`, true],
+    ['accepts a caller whose group id differs but is not committed yet', `b? ${peerUrl}`, true],
+    ['rejects a caller of another group', `b ${otherUrl}`, false],
+    ['rejects a caller of another group even if it reports the expected address', `b ${peerUrl}`, false],
+    ['rejects a caller without a group id at an unexpected address', `- ${otherUrl}`, false],
   ];
-  it.each(callers)('classifies a caller %s', (_, header, isHeard) => {
+  it.each(callers)("%s (by the caller's group id header)", (_, header, isHeard) => {
     const { peerIdentities } = member('a');
 
     expect(peerIdentities.called('n2', header, peerUrl) === undefined).toBe(isHeard);
   });
 
-  it('accepts responses from members that do not know the id yet, at any address, but not from another group', () => {
+  it('accepts responses from members that have no group id yet, at any address, but not from another group', () => {
     const { peerIdentities } = member('a');
 
     expect(peerIdentities.answered('n2', `- ${otherUrl}`, peerUrl, false)).toBeUndefined();
@@ -45,7 +45,7 @@ describe('a member of group a', () => {
     expect(peerIdentities.answered('n2', `b ${otherUrl}`, peerUrl, false)).toMatchObject({ theirs: 'b', own: 'a' });
   });
 
-  it('reports another group immediately, and then once a minute', () => {
+  it('reports contact with another group immediately, and then once a minute', () => {
     const { peerIdentities, told: reported, pass } = member('a');
 
     for (let second = 0; second < 120; second++) {
@@ -62,7 +62,7 @@ describe('a member of group a', () => {
     );
   });
 
-  it('does not report a member that is about to learn the id, but reports one that never does', () => {
+  it('reports a caller without a group id at an unexpected address only after a grace period of 10 s', () => {
     const { peerIdentities, told: reported, pass } = member('a');
 
     peerIdentities.called('n2', `- ${otherUrl}`, peerUrl);
@@ -76,8 +76,8 @@ describe('a member of group a', () => {
   });
 });
 
-describe('a member without an id', () => {
-  it('accepts every caller, and records the group of each', () => {
+describe('a member that has no group id yet', () => {
+  it('accepts every caller, and records the group id of each caller', () => {
     const { peerIdentities } = member(undefined);
 
     expect(peerIdentities.called('n2', `a ${peerUrl}`, peerUrl)).toBeUndefined();

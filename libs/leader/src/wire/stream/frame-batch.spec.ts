@@ -22,8 +22,8 @@ function direction(bytesMax = 4 * 1024 * 1024) {
   };
 }
 
-describe('batches of frames', () => {
-  it.each([1, 7, 64, 100_000])('arrive as they were sent, in pieces of %i bytes', (pieceBytes) => {
+describe('batches of frames on a stream between members', () => {
+  it.each([1, 7, 64, 100_000])('are decoded unchanged when they arrive in chunks of %i bytes', (pieceBytes) => {
     const { write, read } = direction();
     const frames = [frame(1), frame(2, 0), frame(3, 90_000), frame(4)];
     const sent = Buffer.concat([write(frames[0]!, frames[1]!), write(frames[2]!), write(frames[3]!)]);
@@ -46,7 +46,7 @@ describe('batches of frames', () => {
     }
   });
 
-  it('are rejected if one is omitted, replayed or reordered', () => {
+  it('are rejected if a batch is omitted, replayed or reordered', () => {
     const { write } = direction();
     const [first, second] = [write(frame(1)), write(frame(2))];
 
@@ -54,7 +54,7 @@ describe('batches of frames', () => {
     expect(() => direction().read(Buffer.concat([first, first]))).toThrow(/out of order/);
   });
 
-  it('are rejected by their declared length, before the data has arrived', () => {
+  it('are rejected if their declared length is too large, before the data has arrived', () => {
     const { read } = direction(1000);
 
     expect(() => read(Buffer.from([0x7f, 0xff, 0xff, 0xff]))).toThrow(/the limit is 1000\)/);
@@ -62,7 +62,7 @@ describe('batches of frames', () => {
 });
 
 describe('FrameMac', () => {
-  it.each([0, 1, 5_000, 70_000])('is the HMAC-SHA256 of the sequence number and %i bytes', (bytes) => {
+  it.each([0, 1, 5_000, 70_000])('computes the HMAC-SHA256 of the sequence number and a payload of %i bytes', (bytes) => {
     const body = randomBytes(bytes);
     const sequence = Buffer.alloc(8);
     sequence.writeDoubleBE(1);

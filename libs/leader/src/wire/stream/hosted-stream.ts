@@ -41,7 +41,6 @@ const backlogBytesMax = 8 * 1024 * 1024;
 /** The time within which a caller must authenticate, in ms. */
 const proofTimeoutMs = 5_000;
 
-/** The server side of one stream. */
 export class HostedStream {
   private readonly stream: FramedStream;
   private readonly socket: Duplex;

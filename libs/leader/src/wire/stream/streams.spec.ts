@@ -60,7 +60,7 @@ const call = (caller: StreamCaller, head: string, body = Buffer.alloc(0)): Promi
 
 const echo = ({ head, body, caller, answer: response }: HostedCall): void => response(`${head} of ${caller}`, body);
 
-describe('a stream between two processes', () => {
+describe('a multiplexed stream connection between two processes', () => {
   it('carries large and small calls, and delivers responses in any order', async () => {
     const { server, baseUrl } = await listen();
     const held: HostedCall[] = [];
@@ -76,7 +76,7 @@ describe('a stream between two processes', () => {
     expect(caller.inFlight).toBe(0);
   });
 
-  it.each([7, 8])('accepts a caller with either secret during a rotation (%i)', async (byte) => {
+  it.each([7, 8])('accepts a caller with either the old or the new secret during a rotation (secret %i)', async (byte) => {
     const { server, baseUrl } = await listen();
     serveAt(server, echo, { secondSecret: Buffer.alloc(32, 8) });
     const { caller } = callerOf(baseUrl, { secret: Buffer.alloc(32, byte) });
@@ -87,8 +87,8 @@ describe('a stream between two processes', () => {
 
   const strangers: [string, object][] = [
     ['has another secret', { secret: Buffer.alloc(32, 8) }],
-    ['wants another process', { parties: { purpose: 'tests', caller: 'a', host: 'c' } }],
-    ['wants something else', { parties: { purpose: 'orders', caller: 'a', host: 'b' } }],
+    ['addresses another process', { parties: { purpose: 'tests', caller: 'a', host: 'c' } }],
+    ['requests a stream for another purpose', { parties: { purpose: 'orders', caller: 'a', host: 'b' } }],
   ];
   it.each(strangers)('is not opened if the caller %s', async (_, more) => {
     const { server, baseUrl } = await listen();
@@ -121,7 +121,7 @@ describe('a stream between two processes', () => {
     expect(served).toEqual([]);
   });
 
-  it('is attempted again only after a delay if the peer does not upgrade', async () => {
+  it('is retried only after a delay if the peer does not accept the HTTP upgrade', async () => {
     let requested = 0;
     const { baseUrl } = await listen(createServer((_, response) => response.writeHead(404).end(void (requested += 1))));
     const { caller, time } = callerOf(baseUrl);
@@ -139,7 +139,7 @@ describe('a stream between two processes', () => {
     await until(() => requested === 2);
   });
 
-  it('fails all its calls when it breaks, and is reopened', async () => {
+  it('fails all its pending calls when it breaks, and is reopened', async () => {
     const { server, baseUrl } = await listen();
     const held: HostedCall[] = [];
     serveAt(server, (each) => (each.head === 'lost' ? held.push(each) : echo(each)));
@@ -197,7 +197,7 @@ describe('a stream between two processes', () => {
     expect(most).toBeLessThan(6);
   });
 
-  it('forgets a call that was cancelled, on both sides', async () => {
+  it('releases a cancelled call on both the calling and the serving side', async () => {
     const { server, baseUrl } = await listen();
     const held: HostedCall[] = [];
     serveAt(server, (each) => (each.head === 'long' ? held.push(each) : echo(each)));
@@ -216,8 +216,8 @@ describe('a stream between two processes', () => {
   });
 });
 
-describe('a server with streams', () => {
-  it.each(['GET', 'POST'])('serves a %s that offers another protocol as an ordinary request', async (method) => {
+describe('an HTTP server that accepts stream connections from members', () => {
+  it.each(['GET', 'POST'])('serves a %s request that offers an upgrade to another protocol (h2c) as an ordinary request', async (method) => {
     const server = createServer((message, response) => {
       const chunks: Buffer[] = [];
       message.on('data', (chunk: Buffer) => chunks.push(chunk));
@@ -241,7 +241,7 @@ describe('a server with streams', () => {
     expect(result).toBe(`${method} /anything ${body.length}`);
   });
 
-  it('serves a request over HTTPS that offers a foreign protocol [needs OpenSSL]', async () => {
+  it('serves an HTTPS request that offers an upgrade to another protocol [needs OpenSSL]', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'streams-'));
     ends.push(() => rmSync(folder, { recursive: true }));
     const authority = new TestAuthority(folder);
@@ -268,7 +268,7 @@ describe('a server with streams', () => {
     expect(result).toBe('100000');
   });
 
-  it('is opened directly when the global agent uses a proxy', async () => {
+  it('is connected to directly, even when the global HTTP agent uses a proxy', async () => {
     const [{ server, baseUrl }, proxy] = [await listen(), await listen()];
     serveAt(server, echo);
     class ProxyingAgent extends http.Agent {
@@ -283,7 +283,7 @@ describe('a server with streams', () => {
     expect(await callerOf(baseUrl, { openTimeoutMs: 30_000 }).caller.open()).toBeUndefined();
   });
 
-  it('hides stream requests from listeners that reject unknown protocols, as WebSocket gateways do', async () => {
+  it('hides stream upgrades from upgrade listeners that reject unknown protocols, as WebSocket gateways do', async () => {
     const { server, baseUrl } = await listen();
     const rejected: unknown[] = [];
     const reject = ({ headers }: IncomingMessage, socket: Socket): unknown =>
@@ -299,7 +299,7 @@ describe('a server with streams', () => {
     expect(rejected).toEqual([]);
   });
 
-  it('leaves other protocols to their own listeners', async () => {
+  it('passes upgrades to other protocols to their own listeners', async () => {
     const { server, baseUrl } = await listen();
     serveAt(server, echo);
     const taken = new Promise((resolve) =>

@@ -77,7 +77,7 @@ describe('HttpPeerTransport', () => {
     });
 
   const rejected: [string, Buffer, RegExp][] = [
-    ['itself as a sender', heartbeat('a', 'a'), /from "a", which is this replica/],
+    ['a message that names the receiver as its sender', heartbeat('a', 'a'), /from "a", which is this replica/],
     ['a message for another member', heartbeat('b', 'c'), /for "c", but this is a/],
   ];
   it.each(rejected)('rejects %s', async (_, body, why) => {
@@ -187,7 +187,7 @@ describe('HttpPeerTransport', () => {
     await stop(server);
   });
 
-  it('signs every call for its receiver', async () => {
+  it('signs every request for the specific member that receives it', async () => {
     const calls: unknown[] = [];
     const { members, dispose } = await threeMembers();
     const transport = new HttpPeerTransport({
@@ -220,7 +220,7 @@ describe('HttpPeerTransport', () => {
   const foreign: [string, Partial<Envelope>, Partial<Message>][] = [
     ['another member', { from: 'c' as ReplicaId }, {}],
     ['another request', {}, { requestId: 2 }],
-    ['no request at all: it is one itself', {}, { kind: 'heartbeatRequest', commitIndex: 0 as LogIndex }],
+    ['no request, because its body is itself a request', {}, { kind: 'heartbeatRequest', commitIndex: 0 as LogIndex }],
   ];
   it.each(foreign)('ignores a response that belongs to %s', async (_, envelope, message) => {
     const result = { kind: 'heartbeatResponse', requestId: 1, term: 1 as Term, ...message } as Message;
@@ -318,7 +318,7 @@ describe('HttpPeerTransport', () => {
     };
     const receiver = { message: () => undefined, peerGone: () => undefined, dropped: () => undefined };
 
-    it('reports the conflict if they call alternately', async () => {
+    it('reports the conflict if the two processes send requests alternately', async () => {
       const a = transportOfA('http://127.0.0.1:1');
       a.open(receiver);
 
@@ -328,7 +328,7 @@ describe('HttpPeerTransport', () => {
       await a.close();
     });
 
-    it('reports the conflict if one responds and the other calls', async () => {
+    it('reports the conflict if one process responds to requests and the other sends requests', async () => {
       const calls: unknown[] = [];
       const server = createServer((request, response) => {
         calls.push(request.headers[bootHeader]);

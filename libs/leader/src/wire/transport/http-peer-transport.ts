@@ -303,8 +303,8 @@ export class HttpPeerTransport implements PeerTransport {
             return;
           }
           this.noteSender(peer.id, boot);
-          // A later message overtook this one while the peer's challenge was being learned, so it was not signed again.
-          // This 401 does not indicate an authentication problem.
+          // A later message was sent before the peer's authentication challenge was known, so this one was not signed
+          // again and resent. This 401 does not indicate an authentication problem.
           if (status === 401 && !couldSignAgain)
             this.drop(envelope, `${peer.id} responded with 401, and a later message is in flight`);
           else this.onResponse(peer, envelope, status, response);

@@ -1,7 +1,6 @@
 /** A response from a member's URL that shows that the server there is not working as that member. */
 export interface MemberRejection {
   readonly member: string;
-  /** The URL that was called. */
   readonly url: string;
   readonly status: number;
   /** The response, shortened to fit into a log line. */

@@ -104,7 +104,7 @@ describe('message codec', () => {
 
   // The first release understands only version 1, so a group that has never changed its members can be upgraded one
   // replica at a time.
-  it('uses version 1 for the initial stores and configuration, and version 2 only otherwise', () => {
+  it('encodes a message as version 2 only if it has a store id or a configuration, and otherwise as version 1', () => {
     fc.assert(
       fc.property(envelope, (sent) => {
         const { storeId, configuration: members } = sent.message as {
@@ -157,7 +157,7 @@ describe('message codec', () => {
   });
 
   const rejected: [string, Buffer, RegExp][] = [
-    ['nothing at all', Buffer.alloc(0), /ends after 0 bytes/],
+    ['empty input', Buffer.alloc(0), /ends after 0 bytes/],
     ['another protocol', Buffer.from('GET / HTTP/1.1'), /does not start with Q/],
     ['another version', Buffer.of(0x51, 3, 0), /version 3 is not supported/],
     ['an unknown kind', Buffer.of(0x51, 1, 99), /unknown message kind/],

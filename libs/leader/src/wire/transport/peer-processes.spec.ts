@@ -5,13 +5,13 @@ function hear(boots: string, processes = new PeerProcesses(() => 0)): number {
   return [...boots].filter((boot) => processes.heard('b', boot) !== undefined).length;
 }
 
-describe('PeerProcesses', () => {
+describe('PeerProcesses, which detects two processes that use the same member id,', () => {
   it.each([
     ['one process', 'PPPPPPPPPP'],
     ['restarts', 'PPPQQQRRRSSSTTT'],
-    ['last words of a process that come after the first ones of the next', 'PPPPQPQQQQ'],
-    ['the same at each of many restarts', 'PPQPQQRQRRSRSSTSTT'],
-  ])('does not mistake %s for a second process', (_, boots) => {
+    ['a late message from the old process that arrives after a restart', 'PPPPQPQQQQ'],
+    ['late messages from the old process at each of many restarts', 'PPQPQQRQRRSRSSTSTT'],
+  ])('reports no duplicate for %s', (_, boots) => {
     expect(hear(boots)).toBe(0);
   });
 

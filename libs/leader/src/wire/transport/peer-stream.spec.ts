@@ -115,8 +115,8 @@ describePeerTransport('HttpPeerTransport over streams', async () => {
   return group;
 });
 
-describe('members with streams', () => {
-  it('use plain HTTP requests for a member without streams', async () => {
+describe('members that support stream connections', () => {
+  it('fall back to plain HTTP requests for a member that does not support streams', async () => {
     const group = await members(['a', 'c']);
 
     await exchange(group, 20);

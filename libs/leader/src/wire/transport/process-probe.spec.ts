@@ -29,7 +29,7 @@ describe('probeProcess', () => {
     expect(await probeProcess(url, patient)).toBe('gone');
   });
 
-  it('treats repeatedly dropped connections as a proxy without a process behind it', async () => {
+  it('treats repeatedly dropped connections as a sign that the process behind a proxy is gone', async () => {
     let accepted = 0;
     const { server, url } = await listen((socket) => {
       accepted++;

@@ -96,7 +96,7 @@ function entries(...terms: readonly number[]): readonly Entry[] {
   return logOf(terms);
 }
 
-describe('checkers reject', () => {
+describe("the simulator's invariant checkers detect a violation of", () => {
   it('Election Safety: a second leader of a term', () => {
     const checker = new ElectionSafety();
     checker.observe(step({ effects: { trace: [becameLeader('a', 3)] } }));
@@ -106,7 +106,7 @@ describe('checkers reject', () => {
     expect(() => checker.observe(other)).toThrow('Election Safety: a and b both lead term 3');
   });
 
-  it('One Vote a Term: a second vote', () => {
+  it('One Vote a Term: a replica that votes twice in one term', () => {
     const checker = new OneVoteATerm();
     checker.observeSent(sent('a', 'b', { kind: 'voteResponse', term: 3, granted: true }), 0);
     checker.observeSent(sent('a', 'b', { kind: 'voteResponse', term: 3, granted: true }), 0);
@@ -116,7 +116,7 @@ describe('checkers reject', () => {
     expect(() => checker.observeSent(second, 0)).toThrow(/One Vote a Term: a voted for b and for c in term 3/);
   });
 
-  it('One Vote a Term: an own vote that is counted and not on disk', () => {
+  it('One Vote a Term: a candidate that counts its own vote before the vote is on disk', () => {
     const elected = step({
       replica: { disk: disk({ hardState: { term: 2, votedFor: undefined } }) },
       effects: { trace: [becameLeader('a', 3)] },
@@ -141,7 +141,7 @@ describe('checkers reject', () => {
     expect(() => checker.observe(step({ input: received, before: { term: 5 } }))).toThrow(/stays in term 5/);
   });
 
-  it('Commit Rule: an older entry committed by counting, and a commit index that decreases', () => {
+  it('Commit Rule: an entry of an older term committed by counting replicas, and a commit index that decreases', () => {
     const checker = new CommitRule();
     const leading = { role: 'leader', term: 3 };
     checker.observe(step({ before: leading, effects: { committed: entries(2, 3) } }));
@@ -205,7 +205,7 @@ describe('checkers reject', () => {
     expect(() => checker.observe(believed)).toThrow(/Durable Matches: a believes that b has entry 1/);
   });
 
-  it('Linearizable Reads: a read index below the commit index, and a second result', () => {
+  it('Linearizable Reads: a read index below the commit index, and a second result for one read', () => {
     const checker = new LinearizableReads(() => 7);
     const readResult = (id: number, index: number) =>
       step({ effects: { reads: [{ id, index: toLogIndex(index), term: toTerm(1) }] } });
@@ -216,7 +216,7 @@ describe('checkers reject', () => {
     expect(() => checker.observe(readResult(1, 7))).toThrow(/answered twice/);
   });
 
-  it('One Response: a request without a response, and one with two', () => {
+  it('One Response: a request without a response, and a request with two responses', () => {
     const message = { kind: 'heartbeatRequest', requestId: 5, term: toTerm(1), commitIndex: toLogIndex(0) } as const;
     const input: Input = { kind: 'message', from: toReplicaId('b'), message };
     const response = sent('a', 'b', { kind: 'heartbeatResponse', requestId: 5, term: 1 });
@@ -233,7 +233,7 @@ describe('checkers reject', () => {
     ['entries', { kind: 'appendResponse', matchIndex: 9, term: 3 }],
     ['a term', { kind: 'heartbeatRequest', term: 4 }],
     ['a snapshot of a later term', { kind: 'snapshotResponse', term: 4, nextOffset: 9 }],
-  ])('Persisted Before Sent: %s that is not on disk', (_what, message) => {
+  ])('Persisted Before Sent: a message that reveals %s not yet on disk', (_what, message) => {
     const checker = new PersistedBeforeSent(() => disk({ hardState: { term: 3, votedFor: 'c' }, lastIndex: 8 }));
     checker.observeSent(sent('a', 'c', { kind: 'voteResponse', granted: true, term: 3 }));
     checker.observeSent(sent('a', 'b', { kind: 'appendResponse', matchIndex: 8, term: 3 }));
@@ -241,7 +241,7 @@ describe('checkers reject', () => {
     expect(() => checker.observeSent(sent('a', 'b', message))).toThrow(/Persisted Before Sent/);
   });
 
-  it('Leader Lease: another leader while a lease lasts', () => {
+  it('Leader Lease: a new leader while the lease of the previous leader is still valid', () => {
     const holder = { id: 'b', role: 'leader', status: { term: 3, leaseUntil: 200 } };
     const checker = new LeaderLease(() => [holder as unknown as SimulatedReplica]);
     const elected = (now: number) => step({ replica: { clock: { now } }, after: { role: 'leader', term: 4 } });
@@ -251,7 +251,7 @@ describe('checkers reject', () => {
   });
 });
 
-describe('the committed log rejects', () => {
+describe("the simulator's model of the committed log detects a violation of", () => {
   const [first] = entries(1) as [Entry];
   const everywhere = (id: string) => ({ id, disk: disk({ hasDurable: () => true }) }) as unknown as SimulatedReplica;
   const log = (holders: readonly string[] = ['a', 'b', 'c']) => new CommittedLog(() => holders.map(everywhere));
@@ -279,7 +279,7 @@ describe('the committed log rejects', () => {
     expect(() => log(['a']).observe(apply('a', [first]))).toThrow(/Durable Majority: .* only on the disks of a/);
   });
 
-  it('Committed Once: one proposal at two indexes', () => {
+  it('Committed Once: one proposal committed at two indexes', () => {
     const checker = log();
     const again = { ...first, index: toLogIndex(2) };
 
@@ -287,7 +287,7 @@ describe('the committed log rejects', () => {
     expect(() => log().observe({ ...apply('a', [first, again]), results: [1, 2] })).toThrow(/Committed Once/);
   });
 
-  it('Handed Out Once: a gap in the committed entries that a process returns', () => {
+  it('Handed Out Once: a gap in the committed entries that a replica emits for applying', () => {
     const checker = log();
     const [, , third] = entries(1, 1, 1) as [Entry, Entry, Entry];
     checker.observe(apply('a', [first]));

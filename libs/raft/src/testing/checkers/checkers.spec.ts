@@ -6,8 +6,8 @@ import { SimulatedCluster } from '../simulated-cluster.js';
  * These tests verify that the checkers detect real violations. They cause them by forging messages, which Raft does not
  * tolerate.
  */
-describe('the checkers', () => {
-  it('One Vote a Term: detect a leader that was elected by rejections forged into votes', () => {
+describe("the simulator's invariant checkers, given forged messages,", () => {
+  it('detect a leader that was elected by rejections forged into votes (One Vote a Term)', () => {
     const cluster = new SimulatedCluster({ seed: 1, priorities: [1, 1, 1, 1, 1] });
     cluster.startAll();
     cluster.network.rewrite = ({ from, to, message }) => ({
@@ -22,7 +22,7 @@ describe('the checkers', () => {
     expect(() => cluster.runFor(100)).toThrow(/One Vote a Term: .* did not give it/);
   });
 
-  it('State Machine Safety: detect a follower that applies uncommitted entries after a forged commit index', () => {
+  it('detect a follower that applies uncommitted entries after a forged commit index (State Machine Safety)', () => {
     const cluster = new SimulatedCluster({ seed: 2 });
     const old = cluster.elect();
     cluster.network.partition([old.id], ['r2', 'r3']);
@@ -41,7 +41,7 @@ describe('the checkers', () => {
     expect(() => cluster.runFor(500)).toThrow(/State Machine Safety/);
   });
 
-  it('Linearizable Reads: detect a stale read when a deposed leader receives forged confirmations', () => {
+  it('detect a stale read when a deposed leader receives forged confirmations (Linearizable Reads)', () => {
     const cluster = new SimulatedCluster({ seed: 4 });
     const old = cluster.elect();
     const { term } = old.status;

@@ -40,16 +40,16 @@ describe('checkLinearizable', () => {
     ['a write of unknown outcome took effect late', [op({ write: 1 }, 1), op('read', 2, 3, 0), op('read', 4, 5, 1)]],
     ['a write of unknown outcome never took effect', [op({ write: 1 }, 1), op('read', 2, 3, 0)]],
     ['two keys do not affect each other', [op({ write: 1 }, 1, 2, undefined, 'a'), op('read', 3, 4, 0, 'b')]],
-  ] as const)('accepts: %s', (_title, history: readonly Operation<RegisterInput, number>[]) => {
+  ] as const)('accepts a history in which %s', (_title, history: readonly Operation<RegisterInput, number>[]) => {
     expect(checkLinearizable(register, history)).toEqual({ kind: 'linearizable' });
   });
 
   it.each([
     ['a read misses the write before it', [op({ write: 1 }, 1, 2), op('read', 3, 4, 0)]],
     ['a later read returns an older value', [op({ write: 1 }, 1, 6), op('read', 2, 3, 1), op('read', 4, 5, 0)]],
-    ['a value that was never written', [op({ write: 1 }, 1, 2), op('read', 1, 4, 2)]],
-    ['an unknown write before it was invoked', [op('read', 1, 2, 1), op({ write: 1 }, 3)]],
-  ] as const)('rejects: %s', (_title, history: readonly Operation<RegisterInput, number>[]) => {
+    ['a read returns a value that was never written', [op({ write: 1 }, 1, 2), op('read', 1, 4, 2)]],
+    ['a write of unknown outcome is read before it was invoked', [op('read', 1, 2, 1), op({ write: 1 }, 3)]],
+  ] as const)('rejects a history in which %s', (_title, history: readonly Operation<RegisterInput, number>[]) => {
     expect(checkLinearizable(register, history).kind).toBe('violation');
   });
 
@@ -59,7 +59,7 @@ describe('checkLinearizable', () => {
     expect(checkLinearizable(queue, history)).toMatchObject({ kind: 'violation', key: 'k' });
   });
 
-  it('returns undecided, never linearizable, when it gives up', () => {
+  it('returns undecided, never linearizable, when it reaches its search limit', () => {
     const history = Array.from({ length: 12 }, (_unused, offset) => op({ write: offset }, offset, 100 + offset));
 
     const verdict = checkLinearizable(register, [...history, op('read', 50, 60, 99)], { configurationsMax: 100 });

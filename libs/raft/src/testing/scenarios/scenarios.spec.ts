@@ -3,7 +3,7 @@ import { scenarios } from './all-scenarios.js';
 import { expectThat } from './scenario.js';
 
 /** The mutants in tools/simulate show that each scenario fails if the rule that it tests is removed. */
-describe('directed scenarios', () => {
+describe('the scripted Raft simulation scenarios', () => {
   it.each(scenarios.map(({ name, run }) => [name, run] as const))('%s', (_name, run) => {
     expect(run).not.toThrow();
   });

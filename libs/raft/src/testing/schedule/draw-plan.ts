@@ -41,8 +41,8 @@ export function drawPlan(seed: number, limits: DrawLimits = {}): SchedulePlan {
 }
 
 /**
- * The recipes under which leases remain valid. The list excludes leadership transfers, incorrect hints, restarts of
- * voters and clock faults.
+ * The fault patterns under which leases remain valid. The list excludes leadership transfers, incorrect hints, restarts
+ * of voters and clock faults.
  */
 const harmlessToLeases: readonly Recipe[] = [
   'pause',
@@ -62,7 +62,7 @@ const harmlessToLeases: readonly Recipe[] = [
   'slowDisk',
 ];
 
-/** The recipes that cause overlapping elections. */
+/** The fault patterns that cause overlapping elections. */
 const aroundElections: readonly Recipe[] = [
   'electionStorm',
   'killLeader',
@@ -76,8 +76,8 @@ const aroundElections: readonly Recipe[] = [
 ];
 
 /**
- * Chooses the recipes and their frequency. A quarter of the schedules have a fault every few milliseconds, so that many
- * faults occur during an election.
+ * Chooses the fault patterns and their frequency. A quarter of the schedules have a fault every few milliseconds, so
+ * that many faults occur during an election.
  */
 function generateMix(
   prng: Prng,

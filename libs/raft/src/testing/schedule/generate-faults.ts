@@ -46,7 +46,7 @@ export interface FaultLimits {
   readonly spares: readonly string[];
   readonly durationMs: number;
   readonly recipes: readonly Recipe[];
-  /** The mean time between two recipes, in ms. */
+  /** The mean time between two fault patterns, in ms. */
   readonly meanPauseMs: number;
   /** The heartbeat interval, in ms. A fault must last a few intervals to have an effect. */
   readonly heartbeatMs: number;

@@ -7,7 +7,7 @@ import { runPlan } from './run-plan.js';
 import type { ScheduleOutcome } from './outcome.js';
 import { shrinkPlan } from './shrink-plan.js';
 
-describe('a plan', () => {
+describe('a generated fault plan for the Raft simulator', () => {
   it('is the same for the same seed, and differs between seeds', () => {
     expect(drawPlan(5)).toEqual(drawPlan(5));
     expect(drawPlan(5)).not.toEqual(drawPlan(6));
@@ -21,7 +21,7 @@ describe('a plan', () => {
     expect(runPlan(again).report).toEqual(runPlan(plan).report);
   });
 
-  it('produces a different hash when one fault is removed', () => {
+  it('produces a run with a different hash when one fault is removed', () => {
     const plan = drawPlan(12);
     const [, ...rest] = plan.faults;
 
@@ -29,7 +29,7 @@ describe('a plan', () => {
     expect(runPlan({ ...plan, faults: rest }).report.hash).not.toBe(runPlan(plan).report.hash);
   });
 
-  it('over many seeds uses every kind of fault, and groups of one to five', () => {
+  it('uses every kind of fault and every group size from one to five, across many seeds', () => {
     const plans = Array.from({ length: 300 }, (_unused, seed) => drawPlan(seed));
     const kinds = new Set<FaultKind>(plans.flatMap(({ faults }) => faults.map(({ fault }) => fault.kind)));
     const sizes = new Set(plans.map(({ group }) => group.priorities.length));
@@ -38,7 +38,7 @@ describe('a plan', () => {
     expect([...sizes].sort()).toEqual([1, 2, 3, 4, 5]);
   });
 
-  it('records its events on request', () => {
+  it('records the events of its run on request', () => {
     const { sequence } = runPlan(drawPlan(3), undefined, { record: true });
 
     expect(sequence.some((line) => line.includes('becameLeader'))).toBe(true);
@@ -46,7 +46,7 @@ describe('a plan', () => {
   });
 });
 
-describe('shrinking', () => {
+describe('shrinking a failing fault plan', () => {
   /** Fails if the plan still contains both culprit faults, at the time of the later one. */
   function failsWith(culprits: readonly TimedFault[]): (plan: SchedulePlan) => ScheduleOutcome {
     const { report } = runPlan(drawPlan(1, { faultsMs: 10 }));
@@ -75,7 +75,7 @@ describe('shrinking', () => {
   });
 });
 
-describe('a plan with a lasting outage', () => {
+describe('a fault plan that ends with a permanent outage of some replicas', () => {
   const group = { ...drawPlan(1).group, priorities: [3, 2, 1], spares: 0 };
   const plan: SchedulePlan = { ...drawPlan(1), group, faults: [], faultsMs: 500 };
   const outages = (['kill', 'partition'] as const).flatMap((fault) =>
@@ -89,7 +89,7 @@ describe('a plan with a lasting outage', () => {
     network.dropIf = ({ message }) => message.kind === 'appendRequest' && isAnyLost();
   };
 
-  it.each(outages)('requires progress after %j', (outage) => {
+  it.each(outages)('fails the liveness check only if the group makes no progress after the outage %j', (outage) => {
     const failures = [
       runPlan({ ...plan, outage }),
       runPlan({ ...plan, outage }, undefined, { watch: requireAllReplicas }),

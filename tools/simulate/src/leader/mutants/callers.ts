@@ -1,6 +1,6 @@
 import { mutantsIn } from '../../mutants/mutant.js';
 
-const source = 'docs/leader-reference.md#guarantees';
+const source = 'docs/leader/guarantees.md#guarantees';
 
 /** Rules for the results that callers receive, and for the number of waiting callers. */
 export const callers = mutantsIn('libs/leader/src', { source, breaks: 'Bounds' }, [
@@ -51,7 +51,7 @@ export const callers = mutantsIn('libs/leader/src', { source, breaks: 'Bounds' }
     sentence: 'After a leader resigns, its callers do not learn their outcomes.',
     rule: 'A leader that resigns waits for the outcomes of its proposals.',
     breaks: 'True Answers',
-    where: 'group/runtime/group-replica › resolves earlier proposals when the successor',
+    where: 'group/runtime/group-replica › when its successor commits them',
     edits: [
       [
         'group/runtime/group-replica.ts',
@@ -65,14 +65,14 @@ export const callers = mutantsIn('libs/leader/src', { source, breaks: 'Bounds' }
     sentence: 'Callers of a deposed leader wait until their deadlines.',
     rule: 'A leader that is deposed by a partition notifies its callers immediately.',
     breaks: 'Liveness',
-    where: 'group/runtime/group-replica › to the caller of a partitioned leader',
+    where: 'group/runtime/group-replica › makes a partitioned leader step down',
     edits: [['group/runtime/group-replica.ts', "else this.flights.abandon('leadershipLost', this.leaderRef());", '']],
   },
   {
     name: 'flight-not-joined',
     sentence: 'Each retry of a command is appended.',
     rule: 'A key whose command is in flight is not proposed again.',
-    where: 'group/runtime/group-replica › joins a proposal in flight',
+    where: 'group/runtime/group-replica › the result of the proposal in flight',
     edits: [
       [
         'group/replicated-log/group-log.ts',
@@ -85,14 +85,14 @@ export const callers = mutantsIn('libs/leader/src', { source, breaks: 'Bounds' }
     name: 'proposals-without-bound',
     sentence: 'The number of pending proposals is unlimited.',
     rule: 'The number of callers that wait for an outcome is limited.',
-    where: 'group/runtime/group-replica › names the limit that is reached',
+    where: 'group/runtime/group-replica › names the limit that was reached',
     edits: [['group/replicated-log/group-log.ts', 'if (flights.size >= limits.proposalsMax)', 'if (false)']],
   },
   {
     name: 'backlog-without-bound',
     sentence: 'Unwritten entries pile up at the leader.',
     rule: 'The size of a leader’s unwritten entries is limited.',
-    where: 'group/runtime/backlog › instead of piling up',
+    where: 'group/runtime/backlog › instead of accumulating',
     edits: [['group/replicated-log/group-log.ts', 'if (replica.backlogBytes >= limits.backlogBytesMax)', 'if (false)']],
   },
   {
@@ -121,7 +121,7 @@ export const callers = mutantsIn('libs/leader/src', { source, breaks: 'Bounds' }
     name: 'reads-without-bound',
     sentence: 'The number of pending reads is unlimited.',
     rule: 'The number of reads that wait for a quorum is limited.',
-    where: 'group/runtime/backlog › that read are rejected',
+    where: 'group/runtime/backlog › too many reads are waiting',
     edits: [['group/replicated-log/read-rounds.ts', 'if (this.waiting >= this.readersMax)', 'if (false)']],
   },
   {
@@ -135,7 +135,7 @@ export const callers = mutantsIn('libs/leader/src', { source, breaks: 'Bounds' }
     name: 'command-without-bound',
     sentence: 'A command may have any size.',
     rule: 'The size of a command is limited.',
-    where: 'group/runtime/group-replica › a command above the limit',
+    where: 'group/runtime/group-replica › a command above the size limit',
     edits: [['group/replicated-log/group-log.ts', 'if (data.length > limits.commandBytesMax)', 'if (false)']],
   },
   {
@@ -185,7 +185,7 @@ export const callers = mutantsIn('libs/leader/src', { source, breaks: 'Bounds' }
     sentence: 'A leader serves reads without checking that it is still the leader.',
     rule: 'A linearizable read needs a quorum check.',
     breaks: 'True Answers',
-    where: 'group/runtime/backlog › that read are rejected',
+    where: 'group/runtime/backlog › too many reads are waiting',
     edits: [
       [
         'group/replicated-log/group-log.ts',

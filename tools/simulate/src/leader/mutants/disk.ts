@@ -1,6 +1,6 @@
 import { mutantsIn } from '../../mutants/mutant.js';
 
-const source = 'docs/decisions.md#the-log-store-is-an-append-only-file-with-group-commit';
+const source = 'docs/internals/decisions.md#the-log-store-is-an-append-only-file-with-group-commit';
 
 /** Rules for durability and for disk errors. */
 export const disk = mutantsIn('libs/leader/src', { source, breaks: 'Durability' }, [
@@ -37,7 +37,7 @@ export const disk = mutantsIn('libs/leader/src', { source, breaks: 'Durability' 
     name: 'recovered-tail-not-rewritten',
     sentence: 'Recovery trusts pages that the kernel has never written.',
     rule: 'Recovered data is rewritten before it is synced, because the kernel marks pages as clean after a failed fsync.',
-    where: 'log-store/crash › what the kernel calls clean',
+    where: 'log-store/crash › does not trust unsynced data',
     edits: [
       [
         'log-store/log-writer.ts',
@@ -110,7 +110,7 @@ export const disk = mutantsIn('libs/leader/src', { source, breaks: 'Durability' 
     sentence: 'Entries pile up in memory while the disk is full.',
     rule: 'A replica with a full disk accepts no entries.',
     breaks: 'Bounds',
-    where: 'group/runtime/disk-faults › makes its leader hand over',
+    where: 'group/runtime/disk-faults › makes the leader transfer leadership',
     edits: [['group/runtime/replica-driver.ts', 'if (this.appendsHeld && needsDisk(message))', 'if (false)']],
   },
   {
@@ -132,7 +132,7 @@ export const disk = mutantsIn('libs/leader/src', { source, breaks: 'Durability' 
     sentence: 'A leader with a full disk remains the leader.',
     rule: 'A leader with a full disk transfers leadership.',
     breaks: 'Liveness',
-    where: 'group/runtime/disk-faults › lets a group of one step down',
+    where: 'group/runtime/disk-faults › makes a single-member group step down',
     edits: [['group/runtime/leadership-transfer.ts', "if (this.storeCondition === 'full') {", 'if (false) {']],
   },
   {

@@ -1,6 +1,6 @@
 import { mutantsIn } from '../../mutants/mutant.js';
 
-const source = 'docs/leader-hooks.md#fencing-tokens';
+const source = 'docs/leader/leadership.md#fencing-tokens';
 
 /** Rules for the fencing tokens that a called service stores. */
 export const fences = mutantsIn('libs/leader/src', { source, breaks: 'Fencing' }, [
@@ -62,7 +62,7 @@ export const fences = mutantsIn('libs/leader/src', { source, breaks: 'Fencing' }
     name: 'fence-of-any-group',
     sentence: 'A fence of another group is accepted.',
     rule: 'A fence of another group is rejected.',
-    where: 'nest/leader.module › fence:',
+    where: 'nest/leader.module › with @RequireFence',
     edits: [
       [
         'nest/fencing/require-fence.guard.ts',

@@ -1,6 +1,6 @@
 import { mutantsIn } from '../../mutants/mutant.js';
 
-const source = 'docs/leader-hooks.md#leadership-hooks-and-fencing';
+const source = 'docs/leader/leadership.md#hooks';
 
 /** Rules for the leader's lease and for leadership transfers. */
 export const leadership = mutantsIn('libs/leader/src', { source, breaks: 'One Leader' }, [
@@ -17,7 +17,7 @@ export const leadership = mutantsIn('libs/leader/src', { source, breaks: 'One Le
     name: 'lease-by-wall-clock',
     sentence: 'A clock that is set back extends the lease.',
     rule: 'The lease is measured with a monotonic clock.',
-    where: 'group/runtime/wrong-clocks › never extends it',
+    where: 'group/runtime/wrong-clocks › no jump extends the lease',
     edits: [
       [
         'group/election/group-election.ts',
@@ -30,7 +30,7 @@ export const leadership = mutantsIn('libs/leader/src', { source, breaks: 'One Le
     name: 'sleep-not-counted',
     sentence: 'A lease is still valid after the machine wakes from sleep.',
     rule: 'The time that the machine sleeps counts against the lease.',
-    where: 'group/runtime/wrong-clocks › never extends it',
+    where: 'group/runtime/wrong-clocks › no jump extends the lease',
     edits: [
       [
         'group/election/group-election.ts',
@@ -43,7 +43,7 @@ export const leadership = mutantsIn('libs/leader/src', { source, breaks: 'One Le
     name: 'fence-without-quorum',
     sentence: 'A leader verifies its leadership without contacting other members.',
     rule: '`verifyLeader()` checks with a quorum.',
-    where: 'group/runtime/group-replica › does not verify leadership',
+    where: 'group/runtime/group-replica › rejects verifyLeader() on a partitioned leader',
     edits: [
       [
         'group/election/group-election.ts',

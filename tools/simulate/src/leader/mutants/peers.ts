@@ -1,6 +1,6 @@
 import { mutantsIn } from '../../mutants/mutant.js';
 
-const source = 'docs/leader-operations.md#security';
+const source = 'docs/leader/deploy.md#security';
 
 /** Rules for authenticating and identifying peers. */
 export const peers = mutantsIn('libs/leader/src', { source, breaks: 'Identity' }, [

@@ -1,6 +1,6 @@
 import { mutantsIn } from '../../mutants/mutant.js';
 
-const source = 'docs/decisions.md#the-log-store-is-an-append-only-file-with-group-commit';
+const source = 'docs/internals/decisions.md#the-log-store-is-an-append-only-file-with-group-commit';
 
 /** Rules for locking a data directory and recovering its log. */
 export const recovery = mutantsIn('libs/leader/src', { source, breaks: 'Durability' }, [
@@ -47,14 +47,14 @@ export const recovery = mutantsIn('libs/leader/src', { source, breaks: 'Durabili
     name: 'torn-tail-kept',
     sentence: 'Half a frame stays in the log.',
     rule: 'Recovery truncates the partial write that a crash left behind.',
-    where: 'log-store/recovery/damage › of a long interrupted write',
+    where: 'log-store/recovery/damage › interrupted a long write',
     edits: [['log-store/log-writer.ts', '      await file.truncate(tail.end);\n', '']],
   },
   {
     name: 'damage-cut-off',
     sentence: 'Everything after a corrupt frame is discarded.',
     rule: 'Corruption before an intact frame is an error, and the log is not truncated.',
-    where: 'log-store/recovery/damage › before an intact frame',
+    where: 'log-store/recovery/damage › precedes an intact frame',
     edits: [
       [
         'log-store/format/frame.ts',
@@ -80,7 +80,7 @@ export const recovery = mutantsIn('libs/leader/src', { source, breaks: 'Durabili
     name: 'lost-segment-accepted',
     sentence: 'A log opens without its last segments.',
     rule: 'A log without its last segments is corrupt.',
-    where: 'log-store/recovery/damage › that is gone',
+    where: 'log-store/recovery/damage › reports a missing segment',
     edits: [
       [
         'log-store/recovery/recover-log.ts',
@@ -113,7 +113,7 @@ export const recovery = mutantsIn('libs/leader/src', { source, breaks: 'Durabili
     name: 'snapshot-checksum-ignored',
     sentence: 'A corrupt snapshot is restored.',
     rule: 'A snapshot is valid only if its checksum matches.',
-    where: 'log-store/recovery/damage › any one bit of any file',
+    where: 'log-store/recovery/damage › any single bit of any file',
     edits: [['log-store/recovery/recover-log.ts', 'if (!isSnapshotData(data, ref)) {', 'if (false) {']],
   },
   {
@@ -146,7 +146,7 @@ export const recovery = mutantsIn('libs/leader/src', { source, breaks: 'Durabili
     name: 'only-copy-set-aside',
     sentence: 'The only copy of the data is set aside.',
     rule: 'A group of one never sets its log aside, because no other member has the data.',
-    where: 'nest/leader.module › a group of one does not start',
+    where: 'nest/leader.module › does not start with a corrupted log',
     edits: [
       [
         'group/options/parse-group-options.ts',
@@ -184,7 +184,7 @@ export const recovery = mutantsIn('libs/leader/src', { source, breaks: 'Durabili
     sentence: 'A lock number is reused.',
     rule: 'Lock numbers are never reused.',
     breaks: 'Identity',
-    where: 'log-store/lock/folder-lock › and then slept',
+    where: 'log-store/lock/folder-lock › found the holder dead but then stalled',
     edits: [
       [
         'log-store/lock/folder-lock.ts',

@@ -1,6 +1,6 @@
 import { mutantsIn } from '../../mutants/mutant.js';
 
-const source = 'docs/leader-state.md#replicated-state';
+const source = 'docs/leader/state.md#replicated-state';
 
 /** Rules for the replicated state, the results of idempotency keys and the log time. */
 export const replicatedState = mutantsIn('libs/leader/src', { source, breaks: 'Same State' }, [
@@ -42,7 +42,7 @@ export const replicatedState = mutantsIn('libs/leader/src', { source, breaks: 'S
     name: 'keys-expire-by-wall-clock',
     sentence: 'Each member expires idempotency keys by its own clock.',
     rule: 'Idempotency keys expire by log time, which is the same on every member.',
-    where: 'group/runtime/group-replica › forgets a key',
+    where: 'group/runtime/group-replica › expires a key after its TTL',
     edits: [
       ['group/replicated-log/applied-state.ts', 'this.results.expire(time);', 'this.results.expire(Date.now());'],
     ],
@@ -52,7 +52,7 @@ export const replicatedState = mutantsIn('libs/leader/src', { source, breaks: 'S
     sentence: 'Idempotency keys are kept forever.',
     rule: 'Idempotency keys expire after their retention period.',
     breaks: 'Bounds',
-    where: 'group/runtime/group-replica › forgets a key',
+    where: 'group/runtime/group-replica › expires a key after its TTL',
     edits: [['group/replicated-log/applied-state.ts', '    this.results.expire(time);\n', '']],
   },
   {
@@ -106,7 +106,7 @@ export const replicatedState = mutantsIn('libs/leader/src', { source, breaks: 'S
     sentence: 'A command that throws stops every member.',
     rule: 'An error that apply throws is the outcome of the command.',
     breaks: 'Liveness',
-    where: 'group/runtime/group-replica › records a command on which apply throws',
+    where: 'group/runtime/group-replica › rejects if apply() throws',
     edits: [
       [
         'group/replicated-log/applied-state.ts',

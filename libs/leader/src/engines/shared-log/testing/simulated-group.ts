@@ -10,7 +10,7 @@ export interface GroupFlaws extends ServerFlaws {
   readonly newIds?: boolean;
   /** Followers claim the log long before the lease has expired. */
   readonly impatient?: boolean;
-  /** A leader keeps its lease although its presence has ended. */
+  /** A leader keeps its lease although its session on the server has ended. */
   readonly outlivesPresence?: boolean;
 }
 
@@ -36,7 +36,7 @@ interface Process {
   readonly rate: number;
   applied: readonly AppliedCommand[];
   presence: Presence | undefined;
-  /** The process is not paused before this time, because it must notice the end of its presence. */
+  /** The process is not paused before this time, because it must notice that its session on the server has ended. */
   runsUntil: number;
   pausedUntil: number;
   dead: boolean;

@@ -3,7 +3,7 @@ import { genesis, type Presence, type Slot, type StoredSnapshot } from '../../..
 
 /** Faults that a real server must never have. Tests enable them to prove that the simulation's checks detect them. */
 export interface ServerFlaws {
-  /** A presence that was lost in a restart of the server is reported as ended. */
+  /** A session that was lost in a restart of the server is reported as `ended`. */
   readonly hidesRestarts?: boolean;
   /** A write replaces another member's write in the same slot. */
   readonly overwrites?: boolean;
@@ -28,7 +28,7 @@ export class SimulatedLog {
     return this.slots.length;
   }
 
-  /** Restarts the server, which loses all presences. */
+  /** Restarts the server, which loses all sessions. */
   restart(): void {
     for (const presence of this.presences.keys())
       this.presences.set(presence, this.flaws.hidesRestarts === true ? 'ended' : 'unknown');

@@ -21,7 +21,7 @@ describe('CronCalendar', () => {
     ['30 * * * *', 'Europe/Berlin', '2025-03-29T22:00Z'],
     ['30 2 * * *', 'Europe/Berlin', '2025-10-24T00:00Z'],
     ['0 * * * *', 'Europe/Berlin', '2025-10-25T22:00Z'],
-  ])('gives the times of @nestjs/schedule for %s in %s from %s', (expression, zone, from) => {
+  ])('computes the same due times as @nestjs/schedule for "%s" in %s from %s', (expression, zone, from) => {
     const calendar = new CronCalendar(expression, zone);
     const theirs = new CronTime(expression, zone);
 
@@ -49,7 +49,7 @@ describe('CronCalendar', () => {
     ['0 0 * * *', 'America/Santiago', '2025-09-06T12:00Z', ['07T04:00', '08T03:00']],
     ['0 0 * * *', -210, '2025-09-06T12:00Z', ['07T03:30', '08T03:30']],
   ])(
-    'gives %s in %s the same due times around %s, regardless of when a leader starts',
+    'computes the same due times for "%s" in %s around %s, regardless of when a leader starts',
     (expression, zone, from, expected) => {
       const calendar = new CronCalendar(expression, zone);
       const times = expected.map((time) => Date.parse(`${from.slice(0, 8)}${time}Z`));
@@ -60,7 +60,7 @@ describe('CronCalendar', () => {
     },
   );
 
-  it('finds a 29th of February, and no 30th', () => {
+  it('finds the next February 29, and finds no due time for February 30', () => {
     const from = Date.UTC(2097, 0);
 
     expect(new CronCalendar('0 0 29 2 *', 0).next(from)).toBe(Date.UTC(2104, 1, 29));

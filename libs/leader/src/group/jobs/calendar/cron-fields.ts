@@ -7,7 +7,7 @@ const names = ['second', 'minute', 'hour', 'dayOfMonth', 'month', 'dayOfWeek'] a
 export type CronFields = Readonly<Record<(typeof names)[number], Readonly<Record<number, true>>>>;
 
 /**
- * Reads the private fields of a `CronTime`. See docs/private-apis.md.
+ * Reads the private fields of a `CronTime`. See docs/internals/protocols.md#private-apis-of-dependencies.
  *
  * @throws Error if they have another shape, which would make a job due at the wrong times, or never
  */

@@ -19,7 +19,7 @@ import { reschedule } from './reschedule.js';
  * it is further behind, the leader assumes that an earlier clock was wrong and rewinds the job.
  */
 const correctionMs = 3_600_000;
-/** The default of `catchUpMs`. A leader that lacks a handler uses it when it replaces a schedule. */
+/** The default of `catchUpMs`. A leader uses it when it replaces a schedule whose handler it does not declare. */
 const unknownCatchUpMs = 60_000;
 const forgetAfterMs = 30 * 86_400_000;
 
@@ -93,7 +93,7 @@ export interface JobInputs {
 }
 
 export interface JobDecision {
-  /** Undefined: the record stays as it is. */
+  /** Undefined if the record stays as it is. */
   readonly change: JobChange | undefined;
   /** The row for which the method must be called once the change is applied. */
   readonly started: StoredRow | undefined;
@@ -102,7 +102,7 @@ export interface JobDecision {
   readonly needsSlot: boolean;
   /** True if a run is ready to start, but a call that has timed out has not settled. */
   readonly isBlocked?: boolean;
-  /** When a run that has not started will be too late. */
+  /** The time at which a run that has not started becomes too late to start. */
   readonly expiresAt?: number;
   /** How many waiting runs, retries and one-off runs a pause has ended. */
   readonly dropped?: number;
@@ -154,7 +154,7 @@ export function decideJob(leader: DecidingLeader, inputs: JobInputs): JobDecisio
   return { change, started, answers: responses, needsSlot, isBlocked, expiresAt, dropped };
 }
 
-/** Returns the first record of a handler whose method the leader may lack. Its schedules cannot exist without one. */
+/** Returns the initial record of a handler, which its schedules require. The leader may lack the handler's method. */
 export function firstHandlerState(leader: DecidingLeader): JobState {
   return { ...blankState(leader), isHandler: true, absentSince: leader.now };
 }
@@ -197,7 +197,7 @@ function settlePause(draft: JobDraft): void {
   const isSpared = draft.isOneOff && (resumedAt === heldUntil || resumedAt === draft.state.resumedAt);
   if (resumedAt <= draft.now && !isSpared) draft.miss(resumedAt, 'paused');
   if (draft.isPaused && !draft.isHeld) draft.endWaiting(() => true, 'paused');
-  // A leader of a release without `hold` leaves the mark in place when it resumes a job.
+  // A leader whose release predates the `hold` option does not clear `isHeld` when it resumes a job.
   if (draft.state.isHeld && !draft.state.paused) draft.set({ isHeld: undefined });
 }
 
@@ -258,8 +258,8 @@ function settleDueTimes(draft: JobDraft, { declared, isBusy }: JobInputs): void 
   if (declared.isStopped && !isHeld) return draft.miss(now, 'stopped');
   if (isBusy && !isOneOff && !isHeld) return draft.miss(now, 'still running');
   if (draft.running !== undefined) return;
-  // The next step waits for the retries of the previous one. A retry schedules that step again, which would otherwise
-  // repeat it or replace its successor.
+  // A one-off run waits for the retries of the previous run, whose method may have scheduled it. A retry schedules it
+  // again, which would otherwise repeat it or replace its successor.
   if (isOneOff && draft.state.open.some(({ key, attempt }) => key === undefined && attempt > 0)) return;
   const servingSince = Math.round(now - declared.servedMs);
   const newest = lastDueTime(draft.calendar, { first: draft.nextDueAt, through: now });

@@ -10,7 +10,6 @@ const missedRowsMax = 10;
 /** The most due times that are counted for one row. It bounds the work of a leader that finds years of missed times. */
 const countedMax = 1000;
 
-/** How an attempt ended. */
 export interface AttemptEnd {
   /**
    * `notCalled` means that the start was committed, but the owner had stopped serving by then and never called the
@@ -50,7 +49,7 @@ export class JobDraft {
     return this.state.paused || this.handler?.paused === true;
   }
 
-  /** Whether the pause in force keeps waiting runs. A schedule's own pause takes precedence over its handler's. */
+  /** Whether the job is paused with `hold`. A schedule's own pause takes precedence over its handler's. */
   get isHeld(): boolean {
     return this.isPaused && (this.state.paused ? this.state : this.handler)?.isHeld === true;
   }
@@ -93,7 +92,7 @@ export class JobDraft {
     const problem = recordProblem(this.state);
     if (problem === this.state.problem) return;
     this.set({ problem });
-    // The leader that stored the schedule may have been unable to compute its first due time.
+    // Recompute the next due time, because the leader that stored the schedule may have been unable to.
     if (problem === undefined && this.state.schedule.kind === 'cron') this.settle(this.state.settledAt);
   }
 

@@ -13,7 +13,7 @@ function rowsOf(count: number, fields: (offset: number) => Partial<StoredRow>): 
   return Array.from({ length: count }, (_, dueAt) => ({ dueAt, outcome: 'failed', attempt: 1, ...fields(dueAt) }));
 }
 
-describe('JobLedger', () => {
+describe('JobLedger, the replicated record of job runs,', () => {
   it('limits the history to 16 MiB by trimming the jobs with the largest histories', () => {
     const ledger = new JobLedger();
     const rows = rowsOf(1000, () => ({ error: '\0'.repeat(500) }));
@@ -26,7 +26,7 @@ describe('JobLedger', () => {
     expect(ledger.jobs.get('a')?.history.at(-1)).toBe(rows.at(-1));
   });
 
-  it('remembers the newest 10,000 keys, beyond their rows and through a snapshot', () => {
+  it('remembers the newest 10,000 idempotency keys, even after their history rows are gone and across a snapshot', () => {
     const [ledger, restored] = [new JobLedger(), new JobLedger()];
     const rows = rowsOf(10_001, (offset) => ({ key: `k${offset}` }));
 
@@ -37,7 +37,7 @@ describe('JobLedger', () => {
     expect(restored.dueAtOf({ job: 'b', key: 'k1' })).toBeUndefined();
   });
 
-  it('ignores an entry that was decided in one term and appended in another', () => {
+  it('ignores an entry that the leader created in one term but that was appended in a later term', () => {
     const ledger = new JobLedger();
 
     ledger.apply(2, { term: 1, sequence: 1, changes: [{ name: 'a', state, rows: [] }] });
@@ -45,7 +45,7 @@ describe('JobLedger', () => {
     expect(ledger.jobs.size).toBe(0);
   });
 
-  it('adds no byte to the snapshot of a group without recorded jobs', () => {
+  it('adds no bytes to the snapshot of a group that records no job history', () => {
     const applied = new AppliedState(new NoStateMachine('main'), { resultsMax: 1, resultTtlMs: 1000 });
 
     applied.jobs.apply(1, undefined);

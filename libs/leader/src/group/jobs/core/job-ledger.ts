@@ -27,7 +27,10 @@ const trimmedShare = 0.9;
 const keysMax = 10_000;
 /** The number of slots whose results are remembered. A caller collects its results as soon as they are applied. */
 const resultsMax = 1024;
-/** The name under which a snapshot lists the position in the request log among the keys. No job can have it. */
+/**
+ * The record name under which a snapshot stores the request log's position among the idempotency keys. No job can have
+ * this name.
+ */
 export const positionRecord = recordName({ job: '', id: '' });
 
 export interface RecordedJob {
@@ -61,7 +64,9 @@ export class JobLedger {
   private schedules = 0;
   private published: JobCoverage | undefined;
   private requestsApplied: RequestPosition | undefined;
-  /** Snapshots omit the results, because only a process that is running waits for them. */
+  /**
+   * The responses to stored requests, by slot id. Snapshots omit them, because only a running process waits for them.
+   */
   private readonly results = new Map<string, readonly JobResponse[]>();
 
   get jobs(): ReadonlyMap<string, RecordedJob> {

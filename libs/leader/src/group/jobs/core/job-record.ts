@@ -153,7 +153,7 @@ export interface RequestPosition {
   readonly slot: number;
 }
 
-/** The stored requests that an entry applies: all up to its position. */
+/** The stored requests that an entry applies, which are all requests up to and including this slot. */
 export interface AppliedRequests extends RequestPosition {
   /** The responses to the requests of each slot, by the slot's id. */
   readonly results: readonly { readonly id: string; readonly answers: readonly JobResponse[] }[];

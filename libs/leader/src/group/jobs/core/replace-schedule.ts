@@ -33,7 +33,7 @@ export function replaceSchedule(draft: JobDraft, { schedule, data, isOwn, catchU
   reschedule(draft, problem === undefined ? schedule : neverDue, catchUpMs);
   if (problem === undefined && schedule.kind === 'once') draft.followOnce(schedule.at);
   endReplacedRuns(draft);
-  // The caller could evaluate the schedule, so a later leader may be able to.
+  // Store the schedule anyway. The caller was able to evaluate it, so a later leader may be able to as well.
   if (problem !== undefined) draft.set({ schedule, problem });
 }
 

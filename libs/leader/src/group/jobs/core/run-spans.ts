@@ -4,8 +4,8 @@ import type { Calendar } from '../calendar/schedule.js';
 export type Span = readonly [from: number, through: number];
 
 /**
- * Due times that were missed for longer than this separate two spans. Otherwise one run on a clock that is a year ahead
- * would extend a span over that year, and the job would not run in it.
+ * A new span begins if due times were missed for longer than this. Otherwise, one run on a clock that is a year ahead
+ * would extend a span over that year, and the job would not run during it.
  */
 const gapMsMax = 3_600_000;
 const spansMax = 8;

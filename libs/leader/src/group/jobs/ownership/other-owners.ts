@@ -26,7 +26,7 @@ interface OtherOwnersPorts {
   probeOwner(owner: AttemptOwner, instance: string, callback: (state: OwnerState) => void): void;
   /** Called when there is new information about the record's running attempt. */
   changed(name: string): void;
-  /** The record's running attempt is about to be recorded as interrupted. */
+  /** Called when the record's running attempt is about to be recorded as interrupted. */
   lost(name: string, instance: string, why: string): void;
 }
 

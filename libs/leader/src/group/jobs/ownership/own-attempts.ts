@@ -115,7 +115,6 @@ export class OwnAttempts {
       if (attempt.end === undefined) this.end(attempt, { outcome: 'interrupted', error });
   }
 
-  /** To be called when entries have been applied. */
   ledgerChanged(): void {
     const { ledger } = this.ports;
     for (const [key, attempt] of this.open) {

@@ -12,7 +12,7 @@ export interface StoredBatch extends RequestPosition {
   /** The slot's id, by which the caller finds its results. */
   readonly id: string;
   readonly requests: readonly JobRequest[];
-  /** By the caller's wall clock. It only decides whether a rejection is logged. */
+  /** When the batch was stored, by the caller's wall clock. It only determines whether a rejection is logged. */
   readonly storedAt: number;
 }
 

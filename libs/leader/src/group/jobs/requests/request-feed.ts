@@ -7,7 +7,10 @@ import type { JobScheduler } from '../scheduling/job-scheduler.js';
 import { type StoredBatch, batchLength } from './request-batch.js';
 
 const tryAgainMs = 250;
-/** The caller of a request that is applied sooner than this still waits, and receives a rejection itself. */
+/**
+ * The rejection of a request that was stored less than this long ago is not logged, because its caller is still waiting
+ * and receives the error.
+ */
 const awaitedMs = 1000;
 
 /** The request log, as its reader uses it. A callback receives undefined if the server did not respond. */
@@ -46,7 +49,7 @@ export class RequestFeed {
   /** Undefined until the server has responded. */
   private place: Place | undefined;
   private unapplied: readonly StoredBatch[] = [];
-  /** The direct requests of the previous release that wait for the backlog. */
+  /** Requests that instances of the previous release sent directly. They wait until the stored backlog is applied. */
   private readonly deferred: Parameters<JobScheduler['request']>[] = [];
   private isBusy = false;
   private isWoken = false;

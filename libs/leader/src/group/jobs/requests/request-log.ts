@@ -20,7 +20,6 @@ const slotsPerRead = 64;
 const trimEverySlots = 100;
 const retryMsMax = 50;
 
-/** The content of a slot. */
 interface StoredRecord {
   /** The number of requests in all earlier slots. */
   readonly before: number;
@@ -151,7 +150,7 @@ export class RequestLog implements RequestSource {
   }
 
   private async tailOf(log: SharedLog): Promise<Slot> {
-    // The second search is for a server that has lost its last writes.
+    // Search again from the start if nothing is found, because the server may have lost its last writes.
     const tail = (await lastSlotOf(log, this.tailSlot)) ?? (await lastSlotOf(log, genesis.slot));
     if (tail === undefined) throw new Error('the request log has been removed from the server');
     this.tailSlot = tail.slot;
@@ -185,7 +184,7 @@ function logIdOf({ id }: Slot): string {
   return id.split('-', 1)[0] as string;
 }
 
-/** A damaged record must not stop the leader. What is unreadable becomes a request that the leader rejects. */
+/** Parses a slot. Unreadable data becomes a request that the leader rejects, so that it cannot stop the leader. */
 function recordIn({ slot, record }: Slot): StoredRecord {
   if (slot === genesis.slot) return { before: 0, storedAt: 0, requests: [] };
   const { before, storedAt, requests } = Object(jsonIn(record)) as Partial<StoredRecord>;

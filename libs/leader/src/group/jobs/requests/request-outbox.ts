@@ -7,8 +7,8 @@ import { batchLength } from './request-batch.js';
 const tryAgainMs = 50;
 
 /**
- * What became of one request of a batch. A request with a receipt has its place in the order of requests, although the
- * receipt may follow later.
+ * The outcome of delivering one request. If it has a `receipt`, the request's position in the order of requests is
+ * fixed, even if that promise resolves later.
  */
 export type Delivery = { readonly receipt: Promise<JobReceipt> } | { readonly error: unknown };
 
@@ -63,7 +63,9 @@ export class RequestOutbox {
     this.isSending = false;
   }
 
-  /** The deadline starts now, so that a long queue does not fail while the leader makes progress. */
+  /**
+   * The deadline counts from this call, so that requests in a long queue do not fail while the leader makes progress.
+   */
   private async sendBatch(batch: readonly Call[]): Promise<void> {
     const { ports, config } = this.replica;
     const { clock } = ports;

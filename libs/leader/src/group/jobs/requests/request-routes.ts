@@ -76,7 +76,10 @@ export class RequestRoutes {
     return deliveries;
   }
 
-  /** Cluster workers share a port, so on a server each call needs a new connection to have a chance at the leader. */
+  /**
+   * Sends one request to the leader. On PostgreSQL and etcd, cluster workers may share the leader's port, so each call
+   * uses a new connection, which may reach a different worker.
+   */
   private async callAlone(leader: MemberOptions, request: JobRequest): Promise<JobReceipt> {
     const { replica, stored } = this.ports;
     const withoutCaller = { ...request, caller: undefined };

@@ -44,7 +44,6 @@ export class StoredRequests {
     return lastLeader !== undefined && lastLeader.readsRequests !== true;
   }
 
-  /** To be called when entries have been applied. */
   ledgerChanged(): void {
     for (const wake of this.sleepers) wake();
   }
@@ -56,19 +55,19 @@ export class StoredRequests {
         "its instances have another secret, so this process may not change its jobs. Nothing was changed. Check the server's address and LEADER_SECRET",
       ]);
     const now = ports.clock.epochMs();
-    // The caller is told the due time of a run, possibly before a leader has seen the request.
+    // Set the due time here, because the caller may receive it before a leader has seen the request.
     const requests = given.map((request) =>
       request.kind === 'run' ? { ...request, dueAt: request.dueAt ?? now } : request,
     );
     const batch = await this.log.append(requests, deadline);
-    // A leader that has died is known to be gone only when its lease has expired.
+    // Extend the deadline, because a dead leader is known to be gone only when its lease has expired.
     const isSettled = this.untilSettled(batch, deadline + 2 * (config.sharedLog?.leaseMs ?? 0));
     const isDurable = new Promise<true>((resolve) => {
       const timer = ports.clock.setTimer(deadline, () => resolve(true));
       void isSettled.then(() => resolve(true)).finally(() => timer.cancel());
     });
     return requests.map((request, offset) => ({
-      // Only `schedule` promises no more than durability. The other calls also promise what will not start afterwards.
+      // `schedule` guarantees only durability. The other requests also guarantee which runs will not start afterwards.
       receipt: (request.kind === 'schedule' ? isDurable : isSettled).then((isCertain) =>
         this.receiptOf(request, this.replica.state.jobs.resultsOf(batch.id)?.[offset], isCertain),
       ),
@@ -76,20 +75,22 @@ export class StoredRequests {
   }
 
   /**
-   * Sorts out the requests that a leader of the previous release must not receive directly. Returns undefined for the
-   * others.
+   * Returns the outcome of each request that must not be sent directly to a leader of the previous release, and
+   * undefined for each other request.
    */
   async withhold(requests: readonly JobRequest[], deadline: number): Promise<readonly (Delivery | undefined)[]> {
     const backlog = await this.log.backlog();
     const { jobs } = this.replica.state.jobs;
-    // Such a leader rejects a handler that it does not know. It cannot run that handler either, so the requests can wait.
+    // Store requests for a handler that the leader does not know. It would reject them, and cannot run the handler
+    // anyway.
     const isForNewHandler = ({ job, caller }: JobRequest): boolean =>
       caller?.declaresHandler === true && !jobs.has(job);
     const later = requests.filter(isForNewHandler);
     if (later.length > 0) await this.log.append(later, deadline);
     return requests.map((request) => {
       if (later.includes(request)) return { receipt: this.receiptOf(request, undefined, true) };
-      // The next upgraded leader would apply the stored request after this one, and undo it.
+      // Reject the request if an earlier one for the same target is stored. The next upgraded leader would apply the
+      // stored request after this one, and undo it.
       const isUndone = backlog.some(({ job, id }) => job === request.job && id === request.id);
       return isUndone ? { error: new JobRefusedError(request.job, 'earlierRelease') } : undefined;
     });

@@ -9,7 +9,7 @@ import { targetOf } from '../core/record-name.js';
  * failover or a restart. A leader without the option removes the marks, which makes the option work again next time.
  */
 export class InitialPause {
-  /** The jobs that this process has seen marked while it led. It never pauses them again. */
+  /** The jobs whose record had this process's `initialPause` mark while it led. It never pauses them again. */
   private readonly settled = new Set<string>();
 
   /**
@@ -22,7 +22,7 @@ export class InitialPause {
     readonly announce: (names: readonly string[]) => void = () => undefined,
   ) {}
 
-  /** Returns those of the given records that are jobs or handlers, and whose mark must be set or removed. */
+  /** Returns the jobs and handlers among `names` whose `initialPause` mark must be set or removed. */
   pendingOf(names: Iterable<string>, ledger: JobLedger, declared: ReadonlyMap<string, unknown>): readonly string[] {
     const pending = new Set<string>();
     for (const name of names) {

@@ -89,7 +89,7 @@ describe('a stored schedule that cannot be evaluated', () => {
     ['a run with broken data', { open: [{ dueAt: origin, outcome: 'failed', attempt: 0, origin: { data: '{' } }] }],
   ];
 
-  it.each(broken)('with %s is kept and logged once, and can be replaced', (_, stored) => {
+  it.each(broken)('with %s stays stored, is logged once, and can be replaced', (_, stored) => {
     const { advance, lead, request, calls, warnings, record } = group(stored);
     lead('serving');
     advance(90_000);
@@ -113,7 +113,7 @@ describe('a stored schedule that cannot be evaluated', () => {
     expect([record()?.state.isUnscheduled, record()?.state.problem]).toEqual([true, undefined]);
   });
 
-  it('runs under a leader that can evaluate it', () => {
+  it('runs once a later leader is able to evaluate it', () => {
     const { advance, lead, calls, record } = group({ problem: 'Unknown time zone', nextDueAt: null });
 
     lead('serving');
@@ -123,7 +123,7 @@ describe('a stored schedule that cannot be evaluated', () => {
   });
 });
 
-it('stores the schedule of a handler that only the caller declares, and runs it under a later leader', () => {
+it('the scheduler stores a schedule whose handler the current leader lacks, and a later leader runs it', () => {
   const { advance, lead, request, calls } = group();
   const scheduling = { kind: 'schedule', ...target, schedule: once(10), data: '1' } as const;
   lead('withoutHandler');
@@ -136,11 +136,11 @@ it('stores the schedule of a handler that only the caller declares, and runs it 
   expect([responses, calls]).toMatchObject([[{ why: 'unknown' }, { kind: 'recorded' }], ['1']]);
 });
 
-describe('a leader that does not serve yet', () => {
+describe('the job scheduler of a leader that is elected but not serving yet', () => {
   it.each<JobRequest>([
     { kind: 'schedule', ...target, schedule: once(900_000) },
     { kind: 'unschedule', ...target },
-  ])('cancels an overdue one-off run on $kind', (requested) => {
+  ])('cancels an overdue one-off run when it receives a request of kind $kind for the same id', (requested) => {
     const { advance, lead, request, calls, record } = group({ schedule: once(1000) });
     advance(5000);
     lead('notServing');
@@ -152,7 +152,7 @@ describe('a leader that does not serve yet', () => {
     expect([calls, record()?.history]).toMatchObject([[], [{ dueAt: origin + 1000, reason: 'cancelled' }]]);
   });
 
-  it.each([true, undefined] as const)('runs an overdue one-off run after a pause with hold: %p', (hold) => {
+  it.each([true, undefined] as const)('runs an overdue one-off run once after pause and resume (hold: %p; scheduled again if not held)', (hold) => {
     const { advance, lead, request, calls } = group({ schedule: once(1000) });
     advance(5000);
     lead('notServing');

@@ -286,12 +286,16 @@ export class JobScheduler {
     return round.decided;
   }
 
-  /** Whether the initial pause is due. It follows the backlog, in which a stored `resume` would otherwise undo it. */
+  /**
+   * Whether `pauseJobs` must be applied now. It waits for the stored requests, because a stored `resume` would undo it.
+   */
   private get isPausing(): boolean {
     return this.unmarked.length > 0 && !this.hasBacklog;
   }
 
-  /** Takes the whole round, because no schedule may be decided until the pause of its handler is applied. */
+  /**
+   * Applies `pauseJobs` in a round of its own, because no schedule may be decided until its handler's pause is applied.
+   */
   private decideInitialPause(round: Round): readonly Decided[] {
     const { initialPause } = this;
     const { ledger } = this.ports;
@@ -337,7 +341,9 @@ export class JobScheduler {
     return (change ?? this.ports.ledger.jobs.get(job))?.state ?? undefined;
   }
 
-  /** Bypasses the agenda, on which the handler must stay if it has requests of its own. */
+  /**
+   * Creates a handler's record without updating the agenda, where the handler must stay if it has requests of its own.
+   */
   private addHandler(round: Round, name: string): void {
     const change = { name, state: firstHandlerState(round.leader), rows: [] };
     round.decided.push({ name, change, started: undefined, answers: [], asked: [], needsSlot: false });
@@ -407,8 +413,8 @@ export class JobScheduler {
 
   private call(name: string, row: StoredRow, data: string | undefined): void {
     const job = this.ports.jobs.get(targetOf(name).job) as RunnableJob;
-    // Check the lease again. If this process was paused, or blocked by the previous method, a new leader may have given
-    // up on it.
+    // Check the lease again. If this process was paused, or blocked by the previous method, a new leader may have
+    // recorded the attempt as interrupted.
     if (job.servedMs === undefined || !this.ports.holdsLease()) this.own.skip(name, row);
     else this.own.start(job, { name, row, data });
   }

@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { WakeTimes } from './wake-times.js';
 
-it('yields each name once at its newest time, in order', () => {
+it('WakeTimes returns each due job name once, ordered by the wake time that was last set for it', () => {
   const times = new WakeTimes();
   const expected = new Map<string, number>();
   for (let step = 1; step <= 5000; step++) {
