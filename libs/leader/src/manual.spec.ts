@@ -52,7 +52,7 @@ class CounterController {
 class AppModule {}
 
 // end
-import { runProgram } from './nest/hosting/testing/example-program.js';
+import { runProgram } from '../test/hosting/example-program.js';
 import {
   type Election,
   Fence,

@@ -16,7 +16,7 @@ import {
   LeaderJobsModule,
   LeaderModule,
 } from './index.js';
-import { runProgram } from './nest/hosting/testing/example-program.js';
+import { runProgram } from '../test/hosting/example-program.js';
 import { freePort } from './testing/free-port.js';
 
 // example: quick-start-service

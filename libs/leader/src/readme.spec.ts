@@ -20,8 +20,8 @@ class Reports {
 class AppModule {}
 
 // end
-import { runProgram } from './nest/hosting/testing/example-program.js';
-import { documentedExamples, examplesIn } from './nest/hosting/testing/documented-examples.js';
+import { runProgram } from '../test/hosting/example-program.js';
+import { documentedExamples, examplesIn } from '../test/hosting/documented-examples.js';
 import { type Election, electionToken } from './index.js';
 
 async function program(): Promise<void> {

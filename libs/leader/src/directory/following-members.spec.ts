@@ -1,8 +1,8 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
 import type { DirectoryEvent, Leader } from './directory-options.js';
 import { LeaderDirectory } from './leader-directory.js';
-import { ChangingGroup } from './testing/changing-group.js';
-import { ClusterCalls } from './testing/cluster-calls.js';
+import { ChangingGroup } from '../../test/directory/changing-group.js';
+import { ClusterCalls } from '../../test/directory/cluster-calls.js';
 
 const running: { close(): Promise<void> }[] = [];
 afterEach(async () => {

@@ -9,7 +9,7 @@ import { InMemoryCluster } from '../testing/in-memory-cluster.js';
 import { ManualClock } from '../testing/manual-clock.js';
 import type { DirectoryEvent, Leader, LeaderDirectoryOptions } from './directory-options.js';
 import { LeaderDirectory } from './leader-directory.js';
-import { ClusterCalls } from './testing/cluster-calls.js';
+import { ClusterCalls } from '../../test/directory/cluster-calls.js';
 
 const running: { close(): Promise<void> }[] = [];
 afterEach(async () => {

@@ -6,8 +6,8 @@ import { FileLogStore } from './file-log-store.js';
 import type { FileOps } from './file-ops.js';
 import { FaultyFileOps } from './testing/faulty-file-ops.js';
 import type { Fault, FaultPlan } from './testing/faulty-file-ops.js';
-import { afterBatch, describeState, emptyState, scriptedBatches } from './testing/scripted-log.js';
-import { seededRandom } from './testing/seeded-random.js';
+import { afterBatch, describeState, emptyState, scriptedBatches } from '../../test/log-store/scripted-log.js';
+import { seededRandom } from '../../test/log-store/seeded-random.js';
 import { keepNothing, SimulatedDisk } from './testing/simulated-disk.js';
 import type { StoreTrace } from './store-trace.js';
 

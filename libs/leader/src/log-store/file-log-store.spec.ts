@@ -9,7 +9,7 @@ import type { ProcessTable } from './lock/process-table.js';
 import { nodeFileOps } from './node-file-ops.js';
 import { FaultyFileOps } from './testing/faulty-file-ops.js';
 import type { Fault } from './testing/faulty-file-ops.js';
-import { processFiles } from './testing/process-files.js';
+import { processFiles } from '../../test/log-store/process-files.js';
 import { SimulatedDisk } from './testing/simulated-disk.js';
 import { loseUnsynced } from './testing/unsynced-writes.js';
 

@@ -6,8 +6,8 @@ import { FileLogStore } from './file-log-store.js';
 import type { StoreCondition } from './log-store.js';
 import { FaultyFileOps } from './testing/faulty-file-ops.js';
 import type { FaultPlan, FileOperation } from './testing/faulty-file-ops.js';
-import { afterBatch, describeState, emptyState, scriptedBatches } from './testing/scripted-log.js';
-import { seededRandom } from './testing/seeded-random.js';
+import { afterBatch, describeState, emptyState, scriptedBatches } from '../../test/log-store/scripted-log.js';
+import { seededRandom } from '../../test/log-store/seeded-random.js';
 import { keepNothing, SimulatedDisk } from './testing/simulated-disk.js';
 
 // Hundreds of small runs take seconds on an idle machine, but can take much longer on a busy one.

@@ -45,8 +45,8 @@ interface Writer {
 }
 
 function startWriter(mode: 'plain' | 'loseUnsynced', appenders = 4, entriesMax = Infinity): Writer {
-  const script = here('./testing/writer-process.ts');
-  const hooks = new URL('./testing/typescript-hooks.mjs', import.meta.url).href;
+  const script = here('../../test/log-store/writer-process.ts');
+  const hooks = new URL('../../test/log-store/typescript-hooks.mjs', import.meta.url).href;
   const nodeArguments = [
     '-C',
     '@quorumkit/source',

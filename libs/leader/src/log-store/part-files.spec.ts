@@ -6,7 +6,7 @@ import { StorageFailedError } from './errors.js';
 import { FileLogStore } from './file-log-store.js';
 import type { FileOps } from './file-ops.js';
 import { FaultyFileOps } from './testing/faulty-file-ops.js';
-import { seededRandom } from './testing/seeded-random.js';
+import { seededRandom } from '../../test/log-store/seeded-random.js';
 import { keepNothing, SimulatedDisk } from './testing/simulated-disk.js';
 
 // Hundreds of small runs take seconds on an idle machine, but can take much longer on a busy one.

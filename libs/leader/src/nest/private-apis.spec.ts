@@ -7,7 +7,7 @@ import { Client } from 'pg';
 import { requirePgInternals } from '../engines/postgres/pg-internals.js';
 import { cronFieldsOf } from '../group/jobs/calendar/cron-fields.js';
 import { interceptRequests } from './http/intercept-requests.js';
-import { memoryEngine } from './http/testing/memory-engine.js';
+import { memoryEngine } from '../../test/http/memory-engine.js';
 import { FirstDestroyedModule } from './hosting/first-destroyed.module.js';
 import { LeaderModule } from './leader.module.js';
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { jobsLeaseMs } from '../engine-options.js';
 import type { LogCall, LogInput } from './member-effects.js';
 import { SharedLogMember } from './shared-log-member.js';
-import { SimulatedLog } from './testing/simulated-log.js';
+import { SimulatedLog } from '../../../test/shared-log/simulated-log.js';
 
 /** Members on a server that responds and notifies within a microsecond, in virtual time. */
 class QuietGroup {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { type GroupFlaws, type RunReport, SimulatedGroup } from './testing/simulated-group.js';
+import { type GroupFlaws, type RunReport, SimulatedGroup } from '../../../test/shared-log/simulated-group.js';
 
 const seeds = Number(process.env['SHARED_LOG_SEEDS'] ?? 60);
 const first = Number(process.env['SHARED_LOG_SEED'] ?? 1);

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import type { Entry, LogIndex, RaftStatus, Term } from '@quorumkit/raft';
 import { AppliedState } from '../replicated-log/applied-state.js';
-import { Notes } from '../replicated-log/testing/notes.js';
+import { Notes } from '../../../test/state-machines/notes.js';
 import { PeerIdentities } from '../../wire/group-id/peer-identities.js';
 import { Founding } from './founding.js';
 import { encodeFounding, foundingIn } from '../../wire/group-id/founding-entry.js';

@@ -4,7 +4,7 @@ import { jobConditions } from './job-conditions.js';
 import { titleOf } from './job-lists.js';
 import type { ListOptions } from './job-views.js';
 import { listJobs } from './list-jobs.js';
-import { type StoredJob, listsWith } from './testing/stored-jobs.js';
+import { type StoredJob, listsWith } from '../../../test/jobs/stored-jobs.js';
 
 const now = Date.UTC(2030, 0, 1);
 const hourMs = 3_600_000;

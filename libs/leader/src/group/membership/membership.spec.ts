@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { MembershipRefusedError, NotLeaderError } from '../../primitives/errors/leader-errors.js';
-import { Notes } from '../replicated-log/testing/notes.js';
+import { Notes } from '../../../test/state-machines/notes.js';
 import { type ClusterMember, InMemoryCluster, type InMemoryClusterOptions } from '../../testing/in-memory-cluster.js';
 import { ManualClock } from '../../testing/manual-clock.js';
 

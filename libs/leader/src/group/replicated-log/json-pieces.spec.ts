@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { seededRandom } from '../../log-store/testing/seeded-random.js';
+import { seededRandom } from '../../../test/log-store/seeded-random.js';
 import { jsonPieces } from './json-pieces.js';
 
 const written = (value: unknown): string => [...jsonPieces(value)].join('');

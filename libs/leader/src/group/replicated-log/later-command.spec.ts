@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { InMemoryCluster } from '../../testing/in-memory-cluster.js';
 import { ManualClock } from '../../testing/manual-clock.js';
-import { Notes } from './testing/notes.js';
+import { Notes } from '../../../test/state-machines/notes.js';
 
 class NotesOfRelease extends Notes {
   constructor(readonly commands: number) {

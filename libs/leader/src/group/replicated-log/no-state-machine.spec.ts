@@ -3,7 +3,7 @@ import { InMemoryCluster } from '../../testing/in-memory-cluster.js';
 import { ManualClock } from '../../testing/manual-clock.js';
 import { NoStateMachine } from './no-state-machine.js';
 import type { StateMachine } from './state-machine.js';
-import { Notes } from './testing/notes.js';
+import { Notes } from '../../../test/state-machines/notes.js';
 
 it('a group without a state machine elects a leader, and rejects commands before anything is written', async () => {
   const clock = new ManualClock();

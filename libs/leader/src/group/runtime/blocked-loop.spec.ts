@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
-import { Notes } from '../replicated-log/testing/notes.js';
+import { Notes } from '../../../test/state-machines/notes.js';
 import { InMemoryCluster } from '../../testing/in-memory-cluster.js';
 import { SystemClock } from '../../primitives/clock.js';
 

@@ -4,7 +4,7 @@ import { FileLogStore } from '../../log-store/file-log-store.js';
 import { MemoryLogStore } from '../../log-store/memory-log-store.js';
 import { FaultyFileOps } from '../../log-store/testing/faulty-file-ops.js';
 import { keepNothing, SimulatedDisk } from '../../log-store/testing/simulated-disk.js';
-import { Notes } from '../replicated-log/testing/notes.js';
+import { Notes } from '../../../test/state-machines/notes.js';
 import {
   type ClusterMember,
   InMemoryCluster,

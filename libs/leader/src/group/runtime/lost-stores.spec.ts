@@ -4,7 +4,7 @@ import { FileLogStore } from '../../log-store/file-log-store.js';
 import { MemoryLogStore } from '../../log-store/memory-log-store.js';
 import { SimulatedDisk } from '../../log-store/testing/simulated-disk.js';
 import type { GroupMember } from '../../primitives/member.js';
-import { Notes } from '../replicated-log/testing/notes.js';
+import { Notes } from '../../../test/state-machines/notes.js';
 import { type ClusterMember, InMemoryCluster, type MemberStorage } from '../../testing/in-memory-cluster.js';
 import { ManualClock } from '../../testing/manual-clock.js';
 import { type PeerHistory, decideFirstStart, isEmptyStore, prepareEmptyStore } from './first-start.js';

@@ -6,7 +6,7 @@ import { describeTrace } from '../../nest/hosting/trace-line.js';
 import { FileLogStore } from '../../log-store/file-log-store.js';
 import { SimulatedDisk } from '../../log-store/testing/simulated-disk.js';
 import { LeaderMetrics } from '../../nest/monitoring/leader-metrics.js';
-import { Notes } from '../replicated-log/testing/notes.js';
+import { Notes } from '../../../test/state-machines/notes.js';
 import { InMemoryCluster, type MemberStorage } from '../../testing/in-memory-cluster.js';
 import { ManualClock } from '../../testing/manual-clock.js';
 

@@ -21,8 +21,8 @@ afterEach(() => rm(folder, { recursive: true }));
 
 /** Runs the process until it has acknowledged the given number of notes, kills it, and returns what it printed. */
 async function writeUntilKilled(notes: number): Promise<{ readonly found: string; readonly acknowledged: number }> {
-  const hooks = new URL('../../log-store/testing/typescript-hooks.mjs', import.meta.url).href;
-  const script = here('./testing/diary-process.ts');
+  const hooks = new URL('../../../test/log-store/typescript-hooks.mjs', import.meta.url).href;
+  const script = here('../../../test/state-machines/diary-process.ts');
   const args = ['-C', '@quorumkit/source', '--no-warnings', '--import', hooks, script, folder];
   const { NODE_OPTIONS: _, ...env } = process.env;
   const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'], env });

@@ -14,7 +14,7 @@ import { LeaderModule } from '../../nest/leader.module.js';
 import type { ReplicatedLog } from '../replicated-log/replicated-log.js';
 import { electionToken, replicatedLogToken } from '../../nest/tokens.js';
 import { partNameOf } from '../../log-store/part-name.js';
-import { Diary, notesPerPage } from './testing/diary.js';
+import { Diary, notesPerPage } from '../../../test/state-machines/diary.js';
 import { freePort } from '../../testing/free-port.js';
 
 // The timeout is generous because a machine may stall for seconds. Each wait has its own deadline.

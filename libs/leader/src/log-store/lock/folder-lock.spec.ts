@@ -3,7 +3,7 @@ import { describe, expect, it, jest } from '@jest/globals';
 import { StoreInUseError } from '../errors.js';
 import type { FileOps } from '../file-ops.js';
 import { FaultyFileOps } from '../testing/faulty-file-ops.js';
-import { seededRandom } from '../testing/seeded-random.js';
+import { seededRandom } from '../../../test/log-store/seeded-random.js';
 import { SimulatedDisk } from '../testing/simulated-disk.js';
 import { takeFolderLock } from './folder-lock.js';
 import type { FolderLock } from './folder-lock.js';

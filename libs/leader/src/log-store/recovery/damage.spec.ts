@@ -5,7 +5,7 @@ import { StorageDamagedError } from '../errors.js';
 import { FileLogStore } from '../file-log-store.js';
 import { readSegmentHeader } from '../format/segment-header.js';
 import type { StoreTrace } from '../store-trace.js';
-import { describeState } from '../testing/scripted-log.js';
+import { describeState } from '../../../test/log-store/scripted-log.js';
 import { SimulatedDisk } from '../testing/simulated-disk.js';
 
 // Thousands of small runs take seconds on an idle machine, but can take much longer on a busy one.

@@ -7,7 +7,7 @@ import { LeaderOnly } from '../decorators/leader-only.guard.js';
 import { OnElected } from '../decorators/leadership-hooks.decorator.js';
 import { ReplicatedStateMachine } from '../decorators/replicated-state-machine.decorator.js';
 import { ForwardToLeader } from '../http/forward-to-leader.decorator.js';
-import { memoryEngine } from '../http/testing/memory-engine.js';
+import { memoryEngine } from '../../../test/http/memory-engine.js';
 import { LeaderModule } from '../leader.module.js';
 import { LeaderCron } from '../schedule/leader-cron.decorator.js';
 import type { HostedGroup } from './hosted-group.js';

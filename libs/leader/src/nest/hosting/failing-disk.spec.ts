@@ -28,14 +28,14 @@ afterEach(async () => {
 async function run(
   code: string,
 ): Promise<{ readonly exitCode: number | null; readonly lines: string[]; readonly log: string }> {
-  const hooks = new URL('../../log-store/testing/typescript-hooks.mjs', import.meta.url).href;
+  const hooks = new URL('../../../test/log-store/typescript-hooks.mjs', import.meta.url).href;
   const args = [
     '-C',
     '@quorumkit/source',
     '--no-warnings',
     '--import',
     hooks,
-    here('./testing/failing-disk-process.ts'),
+    here('../../../test/hosting/failing-disk-process.ts'),
     folder,
     code,
   ];

@@ -17,7 +17,7 @@ import {
   start,
   stop,
   warnings,
-} from '../schedule/testing/job-application.js';
+} from '../../../test/jobs/job-application.js';
 import { mikroOrmWarning } from './mikro-orm-warning.js';
 
 beforeEach(reset);

@@ -3,7 +3,7 @@ import { FastifyAdapter } from '@nestjs/platform-fastify';
 import { LeaderDirectory } from '../../directory/leader-directory.js';
 import { HttpMemberCalls, type MemberCalls } from '../../wire/calls/member-calls.js';
 import type { DirectoryEvent } from '../../directory/directory-options.js';
-import { NominatedGroup, type NominatedMember, until } from './testing/nominated-group.js';
+import { NominatedGroup, type NominatedMember, until } from '../../../test/http/nominated-group.js';
 
 let group: NominatedGroup;
 const closing: (() => Promise<void>)[] = [];

@@ -21,7 +21,7 @@ import { LeaderModule } from '../leader.module.js';
 import { InjectElection } from '../tokens.js';
 import { ForwardToLeader } from './forward-to-leader.decorator.js';
 import { colocatedHeader, isColocated, processSocketOf, socketProofHeader, socketProofs } from './process-socket.js';
-import { memoryEngine } from './testing/memory-engine.js';
+import { memoryEngine } from '../../../test/http/memory-engine.js';
 
 @Controller('work')
 @ForwardToLeader()

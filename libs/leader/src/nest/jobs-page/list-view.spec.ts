@@ -2,7 +2,7 @@ import { expect, it } from '@jest/globals';
 import type { StoredRow } from '../../group/jobs/core/job-record.js';
 import type { JobLists } from '../../group/jobs/job-lists.js';
 import { listJobs } from '../../group/jobs/list-jobs.js';
-import { type StoredJob, listsWith } from '../../group/jobs/testing/stored-jobs.js';
+import { type StoredJob, listsWith } from '../../../test/jobs/stored-jobs.js';
 import { historyView } from './job-tables.js';
 import { type Selection, listView } from './list-view.js';
 

@@ -15,7 +15,7 @@ import { freePort } from '../../testing/free-port.js';
 import { sharedSecret } from '../../wire/signing/shared-secret.js';
 import { OnElected } from '../decorators/leadership-hooks.decorator.js';
 import { parseJobCall } from '../http/requests.js';
-import { memoryEngine } from '../http/testing/memory-engine.js';
+import { memoryEngine } from '../../../test/http/memory-engine.js';
 import { LeaderModule } from '../leader.module.js';
 
 const exporter = new InMemorySpanExporter();

@@ -9,7 +9,7 @@ import { MemoryLogStore } from '../../log-store/memory-log-store.js';
 import type { SharedLogEngine } from '../../log-store/shared-log.js';
 import { freePort } from '../../testing/free-port.js';
 import { sharedSecret } from '../../wire/signing/shared-secret.js';
-import { memoryEngine } from '../http/testing/memory-engine.js';
+import { memoryEngine } from '../../../test/http/memory-engine.js';
 import { LeaderModule } from '../leader.module.js';
 import type { SoleGroupOptions } from '../leader-module-options.js';
 import { electionToken } from '../tokens.js';

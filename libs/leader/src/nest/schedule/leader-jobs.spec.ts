@@ -26,7 +26,7 @@ import {
   start,
   stop,
   timeOf,
-} from './testing/job-application.js';
+} from '../../../test/jobs/job-application.js';
 
 beforeEach(reset);
 afterEach(stop);

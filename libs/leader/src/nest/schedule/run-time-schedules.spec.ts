@@ -18,7 +18,7 @@ import {
   start,
   stop,
   warnings,
-} from './testing/job-application.js';
+} from '../../../test/jobs/job-application.js';
 
 beforeEach(reset);
 afterEach(stop);

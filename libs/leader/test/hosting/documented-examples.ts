@@ -1,6 +1,6 @@
 import { readdir, readFile } from 'node:fs/promises';
 
-const source = new URL('../../../', import.meta.url);
+const source = new URL('../../src/', import.meta.url);
 const docs = new URL('../../../docs/leader/', source);
 
 /**

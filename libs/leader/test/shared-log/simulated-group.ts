@@ -1,9 +1,9 @@
 import type { Entry, ReplicaId, Term } from '@quorumkit/raft';
-import type { LogCall, LogInput, MemberEffects } from '../member-effects.js';
-import { SharedLogMember } from '../shared-log-member.js';
+import type { LogCall, LogInput, MemberEffects } from '../../src/engines/shared-log/member-effects.js';
+import { SharedLogMember } from '../../src/engines/shared-log/shared-log-member.js';
 import { type ServerFlaws, SimulatedLog } from './simulated-log.js';
-import type { Presence } from '../../../log-store/shared-log.js';
-import type { GroupInput } from '../../../group/runtime/group-driver.js';
+import type { Presence } from '../../src/log-store/shared-log.js';
+import type { GroupInput } from '../../src/group/runtime/group-driver.js';
 
 export interface GroupFlaws extends ServerFlaws {
   /** A retried write gets a new id. */

@@ -1,6 +1,6 @@
-import { MembershipRefusedError } from '../../primitives/errors/leader-errors.js';
-import { type ClusterMember, InMemoryCluster } from '../../testing/in-memory-cluster.js';
-import { ManualClock } from '../../testing/manual-clock.js';
+import { MembershipRefusedError } from '../../src/primitives/errors/leader-errors.js';
+import { type ClusterMember, InMemoryCluster } from '../../src/testing/in-memory-cluster.js';
+import { ManualClock } from '../../src/testing/manual-clock.js';
 
 const idle = { apply: () => 1, snapshot: () => 0, restore: () => undefined };
 const passing: readonly unknown[] = ['notCaughtUp', 'changePending', 'notCommittedInTerm', 'noQuorum'];

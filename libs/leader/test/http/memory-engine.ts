@@ -1,4 +1,4 @@
-import { type SharedLog, type SharedLogEngine, type Slot, genesis } from '../../../log-store/shared-log.js';
+import { type SharedLog, type SharedLogEngine, type Slot, genesis } from '../../src/log-store/shared-log.js';
 
 /**
  * Creates an in-memory engine that several applications in one process can share. It stores no snapshots.

@@ -1,4 +1,4 @@
-import type { CommittedEntry, StateMachine } from '../state-machine.js';
+import type { CommittedEntry, StateMachine } from '../../src/group/replicated-log/state-machine.js';
 
 /** A state machine for tests. It appends each command's text to a list and returns the new length of the list. */
 export class Notes implements StateMachine {

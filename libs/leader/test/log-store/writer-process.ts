@@ -1,7 +1,7 @@
-import { FileLogStore } from '../file-log-store.js';
-import { nodeFileOps } from '../node-file-ops.js';
-import { batch, run } from '../../testing/log-store-conformance.js';
-import { loseUnsynced } from './unsynced-writes.js';
+import { FileLogStore } from '../../src/log-store/file-log-store.js';
+import { nodeFileOps } from '../../src/log-store/node-file-ops.js';
+import { batch, run } from '../../src/testing/log-store-conformance.js';
+import { loseUnsynced } from '../../src/log-store/testing/unsynced-writes.js';
 
 /**
  * A child process for tests that appends entries until it is killed or reaches a limit. Its arguments are the data

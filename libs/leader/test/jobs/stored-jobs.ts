@@ -1,6 +1,6 @@
-import { JobLedger } from '../core/job-ledger.js';
-import type { JobState, StoredRow } from '../core/job-record.js';
-import { JobLists } from '../job-lists.js';
+import { JobLedger } from '../../src/group/jobs/core/job-ledger.js';
+import type { JobState, StoredRow } from '../../src/group/jobs/core/job-record.js';
+import { JobLists } from '../../src/group/jobs/job-lists.js';
 
 export type StoredJob = Partial<JobState> & { readonly history?: readonly StoredRow[] };
 

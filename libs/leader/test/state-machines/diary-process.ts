@@ -2,10 +2,10 @@ import 'reflect-metadata';
 import { Module } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { filter, firstValueFrom } from 'rxjs';
-import type { Election } from '../../election/election.js';
-import { LeaderModule } from '../../../nest/leader.module.js';
-import type { ReplicatedLog } from '../../replicated-log/replicated-log.js';
-import { electionToken, replicatedLogToken } from '../../../nest/tokens.js';
+import type { Election } from '../../src/group/election/election.js';
+import { LeaderModule } from '../../src/nest/leader.module.js';
+import type { ReplicatedLog } from '../../src/group/replicated-log/replicated-log.js';
+import { electionToken, replicatedLogToken } from '../../src/nest/tokens.js';
 import { Diary } from './diary.js';
 
 /**

@@ -1,16 +1,16 @@
 import type { DynamicModule, Type } from '@nestjs/common';
 import { ScheduleModule } from '@nestjs/schedule';
 import { Test, type TestingModule } from '@nestjs/testing';
-import type { GroupOptions } from '../../../group/options/group-options.js';
-import { FileLogStore } from '../../../log-store/file-log-store.js';
-import { SimulatedDisk } from '../../../log-store/testing/simulated-disk.js';
-import { InMemoryNetwork } from '../../../testing/in-memory-network.js';
-import { ManualClock } from '../../../testing/manual-clock.js';
-import { LeaderModule } from '../../leader.module.js';
-import type { JobDecorator, JobMethod } from '../job-method.js';
-import type { JobSettings } from '../job-settings.js';
-import { LeaderCron, type LeaderCronOptions } from '../leader-cron.decorator.js';
-import { LeaderJobs } from '../leader-jobs.js';
+import type { GroupOptions } from '../../src/group/options/group-options.js';
+import { FileLogStore } from '../../src/log-store/file-log-store.js';
+import { SimulatedDisk } from '../../src/log-store/testing/simulated-disk.js';
+import { InMemoryNetwork } from '../../src/testing/in-memory-network.js';
+import { ManualClock } from '../../src/testing/manual-clock.js';
+import { LeaderModule } from '../../src/nest/leader.module.js';
+import type { JobDecorator, JobMethod } from '../../src/nest/schedule/job-method.js';
+import type { JobSettings } from '../../src/nest/schedule/job-settings.js';
+import { LeaderCron, type LeaderCronOptions } from '../../src/nest/schedule/leader-cron.decorator.js';
+import { LeaderJobs } from '../../src/nest/schedule/leader-jobs.js';
 
 export let clock: ManualClock;
 export let app: TestingModule | undefined;

@@ -1,5 +1,5 @@
-import type { LogCall, LogInput } from '../member-effects.js';
-import { genesis, type Presence, type Slot, type StoredSnapshot } from '../../../log-store/shared-log.js';
+import type { LogCall, LogInput } from '../../src/engines/shared-log/member-effects.js';
+import { genesis, type Presence, type Slot, type StoredSnapshot } from '../../src/log-store/shared-log.js';
 
 /** Faults that a real server must never have. Tests enable them to prove that the simulation's checks detect them. */
 export interface ServerFlaws {

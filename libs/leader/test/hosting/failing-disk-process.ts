@@ -3,12 +3,12 @@ import { writeSync } from 'node:fs';
 import { Module } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { filter, firstValueFrom } from 'rxjs';
-import type { Election } from '../../../group/election/election.js';
-import { LeaderModule } from '../../leader.module.js';
-import { FaultyFileOps } from '../../../log-store/testing/faulty-file-ops.js';
-import type { ReplicatedLog } from '../../../group/replicated-log/replicated-log.js';
-import { ReplicatedStateMachine } from '../../decorators/replicated-state-machine.decorator.js';
-import { electionToken, replicatedLogToken } from '../../tokens.js';
+import type { Election } from '../../src/group/election/election.js';
+import { LeaderModule } from '../../src/nest/leader.module.js';
+import { FaultyFileOps } from '../../src/log-store/testing/faulty-file-ops.js';
+import type { ReplicatedLog } from '../../src/group/replicated-log/replicated-log.js';
+import { ReplicatedStateMachine } from '../../src/nest/decorators/replicated-state-machine.decorator.js';
+import { electionToken, replicatedLogToken } from '../../src/nest/tokens.js';
 
 /**
  * This program runs a single-member group whose disk fails an fsync of the log during operation. Its arguments are the

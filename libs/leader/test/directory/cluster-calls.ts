@@ -1,8 +1,8 @@
 import type { Term } from '@quorumkit/raft';
-import { settledConfigurationOf } from '../../wire/calls/settled-configuration.js';
-import type { InMemoryCluster } from '../../testing/in-memory-cluster.js';
-import type { ManualClock } from '../../testing/manual-clock.js';
-import type { MemberCalls } from '../../wire/calls/member-calls.js';
+import { settledConfigurationOf } from '../../src/wire/calls/settled-configuration.js';
+import type { InMemoryCluster } from '../../src/testing/in-memory-cluster.js';
+import type { ManualClock } from '../../src/testing/manual-clock.js';
+import type { MemberCalls } from '../../src/wire/calls/member-calls.js';
 
 /** Serves a directory's calls from the replicas of an in-memory cluster. */
 export class ClusterCalls implements MemberCalls {

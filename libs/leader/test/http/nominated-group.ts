@@ -3,18 +3,18 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type INestApplication, Module } from '@nestjs/common';
 import { type AbstractHttpAdapter, NestFactory } from '@nestjs/core';
-import type { Election } from '../../../group/election/election.js';
-import type { MemberOptions } from '../../../primitives/member.js';
-import { raft } from '../../../group/options/raft-engine.js';
-import { LeaderGroups } from '../../hosting/leader-groups.js';
-import { LeaderModule } from '../../leader.module.js';
-import type { ReplicatedLog } from '../../../group/replicated-log/replicated-log.js';
-import { ReplicatedStateMachine } from '../../decorators/replicated-state-machine.decorator.js';
-import type { CommittedEntry, StateMachine } from '../../../group/replicated-log/state-machine.js';
-import { SystemClock, type Timer } from '../../../primitives/clock.js';
-import { electionToken, replicatedLogToken } from '../../tokens.js';
-import type { PeerTransport } from '../../../wire/transport/peer-transport.js';
-import { freePort } from '../../../testing/free-port.js';
+import type { Election } from '../../src/group/election/election.js';
+import type { MemberOptions } from '../../src/primitives/member.js';
+import { raft } from '../../src/group/options/raft-engine.js';
+import { LeaderGroups } from '../../src/nest/hosting/leader-groups.js';
+import { LeaderModule } from '../../src/nest/leader.module.js';
+import type { ReplicatedLog } from '../../src/group/replicated-log/replicated-log.js';
+import { ReplicatedStateMachine } from '../../src/nest/decorators/replicated-state-machine.decorator.js';
+import type { CommittedEntry, StateMachine } from '../../src/group/replicated-log/state-machine.js';
+import { SystemClock, type Timer } from '../../src/primitives/clock.js';
+import { electionToken, replicatedLogToken } from '../../src/nest/tokens.js';
+import type { PeerTransport } from '../../src/wire/transport/peer-transport.js';
+import { freePort } from '../../src/testing/free-port.js';
 
 /**
  * Longer than the time limit of `until`, and therefore longer than a test, so no member starts an election by itself.

@@ -1,5 +1,5 @@
-import { ReplicatedStateMachine } from '../../../nest/decorators/replicated-state-machine.decorator.js';
-import type { CommittedEntry, SnapshotParts, StateMachine } from '../../replicated-log/state-machine.js';
+import { ReplicatedStateMachine } from '../../src/nest/decorators/replicated-state-machine.decorator.js';
+import type { CommittedEntry, SnapshotParts, StateMachine } from '../../src/group/replicated-log/state-machine.js';
 
 export const notesPerPage = 20;
 
