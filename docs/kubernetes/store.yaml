@@ -1,14 +1,23 @@
-# The toy store: three order replicas, three catalogs and two frontends. See ../kubernetes.md.
+# The toy store: three order replicas, three catalogs and two frontends. See ../store/deploy.md.
+#
+# Adapt these parts to your cluster:
+# - `image` (three times): use a name that your nodes can pull, such as registry.example/toystore:1.
+# - The ConfigMap: add settings for all processes, such as LAB_PAGE: 'off' for a public store.
+# - `storage`: if your storage cannot expand volumes, raise the size before they are created.
+# - `fsGroup`: remove it on OpenShift, which assigns groups itself.
+#
+# `minReadySeconds` cannot replace the readiness probes' `initialDelaySeconds`. `kubectl drain` ignores it, and so do
+# updates of Parallel pods before Kubernetes 1.34 (https://github.com/kubernetes/kubernetes/issues/119234).
 apiVersion: v1
 kind: ConfigMap
 metadata: { name: toystore }
-data: # every process receives these settings; ../configuration.md lists the others
+data: # every process receives these settings; ../reference/settings.md lists the others
   MEMBERS: order-0=http://order-0.order:8091;1,order-1=http://order-1.order:8091;1,order-2=http://order-2.order:8091;1
   CATALOG_MEMBERS: catalog-0=http://catalog-0.catalog:8082;1,catalog-1=http://catalog-1.catalog:8082;1,catalog-2=http://catalog-2.catalog:8082;1
   CURRENCY: USD
   RESTOCK: 'on' # 'off' disables restocking; keep the quotes
   HOST: 0.0.0.0 # use '::' if pods have only IPv6 addresses
-  NODE_OPTIONS: --max-old-space-size=128 --max-semi-space-size=8 # enough for ten million orders, see ../performance.md
+  NODE_OPTIONS: --max-old-space-size=128 --max-semi-space-size=8 # enough for ten million orders
 ---
 apiVersion: v1
 kind: Service

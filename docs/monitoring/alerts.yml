@@ -1,9 +1,16 @@
-# Alert rules for the toy store. The `runbook_url` annotation of each alert names its section in docs/alerts.md. That page
-# also shows how to turn the annotations into URLs.
+# Alert rules for the toy store. The `runbook_url` annotation of each alert is a path in the checkout. If you host
+# the runbook, turn the paths into URLs:
+#   sed 's|: docs/store/runbook.md|: https://wiki.example.com/toystore/runbook|' alerts.yml > /etc/prometheus/alerts.yml
+#
 # A critical alert means that shoppers are affected, or soon will be. A warning means that one more failure would affect
 # them, and can wait until working hours.
-# Rules aggregate with `by`, so other target labels, such as `pod`, have no effect. `cluster` and `namespace` separate
-# several stores in one Prometheus, and may be absent.
+#
+# Targets may have additional labels, such as `pod`. The rules that combine several processes keep only `cluster`,
+# `namespace`, `job` and `group`, so an Alertmanager route for those alerts cannot match other target labels.
+#
+# If one Prometheus monitors several stores, give each its own `namespace` or `cluster` label, or add your own label to
+# every `by` and `on` below. Otherwise a healthy store hides the failure of another. All processes of one store need the
+# same values, so remove `cluster` from those lists if a store spans clusters.
 groups:
   - name: toystore-shoppers
     rules:
@@ -13,7 +20,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: No frontend can find a leader of the order replicas, so no order can be placed.
-          runbook_url: docs/alerts.md#toystorenoleader
+          runbook_url: docs/store/runbook.md#toystorenoleader
 
       - alert: ToystoreStockNotShown
         # A frontend that is down counts as 0, because it cannot serve products either.
@@ -25,7 +32,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: No frontend can serve products and their stock.
-          runbook_url: docs/alerts.md#toystorestocknotshown
+          runbook_url: docs/store/runbook.md#toystorestocknotshown
 
       - alert: ToystoreOrdersRefused
         expr: |
@@ -37,7 +44,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: '{{ $value | humanizePercentage }} of orders are rejected or have an unknown outcome.'
-          runbook_url: docs/alerts.md#toystoreordersrefused
+          runbook_url: docs/store/runbook.md#toystoreordersrefused
 
   - name: toystore-members
     rules:
@@ -47,7 +54,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.instance }} ({{ $labels.job }}) does not respond.'
-          runbook_url: docs/alerts.md#toystoretoofewmembers
+          runbook_url: docs/store/runbook.md#toystoretoofewmembers
 
       - alert: ToystoreMemberFarBehind
         expr: |
@@ -58,7 +65,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.node }} lags more than a minute behind group {{ $labels.group }}.'
-          runbook_url: docs/alerts.md#toystorememberfarbehind
+          runbook_url: docs/store/runbook.md#toystorememberfarbehind
 
       - alert: ToystoreManyLeaderChanges
         # A rolling deployment causes up to three leader changes.
@@ -66,7 +73,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'Group {{ $labels.group }} has changed its leader {{ $value | printf "%.0f" }} times in 15 minutes.'
-          runbook_url: docs/alerts.md#toystoremanyleaderchanges
+          runbook_url: docs/store/runbook.md#toystoremanyleaderchanges
 
   - name: toystore-storage
     rules:
@@ -76,7 +83,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'The disk of {{ $labels.node }} is full, or has less than 1 GB left.'
-          runbook_url: docs/alerts.md#toystorestoragenearlyfull
+          runbook_url: docs/store/runbook.md#toystorestoragenearlyfull
 
       - alert: ToystoreSlowSyncs
         expr: histogram_quantile(0.9, rate(leader_log_fsync_seconds_bucket[5m])) > 0.5
@@ -84,7 +91,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'The p90 latency of disk syncs on {{ $labels.node }} is {{ $value | humanizeDuration }}.'
-          runbook_url: docs/alerts.md#toystoreslowsyncs
+          runbook_url: docs/store/runbook.md#toystoreslowsyncs
 
       - alert: ToystoreLogServerAway
         # Only the catalogs are checked, because this metric also rises on order replicas when no catalog is available.
@@ -93,4 +100,4 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: The PostgreSQL or etcd server that stores the log is unreachable or rejects writes.
-          runbook_url: docs/alerts.md#toystorelogserveraway
+          runbook_url: docs/store/runbook.md#toystorelogserveraway

@@ -19,13 +19,13 @@ export interface StoreInTrouble {
   readonly etcdPort?: number;
 }
 
-/** Reads docs/alerts.md by section, and runs its commands as an on-call operator would. */
+/** Reads docs/store/runbook.md by section, and runs its commands as an on-call operator would. */
 export class Runbook {
-  readonly text = readFileSync(`${checkout}docs/alerts.md`, 'utf8');
+  readonly text = readFileSync(`${checkout}docs/store/runbook.md`, 'utf8');
 
   section(heading: string): string {
     const found = this.text.split(/^## /m).find((section) => section.startsWith(`${heading}\n`));
-    if (found === undefined) throw new Error(`docs/alerts.md has no section ${heading}.`);
+    if (found === undefined) throw new Error(`docs/store/runbook.md has no section ${heading}.`);
     return found;
   }
 
@@ -36,9 +36,14 @@ export class Runbook {
       .filter((command) => !isForOthers.test(command));
   }
 
-  /** Runs the commands of a section in order, changing only the store's ports and data directory. */
+  /**
+   * Runs the commands of a section in order, changing only the store's ports and data directory. If the section links
+   * to the first response, those commands run first.
+   */
   async follow(heading: string, store: StoreInTrouble): Promise<void> {
-    const commands = this.commands(this.section(heading));
+    const section = this.section(heading);
+    const firstResponse = section.includes('](#first-response)') ? this.section('First response') : '';
+    const commands = this.commands(firstResponse + section);
     if (commands.length === 0) throw new Error(`Nothing can be pasted from ${heading}.`);
     for (const command of commands) await untilItWorks(command, store);
   }

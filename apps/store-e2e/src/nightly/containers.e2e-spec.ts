@@ -101,7 +101,7 @@ if (!isPossible)
     await engine.compose(files, 'down', '--volumes');
   }, 900_000);
 
-  it('runs with the configuration files of docs/three-machines.md', async () => {
+  it('runs with the configuration files in docs/three-machines', async () => {
     const manual = new Manual();
     const place = (text: string) => text.replaceAll('/etc/toystore', folder);
     // One machine of three has no quorum, so remove the other two from the member lists.

@@ -8,6 +8,7 @@ import { ApiServer, hasApiServer } from '../kubernetes/api-server.js';
 import { checkout, LoopbackCluster } from '../kubernetes/loopback-cluster.js';
 import type { KubernetesObject, Workload } from '../kubernetes/manifest.js';
 import { SimulatedNode } from '../kubernetes/simulated-node.js';
+import { namedBlock } from '../named-block.js';
 import { PatientShop } from '../patient-shop.js';
 import { until } from '../store-under-test.js';
 
@@ -15,6 +16,9 @@ import { until } from '../store-under-test.js';
 const needsNoNode = /^kubectl (create|apply|rollout restart) /;
 /** Matches commands that run inside a pod. */
 const inPod = /^kubectl exec deployment\/frontend -- (.*)$/;
+/** The time that a process needs to shut down after its jobs have ended. */
+const closingSeconds = 5;
+const storeBlock = (name: string): string => namedBlock('store/deploy.md', `kubernetes-${name}`);
 
 const isPossible = hasApiServer && hasPostgres;
 if (!isPossible)
@@ -22,18 +26,20 @@ if (!isPossible)
     'NO KUBERNETES: the manifests are not tested here. conda-forge: kubernetes-server, kubernetes-client; Debian: postgresql, etcd-server.',
   );
 
-(isPossible ? describe : describe.skip)('a Kubernetes cluster set up as docs/kubernetes.md describes', () => {
-  let page: string;
+(isPossible ? describe : describe.skip)('a Kubernetes cluster set up as the manual describes', () => {
   let commands: readonly string[];
   let server: ApiServer;
   /** What each command printed to stderr. */
   const warnings = new Map<string, string>();
 
   beforeAll(async () => {
-    page = await readFile(join(checkout, 'docs/kubernetes.md'), 'utf8');
-    const blocks = [...page.matchAll(/```sh\n(.*?)```/gs)].flatMap(([, block = '']) => block.trim().split('\n'));
+    const blocks = [
+      ...['install', 'update'].map(storeBlock),
+      ...['secret', 'postgres', 'members'].map((name) => namedBlock('leader/deploy.md', `kubernetes-${name}`)),
+    ];
+    const page = await readFile(join(checkout, 'docs/store/deploy.md'), 'utf8');
     const inline = [...page.matchAll(/`(kubectl [^`]+)`/g)].map(([, command = '']) => command);
-    commands = [...blocks, ...inline];
+    commands = [...blocks.flatMap((block) => block.split('\n')), ...inline];
     server = await ApiServer.start();
     for (const command of new Set(commands.filter((line) => needsNoNode.test(line))))
       warnings.set(command, (await server.run(command, checkout)).stderr);
@@ -97,17 +103,16 @@ if (!isPossible)
   );
 
   it.each(['members', 'postgres'])(
-    'gives a pod of %s.yaml the termination grace period that docs/jobs.md requires',
+    'gives a pod of %s.yaml enough time to wait for its running jobs',
     async (manifest) => {
-      const jobs = await readFile(join(checkout, 'docs/jobs.md'), 'utf8');
-      const [, jobsSeconds, restSeconds] =
-        /or for (\d+) s if the job has no.*?wait about (\d+) s longer/.exec(jobs) ?? [];
+      const jobs = await readFile(join(checkout, 'libs/leader/src/nest/schedule/scheduled-jobs.ts'), 'utf8');
+      const jobsSeconds = Number(/const shutdownWaitMs = ([\d_]+);/.exec(jobs)?.[1]?.replaceAll('_', '')) / 1000;
       const workload = (await objectsOf(manifest)).find(({ kind }) => kind === 'StatefulSet' || kind === 'Deployment');
       const { containers, terminationGracePeriodSeconds } = (workload as Workload).spec.template.spec;
 
       const afterSigtermSeconds = terminationGracePeriodSeconds - (containers[0].lifecycle?.preStop.sleep.seconds ?? 0);
 
-      expect(afterSigtermSeconds).toBeGreaterThanOrEqual(Number(jobsSeconds) + Number(restSeconds));
+      expect(afterSigtermSeconds).toBeGreaterThanOrEqual(jobsSeconds + closingSeconds);
     },
   );
 
@@ -149,7 +154,7 @@ if (!isPossible)
     });
 
     it('deletes a pod while another is down, unless the check before the update has stopped it', async () => {
-      const check = `${/^kubectl wait .*(?= &&$)/m.exec(page)?.[0]} --timeout=0`;
+      const check = `${/^kubectl wait .*(?= &&$)/m.exec(storeBlock('update'))?.[0]} --timeout=0`;
       await server.run(check);
       node.failing.add('order-0');
       await node.advance(0);
@@ -162,7 +167,7 @@ if (!isPossible)
 
     it('keeps the majority in an update by eviction, although a pod is down', async () => {
       const [patch = '', loop = ''] = [/^kubectl patch .*/m, /^for pod in .*?^done/ms].map(
-        (pattern) => pattern.exec(page)?.[0],
+        (pattern) => pattern.exec(storeBlock('eviction'))?.[0],
       );
       await server.run(patch);
       await server.run('kubectl apply -f docs/kubernetes/store.yaml', checkout);

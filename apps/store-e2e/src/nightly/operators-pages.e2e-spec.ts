@@ -1,5 +1,5 @@
 import { exec } from 'node:child_process';
-import { mkdir, mkdtemp, readFile, rm } from 'node:fs/promises';
+import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -7,14 +7,15 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { hasEtcd, hasPostgres, startEtcd, startPostgres, type TestServer } from '@quorumkit/leader/internal/testing';
 import { type RunningLab, startLab } from '../lab-up.js';
+import { namedBlock } from '../named-block.js';
 
 const checkout = fileURLToPath(new URL('../../../../', import.meta.url));
-/** Matches commands for an etcd with users and certificates, which secured-server.e2e-spec.ts covers. */
-const isElsewhere = /etcds:|\/etc\/toystore/;
+/** Matches commands for a store on three machines. */
+const isElsewhere = /\/etc\/toystore/;
 
 if (!hasPostgres || !hasEtcd)
   console.warn(
-    'NO PostgreSQL or etcd: the commands of docs/operations.md do not run. Debian: postgresql, etcd-server.',
+    'NO PostgreSQL or etcd: the commands of docs/store/deploy.md do not run. Debian: postgresql, etcd-server.',
   );
 
 (hasPostgres && hasEtcd ? describe : describe.skip)('the pages for operators', () => {
@@ -73,36 +74,32 @@ if (!hasPostgres || !hasEtcd)
     return (await promisify(exec)(command, { cwd: checkout, timeout: 240_000 })).stdout;
   }
 
-  /**
-   * Returns the commands of a page, or of one section if `place` has the form `page#Heading`. Commands that check out
-   * another release are left to upgrade.e2e-spec.ts.
-   */
-  async function linesOf(place: string): Promise<readonly string[]> {
-    const [page = '', heading] = place.split('#');
-    const whole = await readFile(join(checkout, 'docs', page), 'utf8');
-    const text =
-      heading === undefined ? whole : (whole.split(/^## /m).find((part) => part.startsWith(`${heading}\n`)) ?? '');
-    return [...text.matchAll(/```(?:sh|console)\n(.*?)```/gs)]
-      .flatMap(([, block = '']) => block.trim().split('\n'))
+  /** Returns the commands of a block. Commands that check out another release are left to upgrade.e2e-spec.ts. */
+  function linesOf(page: string, name: string): readonly string[] {
+    const lines = namedBlock(page, name)
+      .split('\n')
       .map((line) => line.replace(/^\$ /, '').replace(/^git .* && npm start$/, 'npm start'))
       .filter((line) => /^(npm|curl|cp|mv|while) /.test(line) && !isElsewhere.test(line));
+    if (lines.length === 0) throw new Error(`The block [${name}] of docs/${page} has no command to run.`);
+    return lines;
   }
 
   it.each([
-    ['operations.md', 12],
-    ['toy-lists.md#Correcting the catalog', 3],
-    ['upgrading.md', 8],
+    ['store/README.md', ['kill-the-leader', 'verify-the-orders']],
+    ['store/deploy.md', ['status', 'health', 'standby-catalogs', 'engines', 'move', 'backup', 'restore']],
+    ['store/catalog.md', ['corrections']],
+    ['upgrading.md', ['rolling-upgrade', 'rollback']],
   ])(
     '%s: has commands that work when they are pasted one after the other',
-    async (page, linesMin) => {
-      const lines = await linesOf(page);
-      const outputs = new Map<string, string>();
+    async (page, names) => {
+      const lines = names.flatMap((name) => linesOf(page, name));
+      const outputs: string[] = [];
 
       await start([]);
-      for (const line of lines) outputs.set(line, await paste(here(line)));
+      for (const line of lines) outputs.push(await paste(here(line)));
 
-      expect(lines.length).toBeGreaterThanOrEqual(linesMin);
-      expect([...outputs.values()].join('\n')).toMatch(/"status":"ready"|Every invariant holds/);
+      expect(outputs.join('\n')).toMatch(/"status":"ready"|Every invariant holds/);
+      expect(outputs.join('\n')).not.toContain('urn:toystore:problem:');
       expect(await paste('npm run lab -- verify')).toContain('Every invariant holds');
     },
     900_000,

@@ -34,7 +34,7 @@ const isPossible = await canHaveMachines();
 if (!isPossible)
   console.warn('NO NETWORK NAMESPACES: the store on three machines is not tested here. That takes root and iproute2.');
 
-(isPossible ? describe : describe.skip)('a store set up as docs/three-machines.md describes', () => {
+(isPossible ? describe : describe.skip)('a store set up with the files in docs/three-machines', () => {
   const manual = new Manual();
   /** Keyed by the last octet of the machine's address. */
   const services = new Map<number, readonly ChildProcess[]>();

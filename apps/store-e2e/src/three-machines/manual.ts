@@ -1,9 +1,13 @@
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseEnv } from 'node:util';
+import { namedBlock } from '../named-block.js';
 
 const checkout = fileURLToPath(new URL('../../../../', import.meta.url));
 const unitPath = '/etc/systemd/system/toystore@.service';
+const secret = 'a-secret-that-all-machines-of-this-test-share';
+const sourceOf = (path: string): string => join(checkout, 'docs/three-machines', basename(path));
 
 /** The command, environment and working directory with which the systemd unit would start a service. */
 export interface ServiceStart {
@@ -19,26 +23,21 @@ export interface MachineSettings {
   readonly dataDir: string;
 }
 
-/** The configuration files that docs/three-machines.md shows, keyed by the path that precedes each code block. */
+/** The configuration files in docs/three-machines, as an operator has installed them. */
 export class Manual {
-  private readonly files: ReadonlyMap<string, string>;
+  /** @param edit changes the text of each file */
+  constructor(private readonly edit = (text: string): string => text) {}
 
-  constructor(private readonly page = readFileSync(new URL('docs/three-machines.md', `file://${checkout}`), 'utf8')) {
-    const blocks = page.matchAll(/^`(\/etc\/[^`]+)`[^\n]*\n\n```(?:ini|yaml)\n(.*?)```/gms);
-    this.files = new Map([...blocks].map(([, path = '', text = '']) => [path, text]));
-  }
-
+  /** Returns the file that is installed at `path`, with a secret in place of the placeholder. */
   file(path: string): string {
-    const text = this.files.get(path);
-    if (text === undefined) throw new Error(`The page has no ${path}, only ${[...this.files.keys()].join(', ')}.`);
-    return text;
+    return this.edit(readFileSync(sourceOf(path), 'utf8').replace('replace-me', secret));
   }
 
-  /** Returns the manual after applying its own `sed` command, which changes a machine's address. */
+  /** Returns the files after applying the manual's `sed` command, which changes a machine's address. */
   afterReplacement(): Manual {
-    const [, from, to] = /sed -i 's#(\S+?)#(\S+?)#g'/.exec(this.page) ?? [];
+    const [, from, to] = /sed -i 's#(\S+?)#(\S+?)#g'/.exec(namedBlock('store/deploy.md', 'replace-machine')) ?? [];
     if (from === undefined || to === undefined) throw new Error('The page has no command that changes an address.');
-    return new Manual(this.page.replaceAll(from, to));
+    return new Manual((text) => text.replaceAll(from, to));
   }
 
   /**
@@ -48,7 +47,7 @@ export class Manual {
   start(service: string, { machine, address, dataDir }: MachineSettings): ServiceStart {
     const unit = this.file(unitPath).replaceAll('%i', service);
     const settings = [...unit.matchAll(/^EnvironmentFile=(-?)(.+)$/gm)].map(([, optional, path = '']) =>
-      optional === '-' && !this.files.has(path) ? '' : this.file(path),
+      optional === '-' && !existsSync(sourceOf(path)) ? '' : this.file(path),
     );
     const read = parseEnv(settings.join('\n')) as Record<string, string>;
     // These values come from `machine.env`, the only file that differs between machines.
