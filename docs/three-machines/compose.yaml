@@ -23,7 +23,8 @@ services:
   frontend:
     <<: *service
     env_file: [/etc/toystore/store.env]
-    environment: { NODE_ID: 'frontend-${MACHINE}', HOST: '${ADDRESS}', INTERNAL_HOST: '${ADDRESS}', DATA_DIR: /data/frontend }
+    environment:
+      { NODE_ID: 'frontend-${MACHINE}', HOST: '${ADDRESS}', INTERNAL_HOST: '${ADDRESS}', DATA_DIR: /data/frontend }
     command: [apps/frontend/dist/main.js]
 volumes:
   toystore:

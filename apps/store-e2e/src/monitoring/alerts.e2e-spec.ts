@@ -14,7 +14,17 @@ const runbook = new Runbook();
 const read = (file: string): Promise<string> => readFile(join(monitoringFolder, file), 'utf8');
 const checkout = fileURLToPath(new URL('../../../../', import.meta.url));
 /** Installed copies of these rules have a `runbook_url` in docs/alerts.md. */
-const alertsThatLinkedToOldPage = ['ToystoreNoLeader', 'ToystoreStockNotShown', 'ToystoreOrdersRefused', 'ToystoreTooFewMembers', 'ToystoreMemberFarBehind', 'ToystoreManyLeaderChanges', 'ToystoreStorageNearlyFull', 'ToystoreSlowSyncs', 'ToystoreLogServerAway'];
+const alertsThatLinkedToOldPage = [
+  'ToystoreNoLeader',
+  'ToystoreStockNotShown',
+  'ToystoreOrdersRefused',
+  'ToystoreTooFewMembers',
+  'ToystoreMemberFarBehind',
+  'ToystoreManyLeaderChanges',
+  'ToystoreStorageNearlyFull',
+  'ToystoreSlowSyncs',
+  'ToystoreLogServerAway',
+];
 
 if (!hasPrometheus) console.warn('NO PROMETHEUS: the alerts are not tested here. Debian: apt-get install prometheus.');
 
@@ -51,12 +61,12 @@ describe('the runbook', () => {
     const rules = (await read('alerts.yml')).split('- alert: ').slice(1);
     const rows = rules.map((rule) => {
       const [name = ''] = rule.split('\n', 1);
-      const [severity, minutes, link] = [/severity: (\w+)/, /for: (\d+)m/, /runbook_url: docs\/store\/runbook\.md#(\S+)/].map(
-        (pattern) => pattern.exec(rule)?.[1],
-      );
-      expect(runbook.section(name)).toMatch(
-        /\*\*Impact\.\*\*[^]+\*\*Fix\.\*\*/,
-      );
+      const [severity, minutes, link] = [
+        /severity: (\w+)/,
+        /for: (\d+)m/,
+        /runbook_url: docs\/store\/runbook\.md#(\S+)/,
+      ].map((pattern) => pattern.exec(rule)?.[1]);
+      expect(runbook.section(name)).toMatch(/\*\*Impact\.\*\*[^]+\*\*Fix\.\*\*/);
       return `| [${name}](#${link}) | ${severity} | ${minutes === undefined ? 'No delay' : `${minutes} min`} |`;
     });
 

@@ -88,7 +88,7 @@ if (!hasPostgres || !hasEtcd)
     ['store/README.md', ['kill-the-leader', 'verify-the-orders']],
     ['store/deploy.md', ['status', 'health', 'standby-catalogs', 'engines', 'move', 'backup', 'restore']],
     ['store/catalog.md', ['corrections']],
-    ['upgrading.md', ['rolling-upgrade', 'rollback']],
+    ['upgrading.md', ['upgrade', 'rollback']],
   ])(
     '%s: has commands that work when they are pasted one after the other',
     async (page, names) => {
