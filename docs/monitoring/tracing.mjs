@@ -1,4 +1,4 @@
-// Sends the traces of the store's services to a collector with OTLP over HTTP. See docs/store/runbook.md#traces.
+// Sends the traces of the store's services to a collector with OTLP over HTTP. See docs/store/deploy.md#traces.
 // To use this file outside a checkout, install the three packages that it imports in the same folder.
 //
 // The trace of an order has these spans. Each arrow stands for a client span and a server span.
