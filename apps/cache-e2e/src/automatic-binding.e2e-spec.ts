@@ -54,7 +54,7 @@ function shopController({ scope = Scope.DEFAULT, interceptors = [] as NestInterc
   return Shop;
 }
 
-(hasPostgres ? describe : describe.skip)('the automatic binding', () => {
+(hasPostgres ? describe : describe.skip)('the automatic binding of CacheInterceptor to @Cached routes', () => {
   const apps: INestApplication[] = [];
   let server: TestServer;
 
@@ -84,7 +84,7 @@ function shopController({ scope = Scope.DEFAULT, interceptors = [] as NestInterc
       ['a singleton controller', Scope.DEFAULT, Scope.DEFAULT],
       ['a request-scoped controller', Scope.REQUEST, Scope.DEFAULT],
       ['a request-scoped global interceptor', Scope.DEFAULT, Scope.REQUEST],
-    ])('caches after the global interceptors and before all others, with %s', async (_, scope, globalScope) => {
+    ])('runs the cache after global interceptors and before controller and handler interceptors, with %s', async (_, scope, globalScope) => {
       const global = signing('global');
       const providers = [{ provide: APP_INTERCEPTOR, scope: globalScope, useFactory: () => global }];
       const controllers = [shopController({ scope, interceptors: [signing('class')] })];
@@ -95,13 +95,13 @@ function shopController({ scope = Scope.DEFAULT, interceptors = [] as NestInterc
       expect(await get('inner')).toEqual(['method 1', 'class 1', 'global 2']);
     });
 
-    it("caches before a handler's interceptors in a controller that has none", async () => {
+    it("runs the cache before a handler's interceptors when the controller has no interceptors", async () => {
       const get = await start({ controllers: [shopController()] });
 
       expect([await get('inner'), await get('inner')]).toEqual([['method 1'], ['method 1']]);
     });
 
-    it('keeps the position of an explicit binding in the same controller', async () => {
+    it('keeps the position of a CacheInterceptor that a handler lists explicitly in @UseInterceptors', async () => {
       const get = await start({ controllers: [shopController({ interceptors: [signing('class')] })] });
 
       await get('explicit');
@@ -109,14 +109,14 @@ function shopController({ scope = Scope.DEFAULT, interceptors = [] as NestInterc
       expect(await get('explicit')).toEqual(['handler 1', 'method 2', 'class 2']);
     });
 
-    it('adds no interceptor to an unmarked route', async () => {
+    it('adds no interceptor to a route without @Cached', async () => {
       const get = await start({ controllers: [shopController()] });
 
       expect([await get('unmarked'), await get('intercepted')]).toEqual([false, true]);
     });
 
     it.each([Scope.DEFAULT, Scope.REQUEST])(
-      'separates applications that share a controller of scope %d',
+      'gives each application its own cache when several share a controller class of injection scope %d',
       async (scope) => {
         const controllers = [shopController({ scope })];
         const [first, second] = await Promise.all([start({ controllers }), start({ controllers })]);

@@ -15,7 +15,7 @@ async function loseUntilPaused({ advanceClock }: Instance, request: (count: numb
   return count;
 }
 
-(hasPostgres ? describe : describe.skip)('the cost of following PostgreSQL', () => {
+(hasPostgres ? describe : describe.skip)('the overhead of a cache that is invalidated by PostgreSQL writes (followPostgres)', () => {
   let server: TestServer;
   let bed: TestBed;
 
@@ -29,7 +29,7 @@ async function loseUntilPaused({ advanceClock }: Instance, request: (count: numb
   afterAll(() => server?.dispose());
 
   describe.each(['express', 'fastify'] as const)('on %s', (platform) => {
-    it('stores the first load after a write to a table that a guard reads', async () => {
+    it('caches the first response after a write to a table that a guard reads', async () => {
       const { get } = await bed.start({ platform, guard: () => bed.read(price) });
 
       for (let write = 0; write < 5; write++) {
@@ -38,7 +38,7 @@ async function loseUntilPaused({ advanceClock }: Instance, request: (count: numb
       }
     });
 
-    it('pauses a route whose table is written before every read, and tries again later', async () => {
+    it('pauses the caching of a route whose table is written before every read, and resumes it later', async () => {
       const instance = await bed.start({ platform });
 
       const requests = await loseUntilPaused(instance, async () => {
@@ -60,7 +60,7 @@ async function loseUntilPaused({ advanceClock }: Instance, request: (count: numb
     });
   });
 
-  it('names a header that prevents hits, unless ignoreHeaders lists it', async () => {
+  it('logs the request header that prevents hits, and ignores headers listed in ignoreHeaders', async () => {
     const routes = { price: { handler: price, ttlMs: 1000 }, lenient: { handler: price, ignoreHeaders: ['X-Job'] } };
     const instance = await bed.start({ routes, ignoreHeaders: ['X-Span'] });
     const get = (route: string, count: number) => instance.get(route, { 'x-job': `${count}`, 'x-span': `${count}` });
@@ -72,7 +72,7 @@ async function loseUntilPaused({ advanceClock }: Instance, request: (count: numb
     expect(bed.logged(/not cached/)).toEqual([expect.stringContaining('the header x-job differs')]);
   });
 
-  it('pauses a collection of wrap, whose tables still count for the route that calls it', async () => {
+  it('pauses the caching of wrap() keys that never hit, and still invalidates a route that calls that wrap()', async () => {
     const wrap = () => instance.cache.wrap('toys/1', () => bed.sql(price), { tables: ['toys'] });
     const instance = await bed.start({ routes: { menu: async () => [await bed.read('table users'), await wrap()] } });
 
@@ -91,7 +91,7 @@ async function loseUntilPaused({ advanceClock }: Instance, request: (count: numb
     expect((await instance.get('menu')).value).toEqual([1, 0]);
   });
 
-  it('never reloads an entry whose route sets ttlMs', async () => {
+  it('does not reload an entry in the background to check it if its route sets ttlMs', async () => {
     let loads = 0;
     const { get, warm, advanceClock } = await bed.start({
       routes: { count: { handler: () => ++loads, ttlMs: 60_000 } },
@@ -103,7 +103,7 @@ async function loseUntilPaused({ advanceClock }: Instance, request: (count: numb
     expect([(await get('count')).isHit, loads]).toEqual([true, 1]);
   });
 
-  it('identifies the server once for each connection, also behind a SET that the pool does not wait for', async () => {
+  it("queries the server's identity only once per connection, even if the pool's connect handler has queued a SET", async () => {
     const pool = bed.newPool({ max: 1 });
     pool.on('connect', (client) => void client.query(`set application_name = 'shop'`));
     const { get } = await bed.start({ routes: { price: () => bed.read(price, pool) } });

@@ -166,7 +166,7 @@ const setups: Record<string, Setup> = {
   },
 };
 
-(hasPostgres ? describe : describe.skip)('a hit on Express', () => {
+(hasPostgres ? describe : describe.skip)('a cache hit on Express', () => {
   const apps: NestExpressApplication[] = [];
   let server: TestServer;
 
@@ -224,7 +224,7 @@ const setups: Record<string, Setup> = {
     ['inner', 0],
     ['scoped', 0],
     ['opted-out', 1],
-  ])('of /%s serializes the value %d times', async (path, count) => {
+  ])('for the route /%s serializes the cached value %d times', async (path, count) => {
     const url = `${await start({})}/${path}`;
     await fetch(url);
     serializations = 0;
@@ -234,7 +234,7 @@ const setups: Record<string, Setup> = {
     expect([hit.headers.get('cache-status'), serializations]).toEqual([expect.stringContaining('; hit'), count]);
   });
 
-  it.each(Object.entries(setups))('is the same with and without stored JSON, given %s', async (_, setup) => {
+  it.each(Object.entries(setups))('gives the same response with and without the fast path that reuses serialized JSON, given %s', async (_, setup) => {
     const { paths = ['plain', 'scoped'] } = setup;
     const transcriptsAt = (url: string) => Promise.all(paths.map((path) => transcriptOf(`${url}/${path}`)));
     const expected = await transcriptsAt(await start({ ...setup, fastPath: false }));

@@ -10,7 +10,7 @@ import * as postgres from '@quorumkit/cache/postgres';
 const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgrelid::regclass::text) from pg_trigger
   where tgname = 'quorumkit_cache'`;
 
-(hasPostgres ? describe : describe.skip)('a cache that follows PostgreSQL', () => {
+(hasPostgres ? describe : describe.skip)('a cache that is invalidated by PostgreSQL writes (followPostgres)', () => {
   let server: TestServer;
   let bed: TestBed;
 
@@ -24,7 +24,7 @@ const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgreli
   afterAll(() => server?.dispose());
 
   describe.each(['express', 'fastify'] as const)('on %s', (platform) => {
-    it('serves hits until a table of the route is written, and stores the next response', async () => {
+    it('serves hits until a table that the route reads is written, and then caches the new response', async () => {
       const { get } = await bed.start({ platform, guard: () => bed.read('select name from users') });
 
       const replies = [await get('price'), await get('price')];
@@ -39,7 +39,7 @@ const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgreli
       expect(bed.logged(/not cached|Cannot|Could not|missing/)).toEqual([]);
     });
 
-    it('needs no poll for a hit within maxStalenessMs, unless the route overrides it', async () => {
+    it('serves a hit without polling the database within maxStalenessMs, unless the route sets it to 0', async () => {
       const strict = { handler: 'select price from toys where id = 1', maxStalenessMs: 0 };
       const { get, warm } = await bed.start({ platform, maxStalenessMs: 60_000, routes: { strict } });
       await Promise.all([warm('price'), warm('strict')]);
@@ -54,7 +54,7 @@ const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgreli
     });
   });
 
-  it('caches a load whose table name exists in more schemas than an entry has groups', async () => {
+  it('caches a response as dependent on all tables if its table name exists in over 1,000 schemas', async () => {
     const each = `execute format('create schema s%s; create table s%s.toys ()', n, n)`;
     await bed.sql(
       `do $$ begin for n in 1..1000 loop ${each}; end loop; end $$; ${postgres.installSql({ tables: 'all' })}`,
@@ -66,7 +66,7 @@ const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgreli
     expect(cache.explain('price/index').database?.tables).toEqual(['*']);
   });
 
-  it('explains the tables of an entry, what invalidates it, and why a route is not cached', async () => {
+  it("reports in explain() an entry's tables, the writes that invalidated it, and why a route is not cached", async () => {
     const routes = { both: 'select count(*) from toys, users', dice: 'select random() from toys' };
     const { cache, metrics, get, warm } = await bed.start({ routes });
     for (const table of ['users', 'toys', 'toys']) {
@@ -96,7 +96,7 @@ const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgreli
     expect(text).toContain('cache_database_up{cache="cache"} 1');
   });
 
-  it('caches a route that calls a function once its tables are declared', async () => {
+  it("caches a route that calls an SQL function if the route declares the function's tables", async () => {
     await bed.sql(`create function total() returns bigint stable language sql as 'select sum(price) from toys'`);
     const { get, warm } = await bed.start({ routes: { total: { handler: 'select total()', tables: ['toys'] } } });
     await warm('total');
@@ -108,7 +108,7 @@ const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgreli
     expect([unrelated.isHit, (await get('total')).value]).toEqual([true, '10']);
   });
 
-  it.each(['module', 'route'])('caches behind a guard that writes to a table which the %s ignores', async (where) => {
+  it.each(['module', 'route'])('caches a route whose guard writes to a table that the %s lists in ignoreTables', async (where) => {
     const ignoreTables = ['sessions'];
     const { get, warm } = await bed.start({
       guard: () => bed.read('update sessions set seen = seen + 1 returning seen'),
@@ -121,7 +121,7 @@ const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgreli
     expect((await get('price')).isHit).toBe(true);
   });
 
-  it("makes a private route that returns its guard's row depend on that row's table alone", async () => {
+  it("invalidates a private route that returns a row read by its guard only on writes to that row's table", async () => {
     const me: Route = { handler: ({ row }) => row, scope: 'private', user: () => 1 };
     const guard = async (request: Request) => (request.row = await bed.read('select name from users'));
     const { cache, get, warm } = await bed.start({ guard, routes: { me } });
@@ -132,7 +132,7 @@ const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgreli
     expect([(await get('me')).isHit, cache.explain('me/index').database?.tables]).toEqual([true, ['public.users']]);
   });
 
-  it('keeps an entry that reads only ignored tables when others are written', async () => {
+  it('keeps an entry that reads only tables in ignoreTables when other tables are written', async () => {
     const { get, warm } = await bed.start({
       routes: { seen: { handler: 'table sessions', ignoreTables: ['sessions'] } },
     });
@@ -143,7 +143,7 @@ const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgreli
     expect((await get('seen')).isHit).toBe(true);
   });
 
-  it('still honours mutate, and keeps followed entries from get and CACHE_MANAGER', async () => {
+  it("still invalidates on mutate(), and hides entries that depend on tables from CACHE_MANAGER's get and has", async () => {
     const { cache, get, warm } = await bed.start();
     const manager = createCoherentKeyv(cache);
     await manager.set('codes/1', 'abc');
@@ -155,7 +155,7 @@ const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgreli
     expect([...read, (await get('price')).isHit]).toEqual([undefined, false, 'abc', false]);
   });
 
-  it('shares polls between concurrent callers', async () => {
+  it('shares polls of the change log between concurrent callers', async () => {
     const { cache, metrics } = await bed.start();
     const polls = async () =>
       (await metrics.getSingleMetric('cache_database_polls_total')?.get())?.values[0]?.value ?? 0;
@@ -166,8 +166,8 @@ const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgreli
     expect((await polls()) - before).toBeLessThan(20);
   });
 
-  describe('installation', () => {
-    it('changes nothing without install, and starts caching after a migration has run installSql', async () => {
+  describe('installation of the triggers and the change log table', () => {
+    it('does not happen with install: false, and caching starts once a migration has run installSql', async () => {
       const { get, warm } = await bed.start({ install: false, tables: ['toys'] });
       const before = [await get('price'), await get('price')].map(({ cacheStatus }) => cacheStatus);
       expect(await bed.sql(`select to_regnamespace('quorumkit_cache')`)).toBeNull();
@@ -179,7 +179,7 @@ const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgreli
       expect([await warm('price'), await bed.sql(triggers)]).toEqual([10, 'toys']);
     });
 
-    it('needs no privileges to follow a log that another role has installed', async () => {
+    it('by another role lets a role without extra privileges read the change log', async () => {
       await bed.sql(postgres.installSql({ tables: 'all' }));
       const { get, warm } = await bed.start({ url: bed.urlOf('writer'), install: false });
       await warm('price');
@@ -190,13 +190,13 @@ const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgreli
       await expect(bed.sql('delete from quorumkit_cache.changes', 'writer')).rejects.toThrow('permission denied');
     });
 
-    it("rejects installSql in another role's schema", async () => {
+    it('fails if the quorumkit_cache schema belongs to another role', async () => {
       await bed.sql('create schema quorumkit_cache');
 
       await expect(bed.sql(postgres.installSql({ tables: 'all' }), 'test')).rejects.toThrow('belongs to another role');
     });
 
-    it('leaves nothing behind after uninstallSql', async () => {
+    it('is completely removed by uninstallSql', async () => {
       await bed.sql(postgres.installSql({ tables: 'all', ignoreTables: ['sessions'] }));
       expect(await bed.sql(triggers)).toBe('toys users');
 
@@ -208,14 +208,14 @@ const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgreli
       ]);
     });
 
-    it('succeeds when instances start together', async () => {
+    it('succeeds when several instances start concurrently', async () => {
       const instances = await Promise.all([1, 2, 3, 4].map(() => bed.start()));
 
       expect(await Promise.all(instances.map(({ warm }) => warm('price')))).toEqual([10, 10, 10, 10]);
       expect([await bed.sql(triggers), bed.logged(/Could not/)]).toEqual(['sessions toys users', []]);
     });
 
-    it('gives up on a locked table, caches the others, and installs its trigger later', async () => {
+    it('skips a locked table after a timeout, caches the other tables, and adds the missing trigger later', async () => {
       const writer = await bed.session();
       await writer.query('begin; update toys set price = 11');
 
@@ -229,7 +229,7 @@ const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgreli
       expect(await warm('price')).toBe(11);
     });
 
-    it("skips other roles' tables with one warning", async () => {
+    it('at startup skips tables that other roles own, with one warning', async () => {
       await bed.sql('create table theirs (id int); create table also_theirs (id int)', 'test');
 
       const { warm } = await bed.start();
@@ -238,7 +238,7 @@ const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgreli
       expect(bed.logged(/theirs/)).toEqual([expect.stringContaining('on public.theirs, public.also_theirs.')]);
     });
 
-    it("skips other roles' tables in installSql for all tables, and names them in a warning", async () => {
+    it("by installSql with tables: 'all' skips tables that other roles own, and names them in a warning", async () => {
       await bed.sql('create schema auth; create table auth.users (); create table theirs ()', 'test');
       const migration = await bed.session();
       const warnings: unknown[] = [];
@@ -252,7 +252,7 @@ const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgreli
       await expect(bed.sql(postgres.installSql({ tables: ['theirs'] }))).rejects.toThrow('permission denied');
     });
 
-    it.each(['module', 'route'])('lets the %s ignore a schema, and a parent with its children', async (where) => {
+    it.each(['module', 'route'])('lets ignoreTables of the %s exclude a whole schema, and a parent table with its child tables', async (where) => {
       await bed.sql(`create schema auth; create table auth.users (); create table events ();
         create table clicks () inherits (events); create table double_clicks () inherits (clicks)`);
       const ignoreTables = ['auth.*', 'events'];
@@ -268,7 +268,7 @@ const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgreli
       expect((await bed.sql(triggers)) === 'sessions toys users').toBe(where === 'module');
     });
 
-    it('installs again after the schema was dropped', async () => {
+    it('is repeated automatically after the schema was dropped', async () => {
       const { get, warm } = await bed.start();
       await warm('price');
 
@@ -277,7 +277,7 @@ const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgreli
       expect([(await get('price')).value, await warm('price')]).toEqual([11, 11]);
     });
 
-    it('treats table names as text', async () => {
+    it('handles table names with quotes and special characters, and matches names case-sensitively', async () => {
       const name = `o'Brién \\ $$ "?`;
       const quoted = `"${name.replaceAll('"', '""')}"`;
       await bed.sql(`create table ${quoted} (id int); ${postgres.installSql({ tables: [name] })}`);
@@ -292,7 +292,7 @@ const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgreli
       expect(bed.logged(/no such table/)).toEqual([expect.stringContaining('lists Toys,')]);
     });
 
-    it('starts while the database is down, and caches once it is up', async () => {
+    it('does not block startup while the database is down, and caching starts once it is up', async () => {
       await server.crash();
       const { get, warm } = await bed.start({ routes: { plain: () => 1 } });
       expect(await get('plain')).toMatchObject({ status: 200, isHit: false });
@@ -315,7 +315,7 @@ const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgreli
     expect((await get('price')).isHit).toBe(true);
   });
 
-  it('trims the log and keeps its entries while a transaction stays open', async () => {
+  it('trims the change log and still serves hits while a write transaction stays open', async () => {
     const { get, warm } = await bed.start();
     const open = await bed.session();
     await open.query(`begin; update toys set price = 11`);
@@ -332,7 +332,7 @@ const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgreli
     expect((await get('price')).value).toBe(11);
   });
 
-  it('trims the log by itself', async () => {
+  it('trims the change log automatically', async () => {
     await bed.start();
     const generation = async () => Number(await bed.sql('select generation from quorumkit_cache.last_trim'));
     const first = await generation();

@@ -3,9 +3,9 @@ import { hasEtcd, hasPostgres } from '@quorumkit/leader/internal/testing';
 import { runTool } from '@toystore/simulate/testing/run-tool';
 
 // apps/packages-e2e covers the PostgreSQL engine by running the manual's program.
-(hasPostgres ? describe : describe.skip)('five processes on one PostgreSQL', () => {
+(hasPostgres ? describe : describe.skip)('five application processes with coherent caches over one PostgreSQL database', () => {
   it.each(hasEtcd ? ['folders', 'etcd'] : ['folders'])(
-    'serve no stale price while faults are injected into their leader (%s)',
+    'serve no stale price while faults are injected into their leader (consensus engine: %s)',
     async (engine) => {
       const { output } = await runTool(`instances-live --engine ${engine} --reads 1 --minutes 8 --json`.split(' '));
 

@@ -15,7 +15,7 @@ const script = `
   const copies = [require('pg').Client, loadAgain(), (stop(), loadAgain())];
   console.log(copies.map((Client) => found.has(Client)).join());`;
 
-it('finds a copy of pg as soon as it is loaded, until the search is stopped', () => {
+it('findCopiesOfPg reports each copy of the pg package as soon as it is loaded, until it is stopped', () => {
   const cwd = fileURLToPath(new URL('../../../libs/cache', import.meta.url));
 
   const output = execFileSync(process.execPath, ['--input-type=module', '-e', script], { cwd, encoding: 'utf8' });

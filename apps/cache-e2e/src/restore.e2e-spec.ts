@@ -18,7 +18,7 @@ async function run(program: string, ...parameters: string[]): Promise<void> {
   await promisify(execFile)(join(process.env['POSTGRES_BIN'] ?? '', program), parameters);
 }
 
-(hasPostgres ? describe : describe.skip)('a cache whose database is loaded from a copy', () => {
+(hasPostgres ? describe : describe.skip)('a followPostgres cache whose database is restored from a dump or replicated', () => {
   let server: TestServer;
   let bed: TestBed;
   let dump: string;
@@ -48,7 +48,7 @@ async function run(program: string, ...parameters: string[]): Promise<void> {
     ['pg_restore', true],
     ['pg_restore', false],
     ['psql', true],
-  ])('lets %s replace everything, with install: %s', async (program, install) => {
+  ])('serves the restored data after %s has replaced the whole database, with install: %s', async (program, install) => {
     // The check makes loading the data outlast two checks of the catalog.
     await bed.sql(`create table big (id int check (current_setting('application_name') = '' or pg_sleep(2.2) is not null));
       insert into big values (1); ${postgres.installSql({ tables: 'all' })}`);
@@ -64,7 +64,7 @@ async function run(program: string, ...parameters: string[]): Promise<void> {
     await expectToFollowAndTrim(instance);
   });
 
-  it('skips the rows of its own tables in a data-only restore', async () => {
+  it("keeps working after a data-only restore, which must skip the rows of the cache's own bookkeeping tables", async () => {
     const instance = await bed.start();
     await bed.sql('update toys set price = 11');
     await run('pg_dump', '--format=custom', '--data-only', '-f', dump, bed.url);
@@ -98,7 +98,7 @@ async function run(program: string, ...parameters: string[]): Promise<void> {
     await expectToFollowAndTrim(instance);
   });
 
-  it.each([true, false])('recovers from a failed restore, with install: %s', async (mayInstall) => {
+  it.each([true, false])('repairs duplicate bookkeeping rows that a failed restore left behind, with install: %s', async (mayInstall) => {
     await bed.sql(`${install} ${trim}; alter table quorumkit_cache.last_trim drop constraint last_trim_pkey;
       insert into quorumkit_cache.last_trim select true, 7, snapshot, now(), server_started_at from quorumkit_cache.last_trim`);
 
@@ -109,7 +109,7 @@ async function run(program: string, ...parameters: string[]): Promise<void> {
     await expectToFollowAndTrim(instance);
   });
 
-  it('caches its own tables on a subscriber of a publication for all tables', async () => {
+  it('caches the local tables of a logical replication subscriber whose publication includes the change log', async () => {
     const source = await TestBed.open(bed.build, server);
     bed.onClose(() => source.close());
     await source.sql(`drop table toys; ${install} ${trim}`);

@@ -6,7 +6,7 @@ import * as cache from '@quorumkit/cache';
 import { attempt, traps } from './traps/traps.js';
 import * as postgres from '@quorumkit/cache/postgres';
 
-(hasPostgres ? describe : describe.skip)('a cache that follows PostgreSQL', () => {
+(hasPostgres ? describe : describe.skip)('a cache that is invalidated by PostgreSQL writes (followPostgres)', () => {
   let server: TestServer;
   const servers = () => ({ ...server, startStandby: () => startStandby(server) });
 
@@ -15,7 +15,7 @@ import * as postgres from '@quorumkit/cache/postgres';
   });
   afterAll(() => server?.dispose());
 
-  it.each(traps.map((trap) => [trap.title, trap] as const))('keeps its guarantee when %s', async (_, trap) => {
+  it.each(traps.map((trap) => [trap.title, trap] as const))('serves no stale response and fails no write when %s', async (_, trap) => {
     await expect(attempt(trap, { ...cache, ...postgres }, servers())).resolves.toBeUndefined();
   });
 });

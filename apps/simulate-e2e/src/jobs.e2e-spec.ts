@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { runTool } from '@toystore/simulate/testing/run-tool';
 
-it('upholds every job guarantee in 2,000 random schedules, and reaches every outcome', async () => {
+it('the simulation of scheduled jobs finds no violation in 2,000 random fault schedules, and covers every job outcome', async () => {
   const { exitCode, text } = await runTool(['jobs', '--schedules', '2000', '--seed', '1']);
 
   expect({ exitCode, text }).toMatchObject({ exitCode: 0 });
@@ -9,6 +9,6 @@ it('upholds every job guarantee in 2,000 random schedules, and reaches every out
     expect(text).toContain(outcome);
 });
 
-it('runs a job without catch-up after the clock of its leader was set back by hours', async () => {
+it("the simulation still runs a scheduled job that has catch-up disabled after the leader's clock is set back by hours", async () => {
   expect(await runTool(['jobs', '--schedules', '1', '--seed', '44333'])).toMatchObject({ exitCode: 0 });
 });

@@ -2,8 +2,8 @@ import { describe, expect, it } from '@jest/globals';
 import { generateOrderPlan } from '@toystore/simulate/orders/schedule/generate-order-plan';
 import { runOrderPlan } from '@toystore/simulate/orders/schedule/run-order-plan';
 
-describe('random schedules', () => {
-  it.each(['bare', 'module'] as const)('are deterministic for a given seed (%s)', async (host) => {
+describe('the random fault schedules of the order service simulation', () => {
+  it.each(['bare', 'module'] as const)('are deterministic for a given seed (Raft groups hosted as: %s)', async (host) => {
     for (const seed of [3, 17]) {
       const plan = generateOrderPlan(seed, host);
       const [first, second] = [await runOrderPlan(plan, { record: true }), await runOrderPlan(plan, { record: true })];
@@ -12,7 +12,7 @@ describe('random schedules', () => {
     }
   });
 
-  it('differ from seed to seed', async () => {
+  it('produce a different trace for each seed', async () => {
     const digests = new Set<string>();
     for (const seed of [1, 2, 3, 4]) digests.add((await runOrderPlan(generateOrderPlan(seed))).report.traceDigest);
 

@@ -11,7 +11,7 @@ import type { OrderPlan } from '@toystore/simulate/orders/schedule/order-plan';
 import type { OrderFailure } from '@toystore/simulate/orders/schedule/plan-outcome';
 import { type Finished, runTool } from '@toystore/simulate/testing/run-tool';
 
-describe('a schedule of orders that fails', () => {
+describe('a simulated order schedule that fails because of an injected bug', () => {
   const mutant = plant(mutantCalled(orderMutants, 'debit not idempotent'));
   /** In this schedule, one process runs an earlier release for a while. */
   const seed = 29;
@@ -30,7 +30,7 @@ describe('a schedule of orders that fails', () => {
 
   afterAll(() => rm(folder, { recursive: true, force: true }));
 
-  it('is reported with the violated rule, its messages and a command that replays it', () => {
+  it('is reported with the violated guarantee, the messages exchanged and a command that replays the schedule', () => {
     expect(campaign.exitCode).toBe(1);
     expect(campaign.text).toContain(`npm run simulate -- orders --replay ${path}`);
     expect(campaign.text).toMatch(/→ catalog POST \/debits/);
@@ -61,8 +61,8 @@ describe('a schedule of orders that fails', () => {
   });
 });
 
-describe('a replay file', () => {
-  it('is rejected if it belongs to another campaign', async () => {
+describe('a replay file of a failed simulation schedule', () => {
+  it('is rejected if it was written by a different simulation', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'orders-'));
     const path = join(folder, 'other.json');
     await writeFile(path, '{"version":1,"plan":{}}');
@@ -72,8 +72,8 @@ describe('a replay file', () => {
   });
 });
 
-describe('a run at a named point', () => {
-  it('fails if its fault is never injected', async () => {
+describe('simulate order-points, which injects a fault at a named step of the order protocol', () => {
+  it('fails if the step is not reached often enough for the fault to be injected', async () => {
     const never = ['--point', 'restock logged', '--fault', 'kill it', '--visits', '3'];
 
     const { exitCode, text } = await runTool(['order-points', ...never]);

@@ -16,8 +16,8 @@ const variantSchedules = Math.ceil(schedules / 6);
 /** Selects the protocol points whose names contain this text. */
 const points = process.env['SIMULATE_ORDER_POINTS'] ?? '';
 
-describe('random schedules', () => {
-  it('uphold every guarantee with the groups hosted without Nest', async () => {
+describe('the random fault schedules of the order service simulation', () => {
+  it('violate no guarantee when the Raft groups run without Nest, and cover every fault and protocol step', async () => {
     const { exitCode, output, errorOutput } = await runTool(['orders', '--schedules', String(schedules)]);
 
     expect({ exitCode, errorOutput }).toEqual({ exitCode: 0, errorOutput: '' });
@@ -29,7 +29,7 @@ describe('random schedules', () => {
     expect(Object.entries({ ...faults, ...points, ...happened }).filter(([, count]) => count === 0)).toEqual([]);
   });
 
-  it('uphold every guarantee while connections are refused', async () => {
+  it('violate no guarantee while connections are refused', async () => {
     const { exitCode, output, errorOutput } = await runTool([
       ...['orders', '--seed', String(firstSeedWithRefusals), '--schedules', String(variantSchedules)],
     ]);
@@ -39,7 +39,7 @@ describe('random schedules', () => {
     expect(faults['refuse']).toBeGreaterThan(variantSchedules);
   });
 
-  it('uphold every guarantee while leadership moves among three catalogs', async () => {
+  it('violate no guarantee while leadership moves among three catalog replicas', async () => {
     const { exitCode, output, errorOutput } = await runTool([
       ...['orders', '--seed', String(firstSeedWithStandBys), '--schedules', String(variantSchedules)],
     ]);
@@ -49,13 +49,13 @@ describe('random schedules', () => {
     expect(faults['hand the catalog over']).toBeGreaterThan(variantSchedules);
   });
 
-  it('uphold every guarantee while prices change', async () => {
+  it('violate no guarantee while prices change', async () => {
     const { exitCode, errorOutput } = await runTool(['orders', '--prices', '--schedules', String(variantSchedules)]);
 
     expect({ exitCode, errorOutput }).toEqual({ exitCode: 0, errorOutput: '' });
   });
 
-  it('uphold every guarantee with the groups hosted by LeaderModule', async () => {
+  it("violate no guarantee when the Raft groups run inside Nest's LeaderModule", async () => {
     const { exitCode, output, errorOutput } = await runTool([
       ...['orders', '--module', '--schedules', String(moduleSchedules)],
     ]);
@@ -66,8 +66,8 @@ describe('random schedules', () => {
   });
 });
 
-describe('faults at the named points of an order’s request path', () => {
-  it('violate no guarantee, and every point is reached', async () => {
+describe('faults injected at each named step of the order protocol', () => {
+  it('violate no guarantee, and every step is reached', async () => {
     const { exitCode, errorOutput } = await runTool(['order-points', '--only', points]);
 
     expect({ exitCode, errorOutput }).toEqual({ exitCode: 0, errorOutput: '' });

@@ -4,10 +4,10 @@ import { plant } from '@toystore/simulate/mutants/plant';
 import { orderMutants } from '@toystore/simulate/orders/mutants/order-mutants';
 import { runTool } from '@toystore/simulate/testing/run-tool';
 
-describe('a run at a named point', () => {
+describe('simulate order-points, which injects a fault at a named step of the order protocol', () => {
   const mutant = plant(mutantCalled(orderMutants, 'debit not idempotent'));
 
-  it.each([['bare'], ['module', '--module']])('prints a command that replays its failure (%s)', async (...host) => {
+  it.each([['bare'], ['module', '--module']])('prints a command that reproduces a failure (Raft groups hosted as: %s)', async (...host) => {
     const options = host.slice(1);
     const points = ['order-points', '--only', 'debit logged', '--seed', '40', '--visits', '1,3', ...options];
 

@@ -29,8 +29,8 @@ async function run(seed: number, priorityTakeoverStableMs: number): Promise<Orde
   return report;
 }
 
-describe('a follower of higher priority', () => {
-  it('takes over after its stable time, without failing any additional request', async () => {
+describe('a simulated follower with a higher priority than the leader', () => {
+  it('takes over leadership after priorityTakeoverStableMs, without causing any additional failed request', async () => {
     for (const seed of seeds) {
       const [without, taken] = [await run(seed, 0), await run(seed, takeoverStableMs)];
 

@@ -8,8 +8,8 @@ type Totals = Record<'schedules' | 'repeated' | 'operations', number> &
 const schedules = Number(process.env['SIMULATE_SCHEDULES'] ?? 10_000);
 const seed = process.env['SIMULATE_SEED'] ?? '1';
 
-describe('the raft campaign', () => {
-  it(`finds no violation in ${schedules} schedules that have many faults and operations`, async () => {
+describe('the Raft simulation', () => {
+  it(`finds no violation in ${schedules} random schedules that have many faults and operations`, async () => {
     const { exitCode, output } = await runTool([
       'run',
       '--schedules',

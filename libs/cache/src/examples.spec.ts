@@ -65,7 +65,7 @@ describe('the examples in the cache manual', () => {
     expect(new Set(written.map(([name]) => name))).toEqual(new Set(programOf.keys()));
   });
 
-  it('own-data: serves a toy from the cache until its price is changed', async () => {
+  it('the single-process example serves a toy from the cache until its price is changed', async () => {
     await run('own-data');
     const { PORT } = ports;
 
@@ -76,7 +76,7 @@ describe('the examples in the cache manual', () => {
     await apps.pop()?.close();
   });
 
-  it('owner and reader: a write is acknowledged only when no process serves the old price', async () => {
+  it('the two-service example acknowledges a write only when no process serves the old price any more', async () => {
     const { OWNER_PORT } = ports;
     const PORT = (process.env['PORT'] = String(await freePort()));
     await run('owner');

@@ -75,7 +75,7 @@ class OwnerProcess {
   };
 }
 
-describe('owner and frontend under network partitions', () => {
+describe('a data owner and a frontend cache under network faults', () => {
   let ownerTime: ManualScheduler;
   let frontendTime: ManualScheduler;
   let owner: OwnerProcess;
@@ -136,7 +136,7 @@ describe('owner and frontend under network partitions', () => {
     await read();
   });
 
-  it('works without a partition', async () => {
+  it('without a fault, a write completes immediately and the frontend then serves the new value', async () => {
     expect(await servedFromCache()).toBe(true);
 
     expect(await waitOf(owner.sell())).toBe(0);
@@ -145,7 +145,7 @@ describe('owner and frontend under network partitions', () => {
     expect(toFrontend.arrived).toEqual(['DELETE /cache/products/tux?epoch=1&sequence=1']);
   });
 
-  it('full partition: the sale waits at most one lease, and the frontend stops serving before that and later starts empty', async () => {
+  it('in a full partition, a write waits at most one lease, and the frontend stops serving and later drops its entries', async () => {
     toFrontend.requests = 'lost';
     toOwner.requests = 'lost';
     await advance(600);
@@ -165,7 +165,7 @@ describe('owner and frontend under network partitions', () => {
     expect(await servedFromCache()).toBe(true);
   });
 
-  it('DELETEs lost, heartbeats arrive: the next heartbeat delivers the invalidation, and the sale waits no longer', async () => {
+  it('if invalidation requests are lost, the next heartbeat delivers the invalidation and the write completes', async () => {
     toFrontend.requests = 'lost';
 
     const waited = await waitOf(owner.sell());
@@ -178,7 +178,7 @@ describe('owner and frontend under network partitions', () => {
     expect(frontend.cache.stats().invalidations).toBeGreaterThanOrEqual(1);
   });
 
-  it('responses to DELETEs lost: the DELETEs are retried, and the heartbeat acknowledges them', async () => {
+  it('if the responses to invalidation requests are lost, a heartbeat acknowledges them and the write completes', async () => {
     toFrontend.answers = 'lost';
 
     const waited = await waitOf(owner.sell());
@@ -187,7 +187,7 @@ describe('owner and frontend under network partitions', () => {
     expect(await read()).toBe(9);
   });
 
-  it('heartbeat responses and DELETEs lost: renewal stops after renewGuardMs, so the sale waits at most that plus one lease', async () => {
+  it('if heartbeat responses and invalidations are lost, a write waits at most renewGuardMs plus one lease', async () => {
     toOwner.answers = 'lost';
     toFrontend.requests = 'lost';
 
@@ -198,14 +198,14 @@ describe('owner and frontend under network partitions', () => {
     expect(await read()).toBe(9);
   });
 
-  it('frontend unreachable for a long time: all sales together wait at most one lease plus renewGuardMs', async () => {
+  it('if the frontend stays unreachable, all writes together wait at most one lease plus renewGuardMs', async () => {
     toOwner.answers = 'lost';
     toFrontend.requests = 'lost';
 
     expect(await waitsOfSales(20)).toBeLessThanOrEqual(2_000 + 250 + 10);
   });
 
-  it('frontend unreachable from its start: no sale waits, however often the frontend registers', async () => {
+  it('if the frontend is unreachable from its start, no write waits, however often the frontend registers', async () => {
     await frontend.lease.stop();
     startFrontend();
     toOwner.answers = 'lost';
@@ -219,7 +219,7 @@ describe('owner and frontend under network partitions', () => {
     expect(frontend.cache.stats()).toMatchObject({ leaseInForce: true });
   });
 
-  it('duplicate registration after the session ended during a partition: the frontend still starts empty', async () => {
+  it('a duplicate registration does not revive a session that ended in a partition, so the frontend drops its entries', async () => {
     toFrontend.requests = 'lost';
     toOwner.requests = 'lost';
     await waitOf(owner.sell());
@@ -234,7 +234,7 @@ describe('owner and frontend under network partitions', () => {
     expect(frontend.cache.stats()).toMatchObject({ leaseInForce: true, sessionVoids: 1 });
   });
 
-  it('heartbeats lost, DELETEs arrive: sales complete immediately, and the frontend stops using its cache', async () => {
+  it('if only heartbeats are lost, writes complete immediately and the frontend stops using its cache', async () => {
     toOwner.requests = 'lost';
     expect(await waitOf(owner.sell())).toBe(0);
     await advance(2_000);
@@ -244,7 +244,7 @@ describe('owner and frontend under network partitions', () => {
     expect(await waitOf(owner.sell())).toBe(0);
   });
 
-  it('pause longer than the lease, no sale: the first request is not a hit, and a heartbeat makes the entries usable again', async () => {
+  it('after a pause longer than the lease with no write, the frontend misses until a heartbeat renews the lease', async () => {
     await read();
     await ownerTime.advance(3_000);
     frontendTime.freeze(3_000);
@@ -255,7 +255,7 @@ describe('owner and frontend under network partitions', () => {
     expect(frontend.cache.stats().sessionVoids).toBe(0);
   });
 
-  it('pause longer than the lease, with a sale: the frontend starts empty', async () => {
+  it('after a pause longer than the lease with a write, the frontend drops its entries and serves the new value', async () => {
     await read();
     toFrontend.requests = 'lost';
     const sale = owner.sell();
@@ -270,7 +270,7 @@ describe('owner and frontend under network partitions', () => {
     expect(await read()).toBe(9);
   });
 
-  it('a restarted frontend does not acknowledge for its previous run: the sale waits for the old lease', async () => {
+  it('a restarted frontend cannot acknowledge for its previous process, so a write waits for the old lease', async () => {
     await frontendTime.advance(0);
     const previous = frontend;
     startFrontend();
@@ -282,7 +282,7 @@ describe('owner and frontend under network partitions', () => {
     expect(toFrontend.arrived.length).toBeGreaterThan(0);
   });
 
-  it('a restarted owner acknowledges nothing during its grace period, and entries from its previous run are removed', async () => {
+  it('a restarted owner completes no write during its grace period, and the frontend drops its old entries', async () => {
     const stock = { sequence: owner.sequence, quantity: owner.quantity };
     startOwner(2, 2_000);
     Object.assign(owner, { ...stock, sequence: 0 });
@@ -295,7 +295,7 @@ describe('owner and frontend under network partitions', () => {
     expect(await servedFromCache()).toBe(true);
   });
 
-  it('a value from a newer epoch of the owner makes the frontend register immediately', async () => {
+  it('the frontend registers again immediately when a loaded value shows that the owner has restarted', async () => {
     startOwner(2, 2_000);
     frontend.cache.invalidate('products/tux');
     await advance(60);
@@ -306,7 +306,7 @@ describe('owner and frontend under network partitions', () => {
     expect(frontend.cache.stats()).toMatchObject({ epoch: 2, leaseInForce: true });
   });
 
-  it('a frontend that stops releases its lease, and no sale waits for it', async () => {
+  it('a frontend that shuts down releases its lease, so no write waits for it', async () => {
     await frontend.lease.stop();
 
     expect(await waitOf(owner.sell())).toBe(0);
@@ -314,7 +314,7 @@ describe('owner and frontend under network partitions', () => {
     expect(owner.publisher.stats().subscribers).toBe(0);
   });
 
-  it('an owner that is not open yet responds with 503, and the frontend keeps retrying', async () => {
+  it('an owner that has not called open() yet responds with 503, and the frontend keeps retrying', async () => {
     owner = new OwnerProcess(ownerTime, 2, () => toFrontend);
     await advance(1_000);
     expect(frontend.cache.stats().heartbeatsFailed).toBeGreaterThan(0);
@@ -325,7 +325,7 @@ describe('owner and frontend under network partitions', () => {
     expect(frontend.cache.stats()).toMatchObject({ epoch: 2, leaseInForce: true });
   });
 
-  it('sells without waiting in background mode, and still notifies the frontend', async () => {
+  it('a write in background mode completes without waiting, and the frontend still receives the invalidation', async () => {
     const { waitedMs } = await owner.publisher.mutate('products/tux', () => ({ sequence: 5, result: 1 }), {
       mode: 'background',
     });

@@ -191,7 +191,7 @@ describe('the features that the cache manual describes', () => {
     };
   };
 
-  it('groups: one call invalidates every price on every route', async () => {
+  it('the groups example invalidates all cached prices with one mutate() call', async () => {
     await get('/products/tux');
     await get('/products/fox');
     // This invalidates as the publisher would, but without the network.
@@ -214,7 +214,7 @@ describe('the features that the cache manual describes', () => {
     expect(cache.stats().keys).toEqual([]);
   });
 
-  it('stale: an expired entry is served while it is reloaded, or when the load fails', async () => {
+  it('the stale example serves an expired entry while it is reloaded, or when the load fails', async () => {
     await get('/descriptions/tux');
     catalog.price = 11;
     catalog.sequence = 2;
@@ -236,7 +236,7 @@ describe('the features that the cache manual describes', () => {
     expect((await get('/descriptions/tux')).body).toMatchObject({ statusCode: 503 });
   });
 
-  it('private: each user and language has an entry, and the key invalidates all of them', async () => {
+  it('the private example caches one entry per user and language, and invalidating the key removes them all', async () => {
     const send = (user: string, language: string) =>
       get('/recommendations/tux', { 'x-user': user, 'accept-language': language });
     const first = await send('ann', 'de');
@@ -250,7 +250,7 @@ describe('the features that the cache manual describes', () => {
     expect(cache.stats().privateEntries).toBe(0);
   });
 
-  it('lease-record: a run with a shorter lease waits for the longer leases of earlier runs', async () => {
+  it('the lease record example makes an owner restarted with a shorter lease wait for the earlier, longer leases', async () => {
     const log = new Log();
     const noSubscribers = () => {
       throw new Error('there are no subscribers');
@@ -269,7 +269,7 @@ describe('the features that the cache manual describes', () => {
     expect(log.latest('longest-lease')).toBe(2_000);
   });
 
-  it('eviction: the biggest entry is evicted first', async () => {
+  it('the custom eviction example evicts the biggest entry first', async () => {
     await get('/products/a');
     await get(`/products/${'b'.repeat(30)}`);
     await get('/products/c');
@@ -277,7 +277,7 @@ describe('the features that the cache manual describes', () => {
     expect(cache.stats().keys).toEqual(['products/a', 'products/c']);
   });
 
-  it('explain: returns the output that the manual shows', async () => {
+  it('explain() returns the output that the manual shows', async () => {
     await get('/products/tux');
     await scheduler.advance(7_000);
     await get('/products/tux', { authorization: 'Bearer x' });

@@ -225,7 +225,7 @@ async function withLease(...frontends: Frontend[]): Promise<void> {
   for (const { cache } of frontends) await until(() => cache.stats().leaseInForce, 'a lease');
 }
 
-describe('owner and frontends over HTTP', () => {
+describe('a data owner and frontend caches, as real Nest applications over HTTP', () => {
   let owner: Owner;
 
   beforeEach(async () => {
@@ -237,7 +237,7 @@ describe('owner and frontends over HTTP', () => {
     for (const part of running.splice(0).reverse()) await part.close();
   });
 
-  it('serves the second request from the cache, and invalidates every frontend before an order is acknowledged', async () => {
+  it('a frontend serves the second request from its cache, and a write invalidates every frontend before it completes', async () => {
     const frontends = await Promise.all([startFrontend(owner, 'frontend-1'), startFrontend(owner, 'frontend-2')]);
     await withLease(...frontends);
     for (const frontend of frontends)
@@ -256,7 +256,7 @@ describe('owner and frontends over HTTP', () => {
       expect(await frontend.get('tux')).toMatchObject({ quantity: 9, cacheStatus: 'frontend; fwd=uri-miss; stored' });
   });
 
-  it('race A: a load that a DELETE invalidates stores no stale value, and its reader gets the new value', async () => {
+  it('a load that is invalidated in flight stores no stale value, and its reader gets the new value', async () => {
     const frontend = await startFrontend(owner, 'frontend-1');
     await withLease(frontend);
     const gate = createGate();
@@ -272,7 +272,7 @@ describe('owner and frontends over HTTP', () => {
     expect(frontend.cache.stats().staleFillsPrevented).toBe(1);
   });
 
-  it('race B: a reader that arrives after the acknowledgement does not join an earlier load', async () => {
+  it('a reader that arrives after a write has completed does not share a load from before the write', async () => {
     const frontend = await startFrontend(owner, 'frontend-1');
     await withLease(frontend);
     const gate = createGate();
@@ -290,7 +290,7 @@ describe('owner and frontends over HTTP', () => {
     await early;
   });
 
-  it('collapses 100 concurrent requests for a cold key into one', async () => {
+  it('a frontend makes one load for 100 concurrent requests for an uncached key', async () => {
     const frontend = await startFrontend(owner, 'frontend-1');
     await withLease(frontend);
     const gate = createGate();
@@ -306,7 +306,7 @@ describe('owner and frontends over HTTP', () => {
     expect(owner.stock.reads).toBe(1);
   });
 
-  it('sends one DELETE for the sales of one product in one tick, with the highest sequence', async () => {
+  it('the owner sends one DELETE, with the newest version, for writes to one key in the same event loop tick', async () => {
     const frontend = await startFrontend(owner, 'frontend-1');
     await withLease(frontend);
     const { invalidations } = frontend.cache.runtime;
@@ -322,7 +322,7 @@ describe('owner and frontends over HTTP', () => {
     expect(frontend.cache.explain('products/tux').floor).toEqual({ epoch: 1, sequence: 20 });
   });
 
-  it('caches the absence of a product until it is created and invalidated', async () => {
+  it('a frontend caches a 404 until the product is created and its key is invalidated', async () => {
     const frontend = await startFrontend(owner, 'frontend-1');
     await withLease(frontend);
     expect((await frontend.get('owl')).status).toBe(404);
@@ -339,7 +339,7 @@ describe('owner and frontends over HTTP', () => {
     expect(await frontend.get('owl')).toMatchObject({ status: 200, quantity: 3 });
   });
 
-  it('does not wait for a frontend that has left', async () => {
+  it('a write does not wait for a frontend that has shut down', async () => {
     const frontend = await startFrontend(owner, 'frontend-1');
     await withLease(frontend);
     await frontend.close();
@@ -350,7 +350,7 @@ describe('owner and frontends over HTTP', () => {
     expect(owner.publisher.stats().subscribers).toBe(0);
   });
 
-  it('invalidates a group on every frontend with one call', async () => {
+  it('one mutate() call invalidates a group of entries on every frontend', async () => {
     const frontends = await Promise.all([startFrontend(owner, 'frontend-1'), startFrontend(owner, 'frontend-2')]);
     await withLease(...frontends);
     for (const frontend of frontends) for (const name of ['tux', 'fox']) await frontend.get(name);
@@ -365,7 +365,7 @@ describe('owner and frontends over HTTP', () => {
       for (const name of ['tux', 'fox']) expect(await frontend.get(name)).toMatchObject({ quantity: 9 });
   });
 
-  it('sells without waiting in background mode, and still lets buyers read their own writes', async () => {
+  it('a write in background mode does not wait for caches, and Min-Version still lets the writer read its write', async () => {
     const frontend = await startFrontend(owner, 'frontend-1');
     await withLease(frontend);
     await frontend.get('tux');
@@ -386,7 +386,7 @@ describe('owner and frontends over HTTP', () => {
     expect(await frontend.get('tux')).toMatchObject({ quantity: 9, cacheStatus: expect.stringContaining('; hit;') });
   });
 
-  it('explains a key over the internal port to a caller with a valid signature', async () => {
+  it('a frontend serves /cache/explain on its internal port only to a caller with a valid signature', async () => {
     const frontend = await startFrontend(owner, 'frontend-1');
     await withLease(frontend);
     await frontend.get('tux');
@@ -420,7 +420,7 @@ describe('owner and frontends over HTTP', () => {
     expect(await explain('/cache/explain/products/tux', {})).toMatchObject({ status: 401 });
   });
 
-  it('rejects an unsigned DELETE and one for another receiver, and keeps the entry', async () => {
+  it('a frontend rejects a DELETE that is unsigned or signed for another receiver, and keeps the entry', async () => {
     const frontend = await startFrontend(owner, 'frontend-1');
     await withLease(frontend);
     await frontend.get('tux');
@@ -440,7 +440,7 @@ describe('owner and frontends over HTTP', () => {
     expect((await frontend.get('tux')).cacheStatus).toContain('; hit;');
   });
 
-  it('responds to a late DELETE with 204 and keeps the newer entry', async () => {
+  it('a frontend responds to a late DELETE with 204 and keeps the newer entry', async () => {
     const frontend = await startFrontend(owner, 'frontend-1');
     await withLease(frontend);
     for (let sale = 0; sale < 3; sale += 1) await owner.publisher.mutate('products/tux', () => owner.stock.sell('tux'));
@@ -459,7 +459,7 @@ describe('owner and frontends over HTTP', () => {
     expect(await frontend.get('tux')).toMatchObject({ quantity: 7, cacheStatus: expect.stringContaining('; hit;') });
   });
 
-  it('starts empty after the owner has restarted, and the owner acknowledges nothing during its grace period', async () => {
+  it('after the owner restarts, the frontend drops its entries, and no write completes during the grace period', async () => {
     const frontend = await startFrontend(owner, 'frontend-1');
     await withLease(frontend);
     await frontend.get('tux');
@@ -480,7 +480,7 @@ describe('owner and frontends over HTTP', () => {
   });
 });
 
-describe('an owner that cannot reach a frontend', () => {
+describe('a data owner that cannot reach a frontend cache', () => {
   afterEach(async () => {
     for (const part of running.splice(0).reverse()) await part.close();
   });

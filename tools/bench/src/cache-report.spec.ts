@@ -19,7 +19,7 @@ function generation(micros: Readonly<Record<string, readonly [number, number]>>,
 const goalsOf = (...generations: CacheGeneration[]) => reportCache(generations, extent).goals;
 
 describe('the report of the cache benchmark', () => {
-  it('computes ratios round by round over all generations, and reports their range', () => {
+  it('computes ratios round by round over several benchmark runs, and reports their range across the runs', () => {
     const [rawGoal] = goalsOf(
       generation({ [titles.bare]: [50, 500], [contestantTitles.raw]: [50, 500] }),
       generation({ [titles.bare]: [60, 60], [contestantTitles.raw]: [50, 50] }),
@@ -29,7 +29,7 @@ describe('the report of the cache benchmark', () => {
     expect(rawGoal).toMatchObject({ measured: '1 (0.9 to 1.2 by generation)', met: true });
   });
 
-  it('marks a goal as missed if the median round misses it', () => {
+  it('marks a performance goal as missed if the median round misses it', () => {
     const [rawGoal] = goalsOf(
       generation({ [titles.bare]: [50, 50], [contestantTitles.raw]: [60, 60] }),
       generation({ [titles.bare]: [50, 50], [contestantTitles.raw]: [40, 60] }),
@@ -38,7 +38,7 @@ describe('the report of the cache benchmark', () => {
     expect(rawGoal).toMatchObject({ met: false });
   });
 
-  it('includes the DELETEs of all generations, except the cold ones', () => {
+  it('computes invalidation (DELETE) latency over all benchmark runs, and reports warm-up calls separately', () => {
     expect(goalsOf(generation({}), generation({})).at(-1)).toMatchObject({
       measured: expect.stringContaining('p50 0.2 ms, p99 0.2 ms, of the first 2000 calls 4 ms'),
       met: true,
@@ -46,7 +46,7 @@ describe('the report of the cache benchmark', () => {
     expect(goalsOf(generation({}), generation({}, 1.5)).at(-1)).toMatchObject({ met: false });
   });
 
-  it('marks a goal as missed if it was not measured', () => {
+  it('marks a performance goal as missed if it was not measured', () => {
     expect(goalsOf(generation({})).map(({ met }) => met)).toEqual([false, false, false, true]);
   });
 });

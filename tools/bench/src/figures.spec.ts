@@ -9,7 +9,7 @@ describe('quantile', () => {
     [0.99, 99],
     [1, 100],
     [0, 1],
-  ])('of 1..100 at %p is %p', (q, expected) => {
+  ])('returns, for the samples 1..100 and q = %p, the value %p', (q, expected) => {
     expect(quantile(oneToHundred, q)).toBe(expected);
   });
 
@@ -28,7 +28,7 @@ describe('median', () => {
 });
 
 describe('ratiosByRound', () => {
-  it('pairs the rounds in the order in which they were measured', () => {
+  it("divides each round's value by the other series' value of the same round", () => {
     expect(ratiosByRound([10, 40, 30], { to: [20, 10, 30] })).toEqual([0.5, 4, 1]);
   });
 

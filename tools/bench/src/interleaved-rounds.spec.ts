@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { interleavedRounds } from './interleaved-rounds.js';
 
 describe('interleavedRounds', () => {
-  it('reverses the order in every second round and returns every result under its contestant', async () => {
+  it('reverses the order of the benchmarked variants in every second round, and groups the results by variant', async () => {
     let turn = 0;
 
     const results = await interleavedRounds(['a', 'b'], 3, (name) => Promise.resolve(`${name}${++turn}`));

@@ -23,13 +23,13 @@ describe('ordersReport', () => {
     ]);
   });
 
-  it('judges each goal by the median', () => {
+  it('decides whether each performance goal is met by the median of the rounds', () => {
     const [throughput] = ordersReport([...store, ...plain], '');
 
     expect(throughput?.goals.map(({ met }) => met)).toEqual([true, false, true, true, false, false]);
   });
 
-  it('reports that the plain service is missing and omits its goals', () => {
+  it('reports that the PostgreSQL baseline service was not measured, and omits the goals that depend on it', () => {
     const [throughput] = ordersReport(store, '');
 
     expect(throughput?.conditions).toContain('PostgreSQL is not installed');

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { hasPostgres } from '@quorumkit/leader/internal/testing';
 import { type OrderService, plainService } from './order-services.js';
 
-(hasPostgres ? describe : describe.skip)('the plain service used for comparison [needs a POSIX shell]', () => {
+(hasPostgres ? describe : describe.skip)("the plain PostgreSQL order service that serves as the benchmark's baseline [needs a POSIX shell]", () => {
   let service: OrderService | undefined;
 
   beforeAll(async () => {
@@ -29,7 +29,7 @@ import { type OrderService, plainService } from './order-services.js';
 
   it.each([
     ['for an unknown toy', 'new', { name: 'unicorn', quantity: 1 }, 404],
-    ['with the key of a different order', 'once', { name: 'fox', quantity: 3 }, 422],
+    ['with the idempotency key of a different order', 'once', { name: 'fox', quantity: 3 }, 422],
     ['for zero items', 'none', { name: 'tux', quantity: 0 }, 400],
   ])('rejects an order %s', async (_, key, body, status) => {
     expect(await order(key, body)).toEqual({ status, number: undefined });

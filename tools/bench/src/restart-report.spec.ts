@@ -13,14 +13,14 @@ const good: RestartFigures = {
   violations: [],
 };
 
-describe('the report of starts and restarts', () => {
+describe('the report of the startup and restart benchmark', () => {
   it.each<[string, Partial<RestartFigures>, string[]]>([
-    ['one slow round of three', { opening: [3, 9, 3] }, []],
-    ['two slow rounds of three', { opening: [5, 9, 3] }, ['5 s']],
-    ['a restart that grows with the log', { outagesWithManyOrders: [2.5] }, ['2.5 s']],
-    ['a single large process', { idleMegabytes: [80, 80, 95] }, ['95 MB']],
+    ['one slow startup out of three', { opening: [3, 9, 3] }, []],
+    ['two slow startups out of three', { opening: [5, 9, 3] }, ['5 s']],
+    ['a restart time that grows with the log', { outagesWithManyOrders: [2.5] }, ['2.5 s']],
+    ['one process that uses too much memory', { idleMegabytes: [80, 80, 95] }, ['95 MB']],
     ['a lost order', { violations: ['order 7 is missing'] }, ['order 7 is missing']],
-  ])('lists the goals that are missed with %s', (_, figures, missed) => {
+  ])('lists exactly the performance goals that are missed, given %s', (_, figures, missed) => {
     const { goals } = restartReport({ ...good, ...figures });
 
     expect(goals.filter(({ met }) => !met).map(({ measured }) => measured)).toEqual(missed);

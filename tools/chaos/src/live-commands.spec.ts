@@ -17,7 +17,7 @@ async function parse(...args: string[]): Promise<unknown[]> {
 }
 
 describe('chaos command line', () => {
-  it('runs shoppers against a store with one frontend by default', async () => {
+  it('defaults to simulated shoppers against a deployment with one frontend', async () => {
     expect(await parse()).toEqual([
       {
         what: 'shopping',
@@ -45,19 +45,19 @@ describe('chaos command line', () => {
     ]);
   });
 
-  it('accepts the log’s server as a victim', async () => {
+  it('accepts the external log server (etcd) as a fault target in --victims', async () => {
     expect(await parse('--engine', 'etcd', '--victims', 'leader,server')).toMatchObject([
       { engine: 'etcd', victims: ['leader', 'server'] },
     ]);
   });
 
-  it('checks a million reads at three frontends with the coherence command', async () => {
+  it('defaults the coherence command to checking a million reads across three frontends', async () => {
     expect(await parse('coherence', '--seed', '7', '--json')).toMatchObject([
       { what: 'coherence', reads: 1_000_000, frontends: 3, readers: 12, seed: 7, json: true },
     ]);
   });
 
-  it('plants the bug named by --without, and lists the bugs in its help', async () => {
+  it('accepts the name of a bug to inject in --without, and lists those bugs in its help', async () => {
     expect(await parse('coherence', '--without', 'restock-delete')).toMatchObject([{ without: 'restock-delete' }]);
 
     let help = '';
@@ -67,7 +67,7 @@ describe('chaos command line', () => {
     for (const { name, sentence } of coherenceMutants) expect(help).toMatch(new RegExp(`\\n  ${name} +${sentence}\\n`));
   });
 
-  it('rejects an unknown bug and lists the valid names', async () => {
+  it('rejects an unknown bug name in --without, and lists the valid names', async () => {
     await expect(parse('coherence', '--without', 'leash')).rejects.toThrow(/apply-delete.*Did you mean 'lease'/s);
   });
 
@@ -81,7 +81,7 @@ describe('chaos command line', () => {
     ['--seconds', 'ten'],
     ['coherence', '--readers', '0'],
     ['coherence', '--victims', 'leader'],
-  ])('rejects %j', async (...args) => {
+  ])('rejects the invalid arguments %j', async (...args) => {
     await expect(parse(...args)).rejects.toMatchObject({ name: 'CommanderError' });
   });
 });

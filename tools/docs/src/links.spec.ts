@@ -21,14 +21,14 @@ const pages = sources.filter((path) => path.endsWith('.md'));
 const sourcePath = /`(?!test\/|[^`]*\bdist\b)((?:apps|libs|tools|docs|src)(?:\/[\w.-]+)+|\w[\w./-]*\.ts)\/?`/g;
 
 describe('the documentation', () => {
-  it.each(pages)('%s: every link has a target', (page) => {
+  it.each(pages)('has no broken relative link in %s', (page) => {
     const text = readFileSync(join(workspace, page), 'utf8');
     const links = [...text.matchAll(/\]\((?!https?:)([^)\s]+)\)/g)].map(([, link = '']) => link);
 
     expect(links.filter((link) => !leadsSomewhere(join(workspace, page), link))).toEqual([]);
   });
 
-  it.each(pages)('%s: every source path that it names exists', (page) => {
+  it.each(pages)('mentions only source paths that exist in %s', (page) => {
     const text = readFileSync(join(workspace, page), 'utf8');
     const paths = [...text.matchAll(sourcePath)].map(([, path = '']) => path);
 

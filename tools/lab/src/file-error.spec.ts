@@ -35,7 +35,7 @@ describe('a data folder that cannot be used', () => {
     });
   });
 
-  it('is not blamed for errors that do not come from the file system', () => {
+  it('is not reported for an error that does not come from the file system', () => {
     const error = new TypeError('a mistake');
 
     expect(asFileError(error)).toBe(error);

@@ -8,7 +8,7 @@ import { attempt, traps } from '../traps/traps.js';
 
 const library = fileURLToPath(new URL('../../../../libs/cache', import.meta.url));
 
-(hasPostgres ? describe : describe.skip)('the directed tests of following PostgreSQL', () => {
+(hasPostgres ? describe : describe.skip)('the scenario tests of followPostgres, run against a build with an injected bug', () => {
   let server: TestServer;
   const servers = () => ({ ...server, startStandby: () => startStandby(server) });
 
@@ -18,7 +18,7 @@ const library = fileURLToPath(new URL('../../../../libs/cache', import.meta.url)
   afterAll(() => server?.dispose());
 
   it.each(traps.flatMap((trap) => trap.bugs.map((bug) => [bug[1], trap.title, trap, bug] as const)))(
-    'catch a bug planted at `%s` when %s',
+    'fail if the code `%s` is mutated, in the scenario where %s',
     async (_, __, trap, bug) => {
       const build = await plantedBuild(library, bug);
 

@@ -4,8 +4,8 @@ import { runTool } from '@toystore/simulate/testing/run-tool';
 import { leaderMutants } from '@toystore/simulate/leader/mutants/leader-mutants';
 import { runMutantSpecs } from '@toystore/simulate/leader/run-specs';
 
-describe('the mutants of libs/leader', () => {
-  it('are reported with the test that caught them', async () => {
+describe('the mutation testing of libs/leader', () => {
+  it('reports each caught mutant with the test that caught it', async () => {
     const { output } = await runTool(['leader-mutants', '--only', 'older-fence-admitted']);
 
     expect(output).toContain('tests pass on the unchanged sources');
@@ -15,7 +15,7 @@ describe('the mutants of libs/leader', () => {
     expect(output).toContain('1 of 1 mutants caught.');
   });
 
-  it('survive if they are harmless, and do not count as caught if they fail to load or to apply', async () => {
+  it('lets a harmless mutant survive, and throws for a mutant that does not compile or apply', async () => {
     const mutant = mutantCalled(leaderMutants, 'older-fence-admitted');
     const [file = '', rule = ''] = mutant.edits[0] ?? [];
     const hunted = (find: string, replace: string) => runMutantSpecs({ ...mutant, edits: [[file, find, replace]] });
@@ -28,7 +28,7 @@ describe('the mutants of libs/leader', () => {
     );
   });
 
-  it('also apply in the child processes of a spec', async () => {
+  it('applies a mutant in the child processes of a test too', async () => {
     await expect(runMutantSpecs(mutantCalled(leaderMutants, 'failed-disk-lives-on'))).resolves.toBeDefined();
   });
 });

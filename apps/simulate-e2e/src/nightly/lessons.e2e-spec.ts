@@ -13,9 +13,9 @@ function unexplainedLosses(events: readonly RecordedEvent[]): readonly RecordedE
   return hasFault ? [] : events.filter((event) => event.kind === 'message' && event.heardMs === null);
 }
 
-describe('a lesson', () => {
+describe('a Raft lesson, which replays one schedule with and without a safety rule', () => {
   it.each(lecture.flatMap(({ chapters }) => chapters))(
-    '$bug violates $harm in a short schedule, and the same schedule passes with the rule',
+    'shows the bug $bug violating $harm in a short schedule that passes without the bug',
     async ({ bug, harm, detail }) => {
       const { withoutRule, withRule } = await findLesson(bug);
 
@@ -37,7 +37,7 @@ describe('a lesson', () => {
   );
 
   it(
-    'for a bug outside the lecture is found among the random schedules of its campaign',
+    'is derived by shrinking a failing random schedule if the bug is not part of the prepared lecture',
     async () => {
       const { output, exitCode } = await runTool(['rules', 'vote-asked-before-durable']);
 

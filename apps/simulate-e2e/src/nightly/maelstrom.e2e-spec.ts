@@ -28,8 +28,8 @@ function nodeThat(code: string, onInit = "reply({ type: 'init_ok' })"): string[]
   return ['--', process.execPath, '-e', script];
 }
 
-describe("a program that speaks Maelstrom's protocol", () => {
-  it('passes if it is the example Raft in Python, and its messages and faults are recorded', async () => {
+describe("the simulate maelstrom command, which tests a program that speaks Maelstrom's protocol", () => {
+  it('passes the example Raft in Python, and records its messages and the injected faults', async () => {
     const file = join(folder, 'run.jsonl');
 
     const { exitCode, output } = await judge(
@@ -49,7 +49,7 @@ describe("a program that speaks Maelstrom's protocol", () => {
     expect([...new Set(seen)]).toEqual(expect.arrayContaining(['vote', 'entries', 'cut', 'paused', 'dead']));
   });
 
-  it("may forward a request under its client's name, and use the service lin-kv", async () => {
+  it('lets a node forward a request with the client as its source, and use the lin-kv service', async () => {
     const { output } = await judge(
       '--faults none',
       ...nodeThat("send({ src, dest: dest === 'n0' ? 'lin-kv' : 'n0', body })"),
@@ -58,7 +58,7 @@ describe("a program that speaks Maelstrom's protocol", () => {
     expect(output).toContain('Every history was linearizable.');
   });
 
-  it('is not reported as tested with faults that need more than one node', async () => {
+  it('reports partitions as not tested when there is only one node', async () => {
     const node = nodeThat("send({ src, dest: 'lin-kv', body })");
 
     const [text, json] = await Promise.all([
@@ -70,7 +70,7 @@ describe("a program that speaks Maelstrom's protocol", () => {
     expect(JSON.parse(json.output).notRun.faults).toEqual(['partition', 'pause', 'network', 'duplicate', 'kill']);
   });
 
-  it('may use a service before init_ok, passes with warnings, and leaves its stderr and the history', async () => {
+  it('lets a node use a service before init_ok, only warns of a wrong in_reply_to, and saves stderr and the history', async () => {
     const logs = join(folder, 'logs');
     const onInit = `console.error('starting', body.node_id);
       reply({ type: 'error', in_reply_to: 7 });
@@ -88,7 +88,7 @@ describe("a program that speaks Maelstrom's protocol", () => {
     expect(readFileSync(join(logs, 'seed-1/history.jsonl'), 'utf8')).toContain('"response":{"type":"cas_ok"');
   });
 
-  it('violates Liveness when it rejects every cas', async () => {
+  it('reports a Liveness violation for a program that rejects every compare-and-set', async () => {
     const code = "body.type === 'cas' ? reply({ type: 'error', code: 11 }) : send({ src, dest: 'lin-kv', body })";
 
     const { exitCode, output } = await judge('--nodes 1 --hang-seconds 8', ...nodeThat(code));
@@ -108,7 +108,7 @@ describe("a program that speaks Maelstrom's protocol", () => {
     ['Protocol', /neither \w+_ok nor an error/, "reply({ type: 'ok' })", ''],
     ['Protocol', /with the src ""/, "send({ src: '', dest: src, body })", ''],
     ['Protocol', /sent to "n9"/, "send({ src, dest: 'n9', body })", ''],
-  ])('violates %s (%s), and the next schedule still runs', async (promise, detail, code, flags) => {
+  ])('reports a violation of %s (output matches %s), and still runs the next schedule', async (promise, detail, code, flags) => {
     const { exitCode, output } = await judge(`--nodes 1 --faults none --schedules 2 ${flags}`, ...nodeThat(code));
 
     expect(output).toContain(`seed 2  FAILED: ${promise}`);
@@ -119,7 +119,7 @@ describe("a program that speaks Maelstrom's protocol", () => {
   it.each([
     ['', /cannot be started .*ENOENT/],
     ['--faults kil', /kill/],
-  ])('is not started if the command line is invalid: %s', async (flags, complaint) => {
+  ])('exits with code 2 for a missing program or an invalid option: %s', async (flags, complaint) => {
     const { exitCode, text } = await judge(flags, join(folder, 'gone'));
 
     expect([exitCode, text]).toEqual([2, expect.stringMatching(complaint)]);

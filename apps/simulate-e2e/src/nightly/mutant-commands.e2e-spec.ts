@@ -3,14 +3,14 @@ import { describe, expect, it } from '@jest/globals';
 import { runTool } from '@toystore/simulate/testing/run-tool';
 import { inWorkspace } from '@toystore/simulate/workspace';
 
-describe('a planted bug', () => {
+describe('a bug injected by the simulate command (a mutant)', () => {
   it('is reported as surviving if no test catches it', async () => {
     const hunted = await runTool(['mutants', '--schedules', '0', '--only', 'session-table-not-in-snapshot']);
 
     expect(hunted).toMatchObject({ exitCode: 1, output: expect.stringContaining('SURVIVES') });
   });
 
-  it('can be run with --without, which exits with 0 when a guarantee is violated', async () => {
+  it('can be selected with --without, and the command exits with 0 when the bug violates a guarantee as expected', async () => {
     const run = await runTool(['cache', '--replay', '2', '--without', 'serves entries without a lease']);
 
     expect(run).toMatchObject({ exitCode: 0, output: expect.stringContaining('BROKEN: Fresh Reads') });

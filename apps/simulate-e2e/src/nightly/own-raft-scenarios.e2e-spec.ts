@@ -33,12 +33,12 @@ const afterReply = 'reply.matchIndex) + 1;';
 
 // prettier-ignore
 const mistakes: [mistake: string, scenario: string, promise: string, ...changes: Change[]][] = [
-  ['needs every node', 'majority-elects', 'Majority of Votes', ['2 * count > this.host.peers.length + 1', 'count > this.host.peers.length']],
+  ['needs the votes of all nodes', 'majority-elects', 'Majority of Votes', ['2 * count > this.host.peers.length + 1', 'count > this.host.peers.length']],
   ['counts replies of old terms', 'old-replies-are-ignored', 'Durable Majority', ["'leader' || reply.term !== this.currentTerm", "'leader'"]],
   ['requires both a later term and a longer log', 'up-to-date-candidate-is-accepted', 'Votes Are Granted', [upToDate, 'request.lastLogIndex >= this.log.length && request.lastLogTerm >= lastTerm']],
   ['resets its timer at any message', 'stale-messages-leave-timer', 'Timer Resets', ['switch (message.type)', 'this.resetElectionTimer(); switch (message.type)']],
   ['has a fixed timeout', 'timeouts-are-random', 'Random Timeouts', ['this.host.random()', '0']],
-  ['stays a candidate when it hears the leader', 'candidate-hears-leader', 'Candidate Steps Down', [followLeader, 'this.resetElectionTimer();']],
+  ['stays a candidate after AppendEntries from the leader', 'candidate-hears-leader', 'Candidate Steps Down', [followLeader, 'this.resetElectionTimer();']],
   ['skips the log check for heartbeats', 'candidate-hears-leader', 'Log Matching', [logCheck, `if (request.entries.length > 0) ${logCheck}`]],
   ['sends the term of the wrong entry', 'candidate-hears-leader', 'Accurate Messages', ['this.termAt(prevLogIndex)', 'this.termAt(prevLogIndex + 1)']],
   ['keeps matchIndex across elections', 'match-index-starts-at-zero', 'Durable Majority', ['matchIndex: 0 }]', 'matchIndex: 0, ...this.followers.get(peer), nextIndex: this.log.length + 1 }]']],
@@ -51,8 +51,8 @@ const mistakes: [mistake: string, scenario: string, promise: string, ...changes:
   ['forgets to save the entry that it appends as leader', 'log-survives-restart', 'State Survives Restarts', ['command });\n    this.save();', 'command });']],
   ['saves the log as a follower only when its length has changed', 'follower-commits', 'Persisted Before Sent', ['let index = request.prevLogIndex;', 'const lengthBefore = this.log.length;\n    let index = request.prevLogIndex;'], ['this.save();\n    this.commitIndex =', 'if (this.log.length !== lengthBefore) this.save();\n    this.commitIndex =']],
   ['overwrites a conflicting entry but keeps the entries after it', 'conflicts-are-replaced', 'Log Matching', ['this.log.length = index - 1;\n      this.log.push(entry);', 'this.log[index - 1] = entry;']],
-  ['takes a success to acknowledge the latest request sent instead of the one answered', 'reply-confirms-its-own-request', 'Durable Majority', ['for (const [peer, { nextIndex }] of this.followers) {', 'for (const [peer, progress] of this.followers) {\n      const { nextIndex } = progress;\n      progress.sentThrough = Math.min(this.log.length, nextIndex - 1 + entriesPerMessageMax);'], ['Math.max(follower.matchIndex, reply.matchIndex);', 'Math.max(follower.matchIndex, follower.sentThrough);']],
-  ['sets commitIndex at every request', 'commit-index-never-falls', 'Follower Commit', ['this.commitIndex = Math.max(this.commitIndex, Math.min(request.leaderCommit, index));', 'this.commitIndex = Math.min(request.leaderCommit, index);']],
+  ['applies a success reply to its latest request instead of the matching one', 'reply-confirms-its-own-request', 'Durable Majority', ['for (const [peer, { nextIndex }] of this.followers) {', 'for (const [peer, progress] of this.followers) {\n      const { nextIndex } = progress;\n      progress.sentThrough = Math.min(this.log.length, nextIndex - 1 + entriesPerMessageMax);'], ['Math.max(follower.matchIndex, reply.matchIndex);', 'Math.max(follower.matchIndex, follower.sentThrough);']],
+  ['lets a request lower its commitIndex', 'commit-index-never-falls', 'Follower Commit', ['this.commitIndex = Math.max(this.commitIndex, Math.min(request.leaderCommit, index));', 'this.commitIndex = Math.min(request.leaderCommit, index);']],
   ['saves a higher term only with a vote or an entry', 'term-survives-restart', 'State Survives Restarts', ['this.votedFor = null;\n    this.save();', 'this.votedFor = null;']],
   ['sends its first heartbeat only at a later tick', 'heartbeats', 'Stable Leader', [firstHeartbeat, 'matchIndex: 0 }]));']],
   ['waits for heartbeatMs before its first heartbeat', 'heartbeats', 'Stable Leader', [firstHeartbeat, 'matchIndex: 0 }])); this.heartbeatAt = this.host.now() + this.host.heartbeatMs;']],
@@ -67,13 +67,13 @@ const mistakes: [mistake: string, scenario: string, promise: string, ...changes:
   ['never sends entries', 'commands-are-replicated', 'Followers Catch Up', ['prevLogIndex + entriesPerMessageMax', 'prevLogIndex']],
 ];
 
-describe('the scenarios', () => {
-  it.each(mistakes)('fail a node that %s first in %s, with %s', (_mistake, name, promise, ...changes) => {
+describe("the scripted scenarios that grade a student's Raft implementation", () => {
+  it.each(mistakes)('catch a node that %s, first in the scenario %s, as a violation of %s', (_mistake, name, promise, ...changes) => {
     expect(firstFailure(changes)).toMatchObject({ name, promise });
   });
 
   it.each(Object.entries({ 'is the solved exercise': [], ...correctVariants }))(
-    'pass a Raft that %s',
+    'all pass for a correct Raft that %s',
     (_variant, changes) => {
       expect(firstFailure(changes)).toBeUndefined();
     },
@@ -82,7 +82,7 @@ describe('the scenarios', () => {
   const lasting = scenarios.filter(({ promise }) => promise === 'Progress With a Majority');
 
   it.each(lasting.map((scenario) => [scenario.name, scenario] as const))(
-    'show in %s where a leader that waits for all nodes stops',
+    'report in the scenario %s that a leader which waits for all nodes gets stuck at the commit',
     (_name, scenario) => {
       const failure = firstFailure([['this.isMajority(copies)', 'copies > this.host.peers.length']], [scenario]);
 

@@ -31,37 +31,37 @@ function firstBreach(changes: readonly Change[], stage: Stage, schedules = 200):
 
 const inTick = (code: string): Change => ['tick(): void {', `tick(): void { ${code}`];
 
-describe('the verdict on a typical mistake', () => {
+describe("the grader's verdict on a student's Raft with a typical mistake", () => {
   // prettier-ignore
   it.each<[string, OwnRaftGuarantee, Stage, ...Change]>([
     ['sends no heartbeats', 'Stable Leader', 'calm', 'now >= this.heartbeatAt', 'false'],
-    ['lets heartbeats leave the timer running', 'Stable Leader', 'calm', "'follower';\n    this.resetElectionTimer();", "'follower';"],
+    ['does not reset its election timer on a heartbeat', 'Stable Leader', 'calm', "'follower';\n    this.resetElectionTimer();", "'follower';"],
     ['keeps its vote in a new term', 'Liveness', 'elections', 'this.votedFor = null;', ''],
-    ['takes half for a majority', 'Majority of Votes', 'elections', '2 * count >', '2 * count >='],
+    ['treats half of the nodes as a majority', 'Majority of Votes', 'elections', '2 * count >', '2 * count >='],
     ['counts votes of earlier terms', 'Majority of Votes', 'elections', "'candidate' || reply.term !== this.currentTerm", "'candidate'"],
     ['counts rejections as votes', 'Majority of Votes', 'elections', 'if (reply.voteGranted) ', ''],
-    ['votes for everybody', 'One Vote a Term', 'elections', ' && isFree', ''],
-    ['does not read its vote at a start', 'One Vote a Term', 'elections', 'host.saved.votedFor', 'null'],
+    ['votes for several candidates in one term', 'One Vote a Term', 'elections', ' && isFree', ''],
+    ['does not restore its vote after a restart', 'One Vote a Term', 'elections', 'host.saved.votedFor', 'null'],
     ['does not save its vote', 'Persisted Before Sent', 'calm', '= candidate;\n      this.save();', '= candidate;'],
     ['ignores the terms of replies', 'Terms Are Adopted', 'elections', 'if (message.term >', "if (!message.type.endsWith('Reply') && message.term >"],
     ['follows a deposed leader', 'Stale Terms Are Refused', 'elections', 'request.term < this.currentTerm', 'false'],
-    ['leads on in a term that it adopted', 'Majority of Votes', 'elections', "this.role = 'follower';\n    this.currentTerm", 'this.currentTerm'],
+    ['stays leader after adopting a higher term', 'Majority of Votes', 'elections', "this.role = 'follower';\n    this.currentTerm", 'this.currentTerm'],
     ['confirms entries that it has not saved', 'Persisted Before Sent', 'replication', 'this.save();\n    this.commitIndex', 'this.commitIndex'],
-    ['counts a copy of its own that it has not saved', 'Durable Majority', 'replication', 'command });\n    this.save();', 'command });'],
+    ['counts its own unsaved entry towards the majority', 'Durable Majority', 'replication', 'command });\n    this.save();', 'command });'],
     ['checks prevLogIndex and not prevLogTerm', 'Log Matching', 'replication', 'this.termAt(request.prevLogIndex) !== request.prevLogTerm', 'request.prevLogIndex > this.log.length'],
     ['appends repeated entries again', 'Log Matching', 'replication', 'if (this.termAt(index) === entry.term) continue;\n      this.log.length = index - 1;', ''],
     ['keeps entries that conflict', 'Log Matching', 'replication', 'this.termAt(index) === entry.term', 'index <= this.log.length'],
-    ['cuts its log at every request', 'Confirmed Entries Stay', 'replication', 'if (this.termAt(index) === entry.term) continue;', ''],
-    ['confirms its whole log', 'Honest Match', 'replication', 'matchIndex: index', 'matchIndex: this.log.length'],
-    ['takes leaderCommit as it is', 'Follower Commit', 'replication', 'Math.min(request.leaderCommit, index)', 'request.leaderCommit'],
-    ['takes a reply for a copy of its whole log', 'Durable Majority', 'replication', 'follower.matchIndex = Math.max(follower.matchIndex, reply.matchIndex)', 'follower.matchIndex = this.log.length'],
+    ['truncates its log on every AppendEntries', 'Confirmed Entries Stay', 'replication', 'if (this.termAt(index) === entry.term) continue;', ''],
+    ['reports its whole log length as matchIndex', 'Honest Match', 'replication', 'matchIndex: index', 'matchIndex: this.log.length'],
+    ['adopts leaderCommit without capping it at the last new entry', 'Follower Commit', 'replication', 'Math.min(request.leaderCommit, index)', 'request.leaderCommit'],
+    ['treats any success reply as acknowledging its whole log', 'Durable Majority', 'replication', 'follower.matchIndex = Math.max(follower.matchIndex, reply.matchIndex)', 'follower.matchIndex = this.log.length'],
     ['compares logs by length alone', 'Leader Completeness', 'replication', 'request.lastLogTerm === lastTerm', 'true'],
     ['never lowers nextIndex', 'Liveness', 'replication', 'follower.nextIndex =', 'if (reply.success) follower.nextIndex ='],
-  ])('a node that %s violates %s', (_mistake, promise, stage, find, replace) => {
+  ])('says that a node that %s violates %s', (_mistake, promise, stage, find, replace) => {
     expect(firstBreach([[find, replace]], stage)).toMatchObject({ promise, detail: expect.stringMatching(/\d/) });
   });
 
-  it('shows where a node that never lowers nextIndex stops making progress', () => {
+  it('shows the AppendEntries exchange at which a leader that never lowers nextIndex stops making progress', () => {
     const breach = firstBreach([['follower.nextIndex =', 'if (reply.success) follower.nextIndex =']], 'replication');
 
     expect(breach?.detail).toMatch(
@@ -82,13 +82,13 @@ describe('the verdict on a typical mistake', () => {
     ['Interface', /has role 'Candidate'/, ["this.role = 'candidate'", "this.role = 'Candidate'"]],
     ['Interface', /RequestVote of r\d has lastLogTerm undefined/, ['?.term ?? 0', '?.term']],
     ['Interface', /log of length 1; host.saved has term 0 and length 0/, ['[...host.saved.log]', '[{ term: 0 }]']],
-  ])('reports %s: %s', (promise, detail, change) => {
+  ])('reports code that does not load, crashes or misuses the API as a violation of %s, matching %s', (promise, detail, change) => {
     expect(firstBreach([change], 'calm', 1)).toMatchObject({ promise, detail: expect.stringMatching(detail) });
   });
 });
 
-describe('a correct Raft passes', () => {
-  it.each(Object.entries(correctVariants))('when it %s', (_habit, changes) => {
+describe("the grader's verdict on a correct variant of Raft", () => {
+  it.each(Object.entries(correctVariants))('finds no violation in an implementation that %s', (_habit, changes) => {
     expect(firstBreach(changes, 'replication', 10)).toBeUndefined();
   });
 });

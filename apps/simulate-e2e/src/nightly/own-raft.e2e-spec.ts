@@ -15,8 +15,8 @@ function judge(changes: readonly Change[], ...flags: string[]): Promise<Finished
   return runTool(['own-raft', join(folder, 'raft.ts'), '--hang-seconds', '100', ...flags]);
 }
 
-describe('the exercise', () => {
-  it('begins with the verdict that the manual prints, and records it', async () => {
+describe('the write-your-own-Raft exercise (simulate own-raft)', () => {
+  it('gives the unchanged starter code the verdict that the manual prints, and records the failing run', async () => {
     const file = join(folder, 'run.jsonl');
 
     const { exitCode, output } = await judge([], '--record', file);
@@ -29,7 +29,7 @@ describe('the exercise', () => {
     );
   });
 
-  it.each([1, 2])('names the next missing rule after %i of the fixes', async (done) => {
+  it.each([1, 2])("names the next violated Raft rule after %i of the solution's fixes are applied", async (done) => {
     const directed = await judge(solutions.slice(0, done), '--stage', 'scenarios');
     const random = await judge(solutions.slice(0, done), '--stage', 'replication', '--schedules', '20');
 
@@ -37,7 +37,7 @@ describe('the exercise', () => {
     for (const { output } of [directed, random]) expect(output).toMatch(/r\d → r\d: \w+ \{ term: \d+, \w+: /);
   });
 
-  it('ends with a Raft that upholds every guarantee, even if it is split into several files', async () => {
+  it('passes the complete solution, even if it is split into several files', async () => {
     writeFileSync(join(folder, 'limits.ts'), 'export enum Limit { Entries = 32 }');
 
     const { exitCode, output } = await judge(
@@ -52,7 +52,7 @@ describe('the exercise', () => {
   });
 });
 
-describe('the results for a teacher', () => {
+describe('the grading results of the write-your-own-Raft exercise', () => {
   it('include a score and every scenario, as JSON and as JUnit XML with error messages escaped', async () => {
     const file = join(folder, 'results.xml');
     const thrower: Change = [
@@ -86,7 +86,7 @@ describe('the results for a teacher', () => {
     expect(xml).toContain('&#60;/failure&#62;  &#38; &#34;');
   });
 
-  it('have the same total for a file that does not load', async () => {
+  it('have a score of 0 out of the usual total for a file that does not compile', async () => {
     const { output } = await judge([['class Server', 'const = 1; class Server']], '--json');
 
     expect(JSON.parse(output)).toMatchObject({ score: { passed: 0, total: 54 }, mostSpecific: { promise: 'Loads' } });
@@ -94,7 +94,7 @@ describe('the results for a teacher', () => {
   });
 });
 
-describe('a program that hangs or crashes its process', () => {
+describe("the grader, given a student's Raft that hangs or crashes its process", () => {
   // prettier-ignore
   it.each([
     ['hangs', 'for (;;);', /"No Hang"[^]*hung for 2 s in /, ['--hang-seconds', '2']],
@@ -102,7 +102,7 @@ describe('a program that hangs or crashes its process', () => {
     ['fills buffers', 'const all = []; for (;;) if (all.length < 400) all.push(Buffer.alloc(1e6, 1));', /more than 300 MB/, ['--memory-mb', '300']],
     ['exits', 'process.exit(7);', /exit code 7 in r\d\.receive/, []],
     ['is killed', "process.kill(process.pid, 'SIGKILL');", /process died \(SIGKILL\)/, []],
-  ])('gets the verdict that it %s, and the next schedule still runs', async (_harm, code, verdict, flags) => {
+  ])('reports that the program %s, and still runs the next schedule', async (_harm, code, verdict, flags) => {
     const place = 'const isFree';
 
     const { exitCode, output } = await judge([[place, `${code} ${place}`]], '--stage', 'calm', ...flags);
@@ -113,7 +113,7 @@ describe('a program that hangs or crashes its process', () => {
   });
 });
 
-it('rejects a file that does not exist', async () => {
+it('simulate own-raft exits with code 2 for a file that does not exist', async () => {
   const { exitCode, text } = await runTool(['own-raft', join(folder, 'gone.ts')]);
 
   expect([exitCode, text]).toEqual([2, expect.stringContaining('There is no file')]);

@@ -22,9 +22,9 @@ async function recorded(...args: readonly string[]): Promise<readonly RecordedEv
   return recording?.events ?? [];
 }
 
-describe('a simulation that is recorded', () => {
+describe('a simulation that runs with an event recorder', () => {
   it.each(campaigns.flatMap(({ name, simulation }) => (simulation ? [{ name, load: simulation }] : [])))(
-    '$name has the same outcome as without a recorder, and the recording has its messages',
+    '$name has the same outcome as without the recorder, and the recording contains its messages',
     async ({ load }) => {
       const simulation = await load();
       const plan = simulation.generate(3);
@@ -39,9 +39,9 @@ describe('a simulation that is recorded', () => {
   );
 });
 
-describe('the command', () => {
+describe('the --record and --watch options of the simulate command', () => {
   it(
-    'records the failing schedule, and plays both the complete and a truncated file',
+    'record the failing schedule to a file that simulate play can print, even if the file is truncated',
     async () => {
       await recorded('raft', '--without', 'vote-sent-before-durable', '--schedules', '3', '--failures', folder);
 
@@ -60,7 +60,7 @@ describe('the command', () => {
   );
 
   it(
-    'records a store of real processes',
+    'record the messages, roles and commits of a chaos run with real processes',
     async () => {
       const events = await recorded(
         'chaos',
@@ -80,7 +80,7 @@ describe('the command', () => {
   );
 
   it(
-    'rejects an unwritable --record path before it runs anything',
+    'reject an unwritable --record path before anything runs',
     async () => {
       expect(await runTool(['raft', '--record', folder])).toMatchObject({
         exitCode: 2,
@@ -92,7 +92,7 @@ describe('the command', () => {
   );
 
   it(
-    'serves the recording under --watch until it is interrupted',
+    'serve the recording over HTTP with --watch until the command is interrupted',
     async () => {
       const args = [inWorkspace('tools/simulate/dist/main.js'), 'raft', '--replay', '3', '--watch'];
       const child = spawn(process.execPath, args, { stdio: ['ignore', 'ignore', 'pipe'], timeout: limitMs });

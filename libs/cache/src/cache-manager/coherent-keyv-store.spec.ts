@@ -17,7 +17,7 @@ import { KeyvMissingError } from './keyv-missing-error.js';
 
 const at = (sequence: number) => ({ epoch: 1, sequence });
 
-describe('CACHE_MANAGER over the coherent cache', () => {
+describe("Nest's CACHE_MANAGER backed by a CoherentCache of another service's data", () => {
   let cache: CoherentCache;
   let manager: Cache;
   let scheduler: ManualScheduler;
@@ -36,7 +36,7 @@ describe('CACHE_MANAGER over the coherent cache', () => {
 
   const load = (name: string, sequence = 1) =>
     cache.fetch(`products/${name}`, async () => ({ value: { name }, ...at(sequence) }));
-  it("stores in the private slots with scope 'private', so that no cached response is evicted", async () => {
+  it("stores values in the separate per-user storage with scope 'private', so they evict no shared entry", async () => {
     const small = createTestingCache({ capacity: 1 });
     const keyv = createCoherentKeyv(small, { scope: 'private' });
     await small.fetch('products/tux', async () => ({ value: 1, ...at(1) }));
@@ -52,7 +52,7 @@ describe('CACHE_MANAGER over the coherent cache', () => {
     return names;
   };
 
-  it('returns only what is cached', async () => {
+  it('returns a cached value from get, and undefined for an uncached or invalid key', async () => {
     await load('tux');
 
     expect(await manager.get('products/tux')).toEqual({ name: 'tux' });
@@ -68,7 +68,7 @@ describe('CACHE_MANAGER over the coherent cache', () => {
     expect(await list()).toEqual(['c', 'd', 'e', 'f', 'g', 'a', 'h'].map((name) => `products/${name}`));
   });
 
-  it('returns nothing once the lease has expired', async () => {
+  it("returns no entries once the cache's lease from the data owner has expired", async () => {
     await load('tux');
 
     await scheduler.advance(1_950);
@@ -93,7 +93,7 @@ describe('CACHE_MANAGER over the coherent cache', () => {
     expect(await list()).toEqual([]);
   });
 
-  it('clears everything', async () => {
+  it('removes all entries on clear', async () => {
     await load('tux');
     await load('fox');
 
@@ -105,7 +105,7 @@ describe('CACHE_MANAGER over the coherent cache', () => {
   it.each([
     { what: 'a value without a version', key: 'products/tux', problem: 'The value for products/tux has no version' },
     { what: 'an invalid key', key: 'tux', problem: 'A cache key is collection/name' },
-  ])('rejects a set of $what', async ({ key, problem }) => {
+  ])('rejects set() when it is given $what', async ({ key, problem }) => {
     await expect(manager.set(key, { name: 'tux' })).rejects.toThrow(problem);
 
     expect(await manager.get(key)).toBeUndefined();
@@ -124,7 +124,7 @@ describe('CACHE_MANAGER over the coherent cache', () => {
   it.each([
     { sequence: 4, stored: false, why: 'older than the last invalidation' },
     { sequence: 5, stored: true, why: 'as new as the last invalidation' },
-  ])('stores a versioned value only when it is new enough: $why', async ({ sequence, stored }) => {
+  ])('stores a versioned value only if it is not older than the last invalidation: $why', async ({ sequence, stored }) => {
     cache.invalidate('products/tux', at(5));
 
     await manager.set('products/tux', versioned('given', at(sequence)));
@@ -133,7 +133,7 @@ describe('CACHE_MANAGER over the coherent cache', () => {
   });
 });
 
-describe('CACHE_MANAGER over a cache of the process’s own data', () => {
+describe("Nest's CACHE_MANAGER backed by a CoherentCache of the process’s own data", () => {
   let manager: Cache;
   let cache: CoherentCache;
 
@@ -161,15 +161,15 @@ describe('CACHE_MANAGER over a cache of the process’s own data', () => {
     expect(await manager.mget(['products/tux', 'products/fox'])).toEqual([undefined, { name: 'fox' }]);
   });
 
-  it('returns the bare value from `wrap` on a miss and on a hit', async () => {
+  it('returns the plain value, without a version wrapper, from `wrap` on a miss and on a hit', async () => {
     const read = () => manager.wrap('products/tux', async () => ({ name: 'tux' }));
 
     expect([await read(), await read()]).toEqual([{ name: 'tux' }, { name: 'tux' }]);
   });
 });
 
-describe('the bridge from the main entry', () => {
-  it('loads the keyv that the application has installed on demand', async () => {
+describe("the Keyv adapter exported by the package's main entry point", () => {
+  it('lazily loads the keyv package that the application has installed', async () => {
     const keyv = createCoherentKeyv(createTestingCache());
 
     await keyv.set('products/tux', versioned('given', at(1)));

@@ -70,8 +70,8 @@ async function shop(caches: typeof inOneProcess) {
 describe.each([
   ['in one process', inOneProcess],
   ['across instances', acrossTwo],
-])('CACHE_MANAGER %s', (_, caches) => {
-  it('neither reads nor shares an entry inside a write', async () => {
+])("Nest's CACHE_MANAGER backed by CoherentCache, %s", (_, caches) => {
+  it('bypasses the cache inside a mutate() callback, so other requests never see uncommitted values', async () => {
     const { reader, manager, row, wrap } = await shop(caches);
     await wrap();
 
@@ -86,7 +86,7 @@ describe.each([
     expect([inside, outside ?? undefined]).toEqual([99, undefined]);
   });
 
-  it('removes the entry when the value that replaces it cannot be copied', async () => {
+  it('removes the old entry when set() is given a value that cannot be deep-copied', async () => {
     const { reader, manager, wrap } = await shop(caches);
     await wrap();
     class Toy {
@@ -101,7 +101,7 @@ describe.each([
     expect(reader.get(key)).toBeUndefined();
   });
 
-  it('stores a refresh that several hits have joined', async () => {
+  it('stores the result of a background refresh that several cache hits share', async () => {
     const { time, reader, row, wrap } = await shop(caches);
     const refresh = createGate();
     await wrap();
@@ -115,7 +115,7 @@ describe.each([
     expect(reader.get(key)).toBe(11);
   });
 
-  it.each([key, 'toys/'])('does not store a refresh that began before a write of %s', async (name) => {
+  it.each([key, 'toys/'])('does not store a background refresh that began before a write invalidated %s', async (name) => {
     const { time, reader, write, wrap } = await shop(caches);
     const refresh = createGate();
     await wrap();
@@ -128,7 +128,7 @@ describe.each([
     expect(reader.get(key)).toBeUndefined();
   });
 
-  it('does not store an outdated refresh for a hit that joined it after the write', async () => {
+  it('does not store an outdated background refresh, even if a hit joins the refresh after the write', async () => {
     const { time, reader, write, wrap } = await shop(caches);
     const refresh = createGate();
     await wrap();
@@ -143,7 +143,7 @@ describe.each([
     expect(reader.get(key)).toBe(12);
   });
 
-  it.each(['before', 'after'])('does not store a load of 7 s that ends %s a later one', async (order) => {
+  it.each(['before', 'after'])('does not keep the stale result of a 7 s load that spans a write and ends %s a newer load', async (order) => {
     const { time, reader, write, getOrLoad } = await shop(caches);
     const [slow, quick] = [createGate(), createGate()];
     const slowLoad = getOrLoad(slow.passed);
@@ -159,7 +159,7 @@ describe.each([
     expect(reader.get(key)).not.toBe(10);
   });
 
-  it('does not store an outdated load when its context has made more than 10,000 reads', async () => {
+  it('does not store a value read before a write, even if the request has read more than 10,000 keys', async () => {
     const { reader, manager, write } = await shop(caches);
 
     await request(async () => {
@@ -171,7 +171,7 @@ describe.each([
     expect(reader.get(key)).toBeUndefined();
   });
 
-  it('stores a load during which only other keys and groups were written', async () => {
+  it('stores a loaded value if only unrelated keys and groups were invalidated during the load', async () => {
     const { time, reader, write, getOrLoad } = await shop(caches);
     const gate = createGate();
     const loading = getOrLoad(gate.passed);
@@ -184,7 +184,7 @@ describe.each([
   });
 
   it.each(['del', 'set'] as const)(
-    'does not store a load whose caller has meanwhile written and called %s',
+    "does not store a load's stale result if the same request has meanwhile written the key and called %s",
     async (method) => {
       const { time, reader, manager, write } = await shop(caches);
       const gate = createGate();
@@ -201,7 +201,7 @@ describe.each([
     },
   );
 
-  it('replaces the value everywhere when the caller of wrap sets it after a hit', async () => {
+  it('replaces the cached value, and leaves no old copy, when a request calls set() after a hit of wrap()', async () => {
     const { reader, writer, manager, wrap } = await shop(caches);
     await wrap();
     await writer.wrap(key, () => 10);
@@ -216,7 +216,7 @@ describe.each([
   });
 });
 
-it('does not store a slow load across instances even if its async context is lost', async () => {
+it("CACHE_MANAGER across instances does not store a slow load's stale value even if its async context is lost", async () => {
   const { time, reader, manager, write, getOrLoad } = await shop(acrossTwo);
   await request(() => manager.get(key));
   await write();
@@ -228,7 +228,7 @@ it('does not store a slow load across instances even if its async context is los
   expect(reader.get(key)).toBeUndefined();
 });
 
-it('stores what a caller sets after its own miss and del in one process', async () => {
+it('CACHE_MANAGER in one process stores the value when one request calls get (a miss), del and then set', async () => {
   const { reader, manager } = await shop(inOneProcess);
 
   await request(async () => {

@@ -22,7 +22,7 @@ function moving(first: ServiceAddress) {
   return { at, caller, calls, closed };
 }
 
-describe('MovingCaller', () => {
+describe('MovingCaller, an HTTP client whose target address can change', () => {
   it('calls the current address, and reuses its connections until the address changes', async () => {
     const { at, caller, calls, closed } = moving({ url: 'http://a', receiver: 'a' });
 

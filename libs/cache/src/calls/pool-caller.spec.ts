@@ -17,7 +17,7 @@ interface Arrived {
 
 const patienceMs = 60_000;
 
-describe('PoolCaller', () => {
+describe('PoolCaller, a pooled HTTP client that signs its requests', () => {
   let server: Server;
   let arrived: Arrived[];
   let signed: OutgoingCall[];
@@ -60,7 +60,7 @@ describe('PoolCaller', () => {
   const remove = (name: string, timeoutMs = patienceMs) =>
     caller.call({ method: 'DELETE', path: `/cache/products/${name}`, headers: { 'x-own': 'yes' }, timeoutMs });
 
-  it('sends exactly what it signed, and returns the status, headers and body', async () => {
+  it("sends exactly the method, path and body that it signed, and returns the response's status, headers and body", async () => {
     respond = (response) => {
       response.writeHead(201, { 'x-more': 'm' });
       response.write('{"a"');
@@ -114,7 +114,7 @@ describe('PoolCaller', () => {
   it.each([
     { what: 'nothing', reply: () => undefined },
     { what: 'half a response', reply: (response: ServerResponse) => void response.writeHead(200).write('{') },
-  ])('times out a call that receives $what before its deadline', async ({ reply }) => {
+  ])('times out a call if the server has sent $what by the deadline', async ({ reply }) => {
     respond = reply;
 
     await expect(remove('tux', 20)).rejects.toThrow(CallTimeoutError);
@@ -166,7 +166,7 @@ describe('PoolCaller', () => {
     await expect(remove('tux')).rejects.toThrow('destroyed');
   });
 
-  it('clears its timer when the response arrives', async () => {
+  it('clears the timeout timer of a call when the response arrives', async () => {
     const timers = () => process.getActiveResourcesInfo().filter((kind) => kind === 'Timeout').length;
     await remove('tux');
     const before = timers();

@@ -30,14 +30,14 @@ describe('sleepCountingClock', () => {
     expect([pass(100) - before, pass(1, 60_000) - before, pass(100) - before]).toEqual([100, 60_100, 60_200]);
   });
 
-  it('never runs slower than either clock, whatever the wall clock is set to', () => {
+  it('advances at least as fast as both the monotonic clock and the wall clock, even if the wall clock jumps', () => {
     const { now, pass } = setUp();
     const before = now();
 
     expect([pass(100, -3_600_000) - before, pass(0, 3_000) - before]).toEqual([100, 3_100]);
   });
 
-  it('does not gain time from rounding of the wall clock', () => {
+  it('does not drift ahead because the wall clock rounds to whole milliseconds', () => {
     const { now, pass } = setUp();
     const before = now();
 
@@ -47,7 +47,7 @@ describe('sleepCountingClock', () => {
   });
 });
 
-it('a cache serves nothing after its machine was suspended for longer than the lease, and its owner expires no lease early', async () => {
+it("a machine suspension longer than the lease expires the lease at the cache, but not on the data owner's clock", async () => {
   const module = await Test.createTestingModule({
     imports: [
       CoherentCacheModule.forRoot({

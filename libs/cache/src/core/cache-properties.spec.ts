@@ -38,8 +38,8 @@ function satisfiesGuarantees(rules: CoherenceRules) {
   });
 }
 
-describe(`the pure cache compared with a naive model, seed ${seed}`, () => {
-  it('never serves a version older than was acknowledged before the read, keeps LRU order, and stays bounded', () => {
+describe(`the cache's core state machine compared with a naive reference model, seed ${seed}`, () => {
+  it('never serves a version older than a write acknowledged before the read, keeps LRU order, and stays bounded', () => {
     try {
       fc.assert(satisfiesGuarantees(coherenceRules), { numRuns: 400, seed });
     } catch (error) {
@@ -51,19 +51,19 @@ describe(`the pure cache compared with a naive model, seed ${seed}`, () => {
 
   it.each([
     {
-      rule: 'what may be stored',
+      rule: 'that decides what may be stored',
       change: { mayStore: () => 'stored', mayAnswer: () => true } satisfies Partial<CoherenceRules>,
     },
     {
-      rule: 'which requests may join a load',
+      rule: 'that decides which requests may join a load',
       change: { invalidationEndsFlight: () => false, mayAnswer: () => true } satisfies Partial<CoherenceRules>,
     },
     {
-      rule: 'that groups have floors',
+      rule: 'that values older than the invalidation of their group are not stored',
       change: { floorOf: (floors, key) => floorOf(floors, key) } satisfies Partial<CoherenceRules>,
     },
     {
-      rule: 'which requests may join a load after a group is invalidated',
+      rule: 'that decides which requests may join a load after a group is invalidated',
       change: { groupEndsFlights: () => false, mayAnswer: () => true } satisfies Partial<CoherenceRules>,
     },
     {
@@ -71,15 +71,15 @@ describe(`the pure cache compared with a naive model, seed ${seed}`, () => {
       change: { invalidatedMayLinger: () => true } satisfies Partial<CoherenceRules>,
     },
     {
-      rule: 'which entries satisfy a minimum version',
+      rule: 'that decides which entries satisfy a minimum version',
       change: { meetsMinimum: () => true } satisfies Partial<CoherenceRules>,
     },
     {
-      rule: 'which loads satisfy a minimum version',
+      rule: 'that decides which loads satisfy a minimum version',
       change: { joinedMeetsMinimum: () => true } satisfies Partial<CoherenceRules>,
     },
     {
-      rule: 'that the first lease raises the floor',
+      rule: 'that values older than the first lease are not stored',
       change: { firstLeaseRaisesFloor: () => false } satisfies Partial<CoherenceRules>,
     },
     { rule: 'that versions are compared by epoch', change: coherenceRulesOver((a, b) => a.sequence - b.sequence) },
@@ -92,7 +92,7 @@ describe(`the pure cache compared with a naive model, seed ${seed}`, () => {
       change: { outlives: () => false } satisfies Partial<CoherenceRules>,
     },
   ])(
-    'the model detects the removal of the rule $rule',
+    'fails the comparison when the cache is run without the rule $rule',
     ({ change }) => {
       const outcome = fc.check(satisfiesGuarantees({ ...coherenceRules, ...change }), {
         numRuns: 2_000,

@@ -24,7 +24,7 @@ const value = (text: string, sequence: number, epoch = 1): LoadResult<string> =>
 });
 const tux: CacheKey = 'products/tux';
 
-describe('coherent cache core', () => {
+describe('the core state machine of CoherentCache', () => {
   let cache: CoherentCacheState<string>;
   let now: number;
 
@@ -50,8 +50,8 @@ describe('coherent cache core', () => {
     lease();
   });
 
-  describe('serving', () => {
-    it('starts one load for a cold key and lets the others join it', () => {
+  describe('serving a request', () => {
+    it('starts one load for an uncached key, and lets concurrent requests share that load', () => {
       const ticket = load();
 
       expect(serve(cache, tux, now)).toEqual({ kind: 'join', ticket, because: 'uri-miss' });
@@ -66,7 +66,7 @@ describe('coherent cache core', () => {
       expect(serve(cache, tux, now)).toMatchObject({ kind: 'load', because: 'stale' });
     });
 
-    it('rejects a load beyond the limit, and accepts one again when another has ended', () => {
+    it('rejects a load beyond the concurrency limit, and accepts loads again once a running load has ended', () => {
       const tickets = Array.from({ length: 5 }, (_, index) => load(`products/${index}`));
       expect(serve(cache, tux, now).kind).toBe('refuse');
 
@@ -75,7 +75,7 @@ describe('coherent cache core', () => {
       expect(serve(cache, tux, now).kind).toBe('load');
     });
 
-    it('keeps loads outside the slots: twelve cold keys leave seven hot entries in place until they are filled', () => {
+    it('does not evict cached entries for loads that are still in flight', () => {
       for (const name of 'abcdefg') put(`products/${name}`, 1);
       const before = [...cache.values.entries()].map(([key]) => key);
       for (let index = 0; index < 5; index += 1) load(`products/cold${index}`);
@@ -84,8 +84,8 @@ describe('coherent cache core', () => {
     });
   });
 
-  describe('invalidation', () => {
-    it('race A: a value that was read before it is not stored afterwards', () => {
+  describe('an invalidation', () => {
+    it('prevents a load that read its value before the invalidation from storing that value afterwards', () => {
       const ticket = load();
       expect(invalidate(cache, tux, at(2))).toEqual({ applied: 'raised', flightsOvertaken: 1 });
 
@@ -95,7 +95,7 @@ describe('coherent cache core', () => {
       expect(cache.values.size).toBe(0);
     });
 
-    it('race B: a request that arrives after it does not join an earlier load', () => {
+    it('prevents later requests from sharing a load that began before the invalidation', () => {
       const before = load();
       invalidate(cache, tux, at(2));
 
@@ -105,7 +105,7 @@ describe('coherent cache core', () => {
       expect(decision.kind === 'load' && decision.ticket).not.toBe(before);
     });
 
-    it('ABA: the result of the old load is not stored in place of the newer load', () => {
+    it('prevents the result of an older load from being stored in place of the result of a newer load', () => {
       const old = load();
       invalidate(cache, tux, at(2));
       const young = load();
@@ -120,7 +120,7 @@ describe('coherent cache core', () => {
       expect(fill(cache, young, value('new', 2), now)).toMatchObject({ verdict: 'stored', entry: { value: 'new' } });
     });
 
-    it('stores the result of an invalidated load that read after the write', () => {
+    it('still lets a load in flight store its result if that result already includes the write', () => {
       const ticket = load();
       invalidate(cache, tux, at(2));
 
@@ -135,7 +135,7 @@ describe('coherent cache core', () => {
       expect(serve(cache, tux, now).kind).toBe('hit');
     });
 
-    it('has no effect if it comes from an earlier epoch', () => {
+    it('has no effect if it comes from an earlier epoch (an earlier run of the data owner)', () => {
       put(tux, 9);
       const ticket = load('products/fox');
 
@@ -145,7 +145,7 @@ describe('coherent cache core', () => {
       expect(fill(cache, ticket, value('fox', 1), now)).toMatchObject({ verdict: 'stored' });
     });
 
-    it('of a collection reaches entries, absences and loads of that collection only', () => {
+    it('removes the values, not-found entries and running loads of the named collection only', () => {
       put(tux, 1);
       put('toys/tux', 1);
       fill(cache, load('products/owl'), { kind: 'absence', version: at(1) }, now);
@@ -161,7 +161,7 @@ describe('coherent cache core', () => {
       expect(fill(cache, load('products/owl'), value('owl', 4), now).kind).toBe('repeat');
     });
 
-    it('stops repeating a load after three more attempts, and serves the result uncached', () => {
+    it('causes at most three retries of a load, after which the result is served without being cached', () => {
       let ticket = load();
       for (let sequence = 2; sequence <= 4; sequence += 1) {
         invalidate(cache, tux, at(sequence));
@@ -179,7 +179,7 @@ describe('coherent cache core', () => {
       expect(cache.fillsInFlight).toBe(0);
     });
 
-    it('without a version removes the entry, and neither the current load nor an already invalidated one is stored', () => {
+    it('removes the entry and prevents all loads in flight from being stored, if it carries no version', () => {
       const overtaken = load();
       invalidate(cache, tux, at(2));
       const young = load();
@@ -191,7 +191,7 @@ describe('coherent cache core', () => {
     });
   });
 
-  describe('filling', () => {
+  describe('storing the result of a load', () => {
     it('does not overwrite a newer value with an older one', () => {
       const ticket = load();
       offer(cache, tux, value('new', 5), now);
@@ -200,13 +200,13 @@ describe('coherent cache core', () => {
       expect(serve(cache, tux, now)).toMatchObject({ kind: 'hit', entry: { value: 'new' } });
     });
 
-    it('does not cache a failure', () => {
+    it('does not cache a failed load', () => {
       failFill(cache, load());
 
       expect(serve(cache, tux, now)).toMatchObject({ kind: 'load', because: 'uri-miss' });
     });
 
-    it('stores absences in their own slots, with their own TTL', () => {
+    it('stores not-found results with their own capacity and TTL, so that they evict no values', () => {
       for (const name of 'abcdefg') put(`products/${name}`, 1);
       for (let index = 0; index < 50; index += 1)
         fill(cache, load(`products/none${index}`), { kind: 'absence', version: at(1) }, now);
@@ -216,7 +216,7 @@ describe('coherent cache core', () => {
       expect(serve(cache, 'products/none49', now)).toMatchObject({ kind: 'load', because: 'stale' });
     });
 
-    it('stores either a value or an absence under a key, never both', () => {
+    it('stores either a value or a not-found result under a key, never both', () => {
       fill(cache, load(), { kind: 'absence', version: at(1) }, now);
       invalidate(cache, tux, at(2));
       put(tux, 2);
@@ -229,8 +229,8 @@ describe('coherent cache core', () => {
     });
   });
 
-  describe('lease', () => {
-    it('counts from when the request was sent, less the margin', () => {
+  describe('the lease from the data owner, without which the cache may not serve entries', () => {
+    it('expires leaseMs after the heartbeat request was sent, minus the safety margin', () => {
       beginSession(cache, 's.2');
       lease('s.2', { leaseMs: 100, sentAt: 950 });
       put(tux, 1);
@@ -240,7 +240,7 @@ describe('coherent cache core', () => {
       expect(serve(cache, tux, end)).toMatchObject({ kind: 'pass', because: 'stale' });
     });
 
-    it('neither joins loads nor stores without it', () => {
+    it('is required to store a result or to share a running load', () => {
       const running = load();
       endSession(cache);
 
@@ -256,7 +256,7 @@ describe('coherent cache core', () => {
       expect(cache.values.size).toBe(0);
     });
 
-    it('shares a load without it only before that load has started', () => {
+    it('when missing, lets requests share only a queued load that has not started yet', () => {
       endSession(cache);
       const decisions = [1, 2, 3].map(() => serve(cache, tux, now));
       const [first, second, third] = decisions.map((decision) => (decision.kind === 'pass' ? decision : undefined));
@@ -273,7 +273,7 @@ describe('coherent cache core', () => {
       expect(serve(cache, tux, now)).toMatchObject({ role: 'queued' });
     });
 
-    it('brings the entries back into use when the same session is confirmed after a pause', () => {
+    it('makes the cached entries usable again when the same session is renewed after expiring', () => {
       beginSession(cache, 's.2');
       lease('s.2', { leaseMs: 100 });
       put(tux, 1);
@@ -285,7 +285,7 @@ describe('coherent cache core', () => {
       expect(serve(cache, tux, now).kind).toBe('hit');
     });
 
-    it('applies the invalidations of a heartbeat response before it extends the lease', () => {
+    it('is extended only after the invalidations in the heartbeat response have been applied', () => {
       put(tux, 1);
 
       const outcome = applyLeaseResponse(cache, {
@@ -307,7 +307,7 @@ describe('coherent cache core', () => {
       expect(serve(cache, tux, now).kind).toBe('load');
     });
 
-    it('has no lease after a registration alone, and accepts only one grant per session despite duplicate responses', () => {
+    it('is not granted by registration alone, and duplicate registration responses are ignored', () => {
       beginSession(cache, 's.2');
 
       expect(takeGrant(cache, 's.1', { epoch: 1, number: 7 })).toBe(false);
@@ -319,7 +319,7 @@ describe('coherent cache core', () => {
       expect(offer(cache, tux, value('early', 5), now)).toBe('session');
     });
 
-    it('stores nothing under its first lease that is older than what was announced before it', () => {
+    it("when first granted, prevents storing values older than the data owner's version at that time", () => {
       beginSession(cache, 's.2');
       lease('s.2', { sequence: 6 });
 
@@ -329,7 +329,7 @@ describe('coherent cache core', () => {
       expect(offer(cache, 'products/fox', value('new enough', 6), now)).toBe('stored');
     });
 
-    it('ignores responses for a session that has ended, and reports another epoch', () => {
+    it('is not extended by a response for an ended session, and a response from another epoch is reported', () => {
       beginSession(cache, 's.2');
 
       expect(lease('s.1').kind).toBe('obsolete');
@@ -339,7 +339,7 @@ describe('coherent cache core', () => {
       expect(lease('s.2', { epoch: 2 }).kind).toBe('other-epoch');
     });
 
-    it('is emptied before a new session is requested, and does not store earlier loads', () => {
+    it('when requested for a new session, empties the cache and prevents earlier loads from being stored', () => {
       put('products/fox', 1);
       const before = load();
 
@@ -350,7 +350,7 @@ describe('coherent cache core', () => {
       expect(fill(cache, before, value('before', 9), now)).toMatchObject({ verdict: 'void' });
     });
 
-    it('stores no value from an epoch that it is not registered with, and reports that the owner has restarted', () => {
+    it('does not cover values from another epoch: they are not stored, and a newer epoch is reported as a restart', () => {
       expect(fill(cache, load(), value('new life', 1, 2), now)).toMatchObject({
         kind: 'answer',
         verdict: 'epoch',
@@ -364,7 +364,7 @@ describe('coherent cache core', () => {
     });
   });
 
-  it('predicts how a request would be served, without changing anything', () => {
+  it('predicts whether a request would load, share a load or hit, without changing the cache', () => {
     expect(forecast(cache, tux, now).wouldServe).toBe('load');
     const ticket = load();
     expect(forecast(cache, tux, now)).toMatchObject({ wouldServe: 'join', flight: 'joinable' });

@@ -5,8 +5,8 @@ import { emptyFloors, floorOf, raiseFloor, raiseGlobalFloor } from './floors.js'
 
 const at = (sequence: number, epoch = 1) => ({ epoch, sequence });
 
-describe('floors', () => {
-  it('rise, and are unchanged by a late or duplicate invalidation', () => {
+describe('version floors (the oldest version that may still be cached for a key)', () => {
+  it('rise with a newer invalidation, and are unchanged by a late or duplicate one', () => {
     const floors = emptyFloors(10);
 
     expect([
@@ -18,7 +18,7 @@ describe('floors', () => {
     expect(floorOf(floors, 'p/b')).toEqual(at(0, 0));
   });
 
-  it('compare the epoch first', () => {
+  it('compare versions by epoch first, and only then by sequence number', () => {
     const floors = emptyFloors(10);
     raiseFloor(floors, 'p/a', at(1, 2));
 
@@ -26,14 +26,14 @@ describe('floors', () => {
     expect(floorOf(floors, 'p/a')).toEqual(at(1, 2));
   });
 
-  it('of a collection apply to each of its keys and to no other', () => {
+  it('apply to every key of a collection, and to no other key, when the collection is invalidated', () => {
     const floors = emptyFloors(10);
     raiseFloor(floors, wholeCollection('p'), at(5));
 
     expect([floorOf(floors, 'p/a'), floorOf(floors, 'q/a')]).toEqual([at(5), at(0, 0)]);
   });
 
-  it('merge into the global floor when there are too many, the least recently raised first', () => {
+  it('are merged into one cache-wide floor when there are too many, the least recently raised first', () => {
     const floors = emptyFloors(2);
     raiseFloor(floors, 'p/a', at(3));
     raiseFloor(floors, 'p/b', at(4));
@@ -45,7 +45,7 @@ describe('floors', () => {
     expect(floorOf(floors, 'p/never-seen')).toEqual(at(4));
   });
 
-  it('never lower the global floor', () => {
+  it('never decrease when the cache-wide floor is raised to an older version', () => {
     const floors = emptyFloors(2);
     raiseGlobalFloor(floors, at(7));
     raiseGlobalFloor(floors, at(0, 1));

@@ -47,8 +47,8 @@ beforeEach(() => {
   applyLeaseResponse(cache, { session: 's.1', epoch: 1, ...renewal });
 });
 
-describe('a group', () => {
-  it('invalidates its values and absences synchronously, and keeps other entries', () => {
+describe('a cache group (a tag for invalidating several entries together)', () => {
+  it("removes its members' values and not-found entries synchronously when invalidated, and keeps other entries", () => {
     put(tux, 1, [plush]);
     put(fox, 1, [plush, birds]);
     put(owl, 1, [birds]);
@@ -60,7 +60,7 @@ describe('a group', () => {
     expect(cache.absences.size).toBe(0);
   });
 
-  it('prevents a load from before its invalidation from being stored, although its membership was not known yet', () => {
+  it('prevents an earlier load from being stored when invalidated, even if the load names the group only at its end', () => {
     const ticket = load(tux);
     invalidate(cache, plush, at(2));
 
@@ -68,14 +68,14 @@ describe('a group', () => {
     expect(cache.values.size).toBe(0);
   });
 
-  it('prevents requests after its invalidation from joining an earlier load', () => {
+  it('prevents later requests from sharing an earlier load once the group is invalidated', () => {
     load(tux);
     expect(invalidate(cache, plush, at(2)).flightsOvertaken).toBe(1);
 
     expect(serve(cache, tux, 0)).toMatchObject({ kind: 'load', lateJoinPrevented: true });
   });
 
-  it('keeps entries that were read after its invalidation, even if that arrives late or repeatedly', () => {
+  it("keeps entries that are at least as new as the group's invalidation, even if that arrives late or twice", () => {
     invalidate(cache, plush, at(5));
     put(tux, 5, [plush]);
 
@@ -86,7 +86,7 @@ describe('a group', () => {
     expect(isHit(tux)).toBe(true);
   });
 
-  it('has a floor that merges into the global floor when there are too many', () => {
+  it('still blocks outdated values after its invalidation version is merged into the cache-wide minimum version', () => {
     invalidate(cache, plush, at(7));
     for (const name of ['a', 'b', 'c', 'd']) invalidate(cache, `products/${name}`, at(8));
 
@@ -104,25 +104,25 @@ describe('a group', () => {
     expect(complete(ticket, 9, [])).toMatchObject({ verdict: 'void' });
   });
 
-  it('has a name, and is never the key of an entry', () => {
+  it('must have a non-empty name, and cannot be used as the key of an entry', () => {
     expect(isCacheKey('groups/')).toBe(false);
     expect(() => serve(cache, plush, 0)).toThrow(/names a collection or a group/);
   });
 });
 
-describe('a variant of a key', () => {
+describe('a variant of a cache key (such as one per user or language)', () => {
   const [ann, bob] = [variantOf(tux, 'ann'), variantOf(tux, 'bob')];
 
-  it('is an entry of its own', () => {
+  it('is cached separately from the base key and from other variants', () => {
     put(ann, 1);
 
     expect([isHit(ann), isHit(bob), isHit(tux)]).toEqual([true, false, false]);
   });
 
   it.each([
-    { about: 'its key', key: tux },
+    { about: 'its base key', key: tux },
     { about: 'its collection', key: wholeCollection('products') },
-    { about: 'itself', key: ann },
+    { about: 'the variant itself', key: ann },
   ])('is removed by the invalidation of $about', ({ key }) => {
     put(ann, 1);
     const ticket = load(bob);
@@ -133,13 +133,13 @@ describe('a variant of a key', () => {
     expect(complete(ticket, 1)).toMatchObject(key === ann ? { verdict: 'stored' } : { kind: 'repeat' });
   });
 
-  it('is not stored if the key was invalidated before any variant was requested', () => {
+  it('is not stored if it is older than an invalidation of the base key that arrived before any variant existed', () => {
     invalidate(cache, tux, at(5));
 
     expect(put(ann, 4)).toMatchObject({ kind: 'repeat' });
   });
 
-  it('that is private has slots of its own', () => {
+  it('counts against a separate capacity if it is private, so that it evicts no shared entry', () => {
     for (const key of [tux, fox, owl]) put(key, 1);
     for (const user of ['ann', 'bob', 'cid']) put(variantOf(tux, user), 1, [], { scope: 'private' });
 

@@ -5,8 +5,8 @@ import { lookUp, missOf } from './look-up.js';
 
 const load = async () => ({ value: 'a toy', epoch: 1, sequence: 1 });
 
-describe('a lookup after a miss', () => {
-  it('finds an entry that was stored since the miss', async () => {
+describe('a second cache lookup for a request whose first lookup missed', () => {
+  it('finds an entry that was stored since the first lookup', async () => {
     const cache = createTestingCache();
     const miss = missOf(cache.runtime.state, 'toys/tux');
 
@@ -15,7 +15,7 @@ describe('a lookup after a miss', () => {
     expect(lookUp(cache.runtime.state, 'toys/tux', miss)?.kind).toBe('value');
   });
 
-  it('finds an entry under another key, as when a hook has rewritten the request', async () => {
+  it('finds the entry if the key has changed since the first lookup, as when a hook rewrites the request', async () => {
     const cache = createTestingCache();
     await cache.fetch('toys/tux', load);
 

@@ -48,7 +48,7 @@ beforeEach(() => {
 });
 
 describe('the TTL of an entry', () => {
-  it('comes from its route, and is capped by the limit of the cache', () => {
+  it("comes from the route's ttlMs, and is capped by the cache's maxTtlMs", () => {
     put(1, { ttlMs: 200 });
     expect([serveHeld(cache, tux, 199)?.kind, serveHeld(cache, tux, 200)]).toEqual(['value', undefined]);
 
@@ -57,7 +57,7 @@ describe('the TTL of an entry', () => {
     expect([serveHeld(cache, tux, 999)?.kind, serveHeld(cache, tux, 1_000)]).toEqual(['value', undefined]);
   });
 
-  it('is configured separately for absences', () => {
+  it('is negativeTtlMs instead of ttlMs for a not-found result', () => {
     fill(cache, load(0), { kind: 'absence', version: at(1), keep: { ttlMs: 900, negativeTtlMs: 30 } }, 0);
 
     expect([serveHeld(cache, tux, 29)?.kind, serveHeld(cache, tux, 30)]).toEqual(['absence', undefined]);
@@ -81,7 +81,7 @@ describe('an expired entry', () => {
     });
   });
 
-  it('is reloaded before it is served once the stale period is over too', () => {
+  it('is reloaded before it is served once staleWhileRevalidateMs has also passed', () => {
     put(1, keep);
 
     expect(serve(cache, tux, 600)).toMatchObject({ kind: 'load', because: 'stale' });
@@ -95,7 +95,7 @@ describe('an expired entry', () => {
     expect(serveOnError(cache, tux, 100)).toBeUndefined();
   });
 
-  it('is not served once the lease has expired', () => {
+  it("is not served once the cache's lease from the data owner has expired", () => {
     put(1, { ...keep, staleWhileRevalidateMs: 90_000, staleIfErrorMs: 90_000 });
 
     expect(serve(cache, tux, leaseMs - 1).kind).toBe('stale-hit');
@@ -112,14 +112,14 @@ describe('an expired entry', () => {
     expect([serveOnError(cache, tux, 2_099)?.kind, serveOnError(cache, tux, 2_100)]).toEqual(['value', undefined]);
   });
 
-  it('is not served instead of an error by default', () => {
+  it('is not served as a fallback for a failed load unless staleIfErrorMs is set', () => {
     put(1);
 
     expect(serve(cache, tux, 1_000)).toMatchObject({ kind: 'load', because: 'stale' });
     expect(serveOnError(cache, tux, 1_000)).toBeUndefined();
   });
 
-  it('is replaced by the result of the revalidation, unless that was invalidated while loading', () => {
+  it('is not replaced by the result of a background refresh that was invalidated while loading', () => {
     put(1, keep);
     const decision = serve(cache, tux, 100);
     const ticket = (decision.kind === 'stale-hit' ? decision.revalidation : undefined) as FillTicket;
@@ -140,7 +140,7 @@ describe('a request with a minimum version', () => {
     expect(forecast(cache, tux, 1, at(6)).wouldServe).toBe('join');
   });
 
-  it('compares epochs', () => {
+  it("is compared with the entry's version by epoch first, and then by sequence number", () => {
     put(5);
 
     expect([serveHeld(cache, tux, 1, at(900, 0))?.kind, serveHeld(cache, tux, 1, at(0, 2))]).toEqual([
@@ -157,7 +157,7 @@ describe('a request with a minimum version', () => {
     ]).toEqual([true, true, false]);
   });
 
-  it('is not served an older expired entry either', () => {
+  it('is not served an expired entry below that version, either while reloading or after an error', () => {
     put(5, { ttlMs: 100, staleWhileRevalidateMs: 500, staleIfErrorMs: 500 });
 
     expect(serve(cache, tux, 100, at(6))).toMatchObject({ kind: 'load', because: 'request' });
@@ -165,7 +165,7 @@ describe('a request with a minimum version', () => {
     expect(serveOnError(cache, tux, 100, at(5))?.kind).toBe('value');
   });
 
-  it('does not remove the entry for other requests', () => {
+  it('does not remove an older entry, which other requests can still hit', () => {
     put(5);
     serve(cache, tux, 1, at(6));
 
@@ -173,8 +173,8 @@ describe('a request with a minimum version', () => {
   });
 });
 
-describe('an owner that returns an older version than it has acknowledged', () => {
-  it('is detected', () => {
+describe('detection of a data owner that returns an older version than it has already invalidated', () => {
+  it('reports a regression when a load returns a version older than an earlier invalidation', () => {
     invalidate(cache, tux, at(5));
 
     expect(fill(cache, load(0), { kind: 'value', value: 'old', version: at(4) }, 0)).toMatchObject({
@@ -183,7 +183,7 @@ describe('an owner that returns an older version than it has acknowledged', () =
     });
   });
 
-  it('is not reported for a load that was invalidated in flight', () => {
+  it('reports no regression when a load that was invalidated in flight returns the newest version', () => {
     const ticket = load(0);
     invalidate(cache, tux, at(5));
     invalidate(cache, tux, at(6));

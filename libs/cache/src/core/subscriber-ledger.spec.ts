@@ -34,7 +34,7 @@ const a1 = formatSession({ instance: instanceOf('a'), ordinal: 1 });
 const tux: CacheKey = 'products/tux';
 const fox: CacheKey = 'products/fox';
 
-describe('subscriber ledger', () => {
+describe("the data owner's ledger of subscribed caches, their leases and unacknowledged invalidations", () => {
   let ledger: SubscriberLedger;
   let now: number;
   let mutations: number;
@@ -62,7 +62,7 @@ describe('subscriber ledger', () => {
   };
   const released = () => takeReleased(ledger, now);
 
-  it('does not wait for a session that has only registered, because only the first heartbeat obtains a lease', () => {
+  it('does not make a write wait for a subscriber that has registered but not yet obtained a lease by a heartbeat', () => {
     subscribe(ledger, facts('a', 'a'), now);
     mutate(1);
     expect(released()).toEqual([1]);
@@ -74,7 +74,7 @@ describe('subscriber ledger', () => {
     expect(released()).toEqual([]);
   });
 
-  it('does not mistake a late duplicate of a registration for the original', () => {
+  it('does not revive a dropped session when a late duplicate of its registration arrives', () => {
     const first = subscribe(ledger, facts('a', 'a'), now);
     const grant = first.kind === 'granted' ? first.grant : 0;
     const confirm = () => heartbeat(ledger, { subscriberId: 'a', session: a1, epoch: 5, grant, acknowledged: [] }, now);
@@ -88,7 +88,7 @@ describe('subscriber ledger', () => {
     expect(confirm()).toEqual({ kind: 'void' });
   });
 
-  it('responds to a duplicate registration as to the first, and does not extend the lease', () => {
+  it('gives a duplicate registration the same response as the original, and does not extend the lease', () => {
     join(facts('a', 'a'));
     now += 1_500;
 
@@ -99,12 +99,12 @@ describe('subscriber ledger', () => {
     expect(released()).toEqual([1]);
   });
 
-  it('releases a mutation immediately if there are no subscribers', () => {
+  it('completes a write immediately if there are no subscribers', () => {
     expect(mutate(1)).toBe(1);
     expect(released()).toEqual([1]);
   });
 
-  it('releases a mutation when every subscriber has acknowledged it', () => {
+  it('completes a write when every subscriber has acknowledged its invalidation', () => {
     join(facts('a', 'a'));
     join(facts('b', 'b'));
     mutate(1);
@@ -135,7 +135,7 @@ describe('subscriber ledger', () => {
     expect(beat()).toEqual({ kind: 'void' });
   });
 
-  it('merges the invalidations of a key into the next DELETE while one is in flight', () => {
+  it('merges further invalidations of a key into one DELETE request while an earlier one is in flight', () => {
     join(facts('a', 'a'));
     mutate(1);
     const [first] = takeDeliveries(ledger);
@@ -152,7 +152,7 @@ describe('subscriber ledger', () => {
     expect(released()).toEqual([2, 3]);
   });
 
-  it('retries with the highest sequence, and does not retry what has been acknowledged', () => {
+  it('retries a failed invalidation with the newest sequence number, and stops once it is acknowledged', () => {
     join(facts('a', 'a'));
     mutate(1);
     const [failed] = takeDeliveries(ledger);
@@ -188,7 +188,7 @@ describe('subscriber ledger', () => {
     expect(released()).toEqual([1]);
   });
 
-  it('does not renew a lease while an invalidation is older than renewGuardMs, so that a mutation waits a bounded time', () => {
+  it("stops renewing a lease while an invalidation is unacknowledged beyond renewGuardMs, so a write's wait is bounded", () => {
     join(facts('a', 'a'));
     mutate(1);
     for (let step = 0; step < 5; step += 1) {
@@ -215,7 +215,7 @@ describe('subscriber ledger', () => {
     expect(beat()).toMatchObject({ leaseMs: 2_000 });
   });
 
-  it('acknowledges nothing during the grace period after a restart', () => {
+  it('completes no write during the grace period after a restart', () => {
     ledger = openLedger(limits, { epoch: 5, graceEndsAt: now + 300 });
     mutate(1);
     expect(released()).toEqual([]);
@@ -226,7 +226,7 @@ describe('subscriber ledger', () => {
     expect(released()).toEqual([1]);
   });
 
-  it('releases a mutation that is not awaited immediately, and still delivers it', () => {
+  it('completes a background write immediately, and still delivers its invalidation', () => {
     join(facts('a', 'a'));
     mutate(1, [tux], false);
 
@@ -234,7 +234,7 @@ describe('subscriber ledger', () => {
     expect(takeDeliveries(ledger)).toHaveLength(1);
   });
 
-  it('keeps a subscriber that only paused, when it missed nothing', () => {
+  it('renews the expired lease of a paused subscriber if no write happened meanwhile', () => {
     join(facts('a', 'a'));
     now += 5_000;
 
@@ -262,7 +262,7 @@ describe('subscriber ledger', () => {
     expect(ledger.sessions.size).toBe(1);
   });
 
-  it('waits for the lease of another process under the same id', () => {
+  it("keeps waiting for a subscriber's lease when a different process registers with the same subscriber id", () => {
     join(facts('a', 'a'));
     mutate(1);
 
@@ -279,8 +279,8 @@ describe('subscriber ledger', () => {
       who: 'a later session of the instance',
     },
     { answered: formatSession({ instance: instanceOf('c'), ordinal: 9 }), ends: false, who: 'another process' },
-    { answered: 'none', ends: false, who: 'nobody' },
-  ])('a response to a DELETE from $who ends the session: $ends', ({ answered, ends }) => {
+    { answered: 'none', ends: false, who: 'a cache without a session' },
+  ])('given a response to an invalidation from $who, ends the addressed session: $ends', ({ answered, ends }) => {
     join(facts('a', 'a'));
     mutate(1);
 
@@ -301,19 +301,19 @@ describe('subscriber ledger', () => {
   it.each([
     { what: 'another epoch', session: a1, epoch: 4 },
     { what: 'an unknown session', session: `${instanceOf('f')}.1`, epoch: 5 },
-  ])('responds with void to a heartbeat of $what', ({ session, epoch }) => {
+  ])('reports the session as invalid in response to a heartbeat with $what', ({ session, epoch }) => {
     join(facts('a', 'a'));
 
     expect(beat(session, [], epoch)).toEqual({ kind: 'void' });
   });
 
-  it('responds with void to a heartbeat from another subscriber', () => {
+  it('reports the session as invalid if a heartbeat names the session of another subscriber', () => {
     subscribe(ledger, facts('b', 'a'), now);
 
     expect(beat()).toEqual({ kind: 'void' });
   });
 
-  it('stops renewing the lease of a subscriber with too many outstanding keys instead of storing them all', () => {
+  it("stops renewing a subscriber's lease when its unacknowledged keys exceed the limit, and stores no more keys", () => {
     join(facts('a', 'a'));
     mutate(1, ['p/1', 'p/2', 'p/3']);
 
@@ -339,7 +339,7 @@ describe('subscriber ledger', () => {
     expect(ledger.sessions.size).toBe(3);
   });
 
-  it('makes the waiting mutations of one run wait for the grace period of the next', () => {
+  it('makes writes that were waiting when the ledger is reopened wait for the new grace period', () => {
     join(facts('a', 'a'));
     mutate(1);
     const next = openLedger(limits, { epoch: 6, graceEndsAt: now + 2_000 });

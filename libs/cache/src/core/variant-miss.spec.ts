@@ -28,23 +28,23 @@ function cacheOf(...held: readonly (readonly [CacheKey, Entry<number>])[]) {
   return cache;
 }
 
-describe('nothing is cached under a key', () => {
+describe('the Cache-Status miss reason for a key that has no entry', () => {
   it.each([
-    { because: 'uri-miss', circumstance: 'nothing at all is', cache: cacheOf(), key: german },
-    { because: 'vary-miss', circumstance: 'another variant is', cache: cacheOf([english, entry()]), key: german },
-    { because: 'uri-miss', circumstance: 'it has no variants', cache: cacheOf([english, entry()]), key: tux },
-    { because: 'uri-miss', circumstance: 'only the key itself is', cache: cacheOf([tux, entry()]), key: german },
+    { because: 'uri-miss', circumstance: 'the cache is empty', cache: cacheOf(), key: german },
+    { because: 'vary-miss', circumstance: 'another variant of the key is cached', cache: cacheOf([english, entry()]), key: german },
+    { because: 'uri-miss', circumstance: 'the base key is requested and only a variant is cached', cache: cacheOf([english, entry()]), key: tux },
+    { because: 'uri-miss', circumstance: 'a variant is requested and only the base key is cached', cache: cacheOf([tux, entry()]), key: german },
     {
       because: 'uri-miss',
-      circumstance: 'only private variants of other users are',
+      circumstance: 'only private variants of other users are cached',
       cache: cacheOf([english, entry('private')]),
       key: german,
     },
-  ])('$because: $circumstance', ({ because, cache, key }) => {
+  ])('is $because when $circumstance', ({ because, cache, key }) => {
     expect(nothingHeld(cache, key)).toBe(because);
   });
 
-  it('miss: too many other entries are cached for a complete search', () => {
+  it('is the generic miss when too many entries are cached to search them all for other variants', () => {
     const others = Array.from(
       { length: variantsScannedMax + 1 },
       (_, index) => [`products/${index}`, entry()] as const,

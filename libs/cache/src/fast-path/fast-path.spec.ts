@@ -155,7 +155,7 @@ interface StartOptions {
   readonly prepare?: (app: NestFastifyApplication) => void;
 }
 
-describe('the fast path', () => {
+describe("the fast path, which serves cache hits from a Fastify hook without running Nest's pipeline", () => {
   const running: NestFastifyApplication[] = [];
 
   async function start(controllers: Type[], options: StartOptions = {}) {
@@ -224,7 +224,7 @@ describe('the fast path', () => {
   it.each([
     [true, ['"products/tux" hit: The entry of version 1.4 is fresh and the lease is valid.']],
     [false, []],
-  ])('logs its decisions as the interceptor does, depending on logDecisions (%s)', async (logDecisions, expected) => {
+  ])('logs a hit like the interceptor does, and only if logDecisions is on (logDecisions: %s)', async (logDecisions, expected) => {
     const { get } = await start([FastController], { logDecisions });
     await get('/products/tux');
     const debug = jest.spyOn(Logger.prototype, 'debug');
@@ -236,7 +236,7 @@ describe('the fast path', () => {
     debug.mockRestore();
   });
 
-  it('separates variants, sends Vary, and respects a minimum version', async () => {
+  it('keeps one entry per value of a Vary header, sends Vary, and respects the Min-Version header', async () => {
     const { get } = await start([FastController]);
     const german = { 'accept-language': 'de' };
     await get('/products/tux/worded', german);
@@ -265,7 +265,7 @@ describe('the fast path', () => {
     ]);
   });
 
-  it('leaves requests with credentials, HEAD requests and misses to Nest', async () => {
+  it('passes requests with credentials, HEAD requests and misses on to Nest', async () => {
     const { app, get } = await start([FastController]);
     await get('/products/tux');
 
@@ -277,7 +277,7 @@ describe('the fast path', () => {
     expect(served.byHandler).toBe(2);
   });
 
-  it('serves nothing after an invalidation', async () => {
+  it('does not serve an entry after it has been invalidated', async () => {
     const { get, cache } = await start([FastController]);
     await get('/products/tux');
 
@@ -289,13 +289,13 @@ describe('the fast path', () => {
     expect(cache.stats()).toMatchObject({ overtaken: 1, keys: [] });
   });
 
-  it('is rejected at startup for a route with a guard', async () => {
+  it('makes startup fail if it is required on a route with a guard', async () => {
     await expect(start([GuardedController])).rejects.toThrow(
       /GuardedController\.product .* has a guard \(DenyAllGuard, on the handler\).* would skip it\./,
     );
   });
 
-  it('is rejected at startup when a global guard would be skipped', async () => {
+  it('makes startup fail if it would skip a global guard that is registered as APP_GUARD', async () => {
     await expect(start([FastController], { globalGuard: true })).rejects.toThrow(
       /FastController\.product .* has a guard \(DenyAllGuard, global\)/,
     );
@@ -310,11 +310,11 @@ describe('the fast path', () => {
       prepare: (app: NestFastifyApplication) => app.useGlobalInterceptors(new StampInterceptor()),
       skipped: 'an interceptor (StampInterceptor, global)',
     },
-  ])('is rejected at startup when $skipped would be skipped', async ({ prepare, skipped }) => {
+  ])('makes startup fail if it would skip $skipped', async ({ prepare, skipped }) => {
     await expect(start([FastController], { prepare })).rejects.toThrow(skipped);
   });
 
-  it('is rejected at startup for a route with another interceptor on its controller, on its handler, or as APP_INTERCEPTOR', async () => {
+  it('makes startup fail if it would skip an interceptor on the controller, on the handler, or in APP_INTERCEPTOR', async () => {
     await expect(start([StampedController])).rejects.toThrow(
       /StampedController\.product .*\(StampInterceptor, on the handler\)/,
     );
@@ -324,19 +324,19 @@ describe('the fast path', () => {
     ).rejects.toThrow(/StampInterceptor, global/);
   });
 
-  it.each(hooks)('is rejected at startup when Fastify’s $what would be skipped', async ({ what, add }) => {
+  it.each(hooks)('makes startup fail if it would skip Fastify’s $what', async ({ what, add }) => {
     await expect(start([FastController], { prepare: add })).rejects.toThrow(
       new RegExp(`FastController\\.product .* has a .*\\(${what}, (global|on the route)\\).* would skip it\\.`),
     );
   });
 
-  it('is rejected at startup when another decorator has replaced the route’s configuration', async () => {
+  it('makes startup fail if @RouteConfig has overwritten the route configuration that @Cached set', async () => {
     await expect(start([ReplacedController])).rejects.toThrow(
       /ReplacedController\.product .* @RouteConfig, put that below @Cached/,
     );
   });
 
-  it('is rejected at startup for a request-scoped global guard or interceptor', async () => {
+  it('makes startup fail if it would skip a request-scoped global guard or interceptor', async () => {
     const stamp = { provide: APP_INTERCEPTOR, useClass: StampInterceptor, scope: Scope.REQUEST };
     const guard = { provide: APP_GUARD, useClass: DenyAllGuard, scope: Scope.REQUEST };
 
@@ -344,7 +344,7 @@ describe('the fast path', () => {
     await expect(start([FastController], { providers: [guard] })).rejects.toThrow(/a guard \(.*, global\)/);
   });
 
-  it('accepts CacheInterceptor as a global interceptor', async () => {
+  it('works when CacheInterceptor itself is bound as a global interceptor', async () => {
     const { get } = await start([BareController], {
       providers: [{ provide: APP_INTERCEPTOR, useExisting: CacheInterceptor }],
     });
@@ -353,7 +353,7 @@ describe('the fast path', () => {
     expect((await get('/bare/tux')).headers['cache-status']).toContain('; hit;');
   });
 
-  it('in front of the framework is rejected too, if the application is passed as `before`', async () => {
+  it('makes createRawFastPath throw for a guarded or unknown route of the application passed as `before`', async () => {
     const { app, cache } = await start([GuardedController, FastController], { fastPath: false });
     const build = (prefix: string) => () =>
       createRawFastPath(cache, { prefix, key: (name) => `products/${name}`, before: app });

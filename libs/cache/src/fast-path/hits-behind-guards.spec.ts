@@ -187,7 +187,7 @@ class LeftController extends Base {}
 @UseInterceptors(CacheInterceptor)
 class RightController extends Base {}
 
-describe('hits behind the guards of their route', () => {
+describe('cache hits on routes with guards, served by the Fastify fast path', () => {
   const running: NestFastifyApplication[] = [];
   const intercepted = jest.spyOn(CacheInterceptor.prototype, 'intercept');
 
@@ -237,7 +237,7 @@ describe('hits behind the guards of their route', () => {
     expect(hit.headers['cache-status']).toBe('frontend; hit; ttl=60');
   });
 
-  it('are served after the guards, which run once per request with the context of their route', async () => {
+  it("are served only after the guards, which run once per request with the route's execution context", async () => {
     const { get } = await start([GuardedController]);
     await get('/guarded/tux', 'ann');
 
@@ -280,7 +280,7 @@ describe('hits behind the guards of their route', () => {
     expect(intercepted).toHaveBeenCalledTimes(1);
   });
 
-  it("include an entry that was stored after the hook's miss, while an asynchronous guard was running", async () => {
+  it('include an entry that was stored after the first lookup missed, while an asynchronous guard was running', async () => {
     const { get, cache } = await start([GuardedController]);
     const pending = get('/guarded/tux/slow', 'ann');
     await pace.reached.passed;
@@ -291,7 +291,7 @@ describe('hits behind the guards of their route', () => {
     expect((await pending).headers['cache-status']).toBe('frontend; hit; ttl=60');
   });
 
-  it('cost a miss one lookup, and one more to store the loaded value', async () => {
+  it('add no extra lookup to a miss, which looks up its key once to serve and once to store', async () => {
     const { get, cache } = await start([GuardedController]);
     const lookUps = jest.spyOn(cache.runtime.state.values, 'peek');
 
@@ -306,12 +306,12 @@ describe('hits behind the guards of their route', () => {
     { why: 'a request-scoped guard', controllers: [RequestScopedController], url: '/anew/tux' },
     { why: 'another interceptor', controllers: [WrappedController], url: '/wrapped/tux' },
     {
-      why: 'a text, which frameworks send in their own way',
+      why: 'a string body, which each framework sends differently',
       controllers: [DeclaredController],
       url: '/declared/tux/word',
     },
-    { why: 'a handler that two controllers have', controllers: [LeftController, RightController], url: '/left/tux' },
-  ])('come from the interceptor in the case of $why', async ({ controllers, url }) => {
+    { why: 'a handler that two controllers inherit', controllers: [LeftController, RightController], url: '/left/tux' },
+  ])('are served by the interceptor instead in the case of $why', async ({ controllers, url }) => {
     const { get } = await start(controllers);
     await get(url, 'ann');
 
@@ -321,7 +321,7 @@ describe('hits behind the guards of their route', () => {
     expect(intercepted).toHaveBeenCalledTimes(2);
   });
 
-  it('come from the interceptor if a global guard or interceptor is request-scoped', async () => {
+  it('are served by the interceptor instead if a global guard or interceptor is request-scoped', async () => {
     const guard = { provide: APP_GUARD, useClass: PerRequestGuard, scope: Scope.REQUEST };
     const envelope = { provide: APP_INTERCEPTOR, useClass: EnvelopeInterceptor, scope: Scope.REQUEST };
     for (const provider of [guard, envelope]) {
@@ -335,7 +335,7 @@ describe('hits behind the guards of their route', () => {
     }
   });
 
-  it('pass the value, not its serialized text, to an outer interceptor', async () => {
+  it('reach an outer interceptor as the value, not as serialized JSON', async () => {
     const { get } = await start([WrappedController]);
 
     const [miss, hit] = [await get('/wrapped/tux'), await get('/wrapped/tux')];
@@ -344,7 +344,7 @@ describe('hits behind the guards of their route', () => {
     expect(hit.json()).toEqual(miss.json());
   });
 
-  it('have the status and the headers that decorators declare, and those of hooks', async () => {
+  it('have the status and headers declared by @HttpCode and @Header, and the headers set by Fastify hooks', async () => {
     const { get } = await start([DeclaredController]);
     const miss = await get('/declared/tux');
 

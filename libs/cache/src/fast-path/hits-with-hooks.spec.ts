@@ -56,7 +56,7 @@ class LateHook implements OnApplicationBootstrap {
   }
 }
 
-describe('hits in an application with Fastify hooks', () => {
+describe('cache hits in an application with Fastify hooks', () => {
   const running: NestFastifyApplication[] = [];
   const intercepted = jest.spyOn(CacheInterceptor.prototype, 'intercept');
 
@@ -103,7 +103,7 @@ describe('hits in an application with Fastify hooks', () => {
         }),
     },
     {
-      what: 'an onSend hook that a plugin gives the route',
+      what: 'an onSend hook that a plugin adds to the route',
       header: 'ran',
       add: (fastify) =>
         fastify.addHook('onRoute', (route) => {
@@ -111,7 +111,7 @@ describe('hits in an application with Fastify hooks', () => {
         }),
     },
     { what: 'a serializer', add: (fastify) => void fastify.setReplySerializer((body) => JSON.stringify(body)) },
-  ])('come from the interceptor if Fastify has $what, so that they match misses', async ({ add, header }) => {
+  ])('are served by the interceptor, not the fast path, if Fastify has $what, so that hits match misses', async ({ add, header }) => {
     const { get } = await start({ prepare: add });
     const miss = await get('/products/tux');
 
@@ -122,7 +122,7 @@ describe('hits in an application with Fastify hooks', () => {
     expect(intercepted).toHaveBeenCalledTimes(2);
   });
 
-  it("come from the interceptor if a preHandler hook was added after the fast path's hook", async () => {
+  it("are served by the interceptor if a preHandler hook was added after the fast path's own hook", async () => {
     const { get } = await start({ providers: [LateHook] });
     await get('/products/tux');
 
@@ -157,7 +157,7 @@ describe('hits in an application with Fastify hooks', () => {
     expect(intercepted).toHaveBeenCalledTimes(1);
   });
 
-  it('stay on the fast path alongside earlier hooks and onResponse hooks', async () => {
+  it('stay on the fast path if the only other hooks are earlier preHandler hooks and onResponse hooks', async () => {
     const responses: string[] = [];
     const { get } = await start({
       prepare: (fastify) => {

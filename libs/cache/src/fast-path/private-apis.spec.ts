@@ -65,7 +65,7 @@ function hideOfControllers(name: string): void {
   });
 }
 
-it('serves a hit on the fast path when all private APIs are present', async () => {
+it('the fast path serves a cache hit when all the private Nest and Fastify APIs that it needs are present', async () => {
   expect(await interceptedRequests()).toBe(1);
 });
 
@@ -76,8 +76,8 @@ describe.each<[string, () => void]>([
   ["the metadata of Nest's guards", () => hideMetadata(GUARDS_METADATA)],
   ["a controller's scope", () => hideOfControllers('isDependencyTreeStatic')],
   ["a controller's module", () => hideOfControllers('host')],
-])('without access to %s', (_, hide) => {
-  it('the interceptor serves the hits', async () => {
+])('when the fast path cannot use the private API that exposes %s', (_, hide) => {
+  it('the interceptor serves the cache hits instead', async () => {
     hide();
 
     expect(await interceptedRequests()).toBe(2);

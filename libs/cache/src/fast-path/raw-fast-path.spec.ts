@@ -8,7 +8,7 @@ import { createTestingCache } from '../testing/coherent-cache-testing.module.js'
 import { ManualScheduler } from '../testing/manual-scheduler.js';
 import { createRawFastPath } from './raw-fast-path.js';
 
-describe('the fast path in front of the framework', () => {
+describe('the raw fast path, which serves cache hits on the Node HTTP server before the framework runs', () => {
   let cache: CoherentCache;
   let scheduler: ManualScheduler;
   let server: Server;
@@ -66,20 +66,20 @@ describe('the fast path in front of the framework', () => {
 
   it.each([
     { what: 'a product that is not cached', path: '/products/fox', init: {} },
-    { what: 'a cached absence', path: '/products/owl', init: {} },
-    { what: 'a name that has no key', path: '/products/!', init: {} },
-    { what: 'no name', path: '/products/', init: {} },
-    { what: 'more than one segment', path: '/products/tux%20%C3%A9/x', init: {} },
+    { what: 'a cached 404', path: '/products/owl', init: {} },
+    { what: 'a product name without a cache key', path: '/products/!', init: {} },
+    { what: 'an empty product name', path: '/products/', init: {} },
+    { what: 'an additional path segment', path: '/products/tux%20%C3%A9/x', init: {} },
     { what: 'an invalid percent-encoding', path: '/products/%E9', init: {} },
     { what: 'another path', path: '/orders/1', init: {} },
     { what: 'another method', path: '/products/tux%20%C3%A9', init: { method: 'DELETE' } },
     { what: 'credentials', path: '/products/tux%20%C3%A9', init: { headers: { authorization: 'Bearer x' } } },
-  ])('leaves $what to the framework', async ({ path, init }) => {
+  ])('passes a request on to the framework in the case of $what', async ({ path, init }) => {
     expect((await fetch(url + path, init)).status).toBe(418);
     expect(log).toEqual([]);
   });
 
-  it('leaves all requests to the framework once the lease has expired', async () => {
+  it("passes all requests on to the framework once the cache's lease has expired", async () => {
     await scheduler.advance(9_950);
 
     expect((await fetch(`${url}/products/tux%20%C3%A9`)).status).toBe(418);

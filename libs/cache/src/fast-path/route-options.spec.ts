@@ -134,7 +134,7 @@ const get = (url: string, headers: Record<string, string> = {}) => app.inject({ 
 const statusOf = async (url: string, headers: Record<string, string> = {}) =>
   (await get(url, headers)).headers['cache-status'];
 
-describe('a route with its own TTL and stale windows', () => {
+describe('a cached route with ttlMs, staleWhileRevalidateMs and staleIfErrorMs', () => {
   it('serves the expired entry while it reloads, and the new entry afterwards', async () => {
     await get('/brief/tux');
     await scheduler.advance(10_500);
@@ -182,12 +182,12 @@ describe('a route with its own TTL and stale windows', () => {
 
   it.each([
     {
-      circumstance: 'the error is about the request',
+      circumstance: 'the load fails with a 4xx error',
       prepare: () => void (owner.fails = new NotFoundException()),
       status: 404,
     },
     {
-      circumstance: 'it was invalidated meanwhile',
+      circumstance: 'the entry was invalidated meanwhile',
       prepare: () => {
         owner.fails = new HttpException('away', 502);
         cache.invalidate('brief/tux', { epoch: 3, sequence: 2 });
@@ -211,7 +211,7 @@ describe('a route with its own TTL and stale windows', () => {
   });
 });
 
-describe('a private route', () => {
+describe("a cached route with scope 'private' (one entry per user)", () => {
   const [ann, bob] = [{ authorization: 'Bearer ann' }, { authorization: 'Bearer bob' }];
 
   it('has an entry for each user, whose ETag does not match for another user', async () => {
@@ -253,7 +253,7 @@ describe('a private route', () => {
     );
   });
 
-  it('caches an absence for each user too', async () => {
+  it('caches a 404 per user too', async () => {
     owner.isAbsent = true;
 
     expect((await get('/mine/cart', ann)).statusCode).toBe(404);
@@ -264,7 +264,7 @@ describe('a private route', () => {
     ]);
   });
 
-  it("cannot be reached through a name that imitates the key of a user's variant", async () => {
+  it("cannot be read through a crafted URL parameter that imitates the cache key of a user's entry", async () => {
     await get('/mine/cart', ann);
 
     expect(await statusOf(`/worded/${encodeURIComponent('cart\nuser="ann"')}`)).toBe('frontend; fwd=bypass');
@@ -306,9 +306,9 @@ describe('a route that varies by a header', () => {
   });
 
   it.each<{ circumstance: string; headers: Record<string, string> }>([
-    { circumstance: 'a value is too long', headers: { 'accept-language': 'x'.repeat(257) } },
-    { circumstance: 'it carries Authorization', headers: { authorization: 'Bearer ann', 'accept-language': 'de' } },
-    { circumstance: 'it is a miss', headers: { 'accept-language': 'de' } },
+    { circumstance: 'the header value is too long', headers: { 'accept-language': 'x'.repeat(257) } },
+    { circumstance: 'the request has an Authorization header', headers: { authorization: 'Bearer ann', 'accept-language': 'de' } },
+    { circumstance: 'the request is a miss', headers: { 'accept-language': 'de' } },
   ])('sends Vary and Cache-Control: no-cache when $circumstance', async ({ headers }) => {
     for (const [fails, status] of [
       [undefined, 200],
@@ -326,8 +326,8 @@ describe('a route that varies by a header', () => {
   });
 });
 
-describe('groups', () => {
-  it('come from the route and the value, appear in Cache-Groups, and invalidate their members', async () => {
+describe('cache groups (tags for invalidating several entries together)', () => {
+  it('can be declared by the route or the returned value, appear in Cache-Groups, and invalidate their members', async () => {
     owner.groups = ['plush', 'say "hi"'];
     const { headers } = await get('/grouped/tux');
     expect(headers['cache-groups']).toBe('"shelf-t", "plush", "say \\"hi\\""');
@@ -341,7 +341,7 @@ describe('groups', () => {
     expect(cache.invalidate(cacheGroup('shelf-f'), { epoch: 3, sequence: 3 })).toBe('raised');
   });
 
-  it.each([cacheGroup('plüsch'), 'groups/plüsch'])('may have any name, and are invalidated as %s', async (key) => {
+  it.each([cacheGroup('plüsch'), 'groups/plüsch'])('may have a non-ASCII name, and are then invalidated by the key %s', async (key) => {
     owner.groups = ['plüsch'];
 
     expect((await get('/grouped/tux')).statusCode).toBe(200);
@@ -355,7 +355,7 @@ describe('groups', () => {
   });
 });
 
-describe('a request with a minimum version', () => {
+describe('a request with a Min-Version header', () => {
   const seen = (sequence: number) => ({ 'min-version': formatMinimumVersion({ epoch: 3, sequence }) });
 
   it('is served from the cache if the entry is new enough, and reloads it otherwise', async () => {
@@ -395,7 +395,7 @@ describe('a request with a minimum version', () => {
   });
 
   it.each(['9;9', 'nonsense', '3;1, 3;2', ''])(
-    'costs exactly one load if the version is malformed or was never issued: %s',
+    'causes exactly one reload if the version is malformed or was never issued: %s',
     async (field) => {
       await get('/grouped/tux');
 
@@ -404,7 +404,7 @@ describe('a request with a minimum version', () => {
     },
   );
 
-  it('shares one load that started after it arrived, and accepts its result regardless of the version', async () => {
+  it('shares a load that started after the request arrived, and accepts its result even if the version is lower', async () => {
     owner.gate = createGate();
     const early = get('/grouped/tux');
     while (owner.reads < 1) await settled();
@@ -417,7 +417,7 @@ describe('a request with a minimum version', () => {
     expect(owner.reads).toBe(2);
   });
 
-  it('is left to the framework by the raw fast path, unless the entry is new enough', async () => {
+  it('is served by the raw HTTP fast path only if the cached entry is new enough', async () => {
     await get('/grouped/tux');
     const fast = createRawFastPath(cache, { prefix: '/grouped/', key: (name) => `grouped/${name}`, before: app });
     const request = (headers: Record<string, string>) =>
@@ -435,15 +435,15 @@ describe('a request with a minimum version', () => {
   });
 });
 
-describe('RFC 9110, 9111 and 9211', () => {
+describe("a cached route's conformance to RFC 9110, 9111 and 9211", () => {
   it.each([
     { field: 'W/"3.1-KcADKEWtkoLn"', status: 304, why: 'weak comparison' },
     { field: '"x,\\", W/"3.1-KcADKEWtkoLn"', status: 304, why: 'commas and backslashes are part of a tag' },
     { field: '"", "3.1-KcADKEWtkoLn"', status: 304, why: 'the empty tag is a tag' },
-    { field: ' * ', status: 304, why: '* is whatever exists' },
+    { field: ' * ', status: 304, why: '* matches any existing resource' },
     { field: '"*"', status: 200, why: 'a quoted star is a tag' },
     { field: '"3.1-KcADKEWtkoLn', status: 200, why: 'an unclosed quote is not a valid entity tag' },
-    { field: '"3.1-KcADKEWtkoLn "', status: 200, why: 'tags hold no spaces' },
+    { field: '"3.1-KcADKEWtkoLn "', status: 200, why: 'a tag cannot contain spaces' },
     { field: 'w/"3.2"', status: 200, why: 'another tag' },
   ])('responds to If-None-Match $field with $status, for both GET and HEAD: $why', async ({ field, status }) => {
     await get('/grouped/tux');
@@ -460,7 +460,7 @@ describe('RFC 9110, 9111 and 9211', () => {
       expect(response.headers).toMatchObject({ etag: '"3.1-KcADKEWtkoLn"', 'cache-control': 'no-cache', age: '0' });
   });
 
-  it('does not match If-None-Match: * against an absence (§13.1.2 applies to 2xx only)', async () => {
+  it('responds with 404, not 304, to If-None-Match: * for a missing resource (§13.1.2 applies to 2xx only)', async () => {
     owner.isAbsent = true;
 
     expect((await get('/grouped/tux', { 'if-none-match': '*' })).statusCode).toBe(404);
@@ -491,7 +491,7 @@ describe('RFC 9110, 9111 and 9211', () => {
     expect(await statusOf('/grouped/tux')).toContain('; hit;');
   });
 
-  it('reports fwd=method for another method (RFC 9211 §2.2), and caches nothing', async () => {
+  it('reports fwd=method in Cache-Status for a POST (RFC 9211 §2.2), and caches nothing', async () => {
     const response = await app.inject({ method: 'POST', url: '/grouped/tux' });
 
     expect([response.statusCode, response.headers['cache-status']]).toEqual([201, 'frontend; fwd=method']);
@@ -499,8 +499,8 @@ describe('RFC 9110, 9111 and 9211', () => {
   });
 });
 
-describe('cache decisions', () => {
-  it('are logged for each request', async () => {
+describe('the logDecisions option', () => {
+  it('logs for each request whether it was a hit, a load or a bypass, and why', async () => {
     await get('/grouped/tux');
     await get('/grouped/tux');
     await get('/mine/cart');

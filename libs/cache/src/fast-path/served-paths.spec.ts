@@ -99,7 +99,7 @@ const applications: readonly {
   readonly shelves: readonly string[];
 }[] = [
   {
-    what: 'as it is written',
+    what: 'without a prefix or versioning',
     prepare: () => undefined,
     plain: ['/products/:name'],
     shelves: inVersions('/shelves', ['/shelves'], '/shelves'),
@@ -117,7 +117,7 @@ const applications: readonly {
     shelves: inVersions('/shop/api/shelves', ['/shop/api/shelves'], '/shop/api/shelves'),
   },
   {
-    what: 'with a global prefix that it is excluded from',
+    what: 'that is excluded from the global prefix',
     prepare: (app) =>
       app.setGlobalPrefix('api', {
         exclude: ['products/:name', { path: 'shelves/{*rest}', method: RequestMethod.PUT }],
@@ -138,7 +138,7 @@ const applications: readonly {
     shelves: inVersions('/rev-1/shelves', ['/rev-2/shelves', '/shelves'], '/shelves'),
   },
   {
-    what: 'with bare versions behind a global prefix that some are excluded from',
+    what: 'with unprefixed URI versions and a global prefix that has exclusions',
     prepare: (app) =>
       app
         .setGlobalPrefix('api', { exclude: ['products/:name', 'shelves/neutral/:name'] })
@@ -168,8 +168,8 @@ async function create(adapter = new FastifyAdapter()): Promise<NestFastifyApplic
   return running;
 }
 
-describe('the paths of a cached route', () => {
-  it.each(applications)('are known before initialization $what', async ({ prepare, plain, shelves }) => {
+describe('the URL paths of cached routes, computed before app.init()', () => {
+  it.each(applications)('match the paths that Fastify registers, for a route $what', async ({ prepare, plain, shelves }) => {
     const app = await create();
     const registered = new Set<string>();
     app
@@ -190,14 +190,14 @@ describe('the paths of a cached route', () => {
   });
 });
 
-describe('the raw fast path in an application with prefixes or versions', () => {
+describe('createRawFastPath in an application with a global prefix or versioning', () => {
   const route = (app: NestFastifyApplication, prefix: string) => ({
     prefix,
     key: (name: string) => `products/${name}` as const,
     before: app,
   });
 
-  it.each(applications)('accepts only the prefixes at which the route is served, $what', async ({ prepare, plain }) => {
+  it.each(applications)('accepts only a prefix at which the route is really served, for a route $what', async ({ prepare, plain }) => {
     const app = await create();
     prepare(app);
     const cache = app.get(CoherentCache, { strict: false });
@@ -209,7 +209,7 @@ describe('the raw fast path in an application with prefixes or versions', () => 
       expect(() => createRawFastPath(cache, route(app, prefix))).toThrow(UnknownFastRouteError);
   });
 
-  it('lists the paths of the cached routes when the prefix matches none', async () => {
+  it('throws an error that lists the paths of the cached routes when the prefix matches none', async () => {
     const app = await create();
     app.setGlobalPrefix('api');
     const cache = app.get(CoherentCache, { strict: false });

@@ -48,7 +48,7 @@ async function twoInstances(options: InstanceOptions = {}, link: Link = { calls:
 const managerOf = (cache: CoherentCache) => createCache(coherentCacheManagerOptions(cache));
 const caught = (pending: Promise<unknown>) => pending.catch((error: unknown) => error);
 
-describe('an instance that reaches no leader', () => {
+describe('a cache instance that cannot reach the leader, which coordinates invalidations between instances', () => {
   it('rejects a write before it runs, serves no hits, and reports why', async () => {
     const { time, link, writer } = await twoInstances();
     link.failure = new Error('the cable is cut');
@@ -62,7 +62,7 @@ describe('an instance that reaches no leader', () => {
     expect(writer.explain('toys/tux').because).toContain('the cable is cut');
   });
 
-  it('reports that the write was made if it loses the leader after the commit', async () => {
+  it('fails with an error that says the write was made if the leader becomes unreachable after the commit', async () => {
     const { time, link, writer } = await twoInstances();
 
     const change = caught(
@@ -90,7 +90,7 @@ describe('an instance that reaches no leader', () => {
     expect(hasLeft).toBe(true);
   });
 
-  it("writes without waiting again with withoutLeader: 'proceed', and sends the invalidation later", async () => {
+  it("with withoutLeader: 'proceed', writes without waiting and sends the invalidation once the leader is back", async () => {
     const { time, link, writer, reader } = await twoInstances({ withoutLeader: 'proceed' });
     link.failure = new Error('the cable is cut');
     await time.advance(6_000);
@@ -105,7 +105,7 @@ describe('an instance that reaches no leader', () => {
   it.each([
     [false, 12],
     [true, expect.objectContaining({ code: 'cache_change_refused' })],
-  ])('writes under a leader without acrossInstances only if it does not cache (serve: %s)', async (serve, outcome) => {
+  ])('may write under a leader that runs without acrossInstances only if its own caching is off (serve: %s)', async (serve, outcome) => {
     const { time, link, writer } = await twoInstances({ serve });
     link.failure = new LeaderTakesNoPartError('404');
 
@@ -116,10 +116,10 @@ describe('an instance that reaches no leader', () => {
   });
 });
 
-describe('a write', () => {
+describe('mutate() on a cache that runs on several instances', () => {
   const keys = (count: number) => Array.from({ length: count }, (_, at) => `shelves/${at}`);
 
-  it('does not wait for an instance that has left', async () => {
+  it('does not wait for an instance that has shut down gracefully', async () => {
     const { link, reader, follower } = await twoInstances();
     await follower.instance.leave();
     link.failure = new Error('gone');
@@ -130,7 +130,7 @@ describe('a write', () => {
   it.each([
     [1_000, 10],
     [1_001, undefined],
-  ])('of %i other keys leaves an unrelated entry as %s', async (count, held) => {
+  ])('clears unrelated entries only above 1,000 keys: after a write of %i keys, an unrelated entry is %s', async (count, held) => {
     const { writer, reader } = await twoInstances();
 
     await writer.mutate(keys(count), () => undefined);
@@ -138,7 +138,7 @@ describe('a write', () => {
     expect(reader.get('toys/tux')).toBe(held);
   });
 
-  it('is rejected while 10,000 keys are being written', async () => {
+  it('is rejected while writes to 10,000 keys are already in flight', async () => {
     const { writer } = await twoInstances();
     for (let count = 0; count < 10; count += 1) void writer.mutate(keys(1_000), () => new Promise(() => undefined));
 
@@ -151,13 +151,13 @@ describe('a write', () => {
     ['/toys/tux', 'Write toys/tux.'],
     ['toys:tux', 'Write toys/tux.'],
     ['toys', 'toys/ for a whole collection'],
-  ])('of %s is rejected with a suggestion for a valid key', async (key, advice) => {
+  ])('rejects the malformed key %s, and suggests a valid key', async (key, advice) => {
     const { writer } = await twoInstances();
 
     await expect(writer.mutate(key, () => 12)).rejects.toThrow(advice);
   });
 
-  it('uses messages with the fields that an instance of release 0.2.0 requires', async () => {
+  it('stays compatible with instances of release 0.2.0 by sending the message fields that they require', async () => {
     const sent: object[] = [];
     const link: Link = { calls: [], sent };
     const { leader } = await twoInstances({}, link);
@@ -169,13 +169,13 @@ describe('a write', () => {
   });
 });
 
-describe('an entry whose load reads another entry', () => {
+describe('a cached value that is computed from another cached entry', () => {
   const others = (count: number, collection: string) => Array.from({ length: count }, (_, at) => `${collection}/${at}`);
 
   it.each([
-    ['one write of 300 keys', [], 298],
-    ['a write of two keys behind 255 others', [1, 255], 0],
-  ])('is not rebuilt from a stale part after %s', async (_, earlierWrites, between) => {
+    ['one write of 300 keys that include both', [], 298],
+    ['a write to both that is queued behind 255 other invalidations', [1, 255], 0],
+  ])('is not recomputed from the stale inner entry after %s', async (_, earlierWrites, between) => {
     let price = 10;
     let offer = async (): Promise<number> => price;
     // Read `offers/today` before each response from the leader is delivered.
@@ -193,7 +193,7 @@ describe('an entry whose load reads another entry', () => {
   });
 });
 
-describe('a write in a collection whose writes have taken 2 ms', () => {
+describe('a write to a collection whose earlier writes took 2 ms, so that it can be invalidated before it commits', () => {
   async function afterOneChange(options?: InstanceOptions, tookMs = 2) {
     const two = await twoInstances(options);
     const { time, writer, link } = two;
@@ -205,12 +205,12 @@ describe('a write in a collection whose writes have taken 2 ms', () => {
   }
 
   it.each([
-    ['is equally fast', 2, ['toys/tux'], {}, ['hold-off']],
+    ['takes 2 ms too', 2, ['toys/tux'], {}, ['hold-off']],
     ['leaves no margin for clock drift', 3.9, ['toys/tux'], {}, ['hold-off', 'tell']],
     ['also names a group', 2, ['toys/tux', 'groups/birds'], {}, ['note', 'tell']],
     ['also names another collection', 2, ['toys/tux', 'shelves/1'], {}, ['note', 'tell']],
-    ['may not overlap', 2, ['toys/tux'], { overlap: false }, ['note', 'tell']],
-  ])('makes only the necessary calls to the leader when it %s', async (_, ms, keys, options, calls) => {
+    ['runs with overlap: false', 2, ['toys/tux'], { overlap: false }, ['note', 'tell']],
+  ])('makes only the necessary calls to the leader when the write %s', async (_, ms, keys, options, calls) => {
     const { time, link, reader, begin } = await afterOneChange(options);
 
     await Promise.all([begin(ms, keys), time.advance(30)]);
@@ -220,7 +220,7 @@ describe('a write in a collection whose writes have taken 2 ms', () => {
   });
 
   it.each(['toys/tux', variantOf('toys/tux', '/toys/tux')] as const)(
-    'starts a hold-off of 4 ms for %j, which explain reports',
+    'stops other instances from caching %j for 4 ms, and explain() reports why',
     async (key) => {
       const { time, reader, begin } = await afterOneChange();
       await Promise.all([begin(2), time.advance(3)]);
@@ -242,7 +242,7 @@ describe('a write in a collection whose writes have taken 2 ms', () => {
   it.each([
     [3, true],
     [25, false],
-  ])('starts no hold-off after a write of %i ms (runs immediately: %s)', async (tookMs, isImmediate) => {
+  ])('is announced and confirmed in two leader calls if the previous write took %i ms (starts immediately: %s)', async (tookMs, isImmediate) => {
     const { link, writer } = await afterOneChange({}, tookMs);
     let hasWritten = false;
 
@@ -278,7 +278,7 @@ describe('a write in a collection whose writes have taken 2 ms', () => {
     [0, true, 'cache_change_unacknowledged'],
     [600, true, 'cache_change_refused'],
     [0, false, 'cache_change_refused'],
-  ])('fails %i ms after a partition (overlap: %s) with %s', async (ms, overlap, code) => {
+  ])('fails when started %i ms after the leader became unreachable (overlap: %s), with the code %s', async (ms, overlap, code) => {
     const { time, link, begin } = await afterOneChange({ overlap });
     link.failure = new Error('the cable is cut');
     await time.advance(ms);
@@ -292,10 +292,10 @@ describe('a write in a collection whose writes have taken 2 ms', () => {
   it.each([
     ['keeps running', 0, false, false, 12],
     ['shuts down', 0, true, true, 12],
-    ['dies', 0, false, true, undefined],
+    ['crashes', 0, false, true, undefined],
     ['crashes a minute later', 61_000, false, true, 12],
   ])(
-    'empties the collection on other instances only if its instance crashes soon afterwards (it %s)',
+    'clears the collection on other instances only if the writer crashes soon afterwards (the writer %s)',
     async (_, ms, leaves, ends, held) => {
       const { time, link, reader, follower, begin } = await afterOneChange();
       await Promise.all([begin(2), time.advance(30 + ms)]);
@@ -310,9 +310,9 @@ describe('a write in a collection whose writes have taken 2 ms', () => {
   );
 });
 
-describe('CACHE_MANAGER across instances', () => {
+describe("Nest's CACHE_MANAGER on a cache that runs on several instances", () => {
   it.each(['del', 'clear', 'set'] as const)(
-    '%s has invalidated the other instances when it resolves',
+    'resolves %s only after the key has been invalidated on the other instances',
     async (method) => {
       const { writer, reader } = await twoInstances();
 
@@ -342,7 +342,7 @@ describe('CACHE_MANAGER across instances', () => {
   );
 });
 
-it('lists every invalid option', () => {
+it('parseInstanceOptions throws one error that lists every invalid option', () => {
   const options = { serve: 'false', overlap: 0, waitMs: 1, changeMs: 1, withoutLeader: 'hope' } as never;
 
   expect(() => parseInstanceOptions(options)).toThrow(/serve[^]*overlap[^]*withoutLeader[^]*waitMs[^]*changeMs/);

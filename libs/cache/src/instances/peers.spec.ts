@@ -58,16 +58,16 @@ async function afterOneChange({
   return { time, network, writer, change };
 }
 
-describe('a fast write', () => {
+describe('a short write that sends its invalidation directly to the other follower instances (peers)', () => {
   it.each([
-    ['with a hold-off', { tookMs: 2 }, 1, 0],
-    ['without a hold-off', { tookMs: 10 }, 1, 0],
+    ['taking 2 ms, so that peers pause caching its key', { tookMs: 2 }, 1, 0],
+    ['taking 10 ms, so that it invalidates after its commit', { tookMs: 10 }, 1, 0],
     ['among 16 instances', { count: 16 }, 14, 0],
-    ['among 17', { count: 17 }, 0, 15],
+    ['among 17 instances', { count: 17 }, 0, 15],
     ['with two workers on one port', { count: 5, urlOf: (at: number) => String(Math.min(at, 3)) }, 1, 2],
-    ['that may not overlap', { options: { overlap: false } }, 0, 1],
+    ['with overlap: false', { options: { overlap: false } }, 0, 1],
   ])(
-    '%s connects to the expected peers, and leaves the other followers to the leader',
+    '%s, opens the expected number of direct connections, and the leader notifies the remaining followers',
     async (_, fleet, connections, relayed) => {
       const { network, change } = await afterOneChange(fleet);
 
@@ -97,8 +97,8 @@ describe('a fast write', () => {
   );
 });
 
-describe('the connections to peers', () => {
-  it('close after a minute without a fast write', async () => {
+describe('the direct connections between follower instances', () => {
+  it('close after a minute in which no write has used them', async () => {
     const { time, network } = await afterOneChange();
 
     await time.advance(61_000);

@@ -132,7 +132,7 @@ describe('CacheInterceptor on Fastify', () => {
 
   const get = (url: string, headers: Record<string, string> = {}) => app.inject({ method: 'GET', url, headers });
 
-  it('sends a strong ETag of the version and the contents, and Age and Cache-Status', async () => {
+  it('sends Age, Cache-Status, and a strong ETag derived from the version and the body', async () => {
     const miss = await get('/products/tux');
     await scheduler.advance(2_500);
     const hit = await get('/products/tux');
@@ -193,7 +193,7 @@ describe('CacheInterceptor on Fastify', () => {
     expect(owner.reads).toBe(2);
   });
 
-  it('calls the handler once for 100 concurrent requests for a cold key', async () => {
+  it('calls the handler once for 100 concurrent requests for an uncached key', async () => {
     owner.gate = createGate();
     const responses = Array.from({ length: 100 }, () => get('/products/tux'));
     while (cache.stats().collapsed < 99) await new Promise((resolve) => setImmediate(resolve));
@@ -205,7 +205,7 @@ describe('CacheInterceptor on Fastify', () => {
     expect(statuses.filter((status) => status === 'frontend; fwd=uri-miss; collapsed')).toHaveLength(99);
   });
 
-  it('gives all waiters the error of the load, caches nothing, and loads again for the next request', async () => {
+  it('sends the error of a failed load to all waiting requests, caches nothing, and loads again for the next request', async () => {
     owner.gate = createGate();
     owner.fails = new HttpException('the catalog does not answer', 502);
     const responses = Array.from({ length: 100 }, () => get('/products/tux'));
@@ -221,7 +221,7 @@ describe('CacheInterceptor on Fastify', () => {
     expect(owner.reads).toBe(2);
   });
 
-  it('stores seven entries and evicts the least recently used one', async () => {
+  it('evicts the least recently used entry when its capacity of seven is exceeded', async () => {
     for (const name of ['a', 'b', 'c', 'd', 'e', 'f', 'g']) await get(`/products/${name}`);
     await get('/products/a');
     await get('/products/h');
@@ -229,7 +229,7 @@ describe('CacheInterceptor on Fastify', () => {
     expect(cache.stats().keys).toEqual(['c', 'd', 'e', 'f', 'g', 'a', 'h'].map((name) => `products/${name}`));
   });
 
-  it('responds with 200 to 12 concurrent cold keys and never stores more than seven', async () => {
+  it('serves 12 concurrent requests for different uncached keys without exceeding its capacity of seven', async () => {
     const names = Array.from({ length: 12 }, (_, index) => `cold${index}`);
 
     const responses = await Promise.all(names.map((name) => get(`/products/${name}`)));
@@ -239,7 +239,7 @@ describe('CacheInterceptor on Fastify', () => {
   });
 
   it.each(['/products/t%75x', '/products/tux?a=1', '/products/tux?', '/products/%74%75%78?__proto__=1'])(
-    'treats %s as the same product, also for the DELETE',
+    'maps the URL %s to the same entry as /products/tux, for both hits and invalidation',
     async (alias) => {
       await get('/products/tux');
       expect((await get(alias)).headers['cache-status']).toContain('; hit;');
@@ -251,7 +251,7 @@ describe('CacheInterceptor on Fastify', () => {
     },
   );
 
-  it('treats composed and decomposed spellings as one product, and different letter cases as two', async () => {
+  it('uses one entry for composed and decomposed Unicode spellings of a name, and two for different letter cases', async () => {
     await get(`/products/${encodeURIComponent('é')}`);
 
     expect((await get(`/products/${encodeURIComponent('é')}`)).headers['cache-status']).toContain('; hit;');
@@ -265,7 +265,7 @@ describe('CacheInterceptor on Fastify', () => {
     expect((await get('/products/tux/in/eur?page=2')).headers['cache-status']).toContain('fwd=uri-miss');
   });
 
-  it('caches 404s separately and bounded, so that 10,000 unknown names evict no products', async () => {
+  it('caches 404s in a separate bounded store, so that 10,000 unknown names evict no products', async () => {
     for (const name of ['a', 'b', 'c', 'd', 'e', 'f', 'g']) await get(`/products/${name}`);
     owner.unknown = new Set(['owl']);
     await get('/products/owl');
@@ -293,7 +293,7 @@ describe('CacheInterceptor on Fastify', () => {
     expect((await get('/products/owl')).statusCode).toBe(200);
   });
 
-  it('never caches what the handler throws for a name that it rejects', async () => {
+  it("does not cache the handler's 404 for an invalid name, for which the route has no cache key", async () => {
     expect((await get('/products/%00')).statusCode).toBe(404);
     expect((await get('/products/%00')).headers['cache-status']).toBe('frontend; fwd=bypass');
     expect(cache.stats()).toMatchObject({ negativeEntries: 0, keys: [] });
@@ -311,7 +311,7 @@ describe('CacheInterceptor on Fastify', () => {
     expect(open.headers['cache-status']).toContain('; hit;');
   });
 
-  it('sends the headers that the handler set to requests that joined its load', async () => {
+  it('sends the headers that the handler set to every request that shared the load', async () => {
     owner.gate = createGate();
     const responses = [get('/products/tux/counted'), get('/products/tux/counted')];
     while (cache.stats().collapsed < 1) await new Promise((resolve) => setImmediate(resolve));
@@ -323,7 +323,7 @@ describe('CacheInterceptor on Fastify', () => {
     expect(joined?.headers['cache-status']).toBe('frontend; fwd=uri-miss; collapsed');
   });
 
-  it('does not share a cookie: each waiting caller, including a service, runs its own load', async () => {
+  it('does not share a response with Set-Cookie: each waiting request or service call runs its own load', async () => {
     owner.gate = createGate();
     const responses = [get('/products/tux/visited'), get('/products/tux/visited'), get('/products/tux/visited')];
     while (cache.stats().collapsed < 2) await new Promise((resolve) => setImmediate(resolve));
@@ -342,7 +342,7 @@ describe('CacheInterceptor on Fastify', () => {
     expect(cache.explain('visited/tux').pastRequests).toMatchObject([{ reason: 'for-one', count: 5 }]);
   });
 
-  it('reloads a response with its own headers in the foreground, and not in the background', async () => {
+  it('reloads an expired response in the foreground, not in the background, if its handler sets headers', async () => {
     await get('/products/tux/counted');
     await scheduler.advance(61_000);
     owner.quantity = 9;
@@ -359,7 +359,7 @@ describe('CacheInterceptor on Fastify', () => {
     expect((await get('/products')).headers['cache-status']).toBeUndefined();
   });
 
-  it('passes everything through without a lease, sharing only loads that have not started', async () => {
+  it('serves no hits without a lease, and lets requests share only a load that has not started yet', async () => {
     await get('/products/tux');
     cache.runtime.state.lease = { kind: 'none' };
     owner.gate = createGate();
@@ -393,7 +393,7 @@ describe('CacheInterceptor on Fastify', () => {
     while (cache.stats().fillsInFlight > 0) await new Promise((resolve) => setImmediate(resolve));
   });
 
-  it('runs at most fillsInFlightMax handlers while an owner hangs, including timed-out ones, and reports that', async () => {
+  it('counts timed-out handlers that still hang against fillsInFlightMax, and says so in the 503 response', async () => {
     const fillsInFlightMax = 1_024;
     cache.runtime.state.fillsInFlight = fillsInFlightMax - 2;
     owner.gate = createGate();

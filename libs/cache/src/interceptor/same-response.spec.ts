@@ -220,7 +220,7 @@ const adapters = [
   { platform: 'Fastify', createAdapter: () => new FastifyAdapter() },
 ];
 
-describe.each(adapters)('on $platform, the response of', ({ createAdapter }) => {
+describe.each(adapters)('a route with @Cached on $platform', ({ createAdapter }) => {
   const apps: INestApplication[] = [];
   let plain: string;
   let cached: string;
@@ -268,7 +268,7 @@ describe.each(adapters)('on $platform, the response of', ({ createAdapter }) => 
       .map((path) => `/${prefix}/${path}`);
 
   it.each(pathsOf('kept', CacheableController))(
-    '%s is the same without the cache, on a miss, for a joined load, and on a hit',
+    'sends the same response for %s without the cache, on a miss, from a shared load, and on a hit',
     async (path) => {
       const expected = await request(plain, path);
 
@@ -283,7 +283,7 @@ describe.each(adapters)('on $platform, the response of', ({ createAdapter }) => 
     },
   );
 
-  it.each(pathsOf('for-one', UnshareableController))('%s is produced again for each request', async (path) => {
+  it.each(pathsOf('for-one', UnshareableController))('runs the handler again for each request to %s, whose response must not be cached', async (path) => {
     const name = path.split('/').at(-1) as string;
     const expected = await request(plain, path);
     runs.delete(name);

@@ -84,7 +84,7 @@ const ours: Implementation = {
 describe.each([
   { implementation: nest, afterRaceA: 10, concurrentCalls: 20 },
   { implementation: ours, afterRaceA: 9, concurrentCalls: 1 },
-])('$implementation.name', ({ implementation, afterRaceA, concurrentCalls }) => {
+])('concurrent reads and writes with $implementation.name', ({ implementation, afterRaceA, concurrentCalls }) => {
   let app: NestFastifyApplication;
 
   beforeEach(async () => {
@@ -104,7 +104,7 @@ describe.each([
     await implementation.invalidate(app);
   };
 
-  it(`race A: after a sale during a load, the next reader gets ${afterRaceA} when 9 are left`, async () => {
+  it(`after a sale lowers the stock from 10 to 9 during a load, the next reader gets ${afterRaceA}`, async () => {
     const gate = createGate();
     stock.gates = [gate];
     const early = quantity();
@@ -116,7 +116,7 @@ describe.each([
     expect(await quantity()).toBe(afterRaceA);
   });
 
-  it(`ABA: with loads before and after the sale, and the old one finishing last, the next reader gets ${afterRaceA}`, async () => {
+  it(`when a load from before a sale (stock 10) ends after a newer load (stock 9), the next reader gets ${afterRaceA}`, async () => {
     const [old, young] = [createGate(), createGate()];
     stock.gates = [old, young];
     const early = quantity();
@@ -132,7 +132,7 @@ describe.each([
     expect(await quantity()).toBe(afterRaceA);
   });
 
-  it(`makes ${concurrentCalls} calls of the handler for 20 concurrent requests`, async () => {
+  it(`calls the handler ${concurrentCalls} times for 20 concurrent requests`, async () => {
     const gate = createGate();
     stock.gates = Array.from({ length: 20 }, () => gate);
     const requests = Array.from({ length: 20 }, quantity);
@@ -144,7 +144,7 @@ describe.each([
   });
 });
 
-describe('sharing one load, as cache-manager does in wrap()', () => {
+describe('a reader that arrives after an invalidation, while an older load is still in flight', () => {
   beforeEach(() => void Object.assign(stock, { quantity: 10, sequence: 0, gates: [], reads: 0 }));
 
   const sell = () => {
@@ -152,7 +152,7 @@ describe('sharing one load, as cache-manager does in wrap()', () => {
     stock.sequence += 1;
   };
 
-  it('race B: serves a reader that arrives after the deletion from an earlier load', async () => {
+  it('gets the stale result of the older load from wrap() of cache-manager', async () => {
     const app = await nest.start();
     const manager = app.get<Cache>(CACHE_MANAGER);
     const gate = createGate();
@@ -169,7 +169,7 @@ describe('sharing one load, as cache-manager does in wrap()', () => {
     await app.close();
   });
 
-  it('race B: does not occur with the coherent cache', async () => {
+  it('gets the new value from CoherentCache', async () => {
     const app = await ours.start();
     const cache = app.get(CoherentCache);
     const load = async () => {

@@ -16,7 +16,7 @@ const request = (
   query,
 });
 
-describe('an invalidation', () => {
+describe('an HTTP invalidation request (DELETE /cache/collection/name)', () => {
   it.each([
     { from: 'the query', parsed: parseInvalidation(request({ epoch: '3', sequence: '41' })) },
     { from: 'headers', parsed: parseInvalidation(request({}, { 'cache-epoch': '3', 'cache-sequence': '41' })) },
@@ -28,7 +28,7 @@ describe('an invalidation', () => {
     expect(parseInvalidation(request({}))).toEqual({ ok: true, value: { key: 'products/tux', version: undefined } });
   });
 
-  it('without a name applies to the whole collection', () => {
+  it('applies to the whole collection if it has no entry name', () => {
     expect(
       parseInvalidation(request({ epoch: '3', sequence: '41' }, {}, { collection: 'products', name: '' })),
     ).toMatchObject({ ok: true, value: { key: 'products/' } });
@@ -41,18 +41,18 @@ describe('an invalidation', () => {
     { query: { epoch: '3', sequence: ['4', '5'] }, at: '/sequence' },
     { query: { epoch: '3', sequence: '99999999999999999999' }, at: '/sequence' },
     { query: { epoch: '03', sequence: '4' }, at: '/epoch' },
-  ])('is rejected at $at: $query', ({ query, at }) => {
+  ])('is rejected with an error that points to $at, given the malformed version $query', ({ query, at }) => {
     expect(parseInvalidation(request(query))).toMatchObject({ ok: false, problems: [{ pointer: at }] });
   });
 
-  it('is rejected if the name is too long', () => {
+  it('is rejected if the entry name is too long', () => {
     expect(parseInvalidation(request({}, {}, { collection: 'products', name: 'x'.repeat(600) })).ok).toBe(false);
   });
 
   it.each<{ key: CacheKey; path: string }>([
     { key: cacheKey('products', "a b/é'"), path: "/cache/products/a%20b%2F%C3%A9'?epoch=3&sequence=4" },
     { key: 'products/', path: '/cache/products?epoch=3&sequence=4' },
-  ])('for $key is sent to $path', ({ key, path }) => {
+  ])('is built for the key $key with the path $path', ({ key, path }) => {
     expect(invalidationPath(key, { epoch: 3, sequence: 4 })).toBe(path);
   });
 });

@@ -100,7 +100,7 @@ async function exchange({ port, cache }: Side, { method, path, headers, body }: 
 const path = '/cache/products/tux?epoch=1&sequence=4';
 const good: Sent = { method: 'DELETE', path, headers: { 'x-ticket': 'a' } };
 
-describe("the owner's DELETE in front of the framework", () => {
+describe('the raw HTTP handler that applies invalidation requests (DELETE) before the framework runs', () => {
   let plain: Side;
   let raw: Side;
 
@@ -128,7 +128,7 @@ describe("the owner's DELETE in front of the framework", () => {
         left: 'old',
       },
       { what: 'a group', sent: { ...good, path: '/cache/groups/plush?epoch=1&sequence=4' }, left: 'old' },
-    ])('handles $what as the framework does', async ({ sent, left }) => {
+    ])("responds to an invalidation of $what exactly as the framework's controller does", async ({ sent, left }) => {
       const [ordinary, early] = await both(sent);
 
       expect(early).toEqual(ordinary);
@@ -140,14 +140,14 @@ describe("the owner's DELETE in front of the framework", () => {
     });
 
     it.each<{ what: string; sent: Sent; status: number }>([
-      { what: 'a call without a ticket', sent: { ...good, headers: {} }, status: 401 },
+      { what: 'missing credentials', sent: { ...good, headers: {} }, status: 401 },
       {
-        what: 'the capability of another cache',
+        what: 'the secret token of another cache',
         sent: { ...good, headers: { ...good.headers, 'cache-capability': 'x'.repeat(64) } },
         status: 401,
       },
       { what: 'a malformed version', sent: { ...good, path: '/cache/products/tux?epoch=01&sequence=4' }, status: 400 },
-      { what: 'half a version', sent: { ...good, path: '/cache/products/tux?epoch=1' }, status: 400 },
+      { what: 'an epoch without a sequence number', sent: { ...good, path: '/cache/products/tux?epoch=1' }, status: 400 },
       {
         what: 'a version above the largest safe integer',
         sent: { ...good, path: '/cache/products/tux?epoch=1&sequence=9007199254740993' },
@@ -161,7 +161,7 @@ describe("the owner's DELETE in front of the framework", () => {
       { what: 'another path', sent: { ...good, path: '/cache/products/tux/x?epoch=1&sequence=4' }, status: 404 },
       { what: 'another method', sent: { ...good, method: 'PUT' }, status: 404 },
       {
-        what: 'a body, which is not covered by the ticket',
+        what: 'a body that the credentials do not cover',
         sent: {
           ...good,
           headers: { ...good.headers, 'content-type': 'application/json', 'content-length': '2' },
@@ -169,7 +169,7 @@ describe("the owner's DELETE in front of the framework", () => {
         },
         status: 401,
       },
-    ])('leaves $what to the framework, which rejects it', async ({ sent, status }) => {
+    ])('passes a request on to the framework, which rejects it, in the case of $what', async ({ sent, status }) => {
       const [ordinary, early] = await both(sent);
 
       expect(early).toEqual(ordinary);
@@ -184,7 +184,7 @@ describe("the owner's DELETE in front of the framework", () => {
       { what: 'a whole collection', path: '/cache/products?epoch=1&sequence=4' },
       { what: 'no version', path: '/cache/products/tux' },
       { what: 'additional query parameters', path: '/cache/products/tux?epoch=1&sequence=4&x=1' },
-    ])('leaves $what to the framework, which applies it', async ({ path: other }) => {
+    ])('passes a request on to the framework, which applies the invalidation, in the case of $what', async ({ path: other }) => {
       const [ordinary, early] = await both({ ...good, path: other });
 
       expect(early).toEqual(ordinary);
@@ -203,7 +203,7 @@ describe("the owner's DELETE in front of the framework", () => {
       expect(raw.cache.stats().invalidations).toBe(1);
     });
 
-    it('verifies an accepted call only once', async () => {
+    it('verifies the credentials of an accepted request only once, whichever handler serves it', async () => {
       await exchange(raw, good);
       await exchange(raw, { ...good, headers: { 'x-ticket': 'b' }, path: '/cache/products/%74ux?epoch=1&sequence=5' });
 
@@ -211,10 +211,10 @@ describe("the owner's DELETE in front of the framework", () => {
     });
   });
 
-  describe('with only the capability as protection', () => {
+  describe('protected only by the secret token in the Cache-Capability header', () => {
     beforeEach(() => start(false));
 
-    it('handles a request that carries the capability', async () => {
+    it('handles a request that carries the correct token', async () => {
       const headers = { 'cache-capability': raw.cache.runtime.capability };
 
       const reply = await exchange(raw, { ...good, headers });
@@ -225,7 +225,7 @@ describe("the owner's DELETE in front of the framework", () => {
     it.each<{ headers: Record<string, string> }>([
       { headers: {} },
       { headers: { 'cache-capability': 'x'.repeat(64) } },
-    ])('leaves $headers to the framework, which rejects it', async ({ headers }) => {
+    ])('passes a request with a missing or wrong token on to the framework, which rejects it: $headers', async ({ headers }) => {
       const [ordinary, early] = await both({ ...good, headers });
 
       expect(early).toEqual(ordinary);
@@ -235,7 +235,7 @@ describe("the owner's DELETE in front of the framework", () => {
   });
 
   describe("with verify: 'none', in a process that signs its own calls", () => {
-    it('does not apply a call without the capability', async () => {
+    it('does not apply an invalidation that lacks the secret Cache-Capability token', async () => {
       await start(true);
       const open = createRawInvalidation(raw.cache, { verify: 'none' });
       const request = { method: 'DELETE', url: path, headers: {} } as IncomingMessage;

@@ -23,8 +23,8 @@ async function start(others: DynamicModule[], options: InstanceOptions = {}, pro
   return { app: await (await Test.createTestingModule({ imports, providers }).compile()).init(), metrics };
 }
 
-describe('acrossInstances', () => {
-  it('finds a group that is not global, and reports why it does not cache', async () => {
+describe('acrossInstances, which keeps the caches of several instances coherent through an elected leader', () => {
+  it('finds a LeaderModule that is not global, and with serve: false reports that option as why nothing is cached', async () => {
     const { app, metrics } = await start([LeaderTestingModule.forGroups({ isGlobal: false })], { serve: false });
     const cache = app.get(CoherentCache);
 
@@ -37,7 +37,7 @@ describe('acrossInstances', () => {
     expect(text).toContain('cache_changes_total{cache="cache",outcome="acknowledged"} 1');
   });
 
-  it('confirms a write in flight before a shutdown transfers leadership, even if a hook makes that happen earlier', async () => {
+  it('lets a write in flight commit before a shutdown gives up leadership, even with an @OnDeposed hook', async () => {
     const events: string[] = [];
     @Injectable()
     class Hooks {
@@ -59,7 +59,7 @@ describe('acrossInstances', () => {
     expect(events).toEqual(['committed', 'deposed']);
   });
 
-  it('connects two followers, and sends the invalidation of a fast write over that connection', async () => {
+  it('opens direct connections between followers for short writes, and leaves no stale entry on any instance', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'peers-'));
     const ports = [await freePort(), await freePort(), await freePort()];
     const members = ports.map((port) => ({ id: `m${port}`, url: `http://127.0.0.1:${port}` }));
@@ -105,7 +105,7 @@ describe('acrossInstances', () => {
     await expect(start([])).rejects.toThrow('this application has no LeaderModule');
   });
 
-  it('requires the group option when there are several groups', async () => {
+  it('requires the group option when the application has several leader election groups', async () => {
     const leader = LeaderTestingModule.forGroups({ groups: ['mail', 'orders'] });
 
     await expect(start([leader])).rejects.toThrow('group must be one of mail, orders, got nothing');

@@ -112,7 +112,7 @@ async function cachePrice(cache: CoherentCache): Promise<void> {
   while (cache.get('toys/tux') === undefined) await Promise.all([cache.wrap('toys/tux', () => 10), sleep(5)]);
 }
 
-describe('instances behind a proxy that does not forward upgrade requests', () => {
+describe('cache instances behind a proxy that does not forward HTTP Upgrade requests', () => {
   const rotating = [
     sharedSecret(newSecret, { second: oldSecret }),
     sharedSecret(oldSecret, { second: newSecret }),
@@ -124,8 +124,8 @@ describe('instances behind a proxy that does not forward upgrade requests', () =
     ['on Express, during a secret rotation', { auth: rotating }],
     ['on Express without a secret', { upgrade: 'strips', auth: ['none', 'none'] }],
     ['on Fastify', { host: 'Fastify', upgrade: 'ignores' }],
-    ['without HTTP of their own', { host: 'no HTTP', upgrade: 'resets' }],
-  ])('cache, and invalidate each other %s', async (_, setting) => {
+    ['in applications without an HTTP server', { host: 'no HTTP', upgrade: 'resets' }],
+  ])("still cache values and invalidate each other's entries %s", async (_, setting) => {
     const { leader, follower } = await twoMembers(setting);
     const held: unknown[] = [];
 
@@ -138,7 +138,7 @@ describe('instances behind a proxy that does not forward upgrade requests', () =
     expect(held).toEqual([undefined, undefined, undefined, undefined]);
   });
 
-  it('invalidate at the leader with serve: false', async () => {
+  it("invalidate the leader's entry when a follower that does not cache (serve: false) writes", async () => {
     const { leader, follower } = await twoMembers({ follower: { serve: false } });
     await cachePrice(leader);
 
@@ -147,13 +147,13 @@ describe('instances behind a proxy that does not forward upgrade requests', () =
     expect(leader.get('toys/tux')).toBeUndefined();
   });
 
-  it('write with serve: false when the leader states that it runs without acrossInstances', async () => {
+  it('let a follower with serve: false write when the leader confirms that it runs without acrossInstances', async () => {
     const { follower } = await twoMembers({ leaderUsesInstances: false, follower: { serve: false } });
 
     expect(await follower.mutate('toys/tux', () => 12)).toBe(12);
   });
 
-  it('reject a write with serve: false when only the proxy claims that the leader runs without acrossInstances', async () => {
+  it("reject a follower's write (serve: false) if the proxy forges the reply that the leader has no acrossInstances", async () => {
     const content = JSON.stringify({ kind: 'absent', leadsIn: 1 });
     const intercept = (response: ServerResponse) => void response.end(JSON.stringify({ content, proof: '' }));
     const { leader, follower } = await twoMembers({

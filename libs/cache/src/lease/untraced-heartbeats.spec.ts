@@ -6,7 +6,7 @@ import type { HttpCaller } from '../calls/http-caller.js';
 import { createSubscriberInMemory } from '../testing/callers-in-memory.js';
 import { ManualScheduler } from '../testing/manual-scheduler.js';
 
-it('records no span for a lease call, in the subscriber or in the owner', async () => {
+it('lease renewal requests record no tracing span, either in the subscribing cache or in the data owner', async () => {
   const provider = new NodeTracerProvider();
   provider.register();
   const tracer = provider.getTracer('instrumentation');

@@ -44,7 +44,7 @@ describe('metrics of the cache', () => {
     expect(await valueOf('cache_lease_state{cache="one",state="expired"}')).toBe(1);
   });
 
-  it("report how long the owner's writes waited", async () => {
+  it("report how long the data owner's writes waited for caches to acknowledge invalidations", async () => {
     const registry = new Registry();
     const counters = createPublisherCounters(registry);
     new PublisherMetrics(registry, counters, () => ({ subscribers: 1, mutationsWaiting: 2 }));

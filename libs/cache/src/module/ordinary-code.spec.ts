@@ -179,7 +179,7 @@ describe.each([
     ['guard', 'guard/index'],
     ['middleware', 'middleware/'],
     ['grouped', cacheGroup('prices')],
-  ])('does not store what /%s read before the interceptor and before a write', async (route, key) => {
+  ])('does not cache a value that /%s read before the interceptor ran if a write happened in between', async (route, key) => {
     const middleware = (request: Request, __: unknown, next: () => void) => void readEarly(request).then(() => next());
     await start({}, () => route === 'middleware' && app.use(middleware));
     const pause = (slow = { reached: createGate(), proceed: createGate() });
@@ -196,7 +196,7 @@ describe.each([
     ]);
   });
 
-  it('caches each host separately, and invalidates all of them', async () => {
+  it('caches a route separately for each Host header, and invalidates the entries of all hosts together', async () => {
     await start();
     const tenants: Record<string, string>[] = [
       { host: 'a.test' },
@@ -217,7 +217,7 @@ describe.each([
     expect(await round()).toEqual(['a.test 12 false', 'b.test 12 false', 'c.test 12 false']);
   });
 
-  it('is bypassed by a request that has a user', async () => {
+  it('is bypassed when a guard has set request.user', async () => {
     await start();
     await get('/mine');
 
@@ -227,7 +227,7 @@ describe.each([
     expect(responses[0]?.status).toBe('cache; fwd=bypass; detail=authenticated');
   });
 
-  it('passes versioned() and absent() around a serializer', async () => {
+  it('handles versioned() and absent() results even if a serializing interceptor turns them into plain objects', async () => {
     await start({}, () => app.useGlobalInterceptors(serializer));
 
     const before = [await get('/versioned/tux'), await get('/versioned/tux', { authorization: 'x' })];
@@ -240,7 +240,7 @@ describe.each([
     expect(await app.get(Routes).versioned('tux')).toMatchObject({ value: { price: 12 }, groups: ['prices'] });
   });
 
-  it('gives a response the groups of the entries that it was built from', async () => {
+  it('invalidates a response with the groups of the nested cache entries that it was built from', async () => {
     await start();
     await cache.wrap('parts/price', () => app.get(Prices).read());
     await get('/nested');
@@ -250,7 +250,7 @@ describe.each([
     expect((await get('/nested')).body).toBe('{"price":12}');
   });
 
-  it('accepts any name for a group, and serves a response with too many without storing it', async () => {
+  it('accepts any string as a group name, and serves a response with over 1,000 groups without caching it', async () => {
     await start();
     for (const count of [33, 1001]) await get(`/list/${count}`);
 
@@ -262,9 +262,9 @@ describe.each([
   });
 
   it.each([
-    ['stores its JSON if no other interceptor sees it', [], true],
-    ['does not store it if another interceptor does', [serializer], false],
-  ])('cannot copy an entity with accessors, and %s', async (__, others, isHit) => {
+    ['caches its JSON if there is no other interceptor', [], true],
+    ['does not cache it if another interceptor needs the object', [serializer], false],
+  ])('given an ORM entity with accessors, which cannot be copied, %s', async (__, others, isHit) => {
     const outer = others.map(() => ({ intercept: (___: unknown, next: CallHandler) => next.handle() }));
     await start({}, () => app.useGlobalInterceptors(...outer));
     await get('/entity');
@@ -276,7 +276,7 @@ describe.each([
   it.each([
     ['/gone', 410],
     ['/moved', 301],
-  ])('never turns %s into 304', async (path, code) => {
+  ])('never responds with 304 for %s, whose status is not 2xx', async (path, code) => {
     await start();
     const { etag } = await get(path);
 
@@ -284,7 +284,7 @@ describe.each([
     expect((await get(path, { 'if-none-match': '*' })).code).toBe(code);
   });
 
-  it('finds a write that invalidates nothing with verify', async () => {
+  it('detects, with the verify option, a write that was made without an invalidation', async () => {
     const found: unknown[] = [];
     await start({ verify: 1, onMismatch: (mismatch) => void found.push(mismatch) });
     await get('/tenant');
@@ -313,7 +313,7 @@ describe.each([
     expect((await get('/tenant')).code).toBe(200);
   });
 
-  it('warns of @Cached on a service, and once of a collection that nothing caches', async () => {
+  it('warns about @Cached on a service method, and once about mutate() on a collection that nothing caches', async () => {
     await start();
 
     for (const key of ['tenant/index', 'tenants/1', 'tenants/2', cacheGroup('any')])

@@ -123,9 +123,9 @@ describe('a cache of the process’s own data', () => {
 
   it.each<{ what: string; key: CacheKey; ended: string[] }>([
     { what: 'a toy', key: 'toys/tux', ended: ['/toys/tux', '/toys/tux?lang=de'] },
-    { what: 'the list, with every query', key: 'toys/index', ended: ['/toys', '/toys?page=2'] },
-    { what: 'a group of the route', key: cacheGroup('prices'), ended: ['/toys', '/toys?page=2'] },
-    { what: 'a group of the value', key: cacheGroup('plush'), ended: ['/toys/tux', '/toys/tux?lang=de'] },
+    { what: 'a list route with all its query strings', key: 'toys/index', ended: ['/toys', '/toys?page=2'] },
+    { what: 'a group that the route declares', key: cacheGroup('prices'), ended: ['/toys', '/toys?page=2'] },
+    { what: 'a group that the returned value declares', key: cacheGroup('plush'), ended: ['/toys/tux', '/toys/tux?lang=de'] },
     {
       what: 'the collection',
       key: wholeCollection('toys'),
@@ -156,7 +156,7 @@ describe('a cache of the process’s own data', () => {
     expect(JSON.parse((await get('/toys/tux')).body).price).toBe(11);
   });
 
-  it('rejects a write before it runs if its key is invalid or another service owns the data', async () => {
+  it('rejects mutate() before running the write if the key is invalid or another service owns the data', async () => {
     const { cache } = await start([CoherentCacheModule.forRoot()]);
     let ran = false;
     const change = () => void (ran = true);
@@ -167,7 +167,7 @@ describe('a cache of the process’s own data', () => {
     expect(ran).toBe(false);
   });
 
-  it('cannot be mutated by a reader, or through the original object', async () => {
+  it('keeps cached values unchanged when a reader mutates its result or the original object is mutated', async () => {
     const { cache, get } = await start([CoherentCacheModule.forRoot()]);
     const first = await get('/toys');
     toys.tux.tags.push('new');
@@ -185,7 +185,7 @@ describe('a cache of the process’s own data', () => {
     ]);
   });
 
-  it('stores the value of a service separately from the route with the same key, which may read that value', async () => {
+  it("stores a wrap() value separately from a route's response with the same key, so the route can call wrap()", async () => {
     @Controller('shelves')
     @UseInterceptors(CacheInterceptor)
     class ShelvesController {
@@ -206,7 +206,7 @@ describe('a cache of the process’s own data', () => {
   });
 
   it.each([{ header: 'authorization' }, { header: 'cookie' }])(
-    'does not serve a shared response to a request with $header',
+    'does not serve a shared cached response to a request with the $header header',
     async ({ header }) => {
       const { get } = await start([CoherentCacheModule.forRoot()]);
       await get('/toys/tux');
@@ -222,14 +222,14 @@ describe('a cache of the process’s own data', () => {
     expect((await get('/toys/tux', { 'min-version': '9;9' })).how).toContain('; hit;');
   });
 
-  it('explains a route by the key of its path', async () => {
+  it("reports a route's entry in explain() under the key derived from its URL path", async () => {
     const { cache, get } = await start([CoherentCacheModule.forRoot()]);
     await get('/toys/tux');
 
     expect(cache.explain('toys/tux')).toMatchObject({ held: 'value', wouldServe: 'hit' });
   });
 
-  it('runs the handler for each request with a capacity of 0', async () => {
+  it('runs the handler for every request if capacity is 0', async () => {
     const { cache, get } = await start([CoherentCacheModule.forRoot({ capacity: 0 })]);
 
     expect([(await get('/toys/tux')).how, (await get('/toys/tux')).how, shop.reads]).toEqual([
@@ -251,7 +251,7 @@ describe('a cache of the process’s own data', () => {
     ]);
   });
 
-  it('is shared by feature modules that import it with the same options, and fails if there would be two', async () => {
+  it('is shared by modules that call forRoot with the same options, and startup fails if the options differ', async () => {
     @Controller('shelves')
     @UseInterceptors(CacheInterceptor)
     class ShelvesController {
@@ -273,7 +273,7 @@ describe('a cache of the process’s own data', () => {
     );
   });
 
-  it('serves a route from the cache of its own module if the application has two', async () => {
+  it('serves each route from the cache of its own module if the application has two named caches', async () => {
     @Controller('toys')
     @UseInterceptors(CacheInterceptor)
     class PricesController {

@@ -59,7 +59,7 @@ class Pages {
 describe.each([
   ['Express', () => new ExpressAdapter()],
   ['Fastify', () => new FastifyAdapter()],
-])('routes that cannot be cached, on %s', (_, adapter) => {
+])('@Cached on routes or requests that cannot be cached, on %s', (_, adapter) => {
   let app: INestApplication;
   let logged: string[];
   afterEach(() => app.close());
@@ -83,7 +83,7 @@ describe.each([
     return `${await response.text()} (${status?.[0]})`;
   }
 
-  it('warns at startup of each route whose method is never cached', async () => {
+  it('warns at startup about each route whose HTTP method is never cached', async () => {
     await start(Methods);
 
     expect(logged).toEqual([
@@ -93,7 +93,7 @@ describe.each([
     ]);
   });
 
-  it('warns once for each private route that has never identified a user', async () => {
+  it('warns once about each private route whose user function has never identified a user', async () => {
     await start(Pages);
 
     for (const path of ['/orders', '/orders', '/drafts']) await get(path, { authorization: 'no-id' });
@@ -104,7 +104,7 @@ describe.each([
     ]);
   });
 
-  it('does not warn of a visitor after the route has identified a user', async () => {
+  it('does not warn about an anonymous request once the private route has identified some user', async () => {
     await start(Pages);
 
     await get('/orders', { authorization: 'ann' });
@@ -113,7 +113,7 @@ describe.each([
     expect(logged).toEqual([]);
   });
 
-  it("shares an entry only among visitors with the manual's recipe for optional login", async () => {
+  it('shares an entry only among anonymous requests when configured as in the manual for optional login', async () => {
     await start(Pages);
     const requests: readonly (readonly [Record<string, string>, string])[] = [
       [{ authorization: 'ann' }, 'for ann (stored)'],

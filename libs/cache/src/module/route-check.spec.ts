@@ -59,7 +59,7 @@ class ToysController {
 @Controller('plush')
 class PlushController extends ToysController {}
 
-describe('routes that cannot be cached', () => {
+describe('@Cached routes that cannot be cached, such as @Sse routes or routes without a key', () => {
   it('are rejected at startup, with an error that names all of them', async () => {
     @Module({
       imports: [CoherentCacheModule.forRoot({ metrics: false })],

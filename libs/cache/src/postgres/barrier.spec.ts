@@ -39,9 +39,9 @@ async function simulate(seed: number) {
   return world;
 }
 
-describe('the barrier', () => {
+describe("the read barrier, which holds a request until a poll of PostgreSQL's change log has been applied", () => {
   it.each(Array.from({ length: 20 }, (_, seed) => seed + 1))(
-    'releases every request, and none before the commits that preceded it are applied (seed %i)',
+    'releases every request, and none before the commits that preceded the request are applied (seed %i)',
     async (seed) => {
       const world = await simulate(seed);
 
@@ -50,7 +50,7 @@ describe('the barrier', () => {
     },
   );
 
-  it('reuses a poll only while it is younger than maxStalenessMs', async () => {
+  it('lets a request pass without a new poll only while the last poll is younger than maxStalenessMs', async () => {
     let now = 0;
     const barrier = new Barrier(() => Promise.resolve(true), { tick: () => 1, now: () => now });
     await barrier.nextPoll();

@@ -10,7 +10,7 @@ const greeting = Buffer.from('520000000800000000' + '5a0000000549', 'hex');
 describe.each([
   ['before the login', Buffer.alloc(0)],
   ['after the login', greeting],
-])('a connection to a server that goes silent %s', (_, response) => {
+])('a PostgreSQL connection whose server stops responding %s', (_, response) => {
   let server: Server;
   let socket: Socket;
 
@@ -28,7 +28,7 @@ describe.each([
     server.close();
   });
 
-  it('rejects a statement by its own timer', async () => {
+  it('rejects a statement after a client-side timeout', async () => {
     const connection = await connect();
     const ended = once(server, 'connection').then(() => once(socket, 'end'));
 
@@ -37,7 +37,7 @@ describe.each([
     await Promise.all([ended, connection.close()]);
   });
 
-  it('closes although a statement is waiting', async () => {
+  it('can be closed while a statement is waiting for a response', async () => {
     const connection = await connect();
     const outcome = connection.run('select', 60_000).catch((error: unknown) => error);
     await once(server, 'connection');

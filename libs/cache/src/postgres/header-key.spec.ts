@@ -5,7 +5,7 @@ import { relevantHeaders } from './header-key.js';
 const namesOf = (headers: Record<string, string>) =>
   relevantHeaders({ headers }, (name) => name === 'x-mine').map((header) => header.join('='));
 
-describe('the headers in the key of a route', () => {
+describe("the request headers that become part of a route's cache key", () => {
   it.each([
     'accept',
     'accept-language',
@@ -28,14 +28,14 @@ describe('the headers in the key of a route', () => {
     },
   );
 
-  it('do not depend on their order', () => {
+  it('are sorted, so that their order in the request does not matter', () => {
     expect(namesOf({ b: '1', a: '2' })).toEqual(['a=2', 'b=1']);
   });
 
   it.each([
     ['forwarded', 'for=10.0.0.1;host=a.example', 'for="[::1]:80";host=a.example', 'for=10.0.0.1;host=b.example'],
     ['baggage', 'tenant=a,sentry-trace_id=1', 'tenant=a, sentry-trace_id=2', 'tenant=b,sentry-trace_id=1'],
-  ])('include only the members of %s that can select a response', (name, one, same, other) => {
+  ])('include only those parts of the %s header that can affect the response', (name, one, same, other) => {
     expect(namesOf({ [name]: same })).toEqual(namesOf({ [name]: one }));
     expect(namesOf({ [name]: other })).not.toEqual(namesOf({ [name]: one }));
   });

@@ -26,12 +26,12 @@ function route() {
   return { state, hitRate, run, waitOutPause };
 }
 
-describe('the hit rate of a route', () => {
+describe('HitRate, which pauses the caching of a route that rarely hits', () => {
   it.each([
     ['a cold start', 50_000, { isStored: true }],
     ['a test suite that writes before each of 150 reads', 150, { everyMs: 1000 }],
     ['a burst of writes that lasts 4 s', 4000, { everyMs: 1 }],
-    ['two hits for every three lost loads', 50_000, { hits: 2 / 3 }],
+    ['two hits for every three misses', 50_000, { hits: 2 / 3 }],
   ])('does not pause caching for %s', (_, loads, traffic) => {
     const { state, run } = route();
 
@@ -40,7 +40,7 @@ describe('the hit rate of a route', () => {
     expect(state.losses).toEqual([]);
   });
 
-  it('names the table whose writes invalidated the loaded entries', () => {
+  it('reports the table whose writes caused the low hit rate', () => {
     const { state, run } = route();
 
     run(1000, { hits: 1 / 4, table: 'public.likes' });
@@ -49,8 +49,8 @@ describe('the hit rate of a route', () => {
   });
 
   it.each([
-    ['names a header that never repeats', 1e9, 'x-job'],
-    ['does not blame a header with 50 values', 50, undefined],
+    ['blames a request header whose value never repeats for the low hit rate', 1e9, 'x-job'],
+    ['does not blame a request header with only 50 distinct values', 50, undefined],
   ])('%s', (_, values, expected) => {
     const { state, run } = route();
     let count = 0;
@@ -70,7 +70,7 @@ describe('the hit rate of a route', () => {
     expect(state.losses).toHaveLength(1);
   });
 
-  it('pauses a route soon after its first 1,000 entries have started to expire', () => {
+  it('pauses a route without hits soon after its first 1,000 entries have started to expire', () => {
     const { state, run } = route();
     run(1000, { isStored: true });
 

@@ -9,7 +9,7 @@ const heartbeat = { session, epoch: 3, grant: 1, acknowledged: [{ key: 'products
 const pointers = (parsed: ReturnType<typeof parseSubscribeRequest> | ReturnType<typeof parseHeartbeatRequest>) =>
   parsed.ok ? [] : parsed.problems.map(({ pointer }) => pointer);
 
-describe('messages of subscribers', () => {
+describe('the registration and heartbeat requests that a subscribing cache sends to the data owner', () => {
   it('are accepted unchanged if they are valid', () => {
     expect(parseSubscribeRequest(subscribe)).toEqual({ ok: true, value: { ...subscribe, capability: undefined } });
     expect(parseHeartbeatRequest(heartbeat)).toEqual({ ok: true, value: heartbeat });
@@ -28,7 +28,7 @@ describe('messages of subscribers', () => {
       at: ['/__proto__'],
     },
     { body: { ...subscribe, id: 'x'.repeat(129) }, at: ['/id'] },
-  ])('are rejected with the location of each error in a registration: $at', ({ body, at }) => {
+  ])('are rejected with a JSON pointer to each invalid field of a registration: $at', ({ body, at }) => {
     expect(pointers(parseSubscribeRequest(body))).toEqual(at);
   });
 
@@ -50,7 +50,7 @@ describe('messages of subscribers', () => {
       body: { ...heartbeat, acknowledged: Array.from({ length: 257 }, () => heartbeat.acknowledged[0]) },
       at: ['/acknowledged'],
     },
-  ])('are rejected with the location of each error in a heartbeat: $at', ({ body, at }) => {
+  ])('are rejected with a JSON pointer to each invalid field of a heartbeat: $at', ({ body, at }) => {
     expect(pointers(parseHeartbeatRequest(body))).toEqual(at);
   });
 });

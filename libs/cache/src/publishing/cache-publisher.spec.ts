@@ -13,7 +13,7 @@ import { SubscriberCalls } from './subscriber-calls.js';
 
 Logger.overrideLogger(false);
 
-describe('cache publisher', () => {
+describe("CachePublisher, which sends a data owner's invalidations to subscribed caches", () => {
   let time: ManualScheduler;
   let commits: number;
   const commit = () => ({ sequence: (commits += 1), result: undefined });
@@ -50,7 +50,7 @@ describe('cache publisher', () => {
     opens = 0;
   });
 
-  it('rejects an invalid key, before the commit unless the key is computed from the result', async () => {
+  it("rejects an invalid key before the write runs, or afterwards if the key is computed from the write's result", async () => {
     const { publisher } = createPublisher();
     publisher.open(1, { graceMs: 0 });
 
@@ -65,7 +65,7 @@ describe('cache publisher', () => {
     expect(commits).toBe(1);
   });
 
-  it('rejects a mutation before it commits when too many are waiting', async () => {
+  it('rejects a write before it runs when mutationsWaitingMax writes are already waiting for acknowledgements', async () => {
     const { publisher } = createPublisher({ mutationsWaitingMax: 1 });
     await expect(publisher.mutate('products/tux', commit)).rejects.toThrow('not open');
     publisher.open(1, { graceMs: 1_000 });
@@ -78,7 +78,7 @@ describe('cache publisher', () => {
     await first;
   });
 
-  it('counts both committing and waiting mutations against the limit', async () => {
+  it('counts both running writes and writes that wait for acknowledgements against mutationsWaitingMax', async () => {
     const { publisher } = createPublisher({ mutationsWaitingMax: 2 });
     publisher.open(1, { graceMs: 1_000 });
     const waiting = publisher.mutate('products/tux', commit);
@@ -99,7 +99,7 @@ describe('cache publisher', () => {
     await publisher.mutate('products/tux', commit);
   });
 
-  it('notifies caches of a committed write when too many mutations are waiting, but rejects instead of waiting', async () => {
+  it('still announces an invalidate() call beyond mutationsWaitingMax, but rejects instead of waiting for the caches', async () => {
     const { publisher } = createPublisher({ mutationsWaitingMax: 1 });
     publisher.open(1, { graceMs: 1_000 });
     const first = publisher.invalidate('products/tux', 1);
@@ -117,7 +117,7 @@ describe('cache publisher', () => {
     await first;
   });
 
-  it('gives a write the epoch in which it committed, even if the publisher was reopened while it ran', async () => {
+  it('versions a write with the epoch current at its commit, even if the publisher was reopened during the write', async () => {
     const { publisher } = createPublisher();
     publisher.open(1, { graceMs: 0 });
     const committed = createGate<{ sequence: number; result: undefined }>();
@@ -166,7 +166,7 @@ describe('cache publisher', () => {
       expect(opens).toBe(opened);
     });
 
-    it('rejects a write that committed meanwhile with definite: false, and commits no further writes', async () => {
+    it('rejects a write in flight with definite: false because it may have committed, and runs no further writes', async () => {
       const { publisher } = createPublisher();
       publisher.open(1, { graceMs: 0 });
       const committed = createGate<{ sequence: number; result: undefined }>();
@@ -183,7 +183,7 @@ describe('cache publisher', () => {
     });
   });
 
-  it('excludes a stall of the owner from runningWaitMsMax', async () => {
+  it('excludes the time in which its own process was frozen from the runningWaitMsMax metric', async () => {
     const { publisher, counters } = createPublisher();
     publisher.open(1, { graceMs: 1_000 });
     const sale = publisher.mutate('products/tux', commit);

@@ -6,7 +6,7 @@ import { ManualScheduler, settled } from '../testing/manual-scheduler.js';
 import { planLeases, type LeaseRecord } from './lease-record.js';
 
 describeLeaseRecord(
-  'the one in memory',
+  'InMemoryLeaseRecord',
   async () => {
     const record = new InMemoryLeaseRecord();
     return { record, restart: async () => record };
@@ -14,7 +14,7 @@ describeLeaseRecord(
   { describe, it },
 );
 
-describe('the lease plan of a new run', () => {
+describe("planLeases, which derives a starting data owner's grace period from the recorded lease duration", () => {
   it.each([
     { run: 'the first run', recordedMs: undefined, unrecordedMs: 0, graceMs: 0, longestMs: 2_000, shrinks: false },
     {
@@ -49,12 +49,12 @@ describe('the lease plan of a new run', () => {
       longestMs: 2_000,
       shrinks: false,
     },
-  ])('$run', ({ recordedMs, unrecordedMs, ...plan }) => {
+  ])('returns the grace period and the duration to record for $run', ({ recordedMs, unrecordedMs, ...plan }) => {
     expect(plan).toMatchObject(planLeases(2_000, { recordedMs, unrecordedMs }));
   });
 });
 
-describe('an owner with a lease record', () => {
+describe('a data owner that persists the longest lease duration it has granted (its lease record)', () => {
   const noSubscribers = () => {
     throw new Error('there are no subscribers');
   };
@@ -77,7 +77,7 @@ describe('an owner with a lease record', () => {
     return { publisher, endpoint, opened, time, waitOfSale };
   };
 
-  it('acknowledges nothing while a longer lease from an earlier run may be valid, and then lowers the record', async () => {
+  it('completes no write while a longer lease from before a restart may be valid, and then records its shorter lease', async () => {
     const record = new InMemoryLeaseRecord();
     const first = await start(record, 10_000, 1);
     await first.opened;
@@ -92,7 +92,7 @@ describe('an owner with a lease record', () => {
     expect(await third.waitOfSale()).toBe(2_000);
   });
 
-  it('does not lower the record after another process may have taken over', async () => {
+  it('does not record a shorter duration after losing leadership, because another process may have taken over', async () => {
     const record = new InMemoryLeaseRecord(10_000);
     const leadership = new AbortController();
     const { publisher, time } = await start(new InMemoryLeaseRecord(), 2_000, 1);
@@ -104,7 +104,7 @@ describe('an owner with a lease record', () => {
     expect(record.read()).toBe(10_000);
   });
 
-  it('does not lower the record while it reopens, until the new grace period has passed', async () => {
+  it('does not record a shorter duration while reopening, until the new grace period has passed', async () => {
     const record = new InMemoryLeaseRecord(10_000);
     const slow: LeaseRecord = {
       read: async () => {
@@ -124,7 +124,7 @@ describe('an owner with a lease record', () => {
     expect(record.read()).toBe(2_000);
   });
 
-  it('waits the full grace period again after a run that ended during its grace period', async () => {
+  it('waits the full grace period again if the previous process stopped during its own grace period', async () => {
     const record = new InMemoryLeaseRecord(10_000);
     const second = await start(record, 2_000, 2);
     await second.opened;
@@ -156,7 +156,7 @@ describe('an owner with a lease record', () => {
     expect(register()).toBe(201);
   });
 
-  it('stays closed when the record cannot be written', async () => {
+  it('fails to open when the lease duration cannot be recorded', async () => {
     const record: LeaseRecord = { read: () => undefined, write: () => Promise.reject(new Error('disk full')) };
 
     const { publisher, opened } = await start(record, 2_000, 2);

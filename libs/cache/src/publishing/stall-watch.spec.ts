@@ -3,8 +3,8 @@ import { describe, expect, it } from '@jest/globals';
 import { ManualScheduler } from '../testing/manual-scheduler.js';
 import { StallWatch } from './stall-watch.js';
 
-describe('StallWatch', () => {
-  it('reports no stall while the process runs', async () => {
+describe('StallWatch, which measures how long the process was frozen during a wait', () => {
+  it('reports no stall while timers fire on time', async () => {
     const scheduler = new ManualScheduler();
     const end = new StallWatch(scheduler).begin();
 
@@ -13,7 +13,7 @@ describe('StallWatch', () => {
     expect(end()).toBe(0);
   });
 
-  it('counts a stall even before its timer has fired again', async () => {
+  it("counts a stall even if the wait ends before the watch's own timer fires again", async () => {
     const scheduler = new ManualScheduler();
     const watch = new StallWatch(scheduler);
     const [wokenFirst, wokenLater] = [watch.begin(), watch.begin()];
@@ -40,7 +40,7 @@ describe('StallWatch', () => {
     expect([early(), late()]).toEqual([750, 275]);
   });
 
-  it('does not count a stall during which no wait was measured', async () => {
+  it('does not count a stall that happened before the wait began', async () => {
     const scheduler = new ManualScheduler();
     const watch = new StallWatch(scheduler);
     watch.begin()();

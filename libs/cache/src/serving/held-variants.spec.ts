@@ -17,7 +17,7 @@ async function fullCache() {
   return { cache, state: runtime.state };
 }
 
-describe('the variants of a key', () => {
+describe('the cached variants of a key (such as one per language)', () => {
   it('are invalidated without scanning all entries', async () => {
     const { cache, state } = await fullCache();
     const walk = jest.spyOn(state.values, 'entries');
@@ -33,7 +33,7 @@ describe('the variants of a key', () => {
     ['invalidated', (cache: CoherentCache) => cache.invalidate('toys/8'), ['toys/9']],
     ['invalidated with their collection', (cache: CoherentCache) => cache.invalidate('toys/'), []],
     ['cleared', (cache: CoherentCache) => cache.clear(), []],
-  ])('leave nothing in the index when they are %s', async (_, act, left) => {
+  ])('are removed from the index of variants when they are %s', async (_, act, left) => {
     const { cache, state } = await fullCache();
 
     act(cache);

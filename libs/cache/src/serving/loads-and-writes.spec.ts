@@ -23,8 +23,8 @@ function ownCache(options: OwnDataCacheOptions = {}): CoherentCache {
   return new CoherentCache(runtime);
 }
 
-describe('a write', () => {
-  it('to a group is seen by a caller that joins an older load which then fails', async () => {
+describe('a write through mutate() or invalidate()', () => {
+  it('makes a later caller run its own load if the write invalidated a group and the older, shared load fails', async () => {
     const cache = ownCache();
     const mayFail = createGate();
     const early = cache.wrap('toys/tux', () => mayFail.passed.then(() => Promise.reject(new Error('not found'))));
@@ -40,7 +40,7 @@ describe('a write', () => {
     ['mutate', (cache) => cache.mutate('toys/tux', () => undefined)],
     ['invalidate', (cache) => cache.invalidate('toys/tux')],
     ['clear', (cache) => cache.clear()],
-  ])('repeats an inner %s when it commits', async (_, inner) => {
+  ])('repeats a nested call of %s when the outer mutate() finishes, so that no value from before the commit stays cached', async (_, inner) => {
     const cache = ownCache();
     const [done, commit] = [createGate(), createGate()];
     let price = 10;
@@ -59,7 +59,7 @@ describe('a write', () => {
     expect(await cache.wrap('toys/tux', () => price)).toBe(12);
   });
 
-  it('neither reads, stores nor shares what it loads', async () => {
+  it('bypasses the cache for reads inside the mutate() callback: they are not hits, not stored and not shared', async () => {
     const cache = ownCache();
     const [loading, proceed] = [createGate(), createGate()];
     await cache.wrap('toys/tux', () => 'committed');
@@ -77,8 +77,8 @@ describe('a write', () => {
   });
 });
 
-describe('a load', () => {
-  it('is joined and stored although an unrelated group is invalidated meanwhile', async () => {
+describe('a load started by wrap()', () => {
+  it('is shared and stored even if an unrelated group is invalidated meanwhile', async () => {
     const cache = ownCache();
     const gate = createGate();
     const load = jest.fn(() => (cache.dependsOn('reports'), gate.passed.then(() => 'report')));
@@ -92,7 +92,7 @@ describe('a load', () => {
     expect([load.mock.calls.length, cache.get('reports/daily')]).toEqual([1, 'report']);
   });
 
-  it('is not stored if its request arrived during a hold-off that has ended since', async () => {
+  it('is not stored if its request arrived while another instance was writing the key, even if that has ended', async () => {
     const cache = ownCache();
     const { runtime } = cache;
     const clock = { time: 0, now: () => clock.time };
@@ -109,7 +109,7 @@ describe('a load', () => {
     expect(cache.get('toys/tux')).toBe('read after it');
   });
 
-  it('without a lease runs the function of the caller that arrived last', async () => {
+  it('runs the function of the last caller when several callers share a queued load without a lease', async () => {
     const cache = ownCache();
     const gate = createGate();
     cache.runtime.state.lease = noLease;
@@ -120,7 +120,7 @@ describe('a load', () => {
     expect(await Promise.all(all)).toEqual([1, 3, 3]);
   });
 
-  it('gives each caller its own value if that cannot be copied', async () => {
+  it('runs separately for each caller if the value cannot be deep-copied', async () => {
     const cache = ownCache();
     const load = jest.fn(async () => new URLSearchParams('price=10'));
 
@@ -130,8 +130,8 @@ describe('a load', () => {
   });
 });
 
-describe('the entries', () => {
-  it('share one memory limit, and the scope that uses more is evicted first', async () => {
+describe('cache entries', () => {
+  it('share one maxBytes limit, and the scope (shared or private) that uses more memory is evicted first', async () => {
     const cache = ownCache({ maxBytes: 100_000 });
     const value = () => 'x'.repeat(5000);
     await cache.wrap('toys/tux', value);
@@ -145,7 +145,7 @@ describe('the entries', () => {
     expect([cache.stats().bytes, cache.runtime.state.members.size]).toEqual([0, 0]);
   });
 
-  it('are not scanned to invalidate a group or a collection', async () => {
+  it('are invalidated by group or collection without scanning the whole cache', async () => {
     const cache = ownCache();
     for (let row = 0; row < 10; row++) await cache.wrap(`toys/${row}`, () => row, { groups: [`shelf-${row % 2}`] });
     const scans = jest.spyOn(cache.runtime.state.values, 'entries');
@@ -156,7 +156,7 @@ describe('the entries', () => {
   });
 });
 
-describe('under random interleavings of guards, nested loads and writes', () => {
+describe('the cache under random interleavings of guards, nested loads and writes', () => {
   /**
    * Returns the number of stale responses and of hits. The run uses promises and no timers, so each seed is
    * deterministic.
@@ -205,7 +205,7 @@ describe('under random interleavings of guards, nested loads and writes', () => 
     return { stale, hits: cache.stats().hits };
   }
 
-  it('no response predates an acknowledged write, and the cache still hits', async () => {
+  it('serves no response older than a completed write, and still serves hits', async () => {
     for (let seed = 1; seed <= 40; seed++) {
       const { stale, hits } = await play(seed);
       expect({ seed, stale, hasHits: hits > 10 }).toEqual({ seed, stale: 0, hasHits: true });
@@ -213,7 +213,7 @@ describe('under random interleavings of guards, nested loads and writes', () => 
   });
 
   it.each(['countsFromArrival', 'judgesByGroups', 'lateJoinerAsksAgain'])(
-    'a stale response appears without the rule %s',
+    'serves a stale response when the coherence rule %s is disabled, which shows that the rule is needed',
     async (rule) => {
       let seed = 1;
       while (seed <= 40 && (await play(seed, { [rule]: () => false })).stale === 0) seed++;

@@ -26,12 +26,12 @@ function subscriber(readWith = 'wrap') {
   return { cache, owner, price, page, commit };
 }
 
-describe.each(['wrap', 'get', 'CACHE_MANAGER'])("a subscriber's load that reads another entry with %s", (readWith) => {
+describe.each(['wrap', 'get', 'CACHE_MANAGER'])('a cached page whose load reads a cached price with %s', (readWith) => {
   it.each([
-    ['before both DELETEs', ['load', 'pages/tux', 'prices/tux']],
-    ['between the DELETEs', ['pages/tux', 'load', 'prices/tux']],
-    ['between the DELETEs of its group and of that entry', [cacheGroup('pages'), 'load', 'prices/tux']],
-  ])('is not stale after a write when it runs %s', async (_, steps) => {
+    ['before both invalidations', ['load', 'pages/tux', 'prices/tux']],
+    ['between the two invalidations', ['pages/tux', 'load', 'prices/tux']],
+    ['between the invalidations of its group and of the price', [cacheGroup('pages'), 'load', 'prices/tux']],
+  ])('is not stale after a write to both if the load runs %s', async (_, steps) => {
     const { cache, owner, price, page, commit } = subscriber(readWith);
     await price();
 
@@ -41,7 +41,7 @@ describe.each(['wrap', 'get', 'CACHE_MANAGER'])("a subscriber's load that reads 
     expect(await page()).toBe(12);
   });
 
-  it('is not stale after a write whose DELETEs arrive while it runs', async () => {
+  it('is not stale after a write to both whose invalidations arrive while the load runs', async () => {
     const { cache, owner, price, page, commit } = subscriber(readWith);
     const [hasRead, mayEnd] = [createGate(), createGate()];
     await price();
@@ -56,7 +56,7 @@ describe.each(['wrap', 'get', 'CACHE_MANAGER'])("a subscriber's load that reads 
     expect(await page()).toBe(12);
   });
 
-  it.each(['pages/tux', cacheGroup('pages')])('is stored after a write that invalidates only %s', async (key) => {
+  it.each(['pages/tux', cacheGroup('pages')])('is cached again after a write that invalidates only %s and not the price', async (key) => {
     const { cache, owner, price, page, commit } = subscriber(readWith);
     await price();
 

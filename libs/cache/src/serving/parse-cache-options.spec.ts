@@ -39,7 +39,7 @@ describe('options of the cache', () => {
     expect(Object.isFrozen(config)).toBe(true);
   });
 
-  it('have no subscription and a higher maxTtlMs if the application owns the data', () => {
+  it('default to no subscription and a higher maxTtlMs if the application owns the data', () => {
     expect(parseCacheOptions({})).toMatchObject({
       subscription: undefined,
       capacity: 1_000,
@@ -83,8 +83,8 @@ describe('options of the cache', () => {
   });
 });
 
-describe('options of the publisher', () => {
-  it('allow only loopback callbacks without authentication', () => {
+describe('options of CachePublisher', () => {
+  it("allow only loopback callback URLs by default if auth is 'none'", () => {
     expect(parsePublisherOptions({ auth: 'none' })).toMatchObject({
       leaseMs: 2_000,
       heartbeatMs: 500,
@@ -109,7 +109,7 @@ describe('options of the publisher', () => {
     },
     { options: { leaseMs: 1_000, renewGuardMs: 1_000 }, problem: /renewGuardMs \(1000\) must be below leaseMs/ },
     { options: { mode: 'never' as 'strict' }, problem: /mode must be one of strict, background/ },
-  ])('are rejected: $problem', ({ options, problem }) => {
+  ])('are rejected with the message $problem', ({ options, problem }) => {
     expect(problemsOf(() => parsePublisherOptions({ auth: 'none', ...options }))).toEqual([
       expect.stringMatching(problem),
     ]);

@@ -19,14 +19,14 @@ import { PastRequests, pastKeysMax } from './past-requests.js';
 const historyOf = (cache: CoherentCache, key: CacheKey) =>
   cache.explain(key).pastRequests.map(({ outcome, reason, count, lastAgoMs }) => [outcome, reason, count, lastAgoMs]);
 
-describe('the history of requests', () => {
+describe('PastRequests, the per-key request history that explain() shows', () => {
   let past: PastRequests;
 
   beforeEach(() => {
     past = new PastRequests();
   });
 
-  it('is counted by reason, with the most recent first', () => {
+  it('counts the requests for a key by the reason for their outcome, most recent first', () => {
     past.note('products/tux', 'authorization', 10);
     for (let at = 20; at < 10_020; at += 1) past.note('products/tux', 'fresh', at);
     past.note('products/fox', 'no-lease', 10_030);
@@ -44,7 +44,7 @@ describe('the history of requests', () => {
     expect(past.of('products/owl', 10_030)).toEqual([]);
   });
 
-  it('is kept for a bounded number of keys, and discarded for the least recently requested key', () => {
+  it('tracks a bounded number of keys, and drops the least recently requested key', () => {
     for (let number = 0; number < pastKeysMax; number += 1) past.note(`products/p${number}`, 'not-held', number);
     past.note('products/p0', 'fresh', pastKeysMax);
 
@@ -57,14 +57,14 @@ describe('the history of requests', () => {
     expect(isKnown('products/one-more')).toBe(true);
   });
 
-  it('is not kept for a key that cannot have an entry', () => {
+  it('does not track a key that is too long to be cached', () => {
     past.note(`products/${'x'.repeat(cacheKeyLengthMax)}`, 'authorization', 1);
 
     expect(past.of(`products/${'x'.repeat(cacheKeyLengthMax)}`, 1)).toEqual([]);
   });
 });
 
-describe('the history of requests that a cache reports', () => {
+describe('the request history in CoherentCache.explain()', () => {
   let scheduler: ManualScheduler;
   let cache: CoherentCache;
   const value = (): Promise<Loaded<string>> => Promise.resolve({ value: 'v', epoch: 1, sequence: 1 });
@@ -74,7 +74,7 @@ describe('the history of requests that a cache reports', () => {
     cache = createTestingCache({ name: 'frontend', scheduler, leaseMs: 10_000, maxTtlMs: 1_000, fillsInFlightMax: 1 });
   });
 
-  it('distinguishes misses, joins and hits', async () => {
+  it("distinguishes misses, hits and requests that shared another request's load", async () => {
     const gate = createGate<void>();
     const load = async () => {
       await gate.passed;
@@ -96,7 +96,7 @@ describe('the history of requests that a cache reports', () => {
     expect(historyOf(cache, 'products/tux').at(-1)?.[3]).toBe(1_100);
   });
 
-  it('records absences, and expired entries that were served', async () => {
+  it('records hits on not-found entries, and expired entries that were served', async () => {
     const keep = { ttlMs: 100, staleWhileRevalidateMs: 100, staleIfErrorMs: 1_000 };
     const fails = () => Promise.reject(new Error('down'));
     await cache.fetch('products/owl', async () => ({ absent: true, epoch: 1, sequence: 1 }));
@@ -197,7 +197,7 @@ class ToysController {
   }
 }
 
-describe('the history of HTTP requests', () => {
+describe('the request history in CoherentCache.explain(), for HTTP requests', () => {
   let app: NestFastifyApplication;
   let cache: CoherentCache;
 
@@ -221,9 +221,9 @@ describe('the history of HTTP requests', () => {
     Object.fromEntries(historyOf(cache, key).map(([, reason, count]) => [reason, count]));
 
   it.each<{ where: string; path: `${string}/tux` }>([
-    { where: 'behind the guards', path: 'products/tux' },
-    { where: 'in front of the pipeline', path: 'fast/tux' },
-  ])('records hits $where', async ({ path }) => {
+    { where: 'after the guards', path: 'products/tux' },
+    { where: 'before the Nest pipeline', path: 'fast/tux' },
+  ])('records hits that the fast path serves $where', async ({ path }) => {
     await send(`/${path}`);
     await send(`/${path}`);
     await send(`/${path}`, { authorization: 'Bearer x' });
@@ -231,7 +231,7 @@ describe('the history of HTTP requests', () => {
     expect(counts(path)).toEqual({ 'not-held': 1, fresh: 1, authorization: 1 });
   });
 
-  it('records hits that are served in front of the framework', async () => {
+  it('records hits that the raw HTTP fast path serves before the framework runs', async () => {
     await send('/products/tux');
     const serveRaw = createRawFastPath(cache, {
       prefix: '/products/',
@@ -245,13 +245,13 @@ describe('the history of HTTP requests', () => {
     expect(counts('products/tux')).toEqual({ 'not-held': 1, fresh: 1 });
   });
 
-  it('records requests with other methods', async () => {
+  it('records a POST request as a bypass because of its method', async () => {
     await send('/any/tux', {}, 'POST');
 
     expect(counts('any/tux')).toEqual({ method: 1 });
   });
 
-  it('records requests for private routes under their base key', async () => {
+  it("records the requests of all users of a private route under the route's key without the user", async () => {
     await send('/mine/tux', { 'x-user': 'ann' });
     await send('/mine/tux', { 'x-user': 'ann' });
     await send('/mine/tux', { 'x-user': 'bob' });

@@ -49,14 +49,14 @@ export function describeLeaseRecord(
   start: () => Promise<{ readonly record: LeaseRecord; restart(): Promise<LeaseRecord> }>,
   { describe, it }: RecordSuiteRunner,
 ): void {
-  describe(`${name} as a lease record`, () => {
+  describe(`${name} as an implementation of LeaseRecord`, () => {
     it('returns undefined before the first write', async () => {
       const { record } = await start();
 
       equal(await record.read(), undefined);
     });
 
-    it('returns the last duration that was written, even if it is shorter, and also after a restart', async () => {
+    it('returns the last lease duration written, even if it is shorter than an earlier one, also after a restart', async () => {
       const { record, restart } = await start();
       await record.write(2_000);
       await record.write(10_000);

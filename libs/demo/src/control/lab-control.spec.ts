@@ -38,21 +38,21 @@ async function lab(
   return { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/commands`, heard: received };
 }
 
-describe("the lab page's access to the lab", () => {
-  it('is parsed from the URL fragment that the lab generates', () => {
+describe("the demo page's client for the control endpoint of the lab (the local process supervisor)", () => {
+  it("parses the endpoint's URL and token from the URL fragment that the lab generates", () => {
     const { hash } = new URL(labPagePath({ controlPort: 40123, token }), 'http://127.0.0.1:8080');
 
     expect(parseLabAccess(hash)).toEqual({ url: `http://127.0.0.1:40123${labCommandsPath}`, token });
   });
 
   it.each(['', '#', '#cluster', `#lab=${token}`, `#lab=evil.example:80,${token}`, `#lab=1,short`, `#lab=1,${token}/x`])(
-    'is not found in %j',
+    'finds no endpoint in the invalid URL fragment %j',
     (fragment) => {
       expect(parseLabAccess(fragment)).toBeUndefined();
     },
   );
 
-  it('fetches the faults that the store supports, and offers none if the lab does not know the command', async () => {
+  it('fetches the faults that can be injected, and returns none if an older lab does not know the command', async () => {
     const breakages = [{ key: 'l', title: 'Kill the leader', what: '…', command: '…', order: { kind: 'kill' } }];
     const { url } = await lab(200, JSON.stringify({ breakages }));
     const earlier = await lab(409, '{"error":{"code":"invalid-command","message":"Unknown command"}}');
@@ -61,7 +61,7 @@ describe("the lab page's access to the lab", () => {
     expect(await fetchBreakages({ url: earlier.url, token })).toEqual([]);
   });
 
-  it("starts the shoppers and fetches the lab's view in one request", async () => {
+  it("fetches the lab's state, and can send a command for the simulated shoppers in the same request", async () => {
     const { url, heard: received } = await lab(200, '{"hasFaults":false}');
 
     const responses = [await fetchLabView({ url, token }), await fetchLabView({ url, token }, 'stop')];
@@ -73,7 +73,7 @@ describe("the lab page's access to the lab", () => {
     expect(received.map(({ body }) => body)).toEqual(['{"kind":"watch"}', '{"kind":"traffic","wish":"stop"}']);
   });
 
-  it('reports an action by its title, with the reason if it failed', async () => {
+  it('describes the result of a fault action by its title, with the reason if the action failed', async () => {
     const { url } = await lab(200, '{"name":"order-2","pid":4711}');
     const rejecting = await lab(409, '{"error":{"code":"no-leader","message":"No order replica leads."}}');
     const order = { kind: 'pause', name: 'leader' };
@@ -86,7 +86,7 @@ describe("the lab page's access to the lab", () => {
     );
   });
 
-  it('sends a command and describes its result', async () => {
+  it('sends a kill command with the token, and describes its result', async () => {
     const { url, heard: received } = await lab(200, '{"name":"order-1","pid":4711}');
 
     const response = await command({ url, token }, 'kill', 'order-1');
@@ -103,7 +103,7 @@ describe("the lab page's access to the lab", () => {
       '{"error":{"code":"invalid-command","message":"wrong token"}}',
       /the lab is unreachable or has not authorized this page/,
     ],
-  ])('explains why a command failed: %d %s', async (status, body, message) => {
+  ])('explains why a command failed, given the response %d %s', async (status, body, message) => {
     const { url } = await lab(status, body);
 
     expect(describeCommandResult('start', 'order-1', await command({ url, token }, 'start', 'order-1'))).toMatch(
@@ -111,7 +111,7 @@ describe("the lab page's access to the lab", () => {
     );
   });
 
-  it('recognizes a lab by whether it accepts the token', async () => {
+  it('treats an endpoint as the lab only if it accepts the token', async () => {
     const known = await lab(200, '{}');
     const other = await lab(401, '{}');
 
@@ -119,7 +119,7 @@ describe("the lab page's access to the lab", () => {
     expect(known.heard).toEqual([{ token: `Bearer ${token}`, body: '{"kind":"status"}' }]);
   });
 
-  it('reports that the lab does not respond', async () => {
+  it('reports a command as unanswered when the lab is unreachable', async () => {
     const { url } = await lab(200, '{}');
     await new Promise((resolve) => servers.splice(0)[0]?.close(resolve));
 

@@ -80,7 +80,7 @@ function watch(cacheStats = stats) {
   return { clusterWatch, pass: (ms: number) => (now += ms), surveys: () => surveys };
 }
 
-describe('ClusterWatch', () => {
+describe('ClusterWatch, which collects the cluster state for the demo page', () => {
   it("shows the members' status, the leader that receives orders, and the cache entries", async () => {
     const view = await watch().clusterWatch.view();
 
@@ -104,7 +104,7 @@ describe('ClusterWatch', () => {
     expect(parseDto(ClusterAnswer, { data: view })).toMatchObject({ ok: true });
   });
 
-  it('exposes no address, not even in the error of an unreachable member', async () => {
+  it('exposes no internal network address, not even in the error of an unreachable member', async () => {
     expect(JSON.stringify(await watch().clusterWatch.view())).not.toMatch(/10\.1\.2\.3|http|809/);
   });
 
@@ -121,7 +121,7 @@ describe('ClusterWatch', () => {
     expect(surveys()).toBe(2);
   });
 
-  it('shows only the entries of a large cache that will be evicted last', async () => {
+  it('lists only the entries that will be evicted last when the cache is large', async () => {
     const keys = Array.from({ length: 1000 }, (_, number) => `products/p${number}` as const);
     const { clusterWatch } = watch({ ...stats, keys });
 
@@ -131,7 +131,7 @@ describe('ClusterWatch', () => {
     expect(names.at(-1)).toBe('p999');
   });
 
-  it('explains one product', () => {
+  it('reports how the cache would serve a product, with its version, age and request history', () => {
     expect(watch().clusterWatch.explain('products/tux')).toEqual({
       name: 'tux',
       wouldServe: 'hit',

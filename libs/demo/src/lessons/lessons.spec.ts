@@ -4,8 +4,8 @@ import type { Lesson } from '@toystore/contracts/recording';
 import { Lessons } from './lessons.js';
 import { simulatorRules } from './simulator-rules.js';
 
-describe('lessons', () => {
-  it('run one search at a time, and cache each result', async () => {
+describe('Lessons, which searches for example runs that show why a Raft rule is needed', () => {
+  it('runs one search at a time, and caches each result', async () => {
     const searched: string[] = [];
     const lesson = async (name: string) => ({ found: `search ${searched.push(name)}` }) as Lesson;
     const lessons = new Lessons({ list: async () => [], lesson });
@@ -17,7 +17,7 @@ describe('lessons', () => {
     expect(searched).toEqual(['a']);
   });
 
-  it('report that an installation has no simulator, and retry on the next request', async () => {
+  it('reports a failure when the simulator is not installed, and retries on the next request', async () => {
     const lessons = new Lessons(simulatorRules(new URL('no-simulator.js', import.meta.url)));
 
     lessons.ask(undefined);

@@ -10,7 +10,7 @@ function reportedEvents(...views: readonly ClusterView[]): string[] {
   return views.flatMap((next) => story.next(next)).map(({ text }) => text);
 }
 
-describe('ClusterStory', () => {
+describe('ClusterStory, which turns changes of the cluster state into messages for the demo page', () => {
   it('starts by naming the observing frontend and the leader', () => {
     expect(new ClusterStory().next(view())).toEqual([
       { tone: 'plain', text: 'Watching through frontend-1. order-3 leads in term 4.' },
@@ -60,7 +60,7 @@ describe('ClusterStory', () => {
     ]);
   });
 
-  it('reports the return of a dead member even if its first response is late', () => {
+  it('reports that a dead member is back even if its first status request times out', () => {
     const gone = withReplica(unresponsive('order-1', 'gone'));
     const silent = withReplica(unresponsive('order-1', 'silent'));
 
@@ -70,7 +70,7 @@ describe('ClusterStory', () => {
     ]);
   });
 
-  it('reports a death once, even if the port occasionally times out', () => {
+  it("reports a member's death only once, even if refused connections alternate with timeouts", () => {
     const gone = withReplica(unresponsive('order-1', 'gone'));
     const silent = withReplica(unresponsive('order-1', 'silent'));
 
@@ -90,7 +90,7 @@ describe('ClusterStory', () => {
     expect(story.next(view())).toMatchObject([{ text: 'order-1 is back.' }]);
   });
 
-  it('does not report a member as caught up before its log is open', () => {
+  it('does not report a restarting member as caught up before it has opened its log', () => {
     const gone = withReplica(unresponsive('order-1', 'gone'));
     const starting = withReplica(member({ role: 'stopped', term: 0, lastLogIndex: 0, commitIndex: 0, leader: null }));
     const behind = withReplica(member({ lastLogIndex: 12, commitIndex: 12 }));
@@ -126,7 +126,7 @@ describe('ClusterStory', () => {
     ]);
   });
 
-  it('reports a full disk and a candidate', () => {
+  it('reports a member whose disk is full, and a member that starts an election', () => {
     const full = withReplica(member({ isDiskFull: true }));
     const candidate = withReplica(member({ role: 'candidate', term: 5, leader: null }));
 
@@ -137,7 +137,7 @@ describe('ClusterStory', () => {
     ]);
   });
 
-  it("reports a lost and a renewed lease, and that the catalog's restart emptied the cache", () => {
+  it('reports that the cache lost and regained its lease, and that a restart of the catalog service emptied it', () => {
     const lost = view({ cache: cache({ isLeaseInForce: false, leaseRemainingMs: 0 }) });
     const restarted = view({ cache: cache({ epoch: 4 }) });
 
@@ -148,7 +148,7 @@ describe('ClusterStory', () => {
     ]);
   });
 
-  it('detects a catalog restart across a period without a session', () => {
+  it('detects a restart of the catalog service even if the cache was disconnected in between', () => {
     const none = view({ cache: cache({ isLeaseInForce: false, leaseRemainingMs: 0, epoch: null }) });
     const restarted = view({ cache: cache({ epoch: 4 }) });
 
@@ -159,7 +159,7 @@ describe('ClusterStory', () => {
 });
 
 describe('entriesBehind', () => {
-  it('counts up to the highest commit index in the group, and 0 for a dead member', () => {
+  it("counts the entries that a member lacks up to the group's highest commit index, and 0 for a dead member", () => {
     const ahead = member({ id: 'order-3', lastLogIndex: 25, commitIndex: 22 });
 
     expect(entriesBehind(member({ lastLogIndex: 20 }), [ahead])).toBe(2);

@@ -16,8 +16,8 @@ function respondWith(status: number, body: unknown, headers: Record<string, stri
   });
 }
 
-describe("the lab page's requests to its frontend", () => {
-  it('use the routes of the contract and bypass the browser cache', async () => {
+describe("the demo page's HTTP requests to the frontend service", () => {
+  it('use the routes of the shared API contract and bypass the browser cache', async () => {
     respondWith(200, { data: [] });
 
     await fetchCluster();

@@ -20,7 +20,7 @@ const traceOf = (replica: string, nowMs: number, notes: readonly TracedMessage[]
   notes,
 });
 
-describe('the memory of Raft messages', () => {
+describe("TraceMemory, the demo page's buffer of recent Raft messages", () => {
   it("merges the sender's and the receiver's record of a message, in either order", () => {
     const memory = new TraceMemory();
     memory.add([traceOf('order-1', 110, [traced(103, false)]), traceOf('order-2', 111, [])]);

@@ -8,7 +8,7 @@ describe('the traffic plot', () => {
     expect(areaPath([])).toBe('');
   });
 
-  it('smooths single ticks and ends the axis at a round number', () => {
+  it('smooths values with a moving average, and ends the axis at a round number', () => {
     expect(smoothed([0, 3, 0], 1)).toEqual([1.5, 1, 1.5]);
     expect([3, 10, 41, 180].map(ceiling)).toEqual([3, 10, 50, 200]);
   });

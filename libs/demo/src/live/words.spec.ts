@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { cache, member, unresponsive, view } from '../testing/views.js';
 import { ago, leaderLine, leaseLine, leaseTerm, logFacts, memberFacts, servingLine, badgeOf } from './words.js';
 
-describe('the texts of the lab page', () => {
+describe('the status texts of the demo page', () => {
   it.each([
     [member({ role: 'leader' }), { badge: 'leader', tone: 'leads' }],
     [member(), { badge: 'follower', tone: 'follows' }],
@@ -11,11 +11,11 @@ describe('the texts of the lab page', () => {
     [member({ role: 'witness' }), { badge: 'witness', tone: 'campaigns' }],
     [unresponsive('order-1', 'gone'), { badge: 'down', tone: 'dead' }],
     [unresponsive('order-1', 'silent'), { badge: 'no response', tone: 'dead' }],
-  ])('give %j a badge', (subject, expected) => {
+  ])('show the matching role badge for the cluster member %j', (subject, expected) => {
     expect(badgeOf(subject)).toEqual(expected);
   });
 
-  it("state a member's kind, its leader and how far it lags", () => {
+  it("show a member's term, priority, learner status, leader and replication lag", () => {
     const group = view().replicas;
 
     expect(memberFacts(member(), group)).toEqual(['term 4', 'priority 1', 'follows order-3']);
@@ -57,7 +57,7 @@ describe('the texts of the lab page', () => {
     );
   });
 
-  it('state how a request would be served, and why', () => {
+  it('say whether a request would be a cache hit or miss, and why', () => {
     const explained = { name: 'tux', because: 'It is so.', version: null, floor: '0.0', ageMs: null, pastRequests: [] };
 
     expect(servingLine({ ...explained, wouldServe: 'load' })).toBe('A request would be a miss. It is so.');

@@ -18,14 +18,14 @@ const commits = (node: string, index: number): Happening => ({ kind: 'commit', n
 const broken: Happening = { kind: 'broken', promise: 'Leader Completeness', text: '' };
 const committedByA = [leads('a', 3), has('a', 1), commits('a', 1)];
 
-describe('the table of logs', () => {
-  it('keeps the mark on a committed entry after the only replica that knew of the commit has crashed', () => {
+describe("the replay player's table of Raft logs", () => {
+  it('still marks an entry as once committed after the only replica that knew of the commit has crashed', () => {
     const state = after(...committedByA, { kind: 'process', node: 'a', state: 'dead' });
 
     expect(cellOf(state, 'a', 1)).toMatchObject({ isCommitted: false, wasCommitted: true });
   });
 
-  it('keeps the first committed entry of an index when a later leader commits another', () => {
+  it('remembers the first entry committed at an index when a later leader commits a different one there', () => {
     const state = after(...committedByA, leads('b', 4), has('b', 2), commits('b', 1));
 
     expect(state.onceCommitted.get(1)).toMatchObject({ term: 1, inTerm: 3 });
@@ -37,17 +37,17 @@ describe('the table of logs', () => {
     ['a deposed leader', [leads('b', 2), broken], undefined],
     ['a follower that lags', [broken], undefined],
     ['a follower whose disk lags its commit index', [commits('b', 1)], undefined],
-  ])('decides whether %s lacks a committed entry', (_who, events, term) => {
+  ])('decides whether to flag %s as missing a committed entry', (_who, events, term) => {
     expect(cellOf(after(...committedByA, has('b', 2), ...events), 'b', 1).lacks?.term).toBe(term);
   });
 
-  it('does not mistake the gap after a snapshot for a missing entry', () => {
+  it('does not flag entries that a snapshot has replaced as missing', () => {
     const state = after(...committedByA, leads('b', 4), { kind: 'entries', node: 'b', index: 5, terms: [3] }, broken);
 
     expect(cellOf(state, 'b', 1)).toMatchObject({ isCompacted: true, lacks: undefined });
   });
 
-  it('marks nothing for the commit of a follower or of a catalog', () => {
+  it("marks an entry as once committed only for a leading replica's commit, not a follower's or the catalog's", () => {
     const state = after(has('b', 1), commits('b', 1), leads('catalog', 1), has('catalog', 1), commits('catalog', 1));
 
     expect(state.onceCommitted.size).toBe(0);

@@ -10,7 +10,7 @@ function after(...events: Happening[]): RunState {
 const node = 'a';
 
 describe('the state of a node during playback', () => {
-  it('replaces its log from an index on, and may leave a gap', () => {
+  it('replaces the log from the index of an entries event onwards, even if that leaves a gap', () => {
     const state = after(
       { kind: 'entries', node, index: 1, terms: [1, 1, 1] },
       { kind: 'entries', node, index: 2, terms: [2] },
@@ -32,7 +32,7 @@ describe('the state of a node during playback', () => {
     expect([dead.entries.length, dead.role, dead.vote, dead.values.cache.size]).toEqual([1, undefined, undefined, 0]);
   });
 
-  it('stays partitioned in the direction that was not healed', () => {
+  it('stays partitioned in one direction when only the other direction is healed', () => {
     const state = after(
       { kind: 'cut', from: 'a', to: 'b', oneWay: false },
       { kind: 'mend', from: 'a', to: 'b', oneWay: true },

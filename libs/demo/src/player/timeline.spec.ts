@@ -21,8 +21,8 @@ const steps = (runs: RecordedEvent[][], options = { withHeartbeats: false }) =>
 const lines = (...runs: RecordedEvent[][]) =>
   steps(runs).map(({ events }) => events.map((event) => (event ? wordsOf(event) : '-')).join('|'));
 
-describe('the steps of a player', () => {
-  it('pair the equal events of two runs, and include all events of both', () => {
+describe('the playback steps that the replay player derives from recorded runs', () => {
+  it('align the equal events of two runs side by side, and include all events of both', () => {
     const left = [note(1, 'a'), note(1, 'b'), note(2, 'x'), note(4, 'z')];
     const right = [note(1, 'a'), note(1, 'more'), note(1, 'b'), note(2, 'y'), note(3, 'z')];
 
@@ -30,7 +30,7 @@ describe('the steps of a player', () => {
     expect(steps([left, right]).map(differs)).toEqual([false, true, false, true, true, true]);
   });
 
-  it('put the arrival of a delayed message before its effects', () => {
+  it('show the arrival of a delayed message before the events that it causes', () => {
     const run = [message(0, 500, 'cache'), message(1, 2), message(2, 3), note(500, 'filled')];
 
     expect(lines(run).slice(3)).toEqual(['b receives a delayed message that a sent 500 ms ago: cache', 'filled']);
@@ -39,7 +39,7 @@ describe('the steps of a player', () => {
   it.each([
     [false, 1],
     [true, 2],
-  ])('with heartbeats %s are %d', (withHeartbeats, count) => {
+  ])('include heartbeats only on request (withHeartbeats: %s gives %d steps)', (withHeartbeats, count) => {
     expect(steps([[message(0, 1, 'heartbeat'), message(1, 2)]], { withHeartbeats })).toHaveLength(count);
   });
 });

@@ -2,7 +2,7 @@ import { get } from 'node:http';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { type ServedPlayer, servePlayer } from './serve-player.js';
 
-describe('the standalone player', () => {
+describe('the HTTP server of the standalone replay player', () => {
   let player: ServedPlayer;
   beforeAll(async () => {
     const none = () => Promise.reject(new Error('There are no rules here.'));
@@ -16,7 +16,7 @@ describe('the standalone player', () => {
     ['recording/read-recording.js', 'localhost', 200],
     ['player/..%2f..%2fpackage.json', 'localhost', 404],
     ['recorded', 'another.invalid', 403],
-  ])('responds to %s for the host name %s with status %d', async (path, host, status) => {
+  ])('responds to a request for the path %s with the Host header %s with status %d', async (path, host, status) => {
     const responded = new Promise((resolve, reject) => {
       get(new URL(path, player.url), { headers: { host } }, (response) => resolve(response.resume().statusCode)).on(
         'error',

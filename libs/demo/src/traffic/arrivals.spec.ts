@@ -12,7 +12,7 @@ describe('the requests of simulated shoppers', () => {
     [0, 0],
     [0.25, 10],
     [1, 40],
-  ])('contain the fraction %d of orders', (orderShare, count) => {
+  ])('are orders, rather than reads, in the configured proportion %d', (orderShare, count) => {
     const orders = Array.from({ length: 40 }, (_, request) => isOrder(request, { ...settings, orderShare }));
 
     expect(orders.filter(Boolean)).toHaveLength(count);

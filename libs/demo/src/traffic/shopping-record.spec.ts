@@ -6,8 +6,8 @@ function orders(record: ShoppingRecord, fromMs: number, toMs: number): void {
   for (let sentAtMs = fromMs; sentAtMs < toMs; sentAtMs += 50) record.acknowledged({ sentAtMs, atMs: sentAtMs + 5 });
 }
 
-describe('the traffic record', () => {
-  it('counts orders and reads per tick, with the latency percentiles of the preceding second', () => {
+describe("ShoppingRecord, the statistics of the demo's simulated traffic", () => {
+  it('counts orders and reads per 100 ms interval, with the latency percentiles of the preceding second', () => {
     const record = new ShoppingRecord(0);
     record.queried(20);
     orders(record, 0, 200);
@@ -41,7 +41,7 @@ describe('the traffic record', () => {
     });
   });
 
-  it('reports no outage for a harmless action, or when no orders are sent', () => {
+  it('reports no outage for a kill while no orders are sent, or for an event that is not a fault', () => {
     const record = new ShoppingRecord(0);
     record.note({ kind: 'kill', text: 'order-1 killed', fromMs: 10, doneMs: 20 });
     orders(record, 100, 200);

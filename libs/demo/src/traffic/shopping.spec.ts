@@ -6,7 +6,7 @@ import { expect, it } from '@jest/globals';
 import { problemTypeUri } from '@toystore/contracts';
 import { Shopping } from './shopping.js';
 
-it('orders another toy when one has been removed from the catalog', async () => {
+it('the simulated shoppers order another toy when the chosen toy has been removed from the catalog', async () => {
   // The first toy that is ordered counts as removed. The shoppers stop at the next order for the other toy.
   let removed: string | undefined;
   const server = createServer(async (request, response) => {

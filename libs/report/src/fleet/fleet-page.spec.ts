@@ -30,8 +30,8 @@ function report(runs: readonly RunReport[], ok = true): FleetReport {
   return { ok, url: 'http://127.0.0.1:8080', seed: 42, out: null, interrupted: false, visitsPlanned: 100, runs };
 }
 
-describe('the report page of a client run', () => {
-  it('plots each percentile for each order probability, and shows the verdict', () => {
+describe('the HTML report of a load test', () => {
+  it('plots each latency percentile against the share of requests that are orders, and shows the verdict', () => {
     const html = fleetPage(report([run(0.2), run(0.4)]));
 
     expect(html).toContain('All 40 orders match their records.');
@@ -43,7 +43,7 @@ describe('the report page of a client run', () => {
     [20, ['p50', 'p95']],
     [99, ['p50', 'p95']],
     [100, ['p50', 'p95', 'p99']],
-  ])('shows only the percentiles that %i samples support, and names the others', (count, shown) => {
+  ])('shows only the percentiles that %i samples are enough for, and names the omitted ones', (count, shown) => {
     const order = { count, p50Ms: 7_050, p95Ms: 7_095, p99Ms: 7_099, maxMs: 7_100 };
 
     const html = fleetPage(report([run(0.2), run(0.4, { latency: { ...run(0.4).latency, order } })]));
@@ -62,7 +62,7 @@ describe('the report page of a client run', () => {
     expect(html.match(/https?:\/\/[^\s"<]+/g)).toEqual(['http://127.0.0.1:8080']);
   });
 
-  it('escapes the text of an invalid response', () => {
+  it('escapes HTML in the text of an invalid response', () => {
     const detail = 'order 3 was acknowledged as 1 <script>alert(1)</script>';
 
     const html = fleetPage(report([run(0.2, { mismatches: [{ client: 'client-1', number: 3, detail }] })], false));

@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
 import { CourseRecorder } from './run-course.js';
 
-describe('the time series of a run', () => {
-  it('records the completed requests and the highest latency of each slice', () => {
+describe('the time series of a load test run', () => {
+  it('records the completed requests and the highest latency of each time slice', () => {
     const recorder = new CourseRecorder(1_000);
     recorder.queried(1_010, 4);
     recorder.queried(1_020, 9);
@@ -20,7 +20,7 @@ describe('the time series of a run', () => {
     });
   });
 
-  it('keeps all counts in a bounded number of slices, however long the run is', () => {
+  it('keeps all counts in a bounded number of time slices, however long the run is', () => {
     const recorder = new CourseRecorder(0);
     for (let second = 0; second < 10_000; second += 1) recorder.placed(second * 1_000, second);
 

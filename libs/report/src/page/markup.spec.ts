@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { markup } from './markup.js';
 
-describe('markup', () => {
+describe('the markup template tag for HTML', () => {
   it('escapes interpolated text in elements and in attributes', () => {
     const name = `<img src=x onerror="alert('&')">`;
 
@@ -10,7 +10,7 @@ describe('markup', () => {
     );
   });
 
-  it('inserts markup and lists of markup unchanged, and nothing for undefined', () => {
+  it('inserts nested markup and arrays of markup without escaping, and nothing for undefined', () => {
     expect(markup`<ul>${['<', '>'].map((each) => markup`<li>${each}</li>`)}${undefined}${0}</ul>`.source).toBe(
       '<ul><li>&lt;</li><li>&gt;</li>0</ul>',
     );

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { compareReport } from './compare-report.js';
 import { budgets, type Comparison } from './comparison.js';
 
-describe('compareReport', () => {
+describe('compareReport, which compares benchmark results with a baseline', () => {
   const rates: Comparison = { name: 'orders/s', current: [100, 300, 900], baseline: [200, 100, 900], digits: 0 };
 
   it('reports both medians, and the median and range of the round-by-round ratio', () => {
@@ -23,13 +23,13 @@ describe('compareReport', () => {
     ['failover', 1200, true],
     ['failover', 1201, false],
     ['failover', Number.NaN, false],
-  ] as const)('judges %s at %p against a baseline of 1000 as met: %p', (name, value, met) => {
+  ] as const)('checks the %s budget for a value of %p against a baseline of 1000 (met: %p)', (name, value, met) => {
     const [table] = compareReport([{ name, current: [value], baseline: [1000], digits: 0, budget: budgets[name] }], '');
 
     expect(table?.goals.map((goal) => goal.met)).toEqual([met]);
   });
 
-  it('lists a figure without a budget in a second table and does not judge it', () => {
+  it('lists a metric that has no budget in a second table, without a verdict', () => {
     const cpu: Comparison = { name: 'µs', current: [30], baseline: [10], digits: 1 };
 
     const [, table] = compareReport([{ ...rates, budget: budgets.orders }, cpu], '');

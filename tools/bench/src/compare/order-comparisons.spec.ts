@@ -7,7 +7,7 @@ function seriesOf(service: string, perSecond: number, cpuMicros: Record<string, 
 }
 
 describe('orderComparisons', () => {
-  it('pairs throughput and the CPU time of each role, and excludes the load generator from the total', () => {
+  it('compares throughput and CPU time per role with the baseline, and excludes the load generator from the total', () => {
     const series = [
       seriesOf(sideNames[1], 1000, { frontend: 10, leader: 20 }),
       seriesOf(sideNames[0], 900, { leader: 25, frontend: 15 }),

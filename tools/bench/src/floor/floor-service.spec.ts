@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { floorService } from './floor-service.js';
 
-describe('the minimal order service (floor)', () => {
+describe("the minimal order service that serves as the benchmark's lower bound", () => {
   let floor: Awaited<ReturnType<typeof floorService>>;
 
   beforeAll(async () => {
@@ -22,7 +22,7 @@ describe('the minimal order service (floor)', () => {
     return { number: data.order_number, logs };
   }
 
-  it('numbers concurrent orders, and responds once the catalog and a majority have logged each', async () => {
+  it('numbers concurrent orders, and responds to each only after the catalog and a majority of replicas have logged it', async () => {
     const numbers = Array.from({ length: 20 }, (_, number) => number);
 
     const placed = await Promise.all(numbers.map((number) => order(`key-${number}`)));

@@ -5,7 +5,7 @@ describe('logSizeReport', () => {
   it.each([
     { log: 'is trimmed', secondsHeld: 20, measured: '20 s', met: true },
     { log: 'is never trimmed', secondsHeld: Infinity, measured: '60 s', met: false },
-  ])('reports $measured of writes for a log that $log', ({ secondsHeld, measured, met }) => {
+  ])('reports that the change log holds $measured of writes when the log $log', ({ secondsHeld, measured, met }) => {
     const samples = Array.from({ length: 60 }, (_, offset) => ({
       writes: 100 * (offset + 1),
       rows: 100 * Math.min(offset + 1, secondsHeld),
@@ -19,7 +19,7 @@ describe('logSizeReport', () => {
 });
 
 describe('barrierReport', () => {
-  it('judges each scenario by the median of its ratios to the first one', () => {
+  it('checks each benchmark scenario by the median of its per-round ratios to the first scenario', () => {
     const scenario = (name: string, values: readonly number[]) => ({
       name,
       rounds: values.map((micros) => ({ micros, calls: 1, misses: 0 })),

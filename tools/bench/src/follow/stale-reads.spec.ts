@@ -6,7 +6,7 @@ describe('countStaleReads', () => {
     { source: 'reflects every write', isVisible: () => true, stale: 0 },
     { source: 'misses every second write', isVisible: (revision: number) => revision % 2 === 0, stale: 2 },
     { source: 'never changes', isVisible: () => false, stale: 4 },
-  ])('counts $stale of 4 when the source $source', async ({ isVisible, stale }) => {
+  ])('counts $stale of 4 reads as stale when the data source $source', async ({ isVisible, stale }) => {
     let visible = 0;
 
     const count = await countStaleReads({

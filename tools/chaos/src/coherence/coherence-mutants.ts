@@ -1,7 +1,7 @@
 import { mutantsIn } from '@toystore/simulate/mutants/mutant';
 
 /** Bugs that the readers of a live store must see. */
-export const coherenceMutants = mutantsIn('libs', { source: 'docs/cache-coherence.md', breaks: 'Fresh Reads' }, [
+export const coherenceMutants = mutantsIn('libs', { source: 'docs/cache/instances.md#invalidation-by-another-service', breaks: 'Fresh Reads' }, [
   {
     name: 'apply-delete',
     sentence: 'A DELETE is acknowledged and not applied.',

@@ -56,7 +56,7 @@ afterEach(async () => {
   await new Promise((resolve) => server.close(resolve));
 });
 
-describe('readProducts', () => {
+describe("readProducts, the chaos test's reader that checks responses for stale stock", () => {
   it('accepts responses that reflect every acknowledged sale', async () => {
     await readFrom((response, request) => show(response, 97, request % 2 === 0 ? undefined : 'frontend; fwd=uri-miss'));
     bound.attempted('tux', 3);
@@ -70,7 +70,7 @@ describe('readProducts', () => {
     expect(Math.abs(reads.checked - 2 * reads.hits)).toBeLessThanOrEqual(1);
   });
 
-  it('reports every response that misses a sale acknowledged before its request', async () => {
+  it('reports every response that does not reflect a sale acknowledged before the request was sent', async () => {
     await readFrom((response) => show(response, 100));
     await until(() => tally.checked > 20);
     expect(tally.wrong).toEqual([]);
@@ -124,7 +124,7 @@ describe('readProducts', () => {
     expect(tally.at('frontend-2').refused).toBe(6);
   });
 
-  it('fails if the bytes are not an HTTP response', async () => {
+  it('fails if the server sends a response that it cannot parse', async () => {
     await readFrom((response) => response.end('a body without a length, in chunks'.repeat(2000)));
 
     await expect(reading).rejects.toMatchObject({ name: 'UnreadableAnswerError' });

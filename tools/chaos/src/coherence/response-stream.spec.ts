@@ -43,7 +43,7 @@ describe('ResponseStream', () => {
     ['another protocol', 'SSH-2.0-OpenSSH\r\ncontent-length: 0\r\n\r\n'],
     ['a chunked body', 'HTTP/1.1 200 OK\r\ntransfer-encoding: chunked\r\n\r\n0\r\n\r\n'],
     ['an interim response', 'HTTP/1.1 100 Continue\r\ncontent-length: 0\r\n\r\n'],
-    ['an endless head', 'x'.repeat(100_000)],
+    ['headers that never end', 'x'.repeat(100_000)],
   ])('rejects %s', (_, bytes) => {
     expect(() => new ResponseStream().push(Buffer.from(bytes))).toThrow(
       expect.objectContaining({ name: 'UnreadableAnswerError' }),

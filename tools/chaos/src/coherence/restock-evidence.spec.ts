@@ -17,8 +17,8 @@ function evidence() {
       .map(({ name, known: { position, version } }) => `${name} to ${position}, from ${version?.sequence} on`);
 }
 
-describe('RestockEvidence', () => {
-  it('infers that a restock was acknowledged when a later one is observed', () => {
+describe('RestockEvidence, which infers from polled product lists which restocks have been acknowledged', () => {
+  it('infers that a restock was acknowledged when a later restock is observed', () => {
     const note = evidence();
 
     expect(note(10, { tux: 3, fox: 2 })).toEqual([]);
@@ -28,7 +28,7 @@ describe('RestockEvidence', () => {
     expect(note(20, { tux: 4, fox: 5 })).toEqual([]);
   });
 
-  it('infers nothing from two restocks that may belong to the same round', () => {
+  it('infers nothing from two restocks seen in the same poll, which may belong to the same batch', () => {
     const note = evidence();
 
     note(10, { tux: 3, fox: 3 });
@@ -36,7 +36,7 @@ describe('RestockEvidence', () => {
     expect(note(14, { tux: 4, fox: 4 })).toEqual([]);
   });
 
-  it('infers nothing from a restock that may have happened earlier', () => {
+  it('infers nothing from a second restock that may have happened as early as the first', () => {
     const note = evidence();
 
     note(10, { tux: 3, fox: 3 });
@@ -54,7 +54,7 @@ describe('RestockEvidence', () => {
     expect(note(18, { tux: 7, fox: 4 })).toEqual(['tux to 4, from 11 on']);
   });
 
-  it('infers nothing about a restock during which the catalog may have crashed', () => {
+  it('infers nothing about a restock during which the catalog service may have crashed', () => {
     const note = evidence();
     note(10, { tux: 3, fox: 3 });
     note(14, { tux: 4, fox: 3 });

@@ -58,12 +58,12 @@ async function watch(polls: readonly Poll[], bound: StockBound) {
   return { restocks, isFresh: (name: string) => changeClock.isFresh(name, performance.now() - 1_000) };
 }
 
-describe('watchRestocks', () => {
+describe('watchRestocks, which polls the product list to track restocks in a chaos test', () => {
   const before: Poll = { sequence: 10, stock: { tux: 0, fox: 0 } };
   const oneRound: Poll = { sequence: 12, stock: { tux: 3, fox: 0 } };
   const twoRounds: Poll = { sequence: 14, stock: { tux: 3, fox: 3 } };
 
-  it('reports a restock to the stock bound once a later round is observed', async () => {
+  it('counts a restock as acknowledged once a later batch of restocks is observed', async () => {
     const bound = soldOut();
 
     const { restocks, isFresh } = await watch([before, oneRound, twoRounds], bound);
@@ -74,7 +74,7 @@ describe('watchRestocks', () => {
     expect([isFresh('tux'), isFresh('fox')]).toEqual([true, false]);
   });
 
-  it('does not report a restock that may belong to the latest round', async () => {
+  it('does not count a restock that may belong to the latest, possibly unacknowledged batch', async () => {
     const bound = soldOut();
 
     const { restocks } = await watch([before, twoRounds], bound);

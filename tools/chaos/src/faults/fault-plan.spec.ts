@@ -10,12 +10,12 @@ function first(count: number, seed: number, over: Partial<Parameters<typeof gene
   return Array.from({ length: count }, () => faults.next().value);
 }
 
-describe('withoutPauses', () => {
+describe('withoutPauses, which removes process pauses from a fault mix', () => {
   it('keeps the proportions of the other faults', () => {
     expect(withoutPauses({ ...mix, pauseShare: 0.5 })).toMatchObject({ pauseShare: 0, cutShare: 0.5, sufferShare: 0 });
   });
 
-  it('leaves kills when all faults were pauses', () => {
+  it('generates only kills if the mix consisted only of pauses', () => {
     const faults = first(20, 1, withoutPauses({ ...mix, pauseShare: 1, cutShare: 0 }));
 
     expect(new Set(faults.map(({ kind }) => kind))).toEqual(new Set(['kill']));
@@ -41,14 +41,14 @@ describe('generateFaults', () => {
     expect(shareOf('cut')).toBeCloseTo(0.25, 1);
   });
 
-  it('keeps a killed victim down for at most 2 s, and a paused or partitioned one for 0.5 to 10 s', () => {
+  it('keeps a killed process down for at most 2 s, and a paused or partitioned one for 0.5 to 10 s', () => {
     for (const { kind, downMs } of first(4000, 2)) {
       expect(downMs).toBeGreaterThanOrEqual(kind === 'kill' ? 300 : 500);
       expect(downMs).toBeLessThanOrEqual(kind === 'kill' ? 2_000 : 10_000);
     }
   });
 
-  it('injects only applicable in-process faults, and none into frontends or the server', () => {
+  it("injects only in-process faults that fit the target's role, and none into frontends or the log server", () => {
     const faults = first(4000, 4, { victims, pauseShare: 0, cutShare: 0, sufferShare: 1 });
     const processFaults = faults.flatMap((fault) => (fault.kind === 'suffer' ? [fault] : []));
 
@@ -67,7 +67,7 @@ describe('generateFaults', () => {
     expect(pointsOf(false)).toEqual(new Set(['before-sync']));
   });
 
-  it('partitions a victim only from processes that it communicates with, in any direction, and refuses connections only in both', () => {
+  it('partitions a process only from processes that it talks to, and refuses connections only in two-way partitions', () => {
     const cuts = first(4000, 3, { victims, cutShare: 0.75 }).flatMap((fault) => (fault.kind === 'cut' ? [fault] : []));
 
     expect(cuts.filter(({ victim, from }) => victim === 'catalog' && from === 'catalog')).toEqual([]);

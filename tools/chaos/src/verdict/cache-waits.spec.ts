@@ -8,8 +8,8 @@ function reading(pid: number, longestRunningMs: number, longestMs = longestRunni
   return { pid, waits: 10, longestMs, longestRunningMs, totalRunningMs: longestRunningMs };
 }
 
-describe('judgeCacheWaits', () => {
-  it('allows a wait of one lease plus the renewal guard and timer slack', () => {
+describe('judgeCacheWaits, which checks how long writes waited for caches to acknowledge invalidations', () => {
+  it('allows a wait of one lease plus renewGuardMs plus a tolerance for late timers', () => {
     expect(judgeCacheWaits([reading(1, 2_300)], lease)).toEqual({
       waits: 10,
       longestMs: 2_300,
@@ -19,17 +19,17 @@ describe('judgeCacheWaits', () => {
     });
   });
 
-  it('reports a wait that exceeds the bound', () => {
+  it('reports a wait that exceeds the allowed maximum', () => {
     expect(judgeCacheWaits([reading(1, 2_301)], lease).violations).toEqual([
       expect.stringMatching(/waited 2301 ms .* pid 1, .* at most 2300 ms/),
     ]);
   });
 
-  it('does not count the time in which the catalog was stalled', () => {
+  it('does not count the time in which the catalog process was frozen', () => {
     expect(judgeCacheWaits([reading(1, 2_100, 12_000)], lease)).toMatchObject({ longestMs: 12_000, violations: [] });
   });
 
-  it('uses the last reading of each run of the catalog', () => {
+  it('uses the last metrics sample of each catalog process', () => {
     const readings = [reading(1, 5), { ...reading(1, 2_400), waits: 12 }, reading(2, 40)];
 
     const verdict = judgeCacheWaits(readings, lease);
@@ -38,7 +38,7 @@ describe('judgeCacheWaits', () => {
     expect(verdict.violations).toHaveLength(1);
   });
 
-  it('reports a violation if there is no reading', () => {
+  it('reports a violation if the catalog never reported its metrics', () => {
     expect(judgeCacheWaits([], lease).violations).toEqual([expect.stringContaining('never reported')]);
   });
 });

@@ -10,7 +10,7 @@ describe('parseVersion', () => {
     ['"3"', undefined],
     ['3;1234567890123456', undefined],
     [undefined, undefined],
-  ])('parses %j', (text, version) => {
+  ])('returns the epoch and sequence, or undefined if there are none, for %j', (text, version) => {
     expect(parseVersion(text)).toEqual(version);
   });
 });
@@ -21,7 +21,7 @@ describe('isOlder', () => {
     ['2.1', '1.9', false],
     ['2.1', '2.2', true],
     ['2.2', '2.2', false],
-  ])('compares %s with %s: %j', (one, other, older) => {
+  ])('returns whether version %s is older than version %s: %j', (one, other, older) => {
     const [a, b] = [parseVersion(one), parseVersion(other)];
     if (a === undefined || b === undefined) throw new TypeError('both are versions');
 

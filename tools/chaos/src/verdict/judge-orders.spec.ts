@@ -25,18 +25,18 @@ describe('judgeOrders', () => {
   const cases: [string, OrderRecord[], { number: number; name: string; quantity: number }[], RegExp][] = [
     ['an acknowledged order that is missing', [acknowledged(0), acknowledged(1)], [tux(0)], /Order 1 .* is missing/],
     [
-      'a different content',
+      'an order that is stored with different content than was acknowledged',
       [acknowledged(0, { quantity: 3 })],
       [tux(0)],
       /acknowledged as 3 × tux and is stored as 1 × tux/,
     ],
     [
-      'one number given to two keys',
+      'one order number given to two idempotency keys',
       [acknowledged(0), acknowledged(0, { key: 'other' })],
       [tux(0)],
       /for two keys: key-0 and other/,
     ],
-    ['a gap in the numbers', [acknowledged(0), acknowledged(2)], [tux(0), tux(2)], /no order 1/],
+    ['a gap in the order numbers', [acknowledged(0), acknowledged(2)], [tux(0), tux(2)], /no order 1/],
     [
       'an order that no shopper can have placed',
       [acknowledged(0)],
@@ -44,12 +44,12 @@ describe('judgeOrders', () => {
       /1 were placed twice or without a request/,
     ],
     [
-      'an order whose key was rejected',
+      'a stored order whose request was rejected',
       [acknowledged(0), { kind: 'refused', key: 'no', name: 'tux', quantity: 1, why: 'insufficient stock' }],
       [tux(0), tux(1)],
       /placed twice or without a request/,
     ],
-    ['a number listed twice', [acknowledged(0)], [tux(0), tux(0)], /listed twice/],
+    ['an order number listed twice', [acknowledged(0)], [tux(0), tux(0)], /listed twice/],
   ];
   it.each(cases)('reports %s', (_title, records, stored, sentence) => {
     expect(judgeOrders(records, stored).join('\n')).toMatch(sentence);

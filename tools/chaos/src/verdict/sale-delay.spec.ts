@@ -29,8 +29,8 @@ const cacheLost = outage(
 );
 const leaderDead = outage({ ...timing, kind: 'kill', victim: 'leader' }, ['order-3']);
 
-describe('judgeSaleDelay', () => {
-  it('allows a lease, the renewal guard and one second while only a cache is unreachable', () => {
+describe('judgeSaleDelay, which checks how long an unreachable cache delays a sale', () => {
+  it('allows a delay of one lease plus renewGuardMs plus one second while only a cache is unreachable', () => {
     const delay = judgeSaleDelay([sale(10_500, 2_300), sale(1_000, 40)], [paused], lease);
 
     expect(delay).toMatchObject({
@@ -46,13 +46,13 @@ describe('judgeSaleDelay', () => {
     ['a frontend is partitioned from the catalog', cutFrom('catalog')],
     ['a frontend is partitioned from the replicas', cutFrom('orders')],
     ['the catalog is partitioned from the frontends', cacheLost],
-  ])('reports a sale that exceeded the bound while %s', (_, during) => {
+  ])('reports a sale that exceeded the allowed delay while %s', (_, during) => {
     const delay = judgeSaleDelay([sale(10_500, 3_300)], [during], lease);
 
     expect(delay.violations).toEqual([expect.stringMatching(/through frontend took 3300 ms .* at most 3250 ms/)]);
   });
 
-  it('extends the bound by the latency of sales without faults', () => {
+  it('extends the allowed delay if sales are slow even without faults', () => {
     const delay = judgeSaleDelay([sale(10_500, 3_300), sale(1_000, 1_200)], [paused], lease);
 
     expect(delay).toMatchObject({ boundMs: 3_450, violations: [] });
@@ -70,7 +70,7 @@ describe('judgeSaleDelay', () => {
     });
   });
 
-  it('ignores a sale shortly after a different kind of fault', () => {
+  it("ignores a slow sale shortly after an unrelated fault, such as the leader's death", () => {
     const afterLeader = { ...leaderDead, fromMs: 4_000, untilMs: 8_000 };
 
     expect(judgeSaleDelay([sale(10_500, 4_500)], [afterLeader, paused], lease).besideCaches.sales).toBe(0);

@@ -13,7 +13,7 @@ function sell(bound: StockBound, quantity: number): void {
   bound.sold('tux', quantity);
 }
 
-describe('StockBound', () => {
+describe('StockBound, which checks that the stock in a response is possible given the orders so far', () => {
   it('requires a response to reflect every sale acknowledged before the read was sent', () => {
     const bound = tux();
     sell(bound, 3);
@@ -39,7 +39,7 @@ describe('StockBound', () => {
     expect(bound.judge('tux', { quantity: 96 }, bound.known('tux'))).toMatch(/all orders ever sent leave 97/);
   });
 
-  it('ignores a rejected order', () => {
+  it('does not let a rejected order explain a lower stock', () => {
     const bound = tux();
     bound.attempted('tux', 3);
     bound.refused('tux', 3);
@@ -83,7 +83,7 @@ describe('StockBound', () => {
     }
   });
 
-  it('does not lower the bound when a restock is reported late', () => {
+  it('does not accept older stock again when a restock is reported late', () => {
     const bound = tux(3);
     sell(bound, 3);
     sell(bound, 2);
@@ -92,7 +92,7 @@ describe('StockBound', () => {
     expect(bound.judge('tux', { quantity: 3 }, bound.known('tux'))).toMatch(/had left 1/);
   });
 
-  it('distinguishes old stock from equal new stock by its version', () => {
+  it('detects a stale response by its version even if its quantity equals the current stock', () => {
     const bound = tux(3);
     bound.attempted('tux', 4);
     bound.sold('tux', 4, { epoch: 2, sequence: 9 });
@@ -116,7 +116,7 @@ describe('StockBound', () => {
     expect(bound.known('tux').version).toEqual({ epoch: 2, sequence: 1 });
   });
 
-  it('locates a product in its history, unless two positions are possible', () => {
+  it("maps a quantity to its position in the product's history of sales and restocks, unless that is ambiguous", () => {
     const bound = tux(3);
     sell(bound, 3);
     const known = bound.known('tux');
@@ -131,7 +131,7 @@ describe('StockBound', () => {
     expect(bound.locate('tux', 4, known)).toBeUndefined();
   });
 
-  it('knows when a product may be sold out', () => {
+  it('reports that a product may be sold out from its last sale until its restock is acknowledged', () => {
     const bound = tux(2);
 
     const seen = [bound.mayBeSoldOut('tux')];

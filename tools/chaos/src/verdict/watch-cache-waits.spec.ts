@@ -10,8 +10,8 @@ const reading = (pid: number, waits: number): CacheWaits => ({
   totalRunningMs: waits,
 });
 
-describe('watchingCacheWaits', () => {
-  it('keeps the last reading of every catalog process, including one taken after the run', async () => {
+describe("watchingCacheWaits, which polls the catalog's invalidation wait metrics during a chaos run", () => {
+  it('keeps the last sample of every catalog process, including a sample taken after the run', async () => {
     const responses = [reading(1, 3), reading(1, 4), undefined];
     let polledOften: () => void = () => undefined;
     const polled = new Promise<void>((resolve) => (polledOften = resolve));

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { brokenLinks, rewriteLinks } from './links.js';
 
-test('rewrites relative links, and leaves code and absolute links alone', () => {
+test('rewriteLinks rewrites relative Markdown links, and leaves code and absolute links unchanged', () => {
   const kept = '`[a](b)` [web](https://example.com) [here](#top)\n```ts\nhandlers[0](event)\n```\n';
 
   assert.equal(
@@ -13,7 +13,7 @@ test('rewrites relative links, and leaves code and absolute links alone', () => 
   );
 });
 
-test('reports links to missing pages, anchors and images', () => {
+test('brokenLinks reports links to missing pages, anchors and images', () => {
   const files = new Map([
     ['/index.html', '<h1 id="top">Top</h1><a href="./docs/#größe">ok</a><a class="x" href="/gone.html">no</a>'],
     ['/docs/index.html', '<h2 id="größe"></h2><a href="../#top">ok</a><a href="#top">no</a><img src="/p.png">'],

@@ -40,19 +40,19 @@ async function run(args: readonly string[], result: unknown = {}, demoCode = 0) 
 
 const report = { ok: true, orders: 0, replicas: [], products: [], violations: [] };
 
-describe('lab command line', () => {
+describe('the command line of the lab, the tool that runs and controls a local toy store cluster', () => {
   it.each([
     [{ state: 'rejected', rejection: 'wrong-secret' }, 1],
     [{ state: 'silent' }, 0],
-  ])('exits from status %j with code %d', async (service, code) => {
+  ])('ends the status command, given a service in the state %j, with exit code %d', async (service, code) => {
     expect((await run(['status', '--env', '/a', '--json'], { services: [service] })).exitCode).toBe(code);
   });
 
-  it('warns after an import that order numbers are issued again', async () => {
+  it('warns after an import that order numbers issued since the export will be issued again', async () => {
     expect((await run(['import', '/a'])).out.join()).toMatch(/next order gets number 3\..*issued again.*idempotency/);
   });
 
-  it.each([0, 1, 130])('exits with the code that the demo resolves to: %d', async (code) => {
+  it.each([0, 1, 130])('exits with the exit code of the demo command: %d', async (code) => {
     expect((await run(['demo'], {}, code)).exitCode).toBe(code);
   });
 
@@ -74,7 +74,7 @@ describe('lab command line', () => {
     [['down'], { kind: 'down' }],
     [['export', '/a/shop.toystore'], { kind: 'export', file: resolve('/a/shop.toystore'), down: false }],
     [['export', '/a/shop.toystore', '--down'], { kind: 'export', file: resolve('/a/shop.toystore'), down: true }],
-  ])('%j is sent to the lab of the given data folder', async (args, command) => {
+  ])('sends the command %j to the lab process that runs the given --data-dir', async (args, command) => {
     const { sent } = await run([...args, '--data-dir', '/some/where', '--json'], {
       leader: null,
       services: [],
@@ -88,7 +88,7 @@ describe('lab command line', () => {
     [['status'], { kind: 'status' }],
     [['toys', 'export', devNull], { kind: 'export-toys' }],
     [['export', '/a/shop.toystore'], { kind: 'export', file: resolve('/a/shop.toystore'), down: false }],
-  ])('%j --env queries the processes that the file lists', async (args, command) => {
+  ])('sends the command %j directly to the processes listed in the --env file', async (args, command) => {
     const { sent } = await run([...args, '--env', '/etc/store.env', '--json'], { list: '', services: [] });
 
     expect(sent).toEqual([{ dataDir: resolve('/etc/store.env'), command }]);
@@ -120,7 +120,7 @@ describe('lab command line', () => {
     expect(out.join()).toContain('--data-dir /b --currency EUR');
   });
 
-  it('never prints the password of a server', async () => {
+  it('never prints the password in an --engine URL', async () => {
     const { started, out } = await run(['import', '/a', '--engine', 'postgres://app:p@ss/w@db/shop']);
 
     expect(started).toMatchObject([{ engine: 'postgres://app:p@ss/w@db/shop' }]);
@@ -129,7 +129,7 @@ describe('lab command line', () => {
     );
   });
 
-  it('lists the products with violations first, and limits the length of the table', async () => {
+  it('lists the products with violations first in the output of verify, and truncates the table', async () => {
     const books = { initial: 1, restocked: 0, sold: 0, current: 1 };
     const products = Array.from({ length: 10_000 }, (_, n) => ({ name: `toy ${n}`, ...books, ok: n !== 9_999 }));
 
@@ -138,7 +138,7 @@ describe('lab command line', () => {
     expect(out[0]).toMatch(/toy 9999[^]*toy 0 [^]*and 9900 more products/);
   });
 
-  it('sends the bytes of a toy list, and prints what changed', async () => {
+  it("sends the CSV file's bytes for toys import, and prints the added and repriced toys", async () => {
     const folder = mkdtempSync(join(tmpdir(), 'lab-toys-'));
     const file = join(folder, 'toys.csv');
     writeFileSync(file, 'name,quantity,price\n');
@@ -161,7 +161,7 @@ describe('lab command line', () => {
     expect(out[0]).toContain('  tux: 25.99 → 19.99\n');
   });
 
-  it('sends import options in a command of their own, and prints how the list was read', async () => {
+  it('sends toys import with options as a separate command kind, and prints which columns were ignored', async () => {
     const columns = { columnsUsed: [], columnsIgnored: [{ number: 4, name: 'SKU' }] };
     const reading = { ...columns, skipped: [], skippedCount: 0, adjusted: [], adjustedCount: 0 };
     const options = ['--only', 'A=1', '--ignore-others', '--only', 'A=2'];
@@ -179,7 +179,7 @@ describe('lab command line', () => {
     expect(out[0]).toContain('Columns ignored: "SKU".');
   });
 
-  it('writes the exported toys into the file, with --json too', async () => {
+  it('writes the output of toys export to the file, even with --json', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'lab-toys-'));
     const file = join(folder, 'toys.csv');
 
@@ -191,7 +191,7 @@ describe('lab command line', () => {
     expect(written).toBe('name,quantity,price\n');
   });
 
-  it('prints the unchanged response of the lab with --json', async () => {
+  it("prints the lab process's response unchanged with --json", async () => {
     const { out } = await run(['kill', 'leader', '--json'], { name: 'order-3', pid: 4711 });
 
     expect(out).toEqual(['{"name":"order-3","pid":4711}']);
@@ -261,7 +261,7 @@ describe('lab command line', () => {
     [2, 'Rollback is possible to 0.1.2 or 0.1.1, but not to older releases. A rollback discards order costs'],
     [0, 'Rollback is possible to every earlier release.'],
   ])(
-    'reports in status which releases can read an upgraded store, but not for a new store (log version %s)',
+    'reports in status which releases an upgraded store can roll back to, but not for a new store (log version %s)',
     async (logVersion, line) => {
       const services = [{ logVersion: null }, { logVersion }].map((known) => ({
         ...unobserved,
@@ -292,7 +292,7 @@ describe('lab command line', () => {
     expect(out.join()).toContain('where order 1 should be');
   });
 
-  it('does not report success when replicas were not checked', async () => {
+  it('fails verify when some replicas were not checked, unless --allow-unchecked is given', async () => {
     const unchecked = [{ name: 'order-1', state: 'dead' }];
     const violations = [{ invariant: 'all-checked', subject: 'order-1', detail: 'It is dead.' }];
 
@@ -314,14 +314,14 @@ describe('lab command line', () => {
     expect(out.join()).toContain(`npm run lab -- start --data-dir '/tmp/my store' order-3`);
   });
 
-  it('starts all dead processes when no name is given', async () => {
+  it('starts all dead processes when start is given no process name', async () => {
     const { sent, out } = await run(['start'], { started: [{ name: 'order-3', pid: 4712 }] });
 
     expect(sent[0]?.command).toEqual({ kind: 'start' });
     expect(out).toEqual(['order-3 was started (pid 4712).']);
   });
 
-  it('sends the acknowledged orders of every given file to the lab', async () => {
+  it('sends the acknowledged orders from every file in verify --orders to the lab process', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'lab-orders-'));
     const files = ['client-1.csv', 'client-2.csv'].map((name) => join(folder, name));
     files.forEach((file, number) => writeFileSync(file, `number,name,quantity,key\n${number},tux,1,k${number}\n`));
@@ -358,7 +358,7 @@ describe('lab command line', () => {
     [['up', '--faults'], { faults: true, frontends: 1 }],
     [['up', '--currency', 'EUR', '--no-restock'], { currency: 'EUR', restock: false }],
     [['up', '--frontends', '3'], { faults: false, frontends: 3 }],
-  ])('%j starts the store with %j', async (args, extent) => {
+  ])('given the arguments %j, starts the store with the options %j', async (args, extent) => {
     const { started } = await run(args);
 
     expect(started).toMatchObject([{ port: 8080, ...extent }]);
@@ -387,7 +387,7 @@ describe('lab command line', () => {
   });
 
   it.each([[['kill']], [['explode']], [['status', '--colour']], [['up', '--port', 'eighty']]])(
-    'rejects the command line %j',
+    'rejects the invalid arguments %j',
     async (args) => {
       await expect(run(args)).rejects.toMatchObject({ name: 'CommanderError' });
     },

@@ -23,12 +23,12 @@ async function run(line: string, response: object = removed, sent: LabCommand[] 
   return output;
 }
 
-describe('lab toys set and remove', () => {
+describe('the CLI commands lab toys set and lab toys remove', () => {
   it.each([
     ['set tux --quantity 0', { action: 'set', name: 'tux', quantity: 0, key: expect.any(String) }],
     ['set tux --price 19.9 --key k', { action: 'set', name: 'tux', priceCents: 1990, key: 'k' }],
     ['remove --key k -- -cafe\u0301', { action: 'remove', name: '-café', key: 'k' }],
-  ])('sends %s', async (line, correction) => {
+  ])('send the matching correction request for the arguments %s', async (line, correction) => {
     const sent: LabCommand[] = [];
 
     await run(line, removed, sent);
@@ -43,11 +43,11 @@ describe('lab toys set and remove', () => {
     ['set tux --price 1,50', /decimal point/],
     ['set tux --price 1.999', /decimal point/],
     ['remove ..', /name of a toy/],
-  ])('rejects %s', async (line, message) => {
+  ])('reject the invalid arguments %s', async (line, message) => {
     await expect(run(line)).rejects.toThrow(message);
   });
 
-  it('prints the change, and warns of restocking and of the end of rollbacks', async () => {
+  it('print the change, and warn that the toy will be restocked and that a rollback now needs a backup', async () => {
     const output = await run('set tux --quantity 0', {
       ...removed,
       after: { ...before, quantity: 0 },
@@ -65,20 +65,20 @@ describe('lab toys set and remove', () => {
     [true, true],
     [undefined, true],
     [false, false],
-  ])('with hasEarlierRelease %s, mentions a rollback: %s', async (hasEarlierRelease, isMentioned) => {
+  ])('mention a rollback only if an earlier release may have run the store (hasEarlierRelease: %s, mentioned: %s)', async (hasEarlierRelease, isMentioned) => {
     // The same object is the response to the correction and to `status`.
     const output = await run('remove tux', { ...removed, endedRollback: true, hasEarlierRelease });
 
     expect(output.includes('rollback')).toBe(isMentioned);
   });
 
-  it('names the key when the lab ends during the command', async () => {
+  it('print the idempotency key for a retry when the lab process exits during the command', async () => {
     const interrupted = new LabError('no-store', 'The lab does not answer.', { definite: false });
 
     await expect(run('remove tux', interrupted)).rejects.toThrow(/not known.*--key [\w-]{36} /);
   });
 
-  it('names the key when the user interrupts the command', async () => {
+  it('print the idempotency key for a retry when the user interrupts the command', async () => {
     const neverResponds = new Promise(() => undefined);
     const running = run('set tux --quantity 40', neverResponds);
     await Promise.resolve();

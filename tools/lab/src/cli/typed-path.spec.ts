@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { typedIn } from './typed-path.js';
 
-describe('typedIn', () => {
+describe('typedIn, which finds the directory in which the user typed the command', () => {
   const underNpm = { INIT_CWD: '/home/me/lists', npm_package_json: '/store/package.json' };
 
   it.each([

@@ -48,7 +48,7 @@ const goneLab: LabFile = {
   startedAt: 'then',
 };
 
-describe('control endpoint', () => {
+describe('the HTTP control endpoint of the lab (the local process supervisor)', () => {
   it('delivers a command to the lab and returns its response', async () => {
     await runLab((command) => Promise.resolve({ got: command }));
 
@@ -57,7 +57,7 @@ describe('control endpoint', () => {
     expect(response).toEqual({ got: { kind: 'kill', name: 'order-1', signal: 'SIGTERM' } });
   });
 
-  it('rethrows an error of the lab unchanged', async () => {
+  it('passes an error from the command handler to the client unchanged', async () => {
     await runLab(() => Promise.reject(new LabError('already-dead', 'order-1 is already dead.')));
 
     await expect(sendCommand(dataDir, { kind: 'start', name: 'order-1' })).rejects.toMatchObject({
@@ -66,7 +66,7 @@ describe('control endpoint', () => {
     });
   });
 
-  it('does not execute a command without the token', async () => {
+  it('does not execute a command without the correct bearer token', async () => {
     const calls: unknown[] = [];
     const { controlUrl } = await runLab((command) => Promise.resolve(calls.push(command)));
 
@@ -161,7 +161,7 @@ describe('control endpoint', () => {
   });
 
   it.each(['no json', '[]', '{"kind":"explode"}', '{"kind":"kill","name":"","signal":"KILL"}'])(
-    'rejects the body %s',
+    'rejects the invalid request body %s',
     async (body) => {
       const { controlUrl, token } = await runLab(respondWithStatus);
 
@@ -175,14 +175,14 @@ describe('control endpoint', () => {
     },
   );
 
-  it('reports that no store is running when there is no lab file', async () => {
+  it('makes the client report that no store is running when the data folder has no lab file with its address', async () => {
     await expect(sendCommand(dataDir, { kind: 'status' })).rejects.toMatchObject({
       code: 'no-store',
       message: expect.stringContaining(`npm start -- --data-dir ${shellWord(dataDir)}`),
     });
   });
 
-  it('reports that no store is running when the lab that wrote the file has exited', async () => {
+  it('makes the client report that no store is running when the lab process that wrote the lab file has exited', async () => {
     claimLabFile(dataDir, goneLab);
 
     await expect(sendCommand(dataDir, { kind: 'status' })).rejects.toMatchObject({
@@ -192,7 +192,7 @@ describe('control endpoint', () => {
   });
 });
 
-describe('isLabAlive', () => {
+describe('isLabAlive, which checks whether a recorded supervisor process (lab) is still running', () => {
   it('is true for a lab that responds', async () => {
     expect(await isLabAlive(await runLab(respondWithStatus))).toBe(true);
   });
@@ -219,7 +219,7 @@ describe('isLabAlive', () => {
   });
 });
 
-describe('lab file', () => {
+describe("the lab file, which records a running supervisor's address and token in the data folder", () => {
   it('is readable by its owner only [needs POSIX file modes]', () => {
     claimLabFile(dataDir, goneLab);
 
@@ -246,7 +246,7 @@ describe('lab file', () => {
     }
   });
 
-  it('has been removed when a command that stops the store resolves', async () => {
+  it('has been removed by the time the down command resolves', async () => {
     const lab = await runLab(() => {
       setTimeout(() => discardLabFile(dataDir, lab), 20);
       return Promise.resolve({ pid: lab.pid });
@@ -257,13 +257,13 @@ describe('lab file', () => {
     expect(readLabFile(dataDir)).toBeUndefined();
   });
 
-  it('can be claimed only by the first of two labs', () => {
+  it('can be created only by the first of two supervisors', () => {
     expect(claimLabFile(dataDir, goneLab)).toBe(true);
     expect(claimLabFile(dataDir, { ...goneLab, token: 'second' })).toBe(false);
     expect(readLabFile(dataDir)?.token).toBe('old');
   });
 
-  it('is removed for a lab that has exited, but not if a new lab has replaced it', () => {
+  it('is removed for a supervisor that has exited, but not if a new supervisor has replaced the file', () => {
     claimLabFile(dataDir, { ...goneLab, token: 'new' });
 
     discardLabFile(dataDir, goneLab);
@@ -275,7 +275,7 @@ describe('lab file', () => {
 });
 
 describe('parseLabCommand', () => {
-  it.each(['message-trace', 'talk'])('parses %s as a request for the message trace', (kind) => {
+  it.each(['message-trace', 'talk'])('parses the command kind %s as a request for the Raft message trace', (kind) => {
     expect(parseLabCommand({ kind, sinceMs: 5 })).toEqual({ kind: 'message-trace', sinceMs: 5 });
   });
 
@@ -309,7 +309,7 @@ describe('parseLabCommand', () => {
     { kind: 'heal', pair: { a: 'order-1' } },
     { kind: 'heal', pair: null },
     { kind: 'kill', name: 'order-1', signal: 'STOP' },
-  ])('rejects %j', (command) => {
+  ])('rejects the malformed command %j', (command) => {
     expect(() => parseLabCommand(command)).toThrow(expect.objectContaining({ code: 'invalid-command' }));
   });
 });

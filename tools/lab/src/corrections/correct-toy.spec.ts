@@ -35,7 +35,7 @@ async function run(replies: Reply[]): Promise<{ outcome: unknown; sent: ToyCorre
 }
 
 describe('correctToy', () => {
-  it('retries with the same key through a failover', async () => {
+  it('retries with the same idempotency key through a failover of the catalog service', async () => {
     const { outcome, sent } = await run(['lost', 'no_leader', unavailable, { kind: 'corrected', report }]);
 
     expect(outcome).toEqual(report);
@@ -43,13 +43,13 @@ describe('correctToy', () => {
   });
 
   it.each<[string, Reply[], Record<string, unknown>]>([
-    ['no catalog accepts it', ['no_leader', unavailable], unchanged],
-    ['a catalog may be too old', [unsupported], unchanged],
+    ['no catalog accepts the request', ['no_leader', unavailable], unchanged],
+    ['a catalog may run a release without this command', [unsupported], unchanged],
     ['the toy is unknown', ['lost', { kind: 'unknown_product', detail: 'There is no toy.' }], unchanged],
     ['a response is lost before an outage', ['lost', 'no_leader'], unknown],
     ['the catalog reports an unknown outcome', [{ kind: 'outcome_unknown', detail: '' }, unavailable], unknown],
     ['a response is lost and the retry does not reach the log', ['lost', unsupported], unknown],
-  ])('reports whether the outcome is known when %s', async (_, replies, expected) => {
+  ])('fails with an error that says whether the change may have been applied when %s', async (_, replies, expected) => {
     const { definite, message } = (await run(replies)).outcome as LabError;
 
     expect({ definite, message }).toEqual(expected);

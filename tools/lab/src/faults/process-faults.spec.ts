@@ -44,7 +44,7 @@ describe('a fault injection request', () => {
     [{ kind: 'show' }, 'GET /faults'],
     [{ kind: 'clear' }, 'DELETE /faults'],
     [{ kind: 'kill', at: 'before-reply', hit: 2 }, 'POST /faults {"kind":"kill","at":"before-reply","hit":2}'],
-  ])('%j is forwarded to the process, whose report is returned with its name', async (faultRequest, call) => {
+  ])("is forwarded to the target process, and returns that process's report and name: %j", async (faultRequest, call) => {
     const { settled, calls } = await inject(faultRequest);
 
     expect(calls).toEqual([call]);
@@ -62,7 +62,7 @@ describe('a fault injection request', () => {
       /npm start -- --faults/,
     ],
     [
-      'a process that rejects it',
+      'a process that responds with 400',
       {
         answer: {
           kind: 'answer',
@@ -75,7 +75,7 @@ describe('a fault injection request', () => {
       /It has no points\./,
     ],
     ['a process that does not respond', { answer: { kind: 'stay_silent' } }, 'no-answer', /order-2 did not respond/],
-  ])('is rejected by the lab for %s', async (_whom, how, code, message) => {
+  ])('is rejected if the target is %s', async (_whom, how, code, message) => {
     const { settled } = await inject({ kind: 'sync-error' }, how);
 
     expect(settled).toMatchObject({ name: 'LabError', code, message: expect.stringMatching(message) });
@@ -103,7 +103,7 @@ describe('parseFaultCommand', () => {
   });
 });
 
-describe('lab fault', () => {
+describe('the CLI command lab fault', () => {
   async function run(...args: string[]) {
     const sent: unknown[] = [];
     const out: string[] = [];
@@ -135,7 +135,7 @@ describe('lab fault', () => {
     expect(JSON.parse(out.join())).toMatchObject({ name: 'order-3', pid: 4711, faults: { delayedSyncs: 3 } });
   });
 
-  it('prints the armed faults, their effects and the command that clears them', async () => {
+  it('prints the pending faults of a process, their effects so far and the command that clears them', async () => {
     const { sent, out } = await run('leader');
 
     expect(sent).toEqual([{ kind: 'fault', name: 'leader', order: { kind: 'show' } }]);

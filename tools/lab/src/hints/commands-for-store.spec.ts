@@ -3,7 +3,7 @@ import { commandsForStore } from './commands-for-store.js';
 import { asTypedHere } from '../installation/store-commands.js';
 import { defaultDataDir } from '../store/defaults.js';
 
-describe('commandsForStore', () => {
+describe('commandsForStore, which completes the CLI commands suggested in a message', () => {
   it.each([
     [
       'order-1 is dead. Start it: npm run lab -- start order-1',
@@ -19,7 +19,7 @@ describe('commandsForStore', () => {
     ],
     ['Then: npm start -- --faults', 'Then: npm start -- --data-dir /tmp/store --port 9000 --faults'],
     ['Elsewhere: npm start -- --port 9500', 'Elsewhere: npm start -- --data-dir /tmp/store --port 9500'],
-  ])('adds the location of the store: %s', (text, complete) => {
+  ])("adds the store's --data-dir, and its --port where needed, to: %s", (text, complete) => {
     const store = { dataDir: '/tmp/store', port: 9000 };
 
     expect(commandsForStore(text, store)).toBe(asTypedHere(complete));

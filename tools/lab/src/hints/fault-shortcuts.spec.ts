@@ -5,8 +5,8 @@ import { faultShortcuts } from './fault-shortcuts.js';
 
 const traits = { dataDir: '/tmp/store', hasFaults: true, isOnServer: false, hasStandByCatalogs: false };
 
-describe('the keyboard faults of the lab page', () => {
-  it('are valid lab commands, each with a unique key and the data folder of the store', () => {
+describe('the keyboard shortcuts that inject faults from the demo page', () => {
+  it("are valid CLI commands, each with a unique key and the store's --data-dir", () => {
     const all = faultShortcuts(traits);
 
     expect(new Set(all.map(({ key }) => key)).size).toBe(all.length);
@@ -17,25 +17,25 @@ describe('the keyboard faults of the lab page', () => {
     }
   });
 
-  it('omit those that need fault injection when it is disabled', () => {
+  it('omit the shortcuts that need --faults when the store was started without it', () => {
     const all = faultShortcuts({ ...traits, hasFaults: false });
 
     expect(all.map(({ key }) => key)).toEqual(['l', 'p', 'c', 'f', 'm']);
   });
 
-  it('report that pausing is unavailable on a platform without it', () => {
+  it('describe the pause shortcut as unavailable on a platform that cannot pause processes', () => {
     const pause = faultShortcuts({ ...traits, canPause: false }).find(({ key }) => key === 'p');
 
     expect(pause?.what).toMatch(/^Not available on Windows/);
   });
 
-  it('do not offer to isolate the leader when a server stores the log', () => {
+  it('do not offer to isolate the leader when an external server stores the replicated log', () => {
     const keys = faultShortcuts({ ...traits, isOnServer: true }).map(({ key }) => key);
 
     expect(keys).toEqual(['l', 'p', 'c', 'f', 'a', 'm']);
   });
 
-  it('predict that sales stop only if there is no standby catalog', () => {
+  it('warn that killing the catalog stops sales only if there is no standby catalog', () => {
     const ofCatalog = (hasStandByCatalogs: boolean) =>
       faultShortcuts({ ...traits, hasStandByCatalogs }).find(({ key }) => key === 'c')?.what;
 

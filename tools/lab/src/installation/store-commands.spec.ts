@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { installedIn } from './installed-in.js';
 import { asTypedHere, commandsIn } from './store-commands.js';
 
-describe('installedIn', () => {
+describe('installedIn, which finds the application that has installed the package', () => {
   it.each([
     ['a checkout', '/home/me/toystore/tools/lab/dist/main.js', undefined],
     ['an application', '/home/me/shop/node_modules/toystore/dist/tools/lab/dist/main.js', '/home/me/shop'],
@@ -14,12 +14,12 @@ describe('installedIn', () => {
       '/shop/node_modules/.pnpm/toystore@1/node_modules/toystore/dist/tools/lab/dist/main.js',
       '/shop',
     ],
-  ])('recognizes %s', (_, file, folder) => {
+  ])("returns the application's folder, or undefined if there is none, for a file in %s", (_, file, folder) => {
     expect(installedIn(file)).toBe(folder);
   });
 });
 
-describe('commands in a message', () => {
+describe('the CLI commands suggested in a message', () => {
   const message =
     'Start it: npm run lab -- start order-1. Or npm start -- --faults, npm start, npm run client -- --clients 5';
   let folder: string;
@@ -28,7 +28,7 @@ describe('commands in a message', () => {
   });
   afterEach(() => rmSync(folder, { recursive: true }));
 
-  it('names the batch files on Windows, which work in both PowerShell and cmd.exe', () => {
+  it('use the .cmd files on Windows, which work in both PowerShell and cmd.exe', () => {
     expect(asTypedHere(message, commandsIn(undefined, {}, 'win32'))).toBe(
       'Start it: npm.cmd run lab -- start order-1. Or npm.cmd start -- --faults, npm.cmd start, npm.cmd run client -- --clients 5',
     );
@@ -51,7 +51,7 @@ describe('commands in a message', () => {
       { _npx: { packages: ['github:a/b', 'c'] } },
       'Start it: npx --package=github:a/b --package=c -- toystore start order-1. Or npx --package=github:a/b --package=c -- toystore up --faults, npx --package=github:a/b --package=c -- toystore up, npx --package=github:a/b --package=c -- toystore-client --clients 5',
     ],
-  ])('are adapted to %s [needs a POSIX shell]', (_, manifest, expected) => {
+  ])('use the matching npx form for %s [needs a POSIX shell]', (_, manifest, expected) => {
     writeFileSync(join(folder, 'package.json'), JSON.stringify(manifest));
 
     expect(asTypedHere(message, commandsIn(folder, {}))).toBe(expected);
@@ -63,7 +63,7 @@ describe('commands in a message', () => {
     expect(commandsIn(folder, { npm_config_allow_git: 'root' }).lab).toBe('npx --allow-git=root git+file:///repo.git');
   });
 
-  it('are adapted to the container in which the store runs', () => {
+  it('use docker exec when the store runs in a container', () => {
     const { lab } = commandsIn(undefined, { TOYSTORE_IMAGE: '1' });
 
     expect(lab).toBe(`docker exec ${hostname()} node tools/lab/dist/main.js`);
@@ -75,7 +75,7 @@ describe('commands in a message', () => {
     );
   });
 
-  it('are unchanged in a checkout [needs a POSIX shell]', () => {
+  it('are unchanged in a clone of the repository [needs a POSIX shell]', () => {
     expect(asTypedHere(message)).toBe(message);
   });
 });

@@ -31,7 +31,7 @@ describe('the export file of a store', () => {
     [{ currency: 'EUR' }, 'EUR'],
     [{ currency: 'not a code' }, undefined],
     [{}, undefined],
-  ])('written with %j has the currency %s', async (more, currency) => {
+  ])('keeps only a valid currency code: written with %j, it is read back with the currency %s', async (more, currency) => {
     await writeStoreFile(file, { ...head, ...more }, states());
 
     expect(await readExportedCurrency(file)).toBe(currency);
@@ -71,16 +71,16 @@ describe('the export file of a store', () => {
 
   it.each([
     ['a changed byte', (text: string) => text.replace('two', 'ten'), /checksum does not match/],
-    ['a later version', (text: string) => text.replace('"version":1', '"version":2'), /has version 2.*reads version 1/],
-    ['a toy list', () => 'name,quantity,price\ntux,1,9.99\n', /not written by lab export/],
-  ])('is rejected with a reason: %s', async (_, change, reason) => {
+    ['a later format version', (text: string) => text.replace('"version":1', '"version":2'), /has version 2.*reads version 1/],
+    ['the content of a CSV toy list', () => 'name,quantity,price\ntux,1,9.99\n', /not written by lab export/],
+  ])('is rejected with a reason when the file has %s', async (_, change, reason) => {
     await writeStoreFile(file, head, states());
     writeFileSync(file, change(readFileSync(file, 'utf8')));
 
     await expect(readStoreFile(file)).rejects.toThrow(reason);
   });
 
-  it('is reported by name if it does not exist', async () => {
+  it('is named in the error if it does not exist', async () => {
     await expect(readStoreFile(file)).rejects.toMatchObject({
       code: 'invalid-command',
       message: expect.stringContaining(file),

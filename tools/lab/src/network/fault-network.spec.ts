@@ -21,7 +21,7 @@ const accepts = async (from: string, to: string): Promise<boolean> => {
 const cut = (a: string, b: string, how = {}) => network.cut({ a, b, oneWay: false, refuse: false, ...how });
 
 describe('FaultNetwork', () => {
-  it('applies a partition to only the named pair before it resolves', async () => {
+  it('partitions only the named pair of processes, and has done so when the call resolves', async () => {
     const report = await cut('order-1', 'order-3');
 
     expect(report).toEqual({ cut: [{ a: 'order-1', b: 'order-3', oneWay: false, refuse: false }] });
@@ -48,13 +48,13 @@ describe('FaultNetwork', () => {
 
   it.each([
     [
-      'a process that does not exist',
+      'partitioning a process that does not exist',
       () => cut('order-1', 'order-9'),
       { code: 'unknown-name', message: expect.stringContaining("'order-9'. Names: catalog, frontend, order-1") },
     ],
-    ['a process and itself', () => cut('order-1', 'order-1'), { code: 'invalid-command', exitCode: 2 }],
+    ['partitioning a process from itself', () => cut('order-1', 'order-1'), { code: 'invalid-command', exitCode: 2 }],
     [
-      'refusing connections that are never opened',
+      'a connection-refusal fault in a direction in which no connections are opened',
       () => cut('catalog', 'order-1', { oneWay: true, refuse: true }),
       { code: 'invalid-command', message: expect.stringContaining('catalog opens no connections to order-1') },
     ],

@@ -54,8 +54,8 @@ async function turns(): Promise<void> {
   for (let turn = 0; turn < 200; turn += 1) await new Promise((resolve) => setImmediate(resolve));
 }
 
-describe('a connection during a partition', () => {
-  it('buffers a bounded number of bytes before it is established, and delivers all data after healing', async () => {
+describe('a connection through the fault-injecting TCP proxy during a partition', () => {
+  it('buffers a bounded number of bytes if it was opened during the partition, and delivers all data after healing', async () => {
     const { sender, client, connection } = await openThrough(partitioned);
 
     sender.write(flood);
@@ -84,8 +84,8 @@ describe('a connection during a partition', () => {
   });
 });
 
-describe('a connection that is reset', () => {
-  it('aborts a connection attempt that would never complete', async () => {
+describe('a connection through the fault-injecting TCP proxy that is reset', () => {
+  it("also aborts the proxy's pending connection attempt to the target", async () => {
     const attempt = connect({ host: 'nowhere.invalid', port: 1, lookup: () => undefined });
     sockets.push(attempt);
     const { client, connection } = await openThrough(healthy, () => attempt);

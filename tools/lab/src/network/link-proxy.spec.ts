@@ -104,7 +104,7 @@ afterEach(async () => {
   await new Promise((resolve) => echoServer.close(resolve));
 });
 
-describe('a healthy link', () => {
+describe('the fault-injecting TCP proxy without a fault', () => {
   it('forwards bytes in both directions', async () => {
     const caller = await roundTrip('hello');
 
@@ -145,7 +145,7 @@ describe('a healthy link', () => {
   });
 });
 
-describe('a partitioned link', () => {
+describe('the fault-injecting TCP proxy during a partition', () => {
   it('holds back the data of an open connection in both directions, and delivers it after healing', async () => {
     const caller = await roundTrip('before');
     const served = atTarget.at(-1);
@@ -194,7 +194,7 @@ describe('a partitioned link', () => {
     expect(atTarget.length - connectionsBefore).toBe(1);
   });
 
-  it('also holds back the end and the reset of a connection', async () => {
+  it('also delays the close and the reset of a connection until healing', async () => {
     const [ending, resetting] = [await roundTrip('ending'), await roundTrip('resetting')];
     const [endingServed, resettingServed] = atTarget.slice(-2);
 
@@ -218,7 +218,7 @@ describe('a partitioned link', () => {
   });
 });
 
-describe('a link with a one-way partition', () => {
+describe('the fault-injecting TCP proxy during a one-way partition', () => {
   it("blocks the client's bytes while the server's bytes still arrive", async () => {
     const caller = await roundTrip('before');
     const served = atTarget.at(-1);
@@ -260,7 +260,7 @@ describe('a link with a one-way partition', () => {
   });
 });
 
-describe('a link that refuses connections', () => {
+describe('the fault-injecting TCP proxy set to refuse connections', () => {
   it('resets open connections, refuses new ones and accepts again when it is healed', async () => {
     const caller = await roundTrip();
     const [served] = atTarget.slice(-1);
@@ -284,7 +284,7 @@ describe('a link that refuses connections', () => {
   });
 });
 
-describe('a link whose port is in use', () => {
+describe('the fault-injecting TCP proxy whose port is in use', () => {
   it('reports the conflict, and listens once the port is free', async () => {
     const occupant = createServer();
     await once(occupant.listen({ port: 0, host }), 'listening');

@@ -14,7 +14,7 @@ const healthy: LinkCondition = { refused: false, forwardHeld: false, backHeld: f
 const cut = (a: string, b: string, how: Partial<Cut> = {}): Cut => ({ a, b, oneWay: false, refuse: false, ...how });
 const tableOf = (...cuts: readonly Cut[]) => cuts.reduce(addCut, healthyNetwork);
 
-describe('conditionOf', () => {
+describe('conditionOf, which derives the state of the connections between processes a and b from the partitions', () => {
   it.each<[string, Cut, LinkCondition, LinkCondition]>([
     [
       'a partition holds back both directions of every connection',
@@ -50,8 +50,8 @@ describe('conditionOf', () => {
   });
 });
 
-describe('cutsOf', () => {
-  it('lists the partitions, oldest first', () => {
+describe('cutsOf, which lists the active network partitions', () => {
+  it('returns the partitions oldest first', () => {
     const cuts = [cut('c', 'a'), cut('a', 'b', { oneWay: true }), cut('b', 'c', { refuse: true })];
 
     expect(cutsOf(tableOf(...cuts))).toEqual(cuts);
@@ -68,7 +68,7 @@ describe('cutsOf', () => {
   });
 });
 
-describe('addCut', () => {
+describe('addCut, which adds a network partition', () => {
   it('replaces the earlier fault of the same direction', () => {
     expect(cutsOf(tableOf(cut('a', 'b'), cut('b', 'a', { refuse: true })))).toEqual([cut('b', 'a', { refuse: true })]);
   });
@@ -80,7 +80,7 @@ describe('addCut', () => {
   });
 });
 
-describe('removeCuts', () => {
+describe('removeCuts, which heals network partitions', () => {
   const table = tableOf(cut('a', 'b'), cut('a', 'c', { oneWay: true }));
 
   it('heals both directions of the pair, named in either order, and no other pair', () => {

@@ -29,7 +29,7 @@ const responding =
   () => ({ kind: 'answer', status: 200, body: Buffer.from(lines.join('\n')) });
 
 describe('cacheWaitsOf', () => {
-  it('reads how long sales waited from the metrics of the catalog', async () => {
+  it("reads from the catalog's metrics how long sales waited for caches to acknowledge invalidations", async () => {
     expect(await cacheWaitsOf(...catalog('running', responding(metrics)))).toEqual({
       pid: 4711,
       waits: 12,

@@ -29,15 +29,15 @@ async function find(members: Readonly<Record<string, Member>>): Promise<boolean 
   return (await findEarlierRelease(report, peer)).hasEarlierRelease;
 }
 
-describe('findEarlierRelease', () => {
+describe('findEarlierRelease, which detects whether an earlier release has run a store', () => {
   it.each<[string, Record<string, Member>, boolean | undefined]>([
     ['has no orders', { catalog: {}, a: {} }, false],
-    ['has the cost of its first order, even if it is 0', { a: { orders: [{ cost: 0 }] }, b: { isDown: true } }, false],
+    ['recorded a cost for its first order, even a cost of 0', { a: { orders: [{ cost: 0 }] }, b: { isDown: true } }, false],
     ['has a process that is still starting', { catalog: { role: 'stopped', commands: 0 }, a: {} }, false],
-    ['lacks that cost on one replica', { a: { orders: [{ cost: 5 }] }, b: { orders: [{}] } }, true],
+    ['lacks the cost of its first order on one replica', { a: { orders: [{ cost: 5 }] }, b: { orders: [{}] } }, true],
     ['has a catalog of an earlier release', { catalog: { commands: 3 }, a: { orders: [{ cost: 5 }] } }, true],
     ['has no responding order replica', { catalog: {}, a: { isDown: true } }, undefined],
-  ])('classifies a store that %s', async (_, members, expected) => {
+  ])('returns true, false or unknown as appropriate for a store that %s', async (_, members, expected) => {
     expect(await find(members)).toBe(expected);
   });
 });

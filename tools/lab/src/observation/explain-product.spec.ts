@@ -32,7 +32,7 @@ const held = {
   ],
 };
 
-describe('explainAt', () => {
+describe('explainAt, which asks a frontend how its cache would serve a product', () => {
   it('queries the internal listener of the frontend and returns its explanation', async () => {
     const paths: string[] = [];
     const { supervised, peer } = frontend('running', ({ path }) => {
@@ -71,7 +71,7 @@ describe('explainAt', () => {
   it.each<[string, ProcessState, MemoryPeer, RegExp]>([
     ['is paused', 'paused', () => ({ kind: 'answer', status: 200, json: held }), /it is paused/],
     ['does not respond', 'running', () => ({ kind: 'stay_silent' }), /./],
-    ['refuses', 'running', () => ({ kind: 'answer', status: 401, json: {} }), /responded with 401/],
+    ['responds with 401', 'running', () => ({ kind: 'answer', status: 401, json: {} }), /responded with 401/],
   ])('gives the reason why there is no explanation from a frontend that %s', async (_, state, response, why) => {
     const { supervised, peer } = frontend(state, response);
 

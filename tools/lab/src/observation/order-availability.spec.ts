@@ -30,7 +30,7 @@ function respondingWith(status: number, response: unknown): (name: string) => Se
 const healthy = { order: ['leader', 'follower', 'follower'], catalog: ['leader'] } as const;
 const unfit = { fit: false, why: 'the catalog did not answer within 1000 ms' };
 
-describe('the reason why orders are rejected', () => {
+describe("the status report's reason why the store rejects orders", () => {
   it.each<[string, Parameters<typeof store>[0], string]>([
     [
       'most order replicas are dead',
@@ -58,7 +58,7 @@ describe('the reason why orders are rejected', () => {
     expect(ordersRefused).toBe(why);
   });
 
-  it('is unknown when the unreachable replicas may have a leader', async () => {
+  it('is reported as unknown when one of the unreachable replicas may be the leader', async () => {
     const report = await withOrderAvailability(
       store({ ...healthy, order: ['follower', 'silent', 'silent'] }),
       respondingWith(200, unfit),
@@ -70,7 +70,7 @@ describe('the reason why orders are rejected', () => {
 
   it.each([
     ['a leader that reaches the catalog', respondingWith(200, { fit: true, why: null })],
-    ['a leader whose release cannot report it', respondingWith(404, {})],
+    ['a leader whose release cannot report whether it reaches the catalog', respondingWith(404, {})],
   ])('is not reported for %s', async (_, peer) => {
     expect(await withOrderAvailability(store(healthy), peer)).not.toHaveProperty('ordersRefused');
   });

@@ -66,7 +66,7 @@ describe('reportStatus', () => {
     expect(services.map((row) => entriesBehind(row, services))).toEqual([0, 61, null, 1]);
   });
 
-  it('never reports the catalog, which leads its own group, as the order leader', () => {
+  it('never reports the catalog, which leads its own Raft group, as the leader of the order replicas', () => {
     expect(reportStatus([service('catalog', { role: 'leader', term: 9 })]).leader).toBeNull();
   });
 });

@@ -5,7 +5,7 @@ const time = new Date(2030, 0, 1, 9, 5, 7).toISOString();
 const format = (fields: object): string =>
   readableLine('order-1', JSON.stringify({ time, level: 'warn', worker: 'order-1', ...fields }));
 
-describe('readableLine', () => {
+describe('readableLine, which formats a JSON log line for the terminal', () => {
   it('shows the process, the local time, the level, the message and the fields', () => {
     expect(format({ message: 'request', path: '/orders', status: 503, reason: 'no leader' })).toBe(
       'order-1  09:05:07 warn  request path=/orders status=503 reason="no leader"',
@@ -25,7 +25,7 @@ describe('readableLine', () => {
     expect(format({ message: '\u001b[2J', name: '\u009b' })).toBe('order-1  09:05:07 warn  \\x1b[2J name=\\x9b');
   });
 
-  it.each(['plain text', '{"a":1}', '7', 'null'])('only prefixes %s, which is not a log entry', (line) => {
+  it.each(['plain text', '{"a":1}', '7', 'null'])('only adds the process name to the line %s, which is not a log entry', (line) => {
     expect(readableLine('catalog', line)).toBe(`catalog  ${line}`);
   });
 });

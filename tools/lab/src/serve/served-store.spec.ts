@@ -10,11 +10,11 @@ let checkout: string;
 beforeEach(() => void (checkout = mkdtempSync(join(tmpdir(), 'lab-serve-'))));
 afterEach(() => rmSync(checkout, { recursive: true }));
 
-describe('servedStore', () => {
+describe("servedStore, which configures the store's processes for nx serve", () => {
   it.each([
     [{}, ['8082', '8091', '8092', '8093', '8080']],
     [{ PORT: '9000' }, ['9002', '9011', '9012', '9013', '9000']],
-  ])('derives the ports from %j', (env, ports) => {
+  ])('derives the ports of all processes from the environment %j', (env, ports) => {
     expect(servedStore(checkout, env).map((spec) => spec.env['PORT'])).toEqual(ports);
   });
 
@@ -22,14 +22,14 @@ describe('servedStore', () => {
     expect(() => servedStore(checkout, { PORT })).toThrow(/^PORT must be a whole number/);
   });
 
-  it('has every catalog of an existing store', () => {
+  it('includes every catalog replica that has a folder in the existing data directory', () => {
     for (const name of ['catalog', 'catalog-2', 'catalog-3'])
       mkdirSync(join(checkout, 'data/var', name), { recursive: true });
 
     expect(servedStore(checkout, {}).filter(({ kind }) => kind === 'catalog')).toHaveLength(3);
   });
 
-  it('names a store on a server as npm start does, and then does not start it without the server', () => {
+  it('names a store on an external log server as npm start does, and later throws if ENGINE is missing', () => {
     const names = servedStore(checkout, { ENGINE: 'etcd://127.0.0.1:1' }).map(({ env }) => env['STORE_NAME']);
 
     expect(new Set(names)).toEqual(new Set([storeNameOf(join(checkout, 'data/var'))]));
@@ -38,7 +38,7 @@ describe('servedStore', () => {
 });
 
 describe('unloadNxSettings', () => {
-  it('removes the values that Nx has read and expanded, and keeps those from the shell', () => {
+  it('removes the variables that Nx loaded from .env.local, and keeps those set in the shell', () => {
     writeFileSync(join(checkout, '.env.local'), 'PORT=9000\nRESTOCK=off\nCLUSTER_SECRET=a$PORT-$USER-$unset');
     const env = { USER: 'ada', PORT: '9500', RESTOCK: 'off', CLUSTER_SECRET: 'a9500-ada-' };
 

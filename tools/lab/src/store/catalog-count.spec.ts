@@ -12,12 +12,12 @@ afterEach(() => rmSync(folder, { recursive: true }));
 
 const store = (...names: readonly string[]): void => names.forEach((name) => mkdirSync(join(folder, name)));
 
-describe('the number of catalogs of a store', () => {
+describe('the number of catalog replicas of a store', () => {
   it.each([
     [undefined, []],
     [1, ['catalog', 'order-1']],
     [3, ['catalog', 'catalog-2', 'catalog-3']],
-  ])('is %s with the folders %j', (count, folders) => {
+  ])('is detected as %s from the data folders %j', (count, folders) => {
     store(...folders);
 
     expect(catalogsIn(folder)).toBe(count);
@@ -38,7 +38,7 @@ describe('the number of catalogs of a store', () => {
     expect(() => requireCatalogs(1, { dataDir: folder, engine: undefined })).not.toThrow();
   });
 
-  it('is not restricted if a server stores the log', () => {
+  it('is not restricted if an external server stores the replicated log', () => {
     store('catalog');
 
     expect(() => requireCatalogs(2, { dataDir: folder, engine: 'etcd://127.0.0.1:2379' })).not.toThrow();

@@ -88,7 +88,7 @@ afterEach(async () => {
 
 const stateOf = (name: string) => store.services.find((service) => service.name === name)?.state;
 
-describe('LocalStore', () => {
+describe('LocalStore, which controls the processes of a local toy store cluster', () => {
   it('kills the current leader and reports it as dead, with empty status fields', async () => {
     const { name } = await store.kill('leader');
 
@@ -132,7 +132,7 @@ describe('LocalStore', () => {
     await expect(store.kill('leader')).rejects.toMatchObject({ code: 'no-leader' });
   });
 
-  it('reports the log position of a single catalog, but no role', async () => {
+  it('reports the log position of an unreplicated catalog, but no Raft role', async () => {
     const { services } = await store.status();
 
     expect(services.find(({ kind }) => kind === 'catalog')).toMatchObject({
@@ -184,7 +184,7 @@ describe('LocalStore', () => {
   });
 });
 
-describe('stopNow', () => {
+describe('LocalStore.stopNow', () => {
   it('kills a process that a graceful stop is still waiting for', async () => {
     await store.kill('catalog');
     writeFileSync(
@@ -203,11 +203,11 @@ describe('stopNow', () => {
   });
 });
 
-describe('a store that was started without faults', () => {
+describe('a LocalStore that was started without --faults', () => {
   it.each([
     ['cut', () => store.cut('order-1', 'order-2')],
     ['heal', () => store.heal()],
-  ])('rejects %s and explains how to enable fault injection', async (_, command) => {
+  ])('rejects the partition command %s, and explains how to enable fault injection', async (_, command) => {
     await expect(command()).rejects.toMatchObject({
       code: 'not-available',
       exitCode: 2,
@@ -233,7 +233,7 @@ describe('runCommand', () => {
   });
 
   it.each([{ kind: 'start', name: 'order-1' }, { kind: 'start' }, { kind: 'mend' }] as const)(
-    'fails %j with the log of a process that exits immediately',
+    "fails the command %j with the process's log output if the started process exits immediately",
     async (command) => {
       await store.kill('order-1');
       writeFileSync(join(folder, 'service.mjs'), `console.error('The log is damaged.'); process.exit(1);`);
@@ -246,7 +246,7 @@ describe('runCommand', () => {
     },
   );
 
-  it('responds to down before the store has stopped', async () => {
+  it('responds to the down command before the processes have stopped', async () => {
     expect(await runCommand(store, { kind: 'down' })).toEqual({ pid: process.pid });
     await store.stopped;
     expect(stateOf('catalog')).toBe('dead');

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { serverProblem } from './log-server.js';
 
-describe('the check of the log server', () => {
+describe('the connectivity check of the external log server (etcd or PostgreSQL)', () => {
   it('reports no problem if no server is configured', async () => {
     expect(await serverProblem({ ENGINE: '' })).toBeUndefined();
   });
@@ -13,7 +13,7 @@ describe('the check of the log server', () => {
       { ENGINE: 'postgres://127.0.0.1:1/shop', ENGINE_KEY_FILE: '/nowhere/key' },
       /ENGINE_KEY_FILE.*[\\/]nowhere[\\/]key/,
     ],
-  ])('names the server and the problem: %j', async (env, problem) => {
+  ])('reports the unreachable address or the unreadable file, given the settings %j', async (env, problem) => {
     expect(await serverProblem(env)).toMatch(problem);
   });
 });

@@ -15,14 +15,14 @@ import { runOnMembers } from './member-store.js';
 
 const secret = 'a'.repeat(32);
 
-describe('a store that the lab has not started', () => {
+describe('runOnMembers, which runs a CLI command against a store that was deployed separately', () => {
   let folder: string;
   beforeEach(() => void (folder = mkdtempSync(join(tmpdir(), 'lab-members-'))));
   afterEach(() => rmSync(folder, { recursive: true }));
 
   const verify = { kind: 'verify', restWaitMs: 0, acknowledged: [] } as const;
 
-  it('is queried at every configured address, also with a secret from a file', async () => {
+  it('queries every configured address, and can read the cluster secret from a file', async () => {
     const url = `http://127.0.0.1:${await freePort()}`;
     const file = join(folder, 'secret');
     writeFileSync(file, secret, { mode: 0o600 });
@@ -47,7 +47,7 @@ describe('a store that the lab has not started', () => {
     });
   });
 
-  it('is not queried without the secret, and no secret is generated', async () => {
+  it('sends no request without the cluster secret, and does not generate a secret', async () => {
     const file = join(folder, 'secret');
 
     await expect(runOnMembers({}, verify)).rejects.toThrow(/Neither CLUSTER_SECRET nor .*No request was sent/);
@@ -55,7 +55,7 @@ describe('a store that the lab has not started', () => {
     expect(existsSync(file)).toBe(false);
   });
 
-  it('reports an invalid setting as a mistake of the caller', async () => {
+  it('reports an invalid setting as a usage error with exit code 2', async () => {
     const file = join(folder, 'secret');
     writeFileSync(file, 'short', { mode: 0o600 });
 
@@ -70,7 +70,7 @@ describe('a store that the lab has not started', () => {
   });
 });
 
-describe('members that reject the lab', () => {
+describe("cluster members that reject the CLI's credentials", () => {
   const servers: Server[] = [];
   afterEach(() => servers.splice(0).forEach((server) => server.close()));
   const otherSecret = 'b'.repeat(32);
@@ -99,7 +99,7 @@ describe('members that reject the lab', () => {
     };
   }
 
-  it('are distinguished from unreachable ones, and are no evidence that orders are rejected', async () => {
+  it('are listed separately from unreachable members, and leave it unknown whether orders are accepted', async () => {
     const settings = await settingsFor(
       await member('order-1', { secret: otherSecret }),
       await member('order-9', { secret }),
@@ -117,7 +117,7 @@ describe('members that reject the lab', () => {
     ]);
   });
 
-  it('do not hide a leader that accepts the secret and reaches the catalog, whatever its clock says', async () => {
+  it('do not stop status from reporting a healthy leader that accepts the secret, even if its clock is wrong', async () => {
     const settings = await settingsFor(await member('order-1', { secret, clockMs: () => 0 }));
 
     const report = (await runOnMembers(settings, { kind: 'status' })) as StatusReport;
@@ -129,7 +129,7 @@ describe('members that reject the lab', () => {
     { kind: 'verify', restWaitMs: 600_000, acknowledged: [] },
     { kind: 'export', file: 'unwritten', down: false },
     { kind: 'export-toys' },
-  ])('fail $kind immediately', async (command) => {
+  ])('make the $kind command fail immediately', async (command) => {
     const settings = await settingsFor(await member('order-1', { secret: otherSecret }));
 
     await expect(runOnMembers(settings, command)).rejects.toMatchObject({

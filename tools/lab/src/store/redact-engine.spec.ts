@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { hasPassword, redactEngine } from './redact-engine.js';
 
-describe('the address of a server in a message', () => {
+describe('an etcd or PostgreSQL URL that is shown in a message', () => {
   it.each([
     ['postgres://ada:p/w:@x@db:5432/shop', 'postgres://ada@db:5432/shop'],
     ['etcd://ada:secret@db1:2379,db2:2379', 'etcd://ada@db1:2379,db2:2379'],

@@ -17,13 +17,13 @@ function storeWith({ log, name }: { log: boolean; name: boolean }): void {
   if (name) writeFileSync(join(folder, 'store-name'), 'store-1');
 }
 
-describe('the engine of a store', () => {
+describe("the storage engine of a store's replicated log", () => {
   it('can be chosen freely for a new store', () => {
     expect(() => requireUnchangedEngine(folder, {})).not.toThrow();
     expect(() => requireUnchangedEngine(folder, { ENGINE: server })).not.toThrow();
   });
 
-  it('must stay a server if the store was created on one', () => {
+  it('must remain an external server if the store was created on an external server', () => {
     storeWith({ log: false, name: true });
 
     expect(() => requireUnchangedEngine(folder, { ENGINE: server })).not.toThrow();
@@ -32,7 +32,7 @@ describe('the engine of a store', () => {
     );
   });
 
-  it('must stay the local disk, unless a different store on the server is named', () => {
+  it('must remain the local disk if the store was created there, unless STORE_NAME names another store on a server', () => {
     storeWith({ log: true, name: false });
 
     expect(() => requireUnchangedEngine(folder, {})).not.toThrow();

@@ -10,7 +10,7 @@ describe('parseSignal', () => {
     expect(parseSignal(text)).toBe(signal);
   });
 
-  it.each(['STOP', 'SIGCONT', 'TSTP'])('rejects %s and suggests pause and resume', (text) => {
+  it.each(['STOP', 'SIGCONT', 'TSTP'])('rejects the signal %s, and suggests the pause and resume commands instead', (text) => {
     expect(() => parseSignal(text)).toThrow(/pause <name>/);
   });
 

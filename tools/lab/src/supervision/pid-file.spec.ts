@@ -19,7 +19,7 @@ afterEach(() => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-describe('leftoversEnded', () => {
+describe('leftoversEnded, which waits for processes left over from an earlier run', () => {
   it('waits until the process in the pid file has exited', async () => {
     const leftover = spawn(process.execPath, ['-e', 'setInterval(() => {}, 1000)'], { stdio: 'ignore' });
     const exited = once(leftover, 'exit').then(() => 'exited');
@@ -31,7 +31,7 @@ describe('leftoversEnded', () => {
     expect(await Promise.all([exited, waiting])).toEqual(['exited', 'waited']);
   });
 
-  it('waits for a process whose start time contains blanks, as on macOS', async () => {
+  it('waits for a process whose recorded start time contains spaces, as on macOS', async () => {
     const start = 'Sat Dec  5 18:38:11 2026';
     writeFileSync(join(folder, 'service.pid'), `4711 ${start}\n`);
     const sightings = [start, start];

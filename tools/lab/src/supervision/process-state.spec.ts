@@ -10,7 +10,7 @@ describe('decideAction', () => {
     ['kill', 'paused', 'dead'],
     ['pause', 'running', 'paused'],
     ['resume', 'paused', 'running'],
-  ])('%s of a %s process leaves it %s', (action, state, next) => {
+  ])('allows the action %s on a %s process, which is then %s', (action, state, next) => {
     expect(decideAction(action, supervised(state))).toBe(next);
   });
 
@@ -22,7 +22,7 @@ describe('decideAction', () => {
     ['pause', 'paused', 'already-paused', /lab -- resume order-2/],
     ['resume', 'dead', 'already-dead', /cannot be resumed/],
     ['resume', 'running', 'not-paused', /not paused \(pid 4711\)/],
-  ])('%s of a %s process is rejected as %s', (action, state, code, message) => {
+  ])('rejects the action %s on a %s process with the code %s', (action, state, code, message) => {
     expect(() => decideAction(action, supervised(state))).toThrow(
       expect.objectContaining({ code, message: expect.stringMatching(message) }),
     );

@@ -18,7 +18,7 @@ async function guarded(script: string): Promise<ChildProcess> {
 }
 
 describe('sendSignal on Windows', () => {
-  it.each(['SIGTERM', 'SIGINT'] as const)('runs the handler of %s without calling kill', async (signal) => {
+  it.each(['SIGTERM', 'SIGINT'] as const)("runs the child's handler for %s without calling kill", async (signal) => {
     const child = await guarded(`process.on('${signal}', () => process.exit(7))`);
 
     sendSignal(child, signal, 'win32');
@@ -26,7 +26,7 @@ describe('sendSignal on Windows', () => {
     expect([child.killed, ...(await once(child, 'exit'))]).toEqual([false, 7, null]);
   });
 
-  it('terminates a process that has no handler yet', async () => {
+  it('terminates a process that has not installed a signal handler yet', async () => {
     const child = await guarded('');
 
     sendSignal(child, 'SIGTERM', 'win32');
@@ -34,13 +34,13 @@ describe('sendSignal on Windows', () => {
     expect(await once(child, 'exit')).toEqual(process.platform === 'win32' ? [1, null] : [null, 'SIGTERM']);
   });
 
-  it('rejects a signal that has no equivalent there', () => {
+  it('rejects a signal that has no equivalent on Windows', () => {
     expect(() => sendSignal({} as ChildProcess, 'SIGABRT', 'win32')).toThrow(/SIGABRT cannot be sent on Windows/);
   });
 });
 
 describe('requirePausing', () => {
-  it('throws on Windows only', () => {
+  it('throws on Windows, which cannot pause processes, and not on macOS', () => {
     expect(() => requirePausing('win32')).toThrow(/cannot be paused or resumed on Windows/);
     expect(() => requirePausing('darwin')).not.toThrow();
   });

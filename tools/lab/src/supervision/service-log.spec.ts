@@ -33,7 +33,7 @@ describe('plainLine', () => {
     ['{"time":"now","level":"info","message":"listening","url":"http://127.0.0.1:8082"}', 'listening'],
     ['  TOYS_CSV=my.csv: it must be a file', '  TOYS_CSV=my.csv: it must be a file'],
     ['null', 'null'],
-  ])('formats %s as %s', (line, plain) => {
+  ])('formats the log line %s as the plain text %s', (line, plain) => {
     expect(plainLine(line)).toBe(plain);
   });
 });

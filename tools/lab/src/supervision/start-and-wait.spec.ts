@@ -43,7 +43,7 @@ describe('Supervisor.startAndWait', () => {
     expect(await supervisor.startAndWait(['a'])).toEqual([{ name: 'a', pid: expect.any(Number) }]);
   });
 
-  it('does not mistake another program on the port for the process', async () => {
+  it('fails when the process exits, even if another program responds on its port', async () => {
     supervise({ a: `setTimeout(() => { ${exits} }, 300);` }, () => ({ ready: true }));
 
     await expect(supervisor.startAndWait(['a'])).rejects.toThrow(/a ended .* exit code 1.*EADDRINUSE/s);

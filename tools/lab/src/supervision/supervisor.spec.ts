@@ -195,7 +195,7 @@ describe('Supervisor', () => {
     });
   });
 
-  it('does not wait for a process whose guard denies the readiness check', async () => {
+  it('fails immediately when a Nest guard rejects the readiness check with 401', async () => {
     const transport = { request: async () => ({ status: 401, headers: {}, body: Buffer.from('No API key') }) };
     const probe = () => probeReadiness({ transport } as unknown as Parameters<typeof probeReadiness>[0]);
     const supervisor = new Supervisor({ specs: [fakeService('frontend', staysUp, 'frontend')], probe });
@@ -220,7 +220,7 @@ describe('Supervisor', () => {
     expect(reported).toEqual(['order-2']);
   });
 
-  it('lists the known processes when a name is unknown', async () => {
+  it('lists the known process names in the error for an unknown name', async () => {
     const supervisor = supervise([fakeService('order-1', staysUp), fakeService('order-2', staysUp)]);
 
     await expect(supervisor.kill('order-9')).rejects.toThrow(
@@ -228,7 +228,7 @@ describe('Supervisor', () => {
     );
   });
 
-  it('appends to the log of earlier runs', async () => {
+  it("appends a restarted process's output to its existing log file", async () => {
     const { supervisor } = await runningSupervisor(staysUp);
     await supervisor.kill('order-1');
 
@@ -260,7 +260,7 @@ describe('a store with a process that cannot start', () => {
   ];
   const broken = `console.log('The log is damaged.'); process.exit(1);`;
 
-  it('opens without that process, and reports why it is missing', async () => {
+  it('starts without that process, and reports why the process is missing', async () => {
     const supervisor = supervise([...others(), fakeService('order-1', staysUp), fakeService('order-2', broken)]);
     supervisor.startAll();
 
@@ -269,14 +269,14 @@ describe('a store with a process that cannot start', () => {
     expect(missing).toEqual([{ name: 'order-2', why: expect.stringContaining('The log is damaged.') }]);
   });
 
-  it('does not open if that process is the only one of its kind', async () => {
+  it('fails to start if no other process of the same service is running', async () => {
     const supervisor = supervise([...others(), fakeService('order-1', broken), fakeService('order-2', broken)]);
     supervisor.startAll();
 
     await expect(supervisor.waitUntilOpen({ limitMs: 60_000 })).rejects.toThrow(/order-1 ended .*exit code 1/);
   });
 
-  it('reports why the replicas are not ready, instead of the frontend that waits for them', async () => {
+  it('reports why the replicas are not ready, rather than blaming the frontend that waits for them', async () => {
     const specs = [
       fakeService('frontend', staysUp, 'frontend'),
       fakeService('order-1', staysUp),
@@ -295,12 +295,12 @@ describe('a store with a process that cannot start', () => {
   });
 });
 
-describe('orphan guard', () => {
+describe('the orphan guard that is preloaded into child processes', () => {
   it.each([
     { title: 'a process that ends on TERM', script: endsOnTerm, paused: false },
     { title: 'a process that ignores TERM', script: ignoresTerm, paused: false },
     { title: 'a paused process [needs POSIX signals]', script: staysUp, paused: true },
-  ])('ends $title when its lab is killed', async ({ script, paused }) => {
+  ])('ends $title when its supervisor is killed', async ({ script, paused }) => {
     const guard = new URL('../../preload/orphan-guard.mjs', import.meta.url).href;
     const service = join(folder, 'service.mjs');
     writeFileSync(service, script);
@@ -334,9 +334,9 @@ describe('orphan guard', () => {
   });
 });
 
-describe('a store whose order leader started before the catalog', () => {
+describe('a store whose leading order replica started before the catalog service', () => {
   it.each(['waitUntilReady', 'waitUntilOpen'] as const)(
-    'is not open until the leader has reached the catalog: %s',
+    'is not reported as ready by %s until the leader has reached the catalog',
     async (wait) => {
       let polls = 0;
       const supervisor = new Supervisor({

@@ -18,7 +18,7 @@ async function occupy(port: number): Promise<void> {
 
 describe('findFreeBasePort', () => {
   // Without reservations, this many random blocks would overlap in more than 99.9% of runs.
-  it('never gives the same port to two stores, even before they listen', async () => {
+  it('never gives the same port to two clusters, even before they listen', async () => {
     const ports: number[] = [];
 
     for (let store = 0; store < 150; store++)
@@ -29,7 +29,7 @@ describe('findFreeBasePort', () => {
 });
 
 describe('requireFreePorts', () => {
-  it('names the port in use, its process and the option that selects other ports', async () => {
+  it('names the port in use, the service that needs it and the option that selects other ports', async () => {
     const basePort = await findFreeBasePort();
     await occupy(basePort + 12);
 
@@ -38,7 +38,7 @@ describe('requireFreePorts', () => {
     await expect(check).rejects.toThrow(new RegExp(`port ${basePort + 12} \\(for order-2\\).*--port`));
   });
 
-  it('accepts a block of which every port is free', async () => {
+  it('accepts a port range in which every port is free', async () => {
     await expect(requireFreePorts(await findFreeBasePort())).resolves.toBeUndefined();
   });
 });

@@ -7,7 +7,7 @@ const links = storeLinks(9000);
 const portOf = (from: string, to: string): number | undefined =>
   links.find((link) => link.from === from && link.to === to)?.port;
 
-describe('storeLinks', () => {
+describe('storeLinks, which plans the fault-injecting proxies (links) between processes', () => {
   it('gives each pair of caller and target its own port', () => {
     const ports = [...links.map(({ port }) => port), ...portOwners(portBlock(9000)).map(({ port }) => port)];
 
@@ -27,7 +27,7 @@ describe('storeLinks', () => {
     expect(strangers).toEqual([]);
   });
 
-  it('adds five links for each additional frontend, like those of the first one', () => {
+  it('adds five links for each additional frontend, to the same peers as for the first frontend', () => {
     const wide = storeLinks(9000, { frontends: 5 });
     const owned = portOwners(portBlock(9000, { frontends: 5 })).map(({ port }) => port);
     const partnersOf = (name: string, first: string) =>
@@ -49,11 +49,11 @@ describe('storeLinks', () => {
   });
 });
 
-describe('storeTopology with links', () => {
+describe('storeTopology with fault-injecting proxies (links) between processes', () => {
   const topology = storeTopology({ basePort: 9000, dataDir: '/var/store', repoRoot: '/repo', links });
   const envOf = (name: string) => topology.find((spec) => spec.name === name)?.env ?? {};
 
-  it('configures a process with the ports of its links, and with its real port for itself', () => {
+  it('gives a process the proxy ports as the addresses of its peers, and its real port as its own address', () => {
     const url = (port: number | undefined) => `http://127.0.0.1:${port}`;
 
     expect(envOf('order-2')).toMatchObject({
@@ -81,7 +81,7 @@ describe('storeTopology with links', () => {
     expect(new Set(configured).size).toBe(configured.length);
   });
 
-  it("does not route the lab's own calls through links", () => {
+  it('lets the supervisor call each process directly, not through a proxy', () => {
     expect(topology.map(({ url }) => url)).toEqual(
       storeTopology({ basePort: 9000, dataDir: '/d', repoRoot: '/r' }).map(({ url }) => url),
     );

@@ -14,7 +14,7 @@ const topology = storeTopology({
 const named = (name: string) => topology.find((spec) => spec.name === name);
 
 describe('storeTopology', () => {
-  it('lists the catalog, three replicas and the frontend at their ports of the block', () => {
+  it('lists the catalog, three order replicas and the frontend at fixed offsets from the base port', () => {
     expect(topology.map(({ name, url }) => [name, url])).toEqual([
       ['catalog', 'http://127.0.0.1:9002'],
       ['order-1', 'http://127.0.0.1:9011'],
@@ -27,7 +27,7 @@ describe('storeTopology', () => {
   it.each([
     ['', 'bundle'],
     ['--import ./tracing.mjs', 'dist'],
-  ])('with NODE_OPTIONS=%p starts a service from its folder %s', (NODE_OPTIONS, folder) => {
+  ])("with NODE_OPTIONS=%p, runs a service's main.js from the build folder %s", (NODE_OPTIONS, folder) => {
     const repoRoot = mkdtempSync(join(tmpdir(), 'topology-'));
     mkdirSync(join(repoRoot, 'apps/catalog/bundle'), { recursive: true });
     writeFileSync(join(repoRoot, 'apps/catalog/bundle/main.js'), '');
@@ -38,7 +38,7 @@ describe('storeTopology', () => {
     expect(catalog?.entry).toBe(join(repoRoot, 'apps/catalog', folder, 'main.js'));
   });
 
-  it('gives every replica and the frontend the same member list, in which the last has the highest priority', () => {
+  it('gives every replica and the frontend the same member list, in which the last replica has the highest priority', () => {
     const members = 'order-1=http://127.0.0.1:9011;1,order-2=http://127.0.0.1:9012;2,order-3=http://127.0.0.1:9013;3';
 
     expect(topology.filter(({ kind }) => kind !== 'catalog').map(({ env }) => env['MEMBERS'])).toEqual([
@@ -145,17 +145,17 @@ describe('portBlock', () => {
     expect(() => portBlock(basePort)).toThrow(/--port must be a whole number from 1 to 65522/);
   });
 
-  it.each([0, 6, 1.5])('rejects %p frontends', (frontends) => {
+  it.each([0, 6, 1.5])('rejects %p as the number of frontends', (frontends) => {
     expect(() => portBlock(9000, { frontends })).toThrow(/--frontends must be a whole number from 1 to 5/);
   });
 
-  it('assigns distinct ports in the largest store', () => {
+  it('assigns distinct ports with the maximum of five frontends', () => {
     const owned = portOwners(portBlock(9000, { frontends: 5 })).map(({ port }) => port);
 
     expect(new Set(owned).size).toBe(14);
   });
 
-  it('accepts the highest base port that leaves room for the block', () => {
+  it('accepts the highest base port for which all ports stay within 65535', () => {
     expect(portBlock(65_522).orders[2]).toBe(65_535);
   });
 });

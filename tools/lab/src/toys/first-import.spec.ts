@@ -5,7 +5,7 @@ import { expect, it } from '@jest/globals';
 import { firstImportFile } from '@toystore/contracts';
 import { watchFirstImport } from './first-import.js';
 
-it('finds the import report of any catalog at the first start, but not after a restart', () => {
+it("watchFirstImport finds the initial toy import's report in any catalog's folder at the first start, but not later", () => {
   const dataDir = mkdtempSync(join(tmpdir(), 'lab-first-import-'));
   const report = { usable: true, text: 'Read 1 toy.' };
 

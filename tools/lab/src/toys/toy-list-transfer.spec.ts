@@ -35,16 +35,16 @@ async function run(command: (find: Find) => Promise<unknown>, replies: Reply[]):
   return outcome;
 }
 
-describe('the transfer of a toy list', () => {
+describe("the import and export of the catalog's toy list", () => {
   it.each<[string, typeof applying, Reply, object]>([
     ['an import', applying, { kind: 'report', report: changed }, changed],
     ['a dry run', previewing, { kind: 'report', report: unchanged }, unchanged],
     ['an export', exportToys, { kind: 'list', list: 'toys' }, { list: 'toys' }],
-  ])('retries %s through a failover', async (_, command, reply, expected) => {
+  ])('retries %s through a failover of the catalog service', async (_, command, reply, expected) => {
     expect(await run(command, [lost, deposed, 'no_leader', unavailable, reply])).toEqual(expected);
   });
 
-  it('reports that an attempt whose response was lost may have made the changes', async () => {
+  it('reports, when a retry finds nothing to change, that an attempt whose response was lost may have made the changes', async () => {
     const report = await run(applying, [lost, { kind: 'report', report: unchanged }]);
 
     expect(importLines(report as ToyImportReport)).toContain('earlier attempt may have made the changes');
@@ -58,7 +58,7 @@ describe('the transfer of a toy list', () => {
     ['a response is lost before an outage', applying, [lost, 'no_leader'], false],
     ['the catalog is deposed before an outage', applying, [deposed, 'no_leader'], false],
     ['a response is lost and the next catalog rejects the list', applying, [lost, rejected], false],
-  ])('reports whether anything was changed when %s', async (_, command, replies, definite) => {
+  ])('fails with an error that says whether anything may have changed when %s', async (_, command, replies, definite) => {
     const message = expect.stringMatching(definite ? /Nothing was changed\.$/ : /^It is not known/);
 
     expect(await run(command, replies)).toMatchObject({ definite, message });

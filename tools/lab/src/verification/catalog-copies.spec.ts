@@ -8,8 +8,8 @@ function copy(name: string, over: Partial<CatalogAudit> & { sold?: number } = {}
   return { name, audit: { epoch: 0, sequence: 7, products, soldDebits: 1, soldDigest: 'ff', ...audit } };
 }
 
-describe('the stock accounts of several catalogs', () => {
-  it('are compared with those of the leader with the highest epoch', () => {
+describe('the verification of stock figures across catalog replicas', () => {
+  it('uses the leader with the highest epoch as the reference', () => {
     const copies = [copy('catalog', { epoch: 2 }), copy('catalog-2', { epoch: 3 }), copy('catalog-3')];
 
     expect(leadingCopy(copies)?.name).toBe('catalog-2');
@@ -17,14 +17,14 @@ describe('the stock accounts of several catalogs', () => {
     expect(copyViolations(copies)).toEqual([]);
   });
 
-  it('cannot be compared while there is no leader or one catalog lags', () => {
+  it('reports that it cannot compare the replicas while there is no leader or one replica lags', () => {
     expect(whyCopiesDiffer([copy('catalog'), copy('catalog-2')])).toEqual(['no catalog is the leader']);
     expect(whyCopiesDiffer([copy('catalog', { epoch: 2 }), copy('catalog-2', { sequence: 6 })])).toEqual([
       'the catalogs have applied different numbers of entries: catalog 7, catalog-2 6',
     ]);
   });
 
-  it('must be equal', () => {
+  it("reports a violation for a replica whose figures differ from the leader's", () => {
     const copies = [copy('catalog', { epoch: 2 }), copy('catalog-2', { sold: 2 }), copy('catalog-3')];
 
     expect(copyViolations(copies)).toEqual([

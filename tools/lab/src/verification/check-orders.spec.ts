@@ -12,7 +12,7 @@ const acknowledged = (number: number, key = `key-${number}`): AcknowledgedOrder 
 });
 const held = (...numbers: number[]) => numbers.map((number) => ({ number, name: 'tux', quantity: 1 }));
 
-describe('the order check during simulated traffic', () => {
+describe('the check for lost and duplicated orders during simulated traffic', () => {
   it('fetches only new orders, and defers those that the replica may not have applied yet', async () => {
     const requested: number[] = [];
     const responses = [held(3, 4), held(5, 6)];
@@ -45,8 +45,8 @@ describe('the order check during simulated traffic', () => {
   });
 });
 
-describe('the order check after simulated traffic', () => {
-  it('counts an order that every replica lacks once, and names the unchecked replicas', () => {
+describe('the check for lost and duplicated orders after simulated traffic', () => {
+  it('counts an order that is missing from several replicas as one lost order, and names the unchecked replicas', () => {
     const lacks = (subject: string) => ({ invariant: 'acknowledged-orders' as const, subject, detail: `${subject}!` });
 
     expect(

@@ -21,13 +21,13 @@ function audit(replica: string, over: Partial<OrderAudit> = {}): OrderAudit {
   };
 }
 
-describe('whyNotIdle', () => {
+describe('whyNotIdle, which lists why the order replicas are not yet idle enough to be verified', () => {
   it('reports no reason when the replicas have applied the same entries and nothing is pending', () => {
     expect(whyNotIdle([audit('order-1'), audit('order-2'), audit('order-3', { role: 'leader' })])).toEqual([]);
   });
 
   it.each<[string, Partial<OrderAudit>, RegExp]>([
-    ['an open intent', { openIntents: 2 }, /order-2 has 2 open intents/],
+    ['an order that is still in progress', { openIntents: 2 }, /order-2 has 2 open intents/],
     ['a committed entry that is not applied', { commitIndex: 6 }, /order-2 has applied 5 of 6/],
     [
       'a leader with an uncommitted entry',
@@ -39,7 +39,7 @@ describe('whyNotIdle', () => {
     expect(whyNotIdle([audit('order-1'), audit('order-2', over)])).toEqual([expect.stringMatching(reason)]);
   });
 
-  it('does not wait for the uncommitted tail of a follower', () => {
+  it("does not count a follower's uncommitted log entries as a reason", () => {
     expect(whyNotIdle([audit('order-1', { lastLogIndex: 9 })])).toEqual([]);
   });
 
@@ -48,7 +48,7 @@ describe('whyNotIdle', () => {
   });
 });
 
-describe('whyUnrecorded', () => {
+describe('whyUnrecorded, which tells whether verification should wait for a leader', () => {
   const leader = audit('order-3', { role: 'leader' });
 
   it.each<[string, OrderAudit[], number, string[]]>([
@@ -60,16 +60,16 @@ describe('whyUnrecorded', () => {
   });
 });
 
-describe('isUnchanged', () => {
+describe("isUnchanged, which tells whether the replicas' orders are the same in two audits", () => {
   it.each<[string, OrderAudit[], boolean]>([
-    ['identical audits', [audit('order-1')], true],
+    ['identical content', [audit('order-1')], true],
     ['a new entry that is not an order', [audit('order-1', { lastLogIndex: 6, appliedIndex: 6 })], true],
     ['an additional order', [audit('order-1', { orders: 3 })], false],
     ['an order in flight', [audit('order-1', { openIntents: 1 })], false],
-    ['other contents', [audit('order-1', { hash: 'ab' })], false],
+    ['a different state hash', [audit('order-1', { hash: 'ab' })], false],
     ['another replica', [audit('order-2')], false],
     ['a missing replica', [], false],
-  ])('compares with %s', (_, after, unchanged) => {
+  ])('returns the expected result when the second audit has %s', (_, after, unchanged) => {
     expect(isUnchanged([audit('order-1')], after)).toBe(unchanged);
   });
 });

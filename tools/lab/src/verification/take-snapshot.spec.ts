@@ -61,8 +61,8 @@ function catalog(sold: number): ServicePeer {
 
 const placed: readonly OrderView[] = [0, 1, 2].map((number) => ({ number, name: 'tux', quantity: 1 }));
 
-describe('takeSnapshot', () => {
-  it('reads every page of every replica of an idle store', async () => {
+describe('takeSnapshot, which reads the state of all services for verification', () => {
+  it('reads all pages of orders from every replica of an idle store', async () => {
     const snapshot = await takeSnapshot({
       catalog: catalog(3),
       replicas: [replica('order-1', placed), replica('order-2', placed)],
@@ -71,7 +71,7 @@ describe('takeSnapshot', () => {
     expect(snapshot).toMatchObject({ kind: 'at-rest', replicas: [{ orders: placed }, { orders: placed }] });
   });
 
-  it('reports a store with an open intent as busy', async () => {
+  it('reports the store as busy while an order is still in progress', async () => {
     const snapshot = await takeSnapshot({
       catalog: catalog(3),
       replicas: [replica('order-1', placed, { openIntents: 1 })],
@@ -80,7 +80,7 @@ describe('takeSnapshot', () => {
     expect(snapshot).toMatchObject({ kind: 'at-work', reasons: ['order-1 has 1 open intent'] });
   });
 
-  it('names a running replica that does not respond', async () => {
+  it('reports the store as busy, naming the replica, if a running replica does not respond', async () => {
     const silent = peerOf('order-2', () => ({ kind: 'stay_silent' }));
 
     const snapshot = await takeSnapshot({ catalog: catalog(3), replicas: [replica('order-1', placed), silent] });
@@ -88,7 +88,7 @@ describe('takeSnapshot', () => {
     expect(snapshot).toMatchObject({ kind: 'at-work', reasons: [expect.stringMatching(/order-2 does not respond/)] });
   });
 
-  it('names a dead catalog', async () => {
+  it('reports the store as busy if the catalog is not running', async () => {
     const snapshot = await takeSnapshot({ catalog: undefined, replicas: [replica('order-1', placed)] });
 
     expect(snapshot).toMatchObject({ kind: 'at-work', reasons: ['the catalog is not running'] });

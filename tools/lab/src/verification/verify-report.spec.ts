@@ -65,7 +65,7 @@ const with2 = (broken: ReplicaSnapshot): RestingStore => ({
 const records = (lines: readonly string[], header = 'number,name,quantity,key') =>
   parseOrderRecords([header, ...lines, ''].join('\n'), 'client-1.csv');
 
-describe('judgeStore', () => {
+describe('judgeStore, which checks the consistency of orders and stock', () => {
   it('finds no violation in a consistent store and reports what it checked', () => {
     const report = judgeStore(sound, records(['1,lego,1,k1', '2,tux,2,k2']));
 
@@ -104,7 +104,7 @@ describe('judgeStore', () => {
       /placed orders is 3; the catalog's count of sold debits is 4/,
     ],
     [
-      'a sale under another id',
+      'a sale whose id matches no order',
       { ...sound, catalog: catalog({ soldDigest: '00000000000000fe' }) },
       'orders-are-sales',
       'order-1',
@@ -132,42 +132,42 @@ describe('judgeStore', () => {
       /2 of ghost; the catalog sold 0/,
     ],
     [
-      'a gap in the numbers',
+      'a gap in the order numbers',
       with2(replica('order-2', { orders: [placed[0], { number: 2, name: 'tux', quantity: 2 }] as OrderView[] })),
       'dense-numbers',
       'order-2',
       /It lists order 2 where order 1 should be/,
     ],
     [
-      'a number issued twice',
+      'an order number issued twice',
       with2(replica('order-2', { orders: [placed[0], placed[0], placed[2]] as OrderView[] })),
       'dense-numbers',
       'order-2',
       /It lists order 0 where order 1 should be/,
     ],
     [
-      'a list that is shorter than the count',
+      'a replica that lists fewer orders than it counts',
       with2(replica('order-2', { orders: placed.slice(0, 2) })),
       'dense-numbers',
       'order-2',
       /order count is 3, but it lists 2/,
     ],
     [
-      'another applied state',
+      'a replica with a different state hash',
       with2(replica('order-2', { audit: { hash: 'bb' } })),
       'replicas-agree',
       'order-2',
       /state is bb, but that of order-1 is aa/,
     ],
     [
-      'another applied index',
+      'a replica with a different applied index',
       with2(replica('order-2', { audit: { appliedIndex: 8 } })),
       'replicas-agree',
       'order-2',
       /applied index is 8, but that of order-1 is 9/,
     ],
     [
-      'the same number for another order',
+      'replicas that list different orders under one number',
       with2(
         replica('order-2', { orders: [placed[0], placed[1], { number: 2, name: 'tux', quantity: 1 }] as OrderView[] }),
       ),
@@ -176,7 +176,7 @@ describe('judgeStore', () => {
       /At position 2 it lists order 2 \(1 tux\), but order-1 lists order 2 \(2 tux\)/,
     ],
     [
-      'a missing last order',
+      'a replica that lacks the last order',
       with2(replica('order-2', { orders: placed.slice(0, 2) })),
       'replicas-agree',
       'order-2',
@@ -196,9 +196,9 @@ describe('judgeStore', () => {
       /Order 3 was acknowledged as 1 tux \(client-1\.csv\), but it does not exist/,
     ],
     ['an acknowledged order with another content', ['2,tux,3,k2'], /Order 2 was acknowledged as 3 tux.*it is 2 tux/],
-    ['one number acknowledged to two attempts', ['2,tux,2,k2', '2,tux,2,k9'], /number 2 was acknowledged twice/],
-    ['one attempt acknowledged under two numbers', ['0,tux,3,k0', '2,tux,2,k0'], /key k0.*order 0 and as order 2/],
-  ])('detects %s', (_, lines, detail) => {
+    ['one order number given to two idempotency keys', ['2,tux,2,k2', '2,tux,2,k9'], /number 2 was acknowledged twice/],
+    ['one idempotency key with two order numbers', ['0,tux,3,k0', '2,tux,2,k0'], /key k0.*order 0 and as order 2/],
+  ])('detects %s when comparing the store with the order files of clients', (_, lines, detail) => {
     const report = judgeStore(sound, records(lines));
 
     expect(report.violations).toContainEqual(
@@ -206,11 +206,11 @@ describe('judgeStore', () => {
     );
   });
 
-  it('counts an attempt that was recorded twice after a crash as one order', () => {
+  it('counts an order that a client recorded twice with the same idempotency key as one order', () => {
     expect(judgeStore(sound, records(['2,tux,2,k2', '2,tux,2,k2'])).ok).toBe(true);
   });
 
-  it('counts a repeated number as two orders when the file has no keys', () => {
+  it("reports a repeated order number as a violation when the client's order file has no idempotency keys", () => {
     expect(judgeStore(sound, records(['2,tux,2', '2,tux,2'], 'number,name,quantity')).ok).toBe(false);
   });
 
@@ -230,7 +230,7 @@ describe('judgeStore', () => {
     expect(judgeStore(partly, [], { allowUnchecked: true })).toMatchObject({ ok: true, unchecked: [{ state }] });
   });
 
-  it('checks only the stock of a busy store, and reports why it is busy', () => {
+  it('checks only the stock figures while orders are in progress, and reports why the store is busy', () => {
     const report = judgeStore({
       kind: 'at-work',
       reasons: ['order-1 has 1 open intent'],
@@ -246,7 +246,7 @@ describe('judgeStore', () => {
   });
 });
 
-describe('the costs in judgeStore', () => {
+describe('the order costs that judgeStore checks', () => {
   /** A store whose replicas have these costs for order 0. */
   const withCosts = (costs: readonly (number | undefined)[]): RestingStore => ({
     ...sound,
@@ -261,7 +261,7 @@ describe('the costs in judgeStore', () => {
     [[77.97, undefined, 77.97], []],
     [[77.97, 77.97, 0], ['Its order 0 has a cost of 0.00, but order-1 lists 77.97.']],
     [[undefined, 77.97, 77.98], ['Its order 0 has a cost of 77.98, but order-2 lists 77.97.']],
-  ])('are compared between the replicas that have them: %j', (costs, details) => {
+  ])('must be equal on all replicas that record a cost, given the costs %j', (costs, details) => {
     expect(judgeStore(withCosts(costs)).violations.map(({ detail }) => detail)).toEqual(details);
   });
 
@@ -270,13 +270,13 @@ describe('the costs in judgeStore', () => {
     ['number,name,quantity,key,cost', '0,tux,3,k,', []],
     ['number,name,quantity,key,cost', '0,tux,3,k,77.98', ['order-1', 'order-3']],
     ['number,name,quantity,note,cost', '0,tux,3,,0.00', ['order-1', 'order-3']],
-  ])('are compared with an order file where both have one: %s / %s', (header, row, subjects) => {
+  ])("must match the client's order file where both record a cost (header %s, row %s)", (header, row, subjects) => {
     const { violations } = judgeStore(withCosts([77.97, undefined, 77.97]), records([row], header));
 
     expect(violations.map(({ subject }) => subject)).toEqual(subjects);
   });
 
-  it('must be amounts in an order file', () => {
+  it("must be numeric in a client's order file", () => {
     expect(() => records(['0,tux,3,k,free'], 'number,name,quantity,key,cost')).toThrow('line 2 is not a valid order');
   });
 });

@@ -28,7 +28,7 @@ describe('withRelativeImports', () => {
     [`type T = import('@quorumkit/raft').Term;`, `type T = import('../../../raft/dist/index.js').Term;`],
     [`import { of } from 'rxjs';`, `import { of } from 'rxjs';`],
     [`Symbol.for('@quorumkit/raft')`, `Symbol.for('@quorumkit/raft')`],
-  ])('%s', (text, expected) => {
+  ])('rewrites only imports of workspace packages to relative paths, given: %s', (text, expected) => {
     expect(relative(text)).toBe(expected);
   });
 

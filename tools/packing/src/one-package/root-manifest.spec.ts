@@ -11,7 +11,7 @@ const packages = workspacePackages(root);
 const needed = [...thirdPartyOf(partsOf(packages))];
 
 describe('the root package, as installed from git', () => {
-  it('declares every dependency of its parts, with a range that satisfies all of them', () => {
+  it('declares every dependency of the bundled workspace packages, with a range that satisfies all of them', () => {
     const toWrite = needed.flatMap(([name, ranges]) => {
       const range = manifest.dependencies?.[name];
       const isTaken = range !== undefined && [...ranges].every((declared) => subset(range, declared));
@@ -21,7 +21,7 @@ describe('the root package, as installed from git', () => {
     expect(toWrite).toEqual([]);
   });
 
-  it('has no other dependency', () => {
+  it('declares no dependency that the bundled workspace packages do not need', () => {
     const names = new Set(needed.map(([name]) => name));
 
     expect(Object.keys(manifest.dependencies ?? {}).filter((name) => !names.has(name))).toEqual([]);
@@ -59,14 +59,14 @@ describe('the published packages', () => {
   );
 });
 
-describe.each(['@quorumkit/leader', '@quorumkit/cache'])('%s', (name) => {
+describe.each(['@quorumkit/leader', '@quorumkit/cache'])('the manifest of %s', (name) => {
   const { dependencies = {}, peerDependencies = {}, peerDependenciesMeta = {} } = packages.get(name)?.manifest ?? {};
 
   it.each([
     ['reflect-metadata', '0.1.12'],
     ['rxjs', '7.2.0'],
     ['prom-client', '14.0.0'],
-  ])('shares %s %s with an application', (peer, version) => {
+  ])("accepts an application's existing %s at version %s, so that no second copy is installed", (peer, version) => {
     expect(subset(version, peerDependencies[peer] ?? '0')).toBe(true);
     expect(subset(version, dependencies[peer] ?? '*')).toBe(true);
   });

@@ -103,7 +103,7 @@ describe('the public entry points', () => {
     expect(Object.fromEntries(found)).toEqual(supported);
   });
 
-  it('keep each deprecated name in deprecated.ts, with an explanation', () => {
+  it('export each deprecated name from deprecated.ts, with an explanation', () => {
     const misplaced = entries
       .flatMap(({ exported }) => exported)
       .filter(({ file, deprecation }) => (file.endsWith('deprecated.ts') ? !deprecation : deprecation !== undefined));

@@ -23,7 +23,7 @@ describe('the CommonJS build', () => {
     expect(check()).toBe('');
   });
 
-  it("of libs/cache does not need the leader's, so that the cache can be packed alone", () => {
+  it('of libs/cache does not depend on the CommonJS build of libs/leader, so the cache can be packed alone', () => {
     const args = ['node_modules/typescript7/bin/tsc', '--listFilesOnly', '-p', 'libs/cache/tsconfig.cjs.json'];
 
     const files = execFileSync(process.execPath, args, { cwd: root, encoding: 'utf8' });

@@ -16,7 +16,7 @@ const exports = {
 };
 const manifest = (files: readonly string[]): string => JSON.stringify({ name: 'a', version: '1.0.0', exports, files });
 
-describe('the packed build', () => {
+describe('the build output that is packed for npm', () => {
   let project: string;
   const read = (file: string): string => readFileSync(join(project, file), 'utf8');
   function write(files: Readonly<Record<string, string>>): void {
@@ -61,20 +61,20 @@ describe('the packed build', () => {
     ]);
   });
 
-  it('is all that npm packs after trimming', () => {
+  it('contains only files reachable from the entry points after trimBuild', () => {
     trimBuild(project);
 
     expect(() => checkPackedFiles(project)).not.toThrow();
   });
 
-  it('fails the check if npm would pack an unreachable file or omit a reachable one', () => {
+  it('fails checkPackedFiles if npm would pack an unreachable file or omit a reachable one', () => {
     write({ 'package.json': manifest(['dist', 'src', '!dist/lazy.js']) });
     trimBuild(project);
 
     expect(() => checkPackedFiles(project)).toThrow('unreachable: src/index.ts\nmissing: dist/lazy.js');
   });
 
-  it('refers to no source map until it is restored, also after an interrupted packing', () => {
+  it('loses its source map comments in trimBuild and regains them in restoreBuild, even if each runs twice', () => {
     trimBuild(project);
     trimBuild(project);
     expect(read('dist/index.js')).toBe(entry);

@@ -16,7 +16,7 @@ const storesDespite = (...reasons: readonly string[]): Edit =>
 /** Of the simulated service that owns the data. */
 const flaw = (name: string): Edit => ['testing/simulation/sim-owner.js', `${name}: false`, `${name}: true`];
 
-const source = 'docs/cache-coherence.md';
+const source = 'docs/cache/instances.md#invalidation-by-another-service';
 
 /** The last eight take two rules out: either keeps the promise alone, as the library's own specs show. */
 export const cacheMutants = mutantsIn('libs/cache/dist', { source, breaks: 'Fresh Reads' }, [

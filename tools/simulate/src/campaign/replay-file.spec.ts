@@ -6,12 +6,12 @@ import { simulation } from '../raft/simulation.js';
 import { readReplayFile, writeReplayFile } from './replay-file.js';
 import { replay } from './replay.js';
 
-describe('a replay file', () => {
+describe('a replay file of a simulation schedule', () => {
   const folder = mkdtempSync(join(tmpdir(), 'simulate-'));
 
   afterAll(() => rmSync(folder, { recursive: true }));
 
-  it('reproduces the same digest without the plan generator', async () => {
+  it('reproduces the same trace digest from the stored plan alone, without generating it from the seed', async () => {
     const plan = simulation.generate(31);
     const outcome = await simulation.run(plan);
 
@@ -25,11 +25,11 @@ describe('a replay file', () => {
 
   it.each([
     ['of another kind', '{}', /is not a schedule written by/],
-    ['that is cut short', '{"version":1,"pl', /is not a schedule .*JSON/],
+    ['that is truncated', '{"version":1,"pl', /is not a schedule .*JSON/],
     ['of a later format', '{"version":2,"plan":{}}', /its format is 2/],
-    ['of an unknown campaign', '{"version":1,"of":"order","plan":{}}', /Did you mean 'orders'/],
-    ['with half a plan', '{"version":1,"plan":{}}', /cannot be run/],
-  ])('%s is rejected', async (_, text, message) => {
+    ['of an unknown simulation', '{"version":1,"of":"order","plan":{}}', /Did you mean 'orders'/],
+    ['with an incomplete plan', '{"version":1,"plan":{}}', /cannot be run/],
+  ])('is rejected if it is a file %s', async (_, text, message) => {
     const path = join(folder, 'other.json');
     writeFileSync(path, text);
 

@@ -12,8 +12,8 @@ const run = (count: number, outcomeOf: (seed: number) => Partial<Outcome>) =>
     { first: 1, count, repeatEvery: 3 },
   );
 
-describe('a series of schedules', () => {
-  it('repeats some schedules, and every one that fails', async () => {
+describe('runSeeds, which runs a simulation for a range of seeds', () => {
+  it('reruns every nth seed and every failing seed to check determinism', async () => {
     const seeds: number[] = [];
 
     const verdict = await run(7, (seed) => {
@@ -25,7 +25,7 @@ describe('a series of schedules', () => {
     expect(verdict).toEqual({ failures: [{ seed: 4, ...breach }], totals: { schedules: 7, repeated: 3 } });
   });
 
-  it('fails if a repeated schedule has a different digest', async () => {
+  it('reports a determinism failure if a rerun has a different trace digest', async () => {
     let runs = 0;
 
     const { failures } = await run(4, () => ({ digest: `run ${++runs}` }));
@@ -33,13 +33,13 @@ describe('a series of schedules', () => {
     expect(failures).toEqual([{ seed: 3, promise: 'Determinism', detail: 'its trace was run 3, then run 4' }]);
   });
 
-  it('stops at the limit on failures', async () => {
+  it('stops after 20 failures', async () => {
     const { totals, failures } = await run(1_000, () => ({ breach }));
 
     expect([totals.schedules, failures.length]).toEqual([20, 20]);
   });
 
-  it('sums counters, and takes the maximum of those named longest', async () => {
+  it('sums the counters of all runs, but takes the maximum of counters whose name starts with longest', async () => {
     const { totals } = await run(3, (seed) => ({ counts: { faults: { kill: seed }, longestMs: seed } }));
 
     expect(totals).toMatchObject({ faults: { kill: 6 }, longestMs: 3 });

@@ -23,7 +23,7 @@ describe('shrinkList', () => {
     expect(await shrinkList([1, 2, 3], async () => false)).toEqual([1, 2, 3]);
   });
 
-  it('tests only subsets of the smallest failing list so far, so the caller can keep the latest one', async () => {
+  it('returns the last list that still failed, so the caller can keep the result of that run', async () => {
     let smallest: readonly number[] = hundred;
 
     const left = await shrinkList(hundred, async (items) => {

@@ -5,19 +5,19 @@ import { inWorkspace } from '../workspace.js';
 import { seedOrFile } from './choices.js';
 import { programFor } from './program.js';
 
-describe('the command line', () => {
+describe('the command line of the simulator', () => {
   const mutants = campaigns.flatMap((campaign) => campaign.mutants);
 
   it.each([
-    ['a name that is also a part of others', 'sent-before-durable', ['sent-before-durable']],
+    ['an exact name, even if it is a substring of other names', 'sent-before-durable', ['sent-before-durable']],
     ['several names', 'quorum-of-half,no-pre-vote', ['quorum-of-half', 'no-pre-vote']],
-    ['a part of names', 'watermark', ['no settled watermark', 'watermark passes open intents']],
-    ['an earlier name', 'till forgets keys', ['session forgets keys']],
-  ])('selects planted bugs by %s', (_, text, names) => {
+    ['a substring of their names', 'watermark', ['no settled watermark', 'watermark passes open intents']],
+    ['a former name', 'till forgets keys', ['session forgets keys']],
+  ])('selects the bugs to inject by %s', (_, text, names) => {
     expect(chooseMutants(mutants, text).map(({ name }) => name)).toEqual(names);
   });
 
-  it.each(['4711', import.meta.filename])('accepts a seed or a file as a schedule (%#)', (text) => {
+  it.each(['4711', import.meta.filename])('accepts a seed or a file path as the schedule to replay (%#)', (text) => {
     expect(seedOrFile(text)).toBe(text);
   });
 

@@ -2,7 +2,7 @@ import { mutantsIn } from '../mutants/mutant.js';
 
 export const instanceMutants = mutantsIn(
   'libs/cache/dist/instances',
-  { source: 'docs/cache-internals.md', breaks: 'Acknowledged' },
+  { source: 'docs/internals/protocols.md#several-instances', breaks: 'Acknowledged' },
   [
     {
       name: 'confirms-at-once',

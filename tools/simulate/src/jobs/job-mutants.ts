@@ -1,7 +1,7 @@
 import { mutantsIn } from '../mutants/mutant.js';
 import { scheduleMutants } from './schedule-mutants.js';
 
-const shared = { source: 'docs/leader-internals.md#how-jobs-are-recorded', breaks: 'One Outcome' };
+const shared = { source: 'docs/internals/protocols.md#how-jobs-are-recorded', breaks: 'One Outcome' };
 
 const runMutants = mutantsIn('libs/leader/dist/group/jobs', shared, [
   {

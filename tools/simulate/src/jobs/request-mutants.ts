@@ -1,6 +1,6 @@
 import { mutantsIn } from '../mutants/mutant.js';
 
-const shared = { source: 'docs/leader-internals.md#how-job-requests-reach-the-leader', breaks: 'Stored Requests' };
+const shared = { source: 'docs/internals/protocols.md#how-job-requests-reach-the-leader', breaks: 'Stored Requests' };
 const feed = 'requests/request-feed.js';
 
 export const requestMutants = mutantsIn('libs/leader/dist/group/jobs', shared, [

@@ -1,6 +1,6 @@
 import { mutantsIn } from '../mutants/mutant.js';
 
-const shared = { source: 'docs/leader-internals.md#how-jobs-are-recorded', breaks: 'Last Request' };
+const shared = { source: 'docs/internals/protocols.md#how-jobs-are-recorded', breaks: 'Last Request' };
 
 /** Planted bugs in the rules for the schedules of a handler. */
 export const scheduleMutants = mutantsIn('libs/leader/dist/group/jobs', shared, [

@@ -12,27 +12,27 @@ const evidence = bugs.flatMap((bug) => bug.evidence);
 const tests = evidence.filter((each) => 'file' in each);
 const mutants = evidence.filter((each) => 'mutant' in each);
 
-describe('the known bugs of other systems', () => {
-  it('each have at least one test or mutant', () => {
+describe('the list of known bugs of other systems that this project is tested against', () => {
+  it('gives at least one test or mutant as evidence for each bug', () => {
     expect(bugs.filter((bug) => bug.evidence.length === 0)).toEqual([]);
   });
 
-  it('are printed with their sources, as many as docs/guarantees.md says', async () => {
+  it("is printed by the known-bugs command with each bug's source, and has the length that docs/guarantees.md states", async () => {
     const { output } = await runTool(['known-bugs']);
 
     expect(output.match(/^ {2}\S.*/gm)).toEqual(bugs.map(({ situation, source }) => `  ${situation} (${source})`));
     expect(readFileSync(inWorkspace('docs/guarantees.md'), 'utf8')).toContain(`${bugs.length} situations`);
   });
 
-  it('have no evidence that is neither a test nor a mutant', () => {
+  it('contains only tests and mutants as evidence', () => {
     expect(tests.length + mutants.length).toBe(evidence.length);
   });
 
-  it('have at least 60 directed tests, besides mutants', () => {
+  it('cites at least 60 distinct tests', () => {
     expect(new Set(tests.map(({ file, title }) => `${file} ${title}`)).size).toBeGreaterThanOrEqual(60);
   });
 
-  it.each(tests)('$title: exists in $file, and its pattern matches no other title there', ({ file, title }) => {
+  it.each(tests)('cites the test $title, which exists in $file and is the only match of its name pattern there', ({ file, title }) => {
     const pattern = new RegExp(titlePattern(title), 'i');
     const titles = file.startsWith(scenarioFolder) ? scenarios.map(({ name }) => name) : titlesIn(file);
 
@@ -40,11 +40,11 @@ describe('the known bugs of other systems', () => {
     expect(titles.filter((each) => pattern.test(each))).toEqual([title]);
   });
 
-  it.each(mutants)('mutant $mutant: exists in the campaign $campaign', ({ campaign, mutant }) => {
+  it.each(mutants)('cites the mutant $mutant, which exists in the simulation $campaign', ({ campaign, mutant }) => {
     expect(campaignCalled(campaign).mutants.map(({ name }) => name)).toContain(mutant);
   });
 
-  it('are listed with commands that can be pasted into a shell', () => {
+  it('gives a correctly quoted shell command to rerun each test or mutant', () => {
     const spec = 'apps/store-e2e/src/pages.e2e-spec.ts';
 
     expect(rerunCommand({ file: spec, title: "$who's order (once)" })).toBe(

@@ -9,7 +9,7 @@ import { plant, withMutant } from './plant.js';
 const file = 'libs/raft/dist/quorum.js';
 const path = inWorkspace(file);
 
-describe('a planted bug', () => {
+describe('a bug that is injected into the built code by text replacement (a mutant)', () => {
   it('replaces one match in one file, and treats the replacement as literal text', () => {
     const mutant = { name: 'bug', edits: [[file, 'b', '$&'] as const] };
 
@@ -18,14 +18,14 @@ describe('a planted bug', () => {
   });
 
   it.each([
-    ['is not there', file, 'what nobody wrote', `${file} has no match`],
-    ['is there twice', file, 'export function', `${file} has 2 matches`],
-    ['is not built', 'libs/raft/dist/none.js', 'export', 'Build first'],
+    ['does not occur in the file', file, 'what nobody wrote', `${file} has no match`],
+    ['occurs twice in the file', file, 'export function', `${file} has 2 matches`],
+    ['is in a file that has not been built', 'libs/raft/dist/none.js', 'export', 'Build first'],
   ])('is rejected when the text to replace %s', (_, where, find, message) => {
     expect(() => plant({ name: 'bug', edits: [[where, find, '']] })).toThrow(message);
   });
 
-  it('applies to a process, its threads and its children, and leaves the file unchanged', async () => {
+  it('applies to a process, its worker threads and its child processes, and leaves the file on disk unchanged', async () => {
     const before = readFileSync(path, 'utf8');
     const planted = plant({ name: 'bug', edits: [[file, '//# source', "console.log('bug'); //"]] });
     const script = `

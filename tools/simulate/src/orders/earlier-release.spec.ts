@@ -14,7 +14,7 @@ it.each([
   { host: 'module', group: calmGroup, way: 'an entry' },
   { host: 'module', group: forgetful, way: 'a snapshot' },
 ] as const)(
-  'a member on an earlier release stops when it receives order notes by $way, and resumes after an upgrade ($host)',
+  'a replica on an older release stops when $way has order notes that it cannot read, and resumes once upgraded ($host)',
   async ({ host, group, way }) => {
     const random = new Prng(1);
 

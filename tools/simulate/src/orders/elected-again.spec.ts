@@ -2,9 +2,9 @@ import { describe, expect, it } from '@jest/globals';
 import { electedAgain } from './schedule/elected-again.js';
 import { runOrderPlan } from './schedule/run-order-plan.js';
 
-describe('a catalog that is re-elected just when it would discard its record of longer leases', () => {
+describe('a catalog leader that is re-elected just when it would forget that longer cache leases were once granted', () => {
   // The mutant "leases forgotten in a later term" shows that this test can fail.
-  it.each([1, 2])('keeps the record for its successor, which waits for those leases (seed %i)', async (seed) => {
+  it.each([1, 2])('keeps the longer lease duration on record, so that the next leader waits for those leases (seed %i)', async (seed) => {
     const { report, failure } = await runOrderPlan(electedAgain(seed));
 
     expect(failure).toBeUndefined();

@@ -2,8 +2,8 @@ import { describe, expect, it } from '@jest/globals';
 import { runSeeds } from '../campaign/run-seeds.js';
 import { simulation } from './simulation.js';
 
-describe('the raft campaign', () => {
-  it('gives the same totals for the same seeds', async () => {
+describe('the Raft simulation', () => {
+  it('gives the same statistics for the same seeds', async () => {
     const range = { first: 77, count: 3, repeatEvery: 1 };
 
     expect(await runSeeds(simulation, range)).toEqual(await runSeeds(simulation, range));

@@ -32,11 +32,11 @@ describe('the description of a Raft message', () => {
       'RequestVote response term=3 voteGranted=false',
       'vote denied, t3',
     ],
-  ])('uses the names and fields of the paper (%#)', (message, text, label) => {
+  ])('uses the RPC and field names of the Raft paper (%#)', (message, text, label) => {
     expect(describeRaftMessage(message)).toMatchObject({ text, label });
   });
 
-  it('lists every entry in the text, and only the commands in the label', () => {
+  it('lists every log entry in the full text, and omits no-op entries from the short label', () => {
     expect(describeRaftMessage(append, ({ data }) => textOf(data))).toMatchObject({
       text: expect.stringContaining('entries=[no-op, x=1]'),
       label: 'AppendEntries [x=1] t3, prev 4/t2',

@@ -4,8 +4,8 @@ import { Recorder } from './recorder.js';
 const header = { title: 'A run', world: 'virtual' } as const;
 const response = (recorder: Recorder): string[] => recorder.finish(header).events.slice(0, -1).map(describeEvent);
 
-describe('a recorder', () => {
-  it('records only the changed part of a log', () => {
+describe('the Recorder of simulation events', () => {
+  it("records only the changed part of a node's Raft log", () => {
     const recorder = new Recorder();
 
     for (const terms of [[1, 1], [1, 1], [1, 2, 2], [1]]) recorder.log('a', 1, terms);
@@ -55,7 +55,7 @@ describe('a recorder', () => {
     expect(lines.size).toBeLessThan(eventsMax);
   });
 
-  it('declares the nodes that its events refer to', () => {
+  it('declares every node that an event refers to, so that the recording is valid', () => {
     const recorder = new Recorder();
 
     recorder.note('Hello.', 'a');

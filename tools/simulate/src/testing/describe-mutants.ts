@@ -7,9 +7,9 @@ import { inWorkspace } from '../workspace.js';
 /** Defines the tests that check, without running a mutant, that its edits still apply to the built code. */
 export function describeMutants(campaigns: readonly Campaign[]): void {
   describe.each(campaigns.filter(({ mutants }) => mutants.length > 0))(
-    'the mutants of $name',
+    'the injected bugs (mutants) of the simulation $name',
     ({ mutants, guarantees }) => {
-      it.each(mutants)('$name: applies to the code, and names its guarantee and its source', (mutant) => {
+      it.each(mutants)('$name still applies to the built code, and names the guarantee that it violates and where it is documented', (mutant) => {
         const page = /^docs\/[\w/-]+\.md/.exec(mutant.source)?.[0];
 
         expect(() => plant(mutant)).not.toThrow();
@@ -17,7 +17,7 @@ export function describeMutants(campaigns: readonly Campaign[]): void {
         expect(page === undefined ? mutant.source !== '' : existsSync(inWorkspace(page))).toBe(true);
       });
 
-      it('have different names', () => {
+      it('have unique names', () => {
         expect(new Set(mutants.map(({ name }) => name)).size).toBe(mutants.length);
       });
     },

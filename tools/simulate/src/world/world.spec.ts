@@ -8,7 +8,7 @@ function pausedProcess() {
   return { world, process, ran: [] as string[] };
 }
 
-it('overdue timers fire when a pause ends early, even if a second pause had extended it', async () => {
+it('a simulated process fires its overdue timers when it is resumed early, even if a second pause had extended the first', async () => {
   const { world, process, ran } = pausedProcess();
   process.pause(100);
   process.after(10, () => ran.push(`timer at ${world.now}`));
@@ -21,7 +21,7 @@ it('overdue timers fire when a pause ends early, even if a second pause had exte
   expect(ran).toEqual(['timer at 50']);
 });
 
-it('a timer that became due during a pause can still be cancelled by an earlier one', async () => {
+it("a timer that became due while a simulated process was paused can still be cancelled by an earlier timer's callback", async () => {
   const { world, process, ran } = pausedProcess();
   process.pause(100);
   process.after(10, () => {

@@ -5,8 +5,8 @@ import { listRules, taughtCalled } from './lessons.js';
 import { smallRaft } from './small-raft.js';
 import { findShortest } from './small-world.js';
 
-describe('the lecture', () => {
-  it('refers only to planted bugs, guarantees and files that exist', () => {
+describe('the Raft lecture, which shows what breaks without each rule', () => {
+  it('refers only to injected bugs, guarantees and files that exist', () => {
     const rules = listRules();
 
     expect(rules.map(({ name }) => name)).toEqual(lecture.flatMap(({ chapters }) => chapters.map(({ bug }) => bug)));
@@ -21,7 +21,7 @@ describe('the lecture', () => {
     expect(() => taughtCalled('old-term-comit')).toThrow("Did you mean 'old-term-commit'?");
   });
 
-  it('finds no violation in any two moves of the unmodified Raft', async () => {
+  it('finds no violation in the correct Raft for any sequence of two simulated actions', async () => {
     const kinds = smallRaft.moves.map(({ kind }) => kind);
 
     expect(await findShortest({ ...smallRaft, movesMax: 2 }, kinds)).toBeUndefined();

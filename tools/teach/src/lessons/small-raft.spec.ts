@@ -20,7 +20,7 @@ const arrows = (events: readonly RecordedEvent[]): readonly string[] =>
   );
 const write: RaftMove = { kind: 'stand and write', actor: 'r1', away: 'r3' };
 
-describe('a recording of three replicas', () => {
+describe('the simplified recording of three Raft replicas for a lesson', () => {
   it('shows an election as RequestVote and its response only', async () => {
     const events = await record([{ kind: 'stand', actor: 'r1', away: 'r3' }]);
 
@@ -28,7 +28,7 @@ describe('a recording of three replicas', () => {
     expect(logChanges(events)).toEqual([]);
   });
 
-  it('shows a write with its value at its real index, and acknowledges it after the commit', async () => {
+  it("shows a write with its value and real log index, and the client's acknowledgement after the commit", async () => {
     const events = await record([write]);
 
     const lines = events.map(describeEvent);
@@ -36,11 +36,11 @@ describe('a recording of three replicas', () => {
     expect(lines.slice(lines.indexOf('r1 commits up to entry 2'))).toContain('r1 → client: OK, x=1 is committed');
   });
 
-  it('shows no-op entries for a lesson that is about them', async () => {
+  it('shows no-op entries when the lesson asks for them', async () => {
     expect(logChanges(await record([write], 'no-op entries'))).toContain('r1 has entry 1 of term 1: no-op');
   });
 
-  it('omits the replication of a no-op entry that takes the index of a lost write', async () => {
+  it("omits the replication of a new leader's no-op entry, even if it reuses the index of a lost write", async () => {
     const events = await record([
       { kind: 'stand', actor: 'r1', away: 'r3' },
       { kind: 'write, followers lose power', actor: 'r1', away: 'r3' },
@@ -50,7 +50,7 @@ describe('a recording of three replicas', () => {
     expect(arrows(events).at(-1)).toBe('r3 → r2: vote granted, t2');
   });
 
-  it('distinguishes a commit notice from the quorum round of a waiting read', async () => {
+  it('labels a heartbeat that announces a commit differently from one that confirms leadership for a read', async () => {
     const events = await record([{ kind: 'stand and read', actor: 'r1', away: 'r3' }], 'no-op entries');
 
     expect(arrows(events).filter((arrow) => arrow.startsWith('r1 → r2: Heartbeat'))).toEqual([
@@ -59,7 +59,7 @@ describe('a recording of three replicas', () => {
     ]);
   });
 
-  it('shows the quorum round between a read and its result', async () => {
+  it('shows the heartbeats that confirm leadership between a read request and its result', async () => {
     const events = await record([write, { kind: 'read', actor: 'r1', away: 'r3' }]);
 
     expect(arrows(events).slice(-5)).toEqual([

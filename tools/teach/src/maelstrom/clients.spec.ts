@@ -53,8 +53,8 @@ const correct: Program = ({ body }, apply) => apply(body);
 const unavailable = { type: 'error', code: 11 };
 const seeds = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10];
 
-describe('the clients', () => {
-  it('of seven slow nodes leave a history that can be decided', () => {
+describe('the simulated Maelstrom clients', () => {
+  it('produce a history that the linearizability checker can decide, even with seven slow nodes', () => {
     const { clock, clients } = clientsOf(correct, { nodes: 7, delayMs: [500, 1500] });
 
     clients.start();
@@ -66,7 +66,7 @@ describe('the clients', () => {
     expect(checkHistory(clients.history)).toBeUndefined();
   });
 
-  it('each number their requests from 1', () => {
+  it('each number their requests (msg_id) from 1', () => {
     const { clients, sent } = run(correct);
 
     for (const { name } of clients.all) {
@@ -80,22 +80,22 @@ describe('the clients', () => {
     ['an error whose code is text', { type: 'error', code: '11' }, /no integer code/],
     ['an unknown in_reply_to', { type: 'write_ok', in_reply_to: 9999 }, /in_reply_to/],
     ['a missing in_reply_to', { type: 'write_ok', in_reply_to: undefined }, /in_reply_to/],
-  ])('treat the outcome as unknown after %s, with one warning', (_what, response, text) => {
+  ])("treat a request's outcome as unknown after a response with %s, and warn once", (_what, response, text) => {
     const { clients, warnings } = run(() => response);
 
     expect(new Set(clients.calls.map(outcomeOf))).toEqual(new Set(['unknown']));
     expect(warnings.all.map((warning) => warning.text)).toEqual([expect.stringMatching(text)]);
   });
 
-  it('warn of a field that Maelstrom would reject, and of nothing in a correct program', () => {
+  it('warn about an extra response field that Maelstrom would reject, and do not warn about a correct program', () => {
     expect(run(({ body }, apply) => ({ ...apply(body), term: 1 })).warnings.all).toHaveLength(1);
     expect(run(correct).warnings.all).toEqual([]);
   });
 
   it.each<[string, Program]>([
-    ['ignores from', ({ body }, apply) => apply({ ...body, from: apply({ ...body, type: 'read' })['value'] })],
+    ['ignores the expected value of a cas', ({ body }, apply) => apply({ ...body, from: apply({ ...body, type: 'read' })['value'] })],
     ['creates a missing key on cas', ({ body }, apply) => apply({ ...body, create_if_not_exists: true })],
-  ])('expose a program that %s', (_what, program) => {
+  ])('produce a non-linearizable history for a program that %s', (_what, program) => {
     expect(checkHistory(run(program).clients.history)?.promise).toBe('Linearizability');
   });
 
@@ -103,7 +103,7 @@ describe('the clients', () => {
     ['lin-kv', undefined],
     ['seq-kv', 'Linearizability'],
     ['lww-kv', 'Linearizability'],
-  ])('of a proxy to %s find the violation: %s', (service, promise) => {
+  ])('run against a proxy to the service %s, find this violation, if any: %s', (service, promise) => {
     const verdicts = seeds.map((seed) => {
       const services = new Services(new Prng(seed));
       const proxy: Program = ({ to, body }, _apply, nowMs) =>
@@ -115,7 +115,7 @@ describe('the clients', () => {
   });
 });
 
-describe('a probe', () => {
+describe('the liveness probe, which retries until a write, a read and a compare-and-set (cas) have succeeded', () => {
   function probe(program: Program, setup?: Setup): ReturnType<Clients['probe']> {
     const { clock, clients } = clientsOf(program, setup);
     const started = clients.probe();
@@ -142,7 +142,7 @@ describe('a probe', () => {
     expect([...succeeded]).not.toContain(kind);
   });
 
-  it('is contradicted by a program that takes 0 for a missing value', () => {
+  it('reports a contradiction when a program treats the stored value 0 as a missing key', () => {
     const { isContradicted } = probe(({ body }, apply) => {
       const response = apply(body);
       return response['value'] === 0 ? { type: 'error', code: 20 } : response;

@@ -21,24 +21,24 @@ function inTurn(steps: readonly Step[]): Call[] {
   }));
 }
 
-describe('a history of lin-kv', () => {
+describe('the linearizability check of a Maelstrom lin-kv history', () => {
   it.each<[string, Step[]]>([
     ['a missing key as an error or as null', [missing, read(null), cas(1, error(20)), cas(1, error(22))]],
     ['a cas that fails and one that succeeds', [write(1), cas(2, error(22)), cas(1), read(9)]],
-    ['an unanswered write that shows late', [[{ type: 'write', value: 1 }, undefined], write(2), read(1)]],
+    ['a write without a response that takes effect late', [[{ type: 'write', value: 1 }, undefined], write(2), read(1)]],
     ['an error without a code that took effect', [write(1, { type: 'error' }), read(1)]],
     ['indefinite errors with and without effect', [write(1, error(13)), write(2, error(1000)), read(1)]],
-  ])('may contain %s', (_what, steps) => {
+  ])('accepts a history with %s', (_what, steps) => {
     expect(checkHistory(inTurn(steps))).toBeUndefined();
   });
 
   it.each<[string, Step[]]>([
     ['a lost write', [write(1), missing]],
     ['a rejected write that takes effect', [write(1, error(11)), read(1)]],
-    ['two winners of one cas', [write(1), cas(1), cas(1)]],
+    ['two successful cas requests from the same value', [write(1), cas(1), cas(1)]],
     ['a cas that fails on the right value', [write(1), cas(1, error(22))]],
     ['a number that comes back as text', [write(1), read('1')]],
-  ])('must not contain %s', (_what, steps) => {
+  ])('rejects a history with %s', (_what, steps) => {
     expect(checkHistory(inTurn(steps))?.promise).toBe('Linearizability');
   });
 

@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { Inbox } from './inbox.js';
 
-it('a new process receives from peers and services once it is awake, and from clients after init_ok', () => {
+it('a starting Maelstrom node receives messages from peers and services once it runs, and from clients after init_ok', () => {
   const written: string[] = [];
   const inbox = new Inbox((line) => written.push(line));
   const add = (src: string): void => inbox.add({ from: src, src, to: 'n0', body: {}, line: src });

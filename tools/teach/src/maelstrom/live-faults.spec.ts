@@ -55,8 +55,8 @@ function strike(seed: number, count: number, faults = allFamilies): { fault: Fau
   });
 }
 
-describe('the faults', () => {
-  it.each([1, 2, 3, 4, 5, 7])('each change a process or a link in a group of %i', (count) => {
+describe('the faults planned for a Maelstrom run', () => {
+  it.each([1, 2, 3, 4, 5, 7])('each have an effect on a process or a network link in a cluster of %i nodes', (count) => {
     const struck = seeds.flatMap((seed) => strike(seed, count));
 
     expect(struck.length).toBeGreaterThan(5 * seeds.length);

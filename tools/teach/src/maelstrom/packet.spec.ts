@@ -10,6 +10,6 @@ it.each([
   ['a null src', '{"src":null,"dest":"n1","body":{}}', /"src" must be a string, but is null/],
   ['no dest', '{"src":"n0","dst":"n1","body":{}}', /"dest" must be a string, but is missing/],
   ['a body that was encoded twice', '{"src":"n0","dest":"n1","body":"{}"}', /"body" must be an object/],
-])('a line with %s is rejected with the reason', (_what, line, reason) => {
+])("a Maelstrom node's output line with %s is rejected with an explanation", (_what, line, reason) => {
   expect(parsePacket('n0', line)).toEqual({ problem: expect.stringMatching(reason) });
 });

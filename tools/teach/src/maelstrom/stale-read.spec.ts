@@ -17,10 +17,10 @@ const cas = (from: number, to: number, ...ms: number[]): Call =>
   call({ type: 'cas', from, to }, { type: 'cas_ok' }, ms);
 const explain = (calls: readonly Call[]): StaleRead | undefined => explainStaleRead(calls.at(-1) as Call, calls);
 
-describe('a stale read', () => {
+describe('a stale read in a Maelstrom history', () => {
   it.each<[string, Call[], number, number]>([
-    ['a write that ended before it', [write(1, 0, 1), write(2, 2, 3), write(3, 4, 6), read(1, 5, 7)], 1, 1],
-    ['any write, if it finds no key', [write(1, 0, 1), read(null, 2, 3)], 0, 0],
+    ['a newer write that completed before the read', [write(1, 0, 1), write(2, 2, 3), write(3, 4, 6), read(1, 5, 7)], 1, 1],
+    ['any completed write, if the read finds no key', [write(1, 0, 1), read(null, 2, 3)], 0, 0],
     ['a cas that overlaps the older write', [write(1, 0, 9), cas(1, 2, 1, 2), read(1, 3, 4)], 1, 1],
     ['a read of an unacknowledged write', [write(1, 0, 1), write(2, 2), read(2, 3, 4), read(1, 5, 6)], 1, 2],
   ])('is proved by %s', (_what, calls, newerWrite, witness) => {
@@ -35,7 +35,7 @@ describe('a stale read', () => {
     expect(explain(calls)).toBeUndefined();
   });
 
-  it('is marked in the recording with the newer write, also if the recorder has dropped that', () => {
+  it("is marked in the recording together with the newer write, even if the recorder had dropped that write's message", () => {
     const stale = explain([write(1, 0, 1), write(2, 2, 3), read(1, 4, 5)]) as StaleRead;
     const recorder = new Recorder();
     recorder.now = () => 5;

@@ -17,12 +17,12 @@ it.each([
   ['one scenario', after(scenarios.slice(0, 1), {}), '50 of the 51 scenarios, stage calm, stage elections, stage replication'],
   ['one stage', after([], { elections: 200 }), '51 of the 51 scenarios, stage calm, stage replication'],
   ['fewer schedules', after(scenarios, { calm: 20, elections: 200, replication: 30 }), '170 of the 200 schedules of stage replication'],
-])('names what did not run, and claims no guarantee, after %s', (_case, notRun, missing) => {
+])('the summary of the Raft exercise lists the skipped tests, and claims no guarantee, after running %s', (_case, notRun, missing) => {
   expect(notRunText(notRun)).toBe(`Not run: ${missing}.`);
   expect(passedText(notRun)).not.toContain('guarantee');
 });
 
-it.each([200, 1000])('claims every guarantee after all tests with %i schedules', (count) => {
+it.each([200, 1000])('the summary of the Raft exercise says that every guarantee held after all tests ran with %i schedules', (count) => {
   const notRun = after(scenarios, { calm: 20, elections: count, replication: count });
 
   expect([notRunText(notRun), passedText(notRun)]).toEqual([undefined, 'Your Raft upheld every guarantee.']);

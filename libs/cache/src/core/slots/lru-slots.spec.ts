@@ -25,7 +25,7 @@ describe('LruSlots', () => {
     expect(keysOf(slots)).toBe('bca');
   });
 
-  it('does not change the order on peek', () => {
+  it('does not change the eviction order on peek', () => {
     const slots = filled(3, 'abc');
 
     expect(slots.peek('a')).toBe(1);

@@ -101,7 +101,7 @@ describe(`eviction policies compared with naive models, seed ${seed}`, () => {
       policy: evictionPolicies.sieve,
       model: (capacity: number): NaiveModel => new NaiveSieve(capacity),
     },
-  ])('$name has the same entries as its model, in the same order', ({ policy, model }) => {
+  ])('the $name policy has the same entries as its reference model, in the same order', ({ policy, model }) => {
     try {
       fc.assert(equalsModel(policy, model), { numRuns: 500, seed });
     } catch (error) {
@@ -114,11 +114,11 @@ describe(`eviction policies compared with naive models, seed ${seed}`, () => {
   it.each([
     { name: 'lru', policy: evictionPolicies.lru, other: (capacity: number): NaiveModel => new NaiveSieve(capacity) },
     { name: 'sieve', policy: evictionPolicies.sieve, other: (capacity: number): NaiveModel => new NaiveLru(capacity) },
-  ])('$name fails the comparison with the model of the other policy', ({ policy, other }) => {
+  ])('the $name policy differs from the model of the other policy, which shows that the comparison can fail', ({ policy, other }) => {
     expect(fc.check(equalsModel(policy, other), { numRuns: 500, seed, endOnFailure: true }).failed).toBe(true);
   });
 
-  it('sieve keeps seven popular entries through a scan that empties an LRU', () => {
+  it('SIEVE keeps seven popular entries through a scan of new keys, whereas LRU evicts all seven', () => {
     const survivors = names.map((name) => {
       const slots = evictionPolicies[name]<string, number>(10);
       for (let round = 0; round < 3; round += 1)

@@ -8,12 +8,12 @@ function relationsOf(sql: string) {
   return relations.map(qualifiedName).filter((name) => !localNames.has(name));
 }
 
-describe('the analysis of a statement', () => {
+describe('the analysis of an SQL statement', () => {
   it.each([
     ['select localtimestamp(0)', true],
     [`select from a where ends > 'Tomorrow 12:00'`, true],
     [`select a.current_date, "current_time", 'nowhere' from a`, false],
-  ])('knows whether %s reads the clock', (sql, expected) => {
+  ])('detects whether %s depends on the current time', (sql, expected) => {
     expect(statementOf(sql).calls.has('now')).toBe(expected);
   });
 
@@ -21,7 +21,7 @@ describe('the analysis of a statement', () => {
     ['start transaction isolation level repeatable read, read only; select f()', true],
     ['begin read write', false],
     ['begin; select f(); set transaction read only', false],
-  ])('knows whether %s cannot write', (sql, expected) => {
+  ])('detects whether %s runs in a read-only transaction', (sql, expected) => {
     expect(statementOf(sql).isReadOnly).toBe(expected);
   });
 
@@ -50,7 +50,7 @@ describe('the analysis of a statement', () => {
     ['insert into a (p, q) select p, q from b on conflict do nothing', 'a b'],
     ['update a set p = 1, q = 2 from b returning p, q', 'a b'],
     ['delete from a using b, c', 'a b c'],
-  ])('finds the relations of %s', (sql, expected) => {
+  ])('finds the tables and views used by %s', (sql, expected) => {
     expect(relationsOf(sql).join(' ')).toBe(expected);
   });
 
@@ -86,11 +86,11 @@ describe('the analysis of a statement', () => {
     [`prepare transaction 'x'`, false],
     ['rollback to savepoint s', undefined],
     ['select case when p then 1 end from a', undefined],
-  ])('knows whether %j leaves a transaction open: %s', (sql, isOpen) => {
+  ])('detects whether %j leaves a transaction open: %s', (sql, isOpen) => {
     expect(statementOf(sql).leavesTransactionOpen).toBe(isOpen);
   });
 
-  it('finds functions, operators and names that may be functions', () => {
+  it('finds function calls, operators, and column references that may be function calls', () => {
     const { calls, attributes } = statementOf('select shop.f(1), "G" (2), t.h, (t).i from j() t where p <=> q');
 
     expect([[...calls], [...attributes]]).toEqual([
@@ -99,7 +99,7 @@ describe('the analysis of a statement', () => {
     ]);
   });
 
-  it('analyses a text of 256 KiB, and no longer one', () => {
+  it('analyses a statement of up to 256 KiB, and classifies a longer one as unknown', () => {
     const text = `select E'${'x'.repeat(128 * 1024)}' from ${'('.repeat(60_000)}a${')'.repeat(60_000)}`;
 
     expect([relationsOf(text), statementOf(text + text).kind]).toEqual([['a'], 'unknown']);

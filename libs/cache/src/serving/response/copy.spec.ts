@@ -26,8 +26,8 @@ class Stocked {
   }
 }
 
-describe('a copy', () => {
-  it('of a small Buffer does not retain the buffer pool', () => {
+describe('copyOf, the deep copy of a cached value', () => {
+  it("copies a small Buffer without retaining Node's shared buffer pool", () => {
     const small = copyOf({ photo: Buffer.from('a few bytes') }).photo;
     expect(small.toString()).toBe('a few bytes');
     expect(small.buffer.byteLength).toBe(small.length);
@@ -68,13 +68,13 @@ describe('a copy', () => {
     expect([copy.self === copy, copy === family]).toEqual([true, false]);
   });
 
-  it('does not turn a __proto__ property into its prototype', () => {
+  it('does not turn an own __proto__ property into the prototype of the copy', () => {
     const copy = copyOf(JSON.parse('{"__proto__":{"isAdmin":true}}') as { isAdmin?: boolean });
 
     expect([copy.isAdmin, JSON.stringify(copy)]).toEqual([undefined, '{"__proto__":{"isAdmin":true}}']);
   });
 
-  it('keeps the attributes of a property, and a property that shadows an accessor of the class', () => {
+  it('preserves property descriptors, and an own property that shadows an accessor of the class', () => {
     const toy = Object.defineProperties(new Toy(), {
       first: { value: 'own', enumerable: true, writable: true, configurable: true },
       hidden: { value: 1, writable: true, configurable: true },
@@ -83,7 +83,7 @@ describe('a copy', () => {
     expect(Object.getOwnPropertyDescriptors(copyOf(toy))).toEqual(Object.getOwnPropertyDescriptors(toy));
   });
 
-  it('shares neither the non-enumerable properties of an instance nor a URL', () => {
+  it('also copies the non-enumerable properties of an instance, and URL objects', () => {
     const hidden = Object.defineProperty(new Toy(), 'data', { value: { price: 10 } }) as Toy & { data: object };
     const link = new URL('http://127.0.0.1/');
 
@@ -95,12 +95,12 @@ describe('a copy', () => {
 
   it.each([
     { what: 'private fields', value: new Money() },
-    { what: 'native ones', value: new URLSearchParams('a=b') },
+    { what: 'native internal state', value: new URLSearchParams('a=b') },
     { what: 'state in a WeakMap', value: new Stocked() },
     { what: 'accessors', value: Object.defineProperty(new Toy(), 'price', { get: () => 10, enumerable: true }) },
     { what: 'functions', value: Object.assign(new Toy(), { connection: { query: () => undefined } }) },
-    { what: 'an emitter', value: Object.assign(new Toy(), { pool: new EventEmitter() }) },
-  ])('is rejected for an object with $what, which cannot be copied faithfully', ({ value }) => {
+    { what: 'an EventEmitter', value: Object.assign(new Toy(), { pool: new EventEmitter() }) },
+  ])('throws for an object with $what, which cannot be copied faithfully', ({ value }) => {
     expect(() => copyOf({ value })).toThrow(UncopyableError);
   });
 });

@@ -6,8 +6,8 @@ import { walkLedger } from './walk-ledger.js';
 const onlySeed = process.env['CACHE_LEDGER_SEED'];
 const seedCount = Number(process.env['CACHE_LEDGER_SEEDS'] ?? 1_000);
 
-describe('the ledger with modelled caches', () => {
-  it(`keeps every guarantee in ${onlySeed === undefined ? `${seedCount} walks` : `the walk of seed ${onlySeed}`}`, () => {
+describe("the data owner's subscriber ledger, model-checked with random walks against simulated caches", () => {
+  it(`upholds every coherence guarantee in ${onlySeed === undefined ? `${seedCount} walks` : `the walk of seed ${onlySeed}`}`, () => {
     const seeds =
       onlySeed === undefined ? Array.from({ length: seedCount }, (_, index) => index + 1) : [Number(onlySeed)];
 
@@ -20,7 +20,7 @@ describe('the ledger with modelled caches', () => {
     }
   }, 300_000);
 
-  it('produces the same walk for the same seed', () => {
+  it('produces the same random walk for the same seed', () => {
     const faulty = { ...ownerRules, mustWaitFor: () => false };
 
     expect(walkLedger(3, faulty)).toEqual(walkLedger(3, faulty));
@@ -32,7 +32,7 @@ describe('the ledger with modelled caches', () => {
     { rule: 'what an acknowledgement covers', change: { covers: () => true } },
     { rule: 'ending a session that missed an invalidation', change: { forgetsWhoMissed: () => false } },
     { rule: 'renewGuardMs', change: { mayRenew: () => true } },
-  ])('detects a violation without the rule for $rule', ({ change }) => {
+  ])('violates a guarantee when the rule for $rule is disabled', ({ change }) => {
     const seeds = Array.from({ length: 400 }, (_, index) => index + 1);
 
     expect(seeds.some((seed) => walkLedger(seed, { ...ownerRules, ...change }) !== undefined)).toBe(true);

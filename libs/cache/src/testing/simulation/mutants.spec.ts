@@ -6,7 +6,7 @@ import { redundantRules } from './redundant-rules.js';
 
 const seedsForMutants = 400;
 
-describe('the histories of the simulation', () => {
+describe('the cache simulation with an injected bug', () => {
   it.each(mutants.map((mutant) => [mutant.name, mutant] as const))(
     'catches a cache that %s',
     (_name, mutant) => {
@@ -19,7 +19,7 @@ describe('the histories of the simulation', () => {
   );
 
   it.each(redundantRules.map((rule) => [rule.alone.name, rule] as const))(
-    'keeps its guarantees when it %s, but not if the backup rule is removed as well',
+    'finds no violation if the cache %s, unless the redundant rule that covers this is removed too',
     (_name, rule) => {
       const { alone, together } = testRedundantRule(rule, { alone: 50, together: seedsForMutants });
 

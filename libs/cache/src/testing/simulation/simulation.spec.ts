@@ -25,8 +25,8 @@ function describeFailure({ seed, violations }: SimulationReport): string {
   );
 }
 
-describe('frontends, owner and an unreliable network in virtual time', () => {
-  it(`keeps every guarantee in ${onlySeed === undefined ? seedCount : `seed ${onlySeed}`} histories`, () => {
+describe('the simulation of frontend caches, a data owner and an unreliable network in virtual time', () => {
+  it(`finds no violation of a coherence guarantee in ${onlySeed === undefined ? seedCount : `seed ${onlySeed}`} simulated runs`, () => {
     const broken = firstViolation(theAlgorithm, onlySeed === undefined ? upTo(seedCount) : [Number(onlySeed)]);
 
     if (broken !== undefined) throw new Error(describeFailure(broken));
@@ -41,18 +41,18 @@ describe('frontends, owner and an unreliable network in virtual time', () => {
     expect(sum(({ orders }) => orders)).toBeGreaterThan(2_000);
   }, 300_000);
 
-  it('produces the same history for the same seed', () => {
+  it('produces the same run for the same seed', () => {
     expect(simulate(7, theAlgorithm)).toEqual(simulate(7, theAlgorithm));
   });
 
-  it('sometimes serves expired entries, and reports no regression for a correct owner', () => {
+  it('exercises stale-while-revalidate hits, and reports no version regression for a correct data owner', () => {
     const reports = [...upTo(50)].map((seed) => simulate(seed, theAlgorithm));
 
     expect(reports.reduce((total, { staleHits }) => total + staleHits, 0)).toBeGreaterThan(100);
     expect(reports.reduce((total, { regressions }) => total + regressions, 0)).toBe(0);
   }, 300_000);
 
-  it('detects an owner that sends the DELETE before the commit', () => {
+  it('detects a data owner that sends the invalidation before it commits the write', () => {
     const faulty = mutants.find(({ flaws }) => flaws.deleteBeforeCommit) as Mutant;
 
     expect([...upTo(20)].reduce((total, seed) => total + simulate(seed, faulty).regressions, 0)).toBeGreaterThan(0);

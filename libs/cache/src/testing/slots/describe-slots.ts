@@ -28,7 +28,7 @@ export function describeSlots(name: string, policy: EvictionPolicy, { describe, 
     return slots;
   };
 
-  describe(`${name} as slots`, () => {
+  describe(`the eviction policy ${name} as an implementation of Slots`, () => {
     it('returns stored values, and undefined for other keys', () => {
       const slots = filled(3, 3);
       deepEqual([slots.touch('k0'), slots.peek('k2'), slots.touch('x'), slots.peek('x')], [0, 2, undefined, undefined]);
@@ -54,7 +54,7 @@ export function describeSlots(name: string, policy: EvictionPolicy, { describe, 
       deepEqual([slots.size, slots.peek('k1')], [3, 9]);
     });
 
-    it('frees the slot of a deleted entry', () => {
+    it('frees the capacity of a deleted entry', () => {
       const slots = filled(3, 3);
       deepEqual([slots.delete('k1'), slots.delete('k1'), slots.size], [true, false, 2]);
       equal(slots.set('x', 1), undefined);
@@ -80,7 +80,7 @@ export function describeSlots(name: string, policy: EvictionPolicy, { describe, 
       equal(filled(0, 3).size, 0);
     });
 
-    it('does not evict an entry that is used between all insertions', () => {
+    it('does not evict an entry that is read again before every insertion', () => {
       const slots = filled(3, 3);
       for (let index = 0; index < 30; index += 1) {
         slots.touch('k1');

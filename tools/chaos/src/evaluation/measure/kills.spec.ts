@@ -15,8 +15,8 @@ function shopping(...orderedAfterMs: readonly number[]): RunReport {
   return { course: course.course() } as RunReport;
 }
 
-describe('the report of a killed replica', () => {
-  it('has the longest gap between orders while the replica was down, and ignores gaps before and after', () => {
+describe("the evaluation's kills of replicas", () => {
+  it('are reported with the longest gap between orders while the replica was down, ignoring gaps before and after', () => {
     const runs = [shopping(0, 900, 990, 1_140, 1_150, 2_900, 3_010, 9_000)];
 
     const { withoutOrdersMs, slowestOrderMs } = describeKill(outage, { runs, sightings: [] });
@@ -26,7 +26,7 @@ describe('the report of a killed replica', () => {
     expect(slowestOrderMs).toBe(40);
   });
 
-  it('has no gap if there were no orders', () => {
+  it('are reported without a gap between orders if no orders were placed', () => {
     expect(describeKill(outage, { runs: [shopping()], sightings: [] })).toMatchObject({
       withoutOrdersMs: null,
       slowestOrderMs: null,
@@ -34,7 +34,7 @@ describe('the report of a killed replica', () => {
     });
   });
 
-  it('counts the entries that the other replicas committed meanwhile', () => {
+  it('are reported with the number of log entries that the other replicas committed during the outage', () => {
     const sighting = { leader: null, held: [], hits: 0, lookUps: 0 };
     const sightings: Sighting[] = [
       { ...sighting, atMs: epochMs(900), appliedIndexes: { 'order-1': 10, 'order-3': 9 } },
@@ -44,7 +44,7 @@ describe('the report of a killed replica', () => {
     expect(describeKill(outage, { runs: [], sightings }).missedEntries).toBe(50);
   });
 
-  it('begins with the leader, and the kills are the same for the same seed', () => {
+  it('always begin with the leader, and are the same for the same seed', () => {
     const firstOf = (seed: number) => {
       const kills = generateKills(seed, 1_000);
       return Array.from({ length: 5 }, () => kills.next().value);

@@ -89,7 +89,7 @@ const evaluation: Evaluation = {
   stores: [{ name: 'with a cache', verify }],
 };
 
-describe('an evaluation on a busy machine', () => {
+describe('the report of a performance evaluation that ran on a busy machine', () => {
   const latency = { count: 5, p50Ms: 777, p95Ms: 777, p99Ms: 777, maxMs: 777 };
   const sparse = { ...run(0, 1), latency: { query: latency, order: latency } };
   const sightings = (...lookUps: number[]): Evaluation['disturbed']['sightings'] =>
@@ -114,7 +114,7 @@ describe('an evaluation on a busy machine', () => {
     expect(text).toMatch(/too few \/ too few\n.*too few samples/);
   });
 
-  it('widens each bar of the hit ratio until it has enough samples', () => {
+  it('widens each bar of the hit ratio chart until the bar covers enough samples', () => {
     expect(cacheRows(sightings(0, 4, 10, 20, 60, 62), startMs)[0]).toMatchObject({
       bars: [
         { from: 0, to: 3, value: 50 },
@@ -123,7 +123,7 @@ describe('an evaluation on a busy machine', () => {
     });
   });
 
-  it.each([{ loadBefore: 7.5 }, { loadBefore: 0, cpuShareBefore: 0.98 }])('begins with a warning at %j', (load) => {
+  it.each([{ loadBefore: 7.5 }, { loadBefore: 0, cpuShareBefore: 0.98 }])('begins with a warning that the machine was busy, given the load %j', (load) => {
     const busy = { ...evaluation, machine: { ...evaluation.machine, ...load } };
 
     expect(evaluationPage(busy)).toMatch(/<\/h1><p[^>]*>Warning: the machine was busy/);
@@ -132,10 +132,10 @@ describe('an evaluation on a busy machine', () => {
   });
 });
 
-describe('the page of an evaluation', () => {
+describe('the HTML report of a performance evaluation', () => {
   const html = evaluationPage(evaluation);
 
-  it('compares latencies with and without the cache, and reports the savings', () => {
+  it('shows the latencies with and without the cache, and the hit ratio', () => {
     for (const result of ['p50 at 0: 1 ms', 'p50 at 0: 4 ms', 'p99 at 1: 15 ms', 'hits at 0: 60 %']) {
       expect(html).toContain(result);
     }
@@ -150,7 +150,7 @@ describe('the page of an evaluation', () => {
     }
   });
 
-  it('explains the difference between the orders in the headline and in the stores', () => {
+  it('explains that warm-up orders make the stored order count exceed the count in the headline', () => {
     const withOrders = (...counts: number[]): string =>
       evaluationPage({
         ...evaluation,

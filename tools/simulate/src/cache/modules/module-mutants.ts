@@ -8,7 +8,7 @@ const publisher = 'publishing/cache-publisher.js';
 const readThrough = 'serving/read-through.js';
 
 /** Bugs in what carries out the core's decisions. */
-const wiring = mutantsIn('libs/cache/dist', { source: 'docs/cache-coherence.md', breaks: 'Fresh Reads' }, [
+const wiring = mutantsIn('libs/cache/dist', { source: 'docs/cache/instances.md#invalidation-by-another-service', breaks: 'Fresh Reads' }, [
   {
     name: 'counts the lease from the arrival of the answer, in the lease renewer',
     sentence: 'The lease renewer starts the lease when the response arrives.',

@@ -4,7 +4,7 @@ const votes = 'election/votes.js';
 const campaign = 'election/campaign.js';
 const nomination = 'election/nomination.js';
 
-const source = 'docs/decisions.md#the-frontend-nominates-the-replicas-elect';
+const source = 'docs/internals/decisions.md#the-frontend-nominates-the-replicas-elect';
 
 export const elections = mutantsIn('libs/raft/dist', { source, breaks: 'Stable Leader' }, [
   {

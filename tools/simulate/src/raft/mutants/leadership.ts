@@ -6,7 +6,7 @@ const takeover = 'leadership/priority-takeover.js';
 const diskSpeed = 'leadership/disk-speed.js';
 const reads = 'leadership/read-index.js';
 
-const source = 'docs/decisions.md#a-leader-that-cannot-do-its-work-transfers-leadership';
+const source = 'docs/internals/decisions.md#a-leader-that-cannot-do-its-work-transfers-leadership';
 
 export const leadership = mutantsIn('libs/raft/dist', { source, breaks: 'Making Way' }, [
   {

@@ -86,7 +86,7 @@ export const membership = mutantsIn('libs/raft/dist', { source, breaks: 'Electio
     name: 'vote-of-a-lost-store-counted',
     sentence: 'A member that has lost its disk still counts as a voter.',
     rule: 'A member counts as a voter only with the log store that the configuration names.',
-    source: 'docs/decisions.md#a-member-is-identified-by-its-name-and-its-log-store',
+    source: 'docs/internals/decisions.md#a-member-is-identified-by-its-name-and-its-log-store',
     breaks: 'Leader Completeness',
     edits: [
       [
@@ -100,7 +100,7 @@ export const membership = mutantsIn('libs/raft/dist', { source, breaks: 'Electio
     name: 'later-store-by-its-number',
     sentence: 'The log store with the higher id is assumed to be the newer one.',
     rule: 'The leader determines a member’s newer log store from the order of its requests, not from the store ids.',
-    source: 'docs/decisions.md#a-member-is-identified-by-its-name-and-its-log-store',
+    source: 'docs/internals/decisions.md#a-member-is-identified-by-its-name-and-its-log-store',
     breaks: 'Liveness',
     edits: [
       ['state/follower.js', 'storeId !== this.storeId && requestId <= this.sentBeforeStore', 'storeId < this.storeId'],
@@ -110,7 +110,7 @@ export const membership = mutantsIn('libs/raft/dist', { source, breaks: 'Electio
     name: 'any-other-store-is-the-later-one',
     sentence: 'A delayed response from a lost log store displaces the store that replaced it.',
     rule: 'The leader ignores another log store’s response to a request that predates the current store.',
-    source: 'docs/decisions.md#a-member-is-identified-by-its-name-and-its-log-store',
+    source: 'docs/internals/decisions.md#a-member-is-identified-by-its-name-and-its-log-store',
     breaks: 'Liveness',
     edits: [['state/follower.js', 'storeId !== this.storeId && requestId <= this.sentBeforeStore', 'false']],
   },

@@ -96,7 +96,7 @@ export const snapshots = mutantsIn('libs/raft/dist', { source, breaks: 'State Ma
     name: 'damage-cut-off',
     sentence: 'A replica truncates its log at the corrupt entry and continues.',
     rule: 'A replica sets a corrupt log aside as a whole, because truncating it would lose acknowledged entries.',
-    source: 'docs/decisions.md#a-member-is-identified-by-its-name-and-its-log-store',
+    source: 'docs/internals/decisions.md#a-member-is-identified-by-its-name-and-its-log-store',
     breaks: 'Durable Matches',
     edits: [
       [

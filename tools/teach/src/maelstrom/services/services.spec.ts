@@ -20,8 +20,8 @@ function resultsOf(service: string, script: (request: SendRequest) => unknown): 
   return new Set(seeds.map((seed) => script(open(service, seed))));
 }
 
-describe('lin-kv', () => {
-  it('creates a missing key on cas only on request, and never on read', () => {
+describe('the linearizable Maelstrom service lin-kv', () => {
+  it('creates a missing key on cas only with create_if_not_exists, and never on read', () => {
     const request = open('lin-kv');
 
     expect(request('n0', cas(0, 1))['code']).toBe(20);
@@ -54,8 +54,8 @@ describe('lin-kv', () => {
   });
 });
 
-describe('seq-kv', () => {
-  it('serves past states to another node', () => {
+describe('the sequentially consistent Maelstrom service seq-kv', () => {
+  it('may serve a stale value to a node other than the writer', () => {
     const values = resultsOf('seq-kv', (request) => {
       for (const value of [1, 2]) request('n0', write(value));
       return request('n1', read)['value'];
@@ -64,7 +64,7 @@ describe('seq-kv', () => {
     expect(values).toEqual(new Set([undefined, 1, 2]));
   });
 
-  it('may order a write in the past, where it changes nothing', () => {
+  it("may order a write before another node's earlier cas, so that the write has no visible effect", () => {
     const values = resultsOf('seq-kv', (request) => {
       request('n0', write(1));
       if (request('n1', cas(1, 2))['type'] !== 'cas_ok') return 1;
@@ -76,7 +76,7 @@ describe('seq-kv', () => {
     expect(values).toEqual(new Set([1, 2]));
   });
 
-  it('never takes a node back in time, across keys too, and lets it catch up', () => {
+  it('never shows a node an older state than it has already seen, even across keys, and eventually shows the newest', () => {
     for (const seed of seeds) {
       const request = open('seq-kv', seed);
       for (let value = 1; value <= 20; value += 1)
@@ -95,7 +95,7 @@ describe('seq-kv', () => {
     }
   });
 
-  it('lets a node read its own write, and only one of two equal cas requests succeed', () => {
+  it('lets a node read its own write, and lets only one of two cas requests from the same value succeed', () => {
     const results = resultsOf('seq-kv', (request) => {
       request('n0', write(1));
       request('n1', { ...write(1), key: 'barrier' });
@@ -106,8 +106,8 @@ describe('seq-kv', () => {
   });
 });
 
-describe('lww-kv', () => {
-  it("may miss the caller's own write", () => {
+describe('the last-write-wins Maelstrom service lww-kv', () => {
+  it('may not show a node its own write', () => {
     const values = resultsOf('lww-kv', (request) => {
       request('n0', write(1));
       return request('n0', read)['value'];
@@ -116,7 +116,7 @@ describe('lww-kv', () => {
     expect(values).toEqual(new Set([undefined, 1]));
   });
 
-  it('may let two equal cas requests succeed', () => {
+  it('may let two cas requests from the same value both succeed', () => {
     const results = resultsOf('lww-kv', (request) => {
       request('n0', write(1));
       return [request('n0', cas(1, 2), 9000)['type'], request('n1', cas(1, 3), 9000)['type']].join();
@@ -125,7 +125,7 @@ describe('lww-kv', () => {
     expect(results).toContain('cas_ok,cas_ok');
   });
 
-  it('converges on one of two close writes, not always the later one', () => {
+  it('converges on one of two nearly simultaneous writes, not always the later one', () => {
     const results = resultsOf('lww-kv', (request) => {
       request('n0', write(1), 0);
       request('n0', write(2), 1);
@@ -136,7 +136,7 @@ describe('lww-kv', () => {
   });
 });
 
-it('lin-tso returns increasing timestamps to all nodes, and rejects other requests', () => {
+it('the Maelstrom timestamp service lin-tso returns increasing timestamps to all nodes, and rejects other requests', () => {
   const request = open('lin-tso');
 
   expect(['n0', 'n1', 'n0'].map((node) => request(node, { type: 'ts' })['ts'])).toEqual([0, 1, 2]);
