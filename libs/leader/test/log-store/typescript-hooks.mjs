@@ -16,7 +16,7 @@ const options = {
 };
 
 export async function resolve(specifier, context, next) {
-  const isRelative = specifier.startsWith('../../src/log-store/testing') && specifier.endsWith('.js') && context.parentURL?.endsWith('.ts');
+  const isRelative = specifier.startsWith('.') && specifier.endsWith('.js') && context.parentURL?.endsWith('.ts');
   const source = isRelative ? new URL(specifier.replace(/\.js$/, '.ts'), context.parentURL) : undefined;
   return source !== undefined && existsSync(source) ? next(source.href, context) : next(specifier, context);
 }
