@@ -1,7 +1,6 @@
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
-import { defaultsOf, documentedDefaults } from '@toystore/service/testing';
-import { readCatalogConfig, schema } from './catalog.config.js';
+import { readCatalogConfig } from './catalog.config.js';
 
 describe('readCatalogConfig', () => {
   it('has a default for everything', () => {
@@ -80,9 +79,5 @@ describe('readCatalogConfig', () => {
     expect(read).toThrow(
       /PORT=x[^]*CLUSTER_SECRET=\(hidden\)[^]*RESTOCK_INTERVAL_MS=-1[^]*LEASE_MS=1[^]*INVALIDATION_MODE=await.*one of strict, background/,
     );
-  });
-
-  it('is documented with every variable and its default', () => {
-    expect(documentedDefaults('Catalog')).toEqual(defaultsOf(schema, readCatalogConfig({})));
   });
 });

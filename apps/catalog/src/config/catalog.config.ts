@@ -25,40 +25,80 @@ import {
 
 export const restockIntervalMsDefault = 10_000;
 
+const common = commonFields({ nodeId: 'catalog', port: 8082, dataDir: 'data/var/catalog' });
+
+/** The doc comments are the descriptions in docs/reference/settings.md. */
 export const schema = {
-  ...commonFields({ nodeId: 'catalog', port: 8082, dataDir: 'data/var/catalog' }),
+  ...common,
   /**
-   * All catalogs of the store. Every catalog must have the same list. If it is empty, this process is the only catalog.
+   * The port on which the catalog listens.
+   *
+   * @withNpmStart `PORT` + 2
+   */
+  port: common.port,
+  /** The folder for the catalog's log and `catalog.csv`. No other process may use it. */
+  dataDir: common.dataDir,
+  /**
+   * [All catalogs](docs/store/deploy.md#standby-catalogs) of the store. If it is not set, this process is the only
+   * catalog.
+   *
+   * Every catalog must have the same list. Unless `ENGINE` is set, the number of catalogs must be odd. A catalog
+   * derives its default port from its own entry, and with several catalogs its default data folder is
+   * `data/var/<NODE_ID>`.
    */
   members: members('MEMBERS', { default: [] }),
-  /** The toy list with the initial stock. It is read only at the first start. */
+  /** The [toy list](docs/store/catalog.md) with the initial stock. It is read only at the first start. */
   toysCsvPath: text('TOYS_CSV', { lengthMax: 4096, default: 'data/toys.csv', wanted: 'the path of a CSV file' }),
-  /** The encoding of a toy list that is not UTF-8. If it is not set, the encoding is detected. */
+  /** The encoding of `TOYS_CSV`, such as `windows-1252`. If it is not set, the encoding is detected. */
   toysCsvEncoding: optionalText('TOYS_CSV_ENCODING', { lengthMax: 64 }),
-  /** The options of `lab toys import` for the initial stock, written as on the command line. */
+  /** The options of `lab toys import` for `TOYS_CSV`, written as on the command line. */
   toysCsvOptions: optionalText('TOYS_CSV_OPTIONS', { lengthMax: 4096 }),
-  /** Used only to warn about a toy list that is priced in another currency. */
+  /** The store's currency, as on the frontends. An import warns if its list has another currency. */
   currency: currencyField(),
-  /** Whether sold-out products are restocked periodically. */
+  /**
+   * Whether sold-out toys are [restocked](docs/store/catalog.md#currency-and-restocking). `--no-restock` turns it off
+   * for one start.
+   *
+   * With several catalogs, set it on all of them, because the leader restocks. `docker compose` takes it from your
+   * shell, and Kubernetes from the ConfigMap.
+   */
   isRestocking: flag('RESTOCK', { default: true }),
+  /** How often sold-out toys are restocked. */
   restockIntervalMs: durationMs('RESTOCK_INTERVAL_MS', {
     minMs: 10,
     maxMs: 24 * 60 * 60 * 1000,
     default: restockIntervalMsDefault,
   }),
-  /** The quantity to which a sold-out product is restocked. */
+  /** The quantity to which a sold-out toy is restocked. */
   restockLevel: integer('RESTOCK_LEVEL', { min: 1, max: 1_000_000, default: 100 }),
-  /** How long a cache may serve entries without contact with the catalog. */
+  /**
+   * How long a frontend may serve its cache without contact with the catalog. With several catalogs, the default is
+   * {@link leaseMsWithStandBys}.
+   *
+   * The lease also determines how long a sale waits for an unreachable frontend. After a restart with a lower value,
+   * sales wait once for the previous, longer lease.
+   */
   leaseMs: durationMs('LEASE_MS', { minMs: 100, maxMs: 600_000, default: 2_000 }),
-  /** `background`: sales are acknowledged without waiting for the caches, which may be stale for up to the lease. */
+  /**
+   * Whether sales wait for cache invalidation.
+   *
+   * With `background`, sales do not wait for the caches, so a frontend can serve stock that is stale by up to one
+   * lease. A client that sends the [`Min-Catalog-Seq` header](docs/store/api.md#headers) back still sees the effect of
+   * its own orders.
+   */
   invalidationMode: oneOf('INVALIDATION_MODE', ['strict', 'background'], { default: 'strict' }),
   /**
-   * The default is no delay, because catalogs are not behind a load balancer and their callers find the next leader
-   * themselves.
+   * How long the process keeps serving after `SIGTERM`. `SIGINT` skips the delay.
+   *
+   * These processes usually need no delay, because they are not behind a load balancer, and their callers find the next
+   * leader themselves.
    */
   shutdownDelayMs: shutdownDelay({ defaultMs: 0 }),
   ...engineFields,
-  /** Enables the routes that inject faults into this process. Use it only in tests, never in production. */
+  /**
+   * Whether the [lab](docs/store/lab.md#faults-inside-a-process) may inject faults, as with `npm start -- --faults`.
+   * Never enable it in production.
+   */
   faultInjection: flag('FAULT_INJECTION', { default: false }),
 };
 

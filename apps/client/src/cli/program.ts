@@ -30,6 +30,24 @@ const secondsMax = 86_400;
 const pauseMsMax = 60_000;
 const seedMax = 0xffff_ffff;
 
+const notes = `
+A shopper orders 1 to 5 units of a toy that is in stock. It writes each order to client-N.journal
+before it sends it, and retries up to three times with the same idempotency key after a broken
+connection, a timeout, 429 or 5xx. Latencies include the retries.
+
+client-N.csv has the columns number,name,quantity,key,cost. A different cost is a mismatch, but a
+missing cost or a rejected order is not. Only one run at a time may use an --out folder.
+
+The first Ctrl-C stops the shoppers and checks their orders for at most 5 s. A second one ends the
+program.
+
+Exit codes:
+  0         Every order matches its record, or no order was placed.
+  1         An order does not match its record or has no outcome after retries,
+            a requirement failed, or no store responds.
+  2         The command line is invalid.
+  130, 143  Ctrl-C or SIGTERM interrupted the run before any failure was found.`;
+
 /** @param localUrl The address of the store if the command line names none. */
 export function clientProgram(
   run: (options: ClientArguments) => Promise<void>,
@@ -91,10 +109,7 @@ export function clientProgram(
     .option('--no-out', 'do not write order files or journals')
     .option('--json', 'print one JSON document on stdout')
     .option('--html <file>', 'also write the report as an HTML page with charts')
-    .addHelpText(
-      'after',
-      '\nExit codes:\n  0    Every order matches its record, or no order was placed.\n  1    An order does not match its record or has no outcome after retries,\n       a requirement failed, or no store responds.\n  2    The command line is invalid.\n  130  The run was interrupted (Ctrl-C) before any failure was found.',
-    )
+    .addHelpText('after', notes)
     .showHelpAfterError('(see: --help)')
     .exitOverride()
     .hook('preAction', (command) => {

@@ -1,8 +1,7 @@
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { ConfigError } from '@toystore/service';
-import { defaultsOf, documentedDefaults } from '@toystore/service/testing';
-import { readFrontendConfig, schema } from './frontend.config.js';
+import { readFrontendConfig } from './frontend.config.js';
 
 describe('the frontend’s configuration', () => {
   it('defaults to a store on the local machine', () => {
@@ -41,9 +40,5 @@ describe('the frontend’s configuration', () => {
 
   it('rejects the public port as the port of the internal routes', () => {
     expect(() => readFrontendConfig({ PORT: '9000', INTERNAL_PORT: '9000' })).toThrow(/INTERNAL_PORT=9000/);
-  });
-
-  it('is documented with every variable and its default', () => {
-    expect(documentedDefaults('Frontend')).toEqual(defaultsOf(schema, readFrontendConfig({})));
   });
 });

@@ -25,25 +25,75 @@ import {
 
 export const heartbeatIntervalMsDefault = 3000;
 
+const common = commonFields({ nodeId: 'frontend-1', port: 8080, dataDir: 'data/var/frontend-1' });
+
+/** The doc comments are the descriptions in docs/reference/settings.md. */
 export const schema = {
-  ...commonFields({ nodeId: 'frontend-1', port: 8080, dataDir: 'data/var/frontend-1' }),
+  ...common,
+  /** The address on which the frontend listens for shoppers. With `0.0.0.0` or `::`, it listens on every interface. */
+  host: common.host,
+  /**
+   * The port for shoppers. `--port` overrides it.
+   *
+   * With `npm start`, this is the first frontend's port, from which [all other
+   * ports](docs/store/deploy.md#ports-and-files) are derived.
+   */
+  port: common.port,
+  /** The folder next to which the cluster secret is located. A frontend stores no data. */
+  dataDir: common.dataDir,
+  /**
+   * The address on which the frontend listens for the catalog's invalidations.
+   *
+   * With `npm start`, this is the address on which all processes listen for each other.
+   */
   internalHost: text('INTERNAL_HOST', { default: '127.0.0.1', lengthMax: 255 }),
+  /** The port for the catalog's invalidations. */
   internalPort: port('INTERNAL_PORT', { default: 8081 }),
-  /** Where the catalog reaches this process's internal listener, when that is not the listener's own address. */
+  /**
+   * The URL at which the catalog reaches the internal listener.
+   *
+   * Set it only if the catalog cannot reach the listener at its own address, for example behind a port mapping.
+   */
   callbackUrl: optionalText('CALLBACK_URL'),
   ...catalogFields(),
+  /** The `MEMBERS` of the order replicas. */
   members: members('MEMBERS', { default: localReplicas }),
+  /** How often the frontend checks that the order leader is still the leader. */
   heartbeatIntervalMs: durationMs('HEARTBEAT_INTERVAL_MS', {
     minMs: 100,
     maxMs: 60_000,
     default: heartbeatIntervalMsDefault,
   }),
+  /** The longest time to respond to an order, including leader changes. */
   orderDeadlineMs: durationMs('ORDER_DEADLINE_MS', { minMs: 100, maxMs: 60_000, default: 10_000 }),
+  /** The limit of orders in flight. Further orders immediately get 429. */
   ordersMax: integer('ORDERS_MAX', { min: 1, max: 16_384, default: 160 }),
+  /**
+   * The number of products in the cache.
+   *
+   * The cache evicts the least recently used product first. The value 0 disables the cache, so that every read goes to
+   * the catalog.
+   */
   cacheCapacity: integer('CACHE_CAPACITY', { min: 0, max: 100_000, default: 7 }),
+  /**
+   * How long the frontend keeps serving after `SIGTERM`. With `npm start`, the default is 0.
+   *
+   * The delay gives a [load balancer](docs/store/deploy.md#shutdown-timing) time to stop sending requests. `SIGINT`
+   * skips it.
+   */
   shutdownDelayMs: shutdownDelay({ defaultMs: balancedDelayMs }),
+  /**
+   * The [currency](docs/store/catalog.md#currency-and-restocking) of all prices. `--currency` overrides it.
+   *
+   * The currency only labels amounts, so changing it converts neither prices nor the costs of past orders. Browsers
+   * show a new currency at the next page load. Give all frontends and catalogs, and the file of `lab --env`, the same
+   * value. `docker compose` takes it from your shell, and Kubernetes from the ConfigMap.
+   *
+   * Amounts have at most two decimals in every currency, and are never rounded for display. With `JPY`, 1500 is shown
+   * as ¥1,500 and 25.99 as ¥25.99. With `KWD`, 1.25 is shown as KWD 1.250, and 1.255 is not a valid price.
+   */
   currency: currencyField(),
-  /** Whether `/lab` is served. Turn it off if untrusted clients can reach the public port. */
+  /** Whether the frontend serves `/lab`. Turn it off if untrusted clients can reach the public port. */
   hasLabPage: flag('LAB_PAGE', { default: true }),
 } as const;
 

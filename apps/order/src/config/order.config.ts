@@ -19,29 +19,59 @@ import {
   storeHome,
 } from '@toystore/service';
 
+const common = commonFields({ nodeId: 'order-1', port: 0, dataDir: 'data/var/order-1' });
+
+/** The doc comments are the descriptions in docs/reference/settings.md. */
 export const schema = {
-  ...commonFields({ nodeId: 'order-1', port: 0, dataDir: 'data/var/order-1' }),
-  /** All replicas of the group. Every replica must have the same list. */
+  ...common,
+  /**
+   * The port on which the replica listens. By default, it is the port of the replica's URL in `MEMBERS`.
+   *
+   * @withNpmStart `PORT` + 11
+   */
+  port: common.port,
+  /** The folder for the replica's log and `orders.csv`. By default, it is `data/var/<NODE_ID>`. */
+  dataDir: common.dataDir,
+  /**
+   * All order replicas of the store. By default, they are `order-1` to `order-3`, on consecutive ports and with rising
+   * priorities.
+   *
+   * Every replica must have the same list, and its own `NODE_ID` must be in it. When the store starts, the replica with
+   * the highest priority leads first. The others wait up to 5 s for each replica with a higher priority. A new store on
+   * local disks needs all of its replicas for its first start.
+   */
   members: members('MEMBERS', { default: localReplicas }),
   ...catalogFields(),
-  /** The timeout of one call to the catalog. It should be more than twice the catalog's cache lease. */
+  /** The timeout of one call to the catalog. Keep it above twice the catalog's `LEASE_MS`. */
   debitTimeoutMs: durationMs('DEBIT_TIMEOUT_MS', { minMs: 100, maxMs: 60_000, default: 5_000 }),
-  /** The memory limit for the idempotency keys of the last day. New orders are rejected when it is reached. */
+  /**
+   * The memory for the idempotency keys of the last 24 hours.
+   *
+   * A key takes about 50 bytes, so the default is enough for ten million orders a day. When this memory is full, the
+   * store rejects new orders with 429 until the oldest keys expire.
+   */
   keyMemoryMb: integer('KEY_MEMORY_MB', { min: 1, max: 65_536, default: 512, unit: 'MiB' }),
   /**
-   * How long a replica of higher priority must have been continuously reachable before the leader transfers leadership
-   * to it. 0 disables the transfer.
+   * The delay before a replica with a higher priority takes over.
+   *
+   * The leader transfers leadership after that replica has been reachable and up to date for this long. The value 0
+   * disables the transfer.
    */
   takeoverStableMs: durationMs('TAKEOVER_STABLE_MS', { minMs: 0, maxMs: 3_600_000, default: 10_000 }),
   /**
-   * The default is no delay, because replicas are not behind a load balancer and their callers find the next leader
-   * themselves.
+   * How long the process keeps serving after `SIGTERM`. `SIGINT` skips the delay.
+   *
+   * These processes usually need no delay, because they are not behind a load balancer, and their callers find the next
+   * leader themselves.
    */
   shutdownDelayMs: shutdownDelay({ defaultMs: 0 }),
   ...engineFields,
-  /** Whether messages are traced. If off, the replica starts without an `Observer`. */
+  /** Whether the lab page shows this replica's messages and latest log entries. */
   hasMessageTrace: flag('MESSAGE_TRACE', { default: true }),
-  /** Enables the routes that inject faults into this process. Use it only in tests, never in production. */
+  /**
+   * Whether the [lab](docs/store/lab.md#faults-inside-a-process) may inject faults, as with `npm start -- --faults`.
+   * Never enable it in production.
+   */
   faultInjection: flag('FAULT_INJECTION', { default: false }),
 };
 

@@ -6,7 +6,9 @@ export const soleCatalogId = 'catalog';
 /** The settings with which other processes locate the catalog. */
 // This is a type alias because an interface has no implicit index signature, which `ConfigSchema` requires.
 export type CatalogFields = {
+  /** The address of the only catalog, which must have the `NODE_ID` `catalog`. */
   readonly catalogUrl: Field<string>;
+  /** The `MEMBERS` of [several catalogs](docs/store/deploy.md#standby-catalogs). It overrides `CATALOG_URL`. */
   readonly catalogMembers: Field<readonly MemberSetting[]>;
 };
 

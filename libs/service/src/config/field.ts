@@ -62,7 +62,7 @@ export function optionalText(variable: string, options: { lengthMax?: number } =
 export function optionalSecret(variable: string, options: { lengthMin?: number } = {}): Field<string | undefined> {
   const lengthMin = options.lengthMin ?? 32;
   const shape = {
-    wanted: `a secret of at least ${lengthMin} characters`,
+    wanted: lengthMin > 1 ? `a secret of at least ${lengthMin} characters` : 'a secret',
     secret: true,
     parse: (raw: string): string | undefined => (raw.length >= lengthMin ? raw : undefined),
   };

@@ -3,10 +3,10 @@ import { sep } from 'node:path';
 
 import type { ConfigOf, ConfigSchema } from '../config/read-config.js';
 
-/** The chapters of `docs/configuration.md` that list a process's own settings. */
+/** The chapters of `docs/reference/settings.md` that list a process's own settings. */
 export type ConfiguredProcess = 'Catalog' | 'Order replica' | 'Frontend';
 
-/** A setting as `docs/configuration.md` describes it. */
+/** A setting as `docs/reference/settings.md` describes it. */
 export interface DocumentedSetting {
   readonly variable: string;
   /** Undefined where the variable has no default. */
@@ -15,25 +15,21 @@ export interface DocumentedSetting {
   readonly withStart: string;
 }
 
-const documentation = new URL('../../../../docs/configuration.md', import.meta.url);
-const sharedChapters: Readonly<Record<ConfiguredProcess, readonly string[]>> = {
-  Catalog: ['Catalog and order replica'],
-  'Order replica': ['Catalog and order replica', 'Order replica and frontend'],
-  Frontend: ['Order replica and frontend'],
-};
+const documentation = new URL('../../../../docs/reference/settings.md', import.meta.url);
 const code = /^`(.+)`$/;
 
 /** Every setting of a process in the documentation: those that it shares with others, then its own. */
 export function documentedSettings(process: ConfiguredProcess): readonly DocumentedSetting[] {
   const chapters = readFileSync(documentation, 'utf8').split(/^## /m);
-  return ['Every process', ...sharedChapters[process], process].flatMap((title) => {
-    const chapter = chapters.find((text) => text.startsWith(`${title}\n`)) ?? '';
-    return chapter.split('\n').flatMap((line) => {
+  const title = new RegExp(`^(?:Every process|.*${process})`, 'i');
+  return chapters
+    .filter((chapter) => title.test(chapter))
+    .flatMap((chapter) => chapter.split('\n'))
+    .flatMap((line) => {
       const [, name = '', value = '', withStart = ''] = line.split('|').map((cell) => cell.trim());
       const variable = code.exec(name)?.[1];
       return variable === undefined ? [] : [{ variable, default: code.exec(value)?.[1], withStart }];
     });
-  });
 }
 
 /** Returns the documented default of every variable, sorted by name, for comparison with {@link defaultsOf}. */

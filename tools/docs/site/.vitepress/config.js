@@ -25,10 +25,7 @@ export default defineConfig({
   // Pages are read as on a Git host: the same anchors, and braces or angle brackets are text.
   markdown: { anchor: { slugify: slug }, attrs: { disable: true }, html: false, config: keepBraces },
   themeConfig: {
-    nav: [
-      { text: 'Manual', link: '/docs/' },
-      { text: 'API reference', link: '/api/' },
-    ],
+    nav: [{ text: 'Manual', link: '/docs/' }],
     sidebar: JSON.parse(readFileSync(join(dist, 'pages/sidebar.json'), 'utf8')),
     outline: [2, 3],
     search: { provider: 'local' },

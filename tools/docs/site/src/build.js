@@ -2,7 +2,6 @@
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { build } from 'vitepress';
-import { stageApiReference } from './api-reference.js';
 import { built, site, staged } from './folders.js';
 import { brokenLinks } from './links.js';
 import { manualSidebar } from './sidebar.js';
@@ -10,8 +9,7 @@ import { stagePages } from './stage-pages.js';
 
 rmSync(staged, { recursive: true, force: true });
 const pages = stagePages();
-const sidebar = [...manualSidebar(), { text: 'API reference', collapsed: true, items: await stageApiReference() }];
-writeFileSync(join(staged, 'sidebar.json'), JSON.stringify(sidebar));
+writeFileSync(join(staged, 'sidebar.json'), JSON.stringify(manualSidebar()));
 await build(site);
 
 const files = readdirSync(built, { recursive: true, withFileTypes: true })
@@ -26,7 +24,7 @@ if (broken.length > 0) {
   console.error(`The site has ${broken.length} broken links:\n${broken.join('\n')}`);
   process.exit(1);
 }
-console.log(`Built ${pages.size} pages and the API reference in ${built}. No link is broken.`);
+console.log(`Built ${pages.size} pages in ${built}. No link is broken.`);
 
 if (process.argv.includes('--serve')) {
   const { preview } = await import('vite');

@@ -13,9 +13,12 @@ export const repository = JSON.parse(readFileSync(join(checkout, 'package.json')
 /** The path of a page in the site: a folder's README.md is its index page. */
 export const sitePath = (page) => page.replace(/(^|\/)README\.md$/, '$1index.md');
 
-/** Stages README.md and every page that can be reached from it. Returns their paths in the checkout. */
+/** The pages of docs/ that only forward links from released alert rules. The table of contents omits them. */
+export const stubs = ['alerts.md'];
+
+/** Stages README.md, the stubs and every page that they lead to. Returns their paths in the checkout. */
 export function stagePages() {
-  const pages = new Set(['README.md']);
+  const pages = new Set(['README.md', ...stubs.map((page) => `docs/${page}`)]);
   for (const page of pages) {
     const text = rewriteLinks(readFileSync(join(checkout, page), 'utf8'), (link, { isImage }) => {
       const [path, anchor] = link.split('#');

@@ -18,6 +18,7 @@ import { asTypedHere, programName } from '../installation/store-commands.js';
 import { defaultDataDir, defaultPort } from '../store/defaults.js';
 import { commandsForStore, type StoreLocation } from '../hints/commands-for-store.js';
 import { faultLines } from './fault-lines.js';
+import { addHelpNotes } from './help-notes.js';
 import { printResult } from './output.js';
 import { cutLines, statusTable, verifyTables } from './tables.js';
 import { explanationLines } from './explanation-lines.js';
@@ -44,19 +45,6 @@ interface VerifySettings {
   readonly wait: number;
   readonly allowUnchecked?: boolean;
 }
-
-const faultHelp = `
-Kinds:
-  show           list the armed faults and their effects so far (default)
-  clear          disarm all faults of the process
-  kill           kill the process (SIGKILL) when it reaches the point --at for the --hit'th time:
-                 before-send, before-commit, after-intent-commit, after-debit-answer,
-                 before-reply, after-reply or before-sync
-  block          block the event loop for --ms milliseconds
-  lose-unsynced  keep writes in memory until they are synced, so that a kill loses them
-  disk-full      fail writes with ENOSPC after --bytes more bytes
-  sync-error     fail syncs with EIO
-  slow-sync      delay every sync by --ms milliseconds`;
 
 /** The dependencies of the command line, which tests replace with fakes. */
 export interface ProgramPorts {
@@ -240,7 +228,6 @@ export function labProgram(ports: ProgramPorts): Command {
     'fault <name> [kind]',
     "inject a fault into an order replica, 'leader' or a catalog; needs a store started with --faults",
   )
-    .addHelpText('after', faultHelp)
     .option('--at <point>', 'for kill: the point at which the process is killed')
     .option('--hit <n>', 'for kill: wait until the point is reached for the nth time from now (default 1)', wholeNumber)
     .option('--ms <n>', 'for block and slow-sync: the duration in milliseconds', wholeNumber)
@@ -266,7 +253,10 @@ export function labProgram(ports: ProgramPorts): Command {
       sendAndPrint<CutReport>(options, { kind: 'heal', ...pairOf(a, b) }, cutLines),
   );
   clientCommand('verify', 'wait until the store is idle and check every invariant; exit code 1 if one is violated')
-    .option('--orders <files...>', "clients' order files: every acknowledged order must exist")
+    .option(
+      '--orders <files...>',
+      "clients' order files, or an orders.csv: every order in them must exist, with the same cost if both sides have one",
+    )
     .option('--wait <ms>', 'how long to wait for the store to become idle', wholeNumber, idleWaitMsDefault)
     .option('--allow-unchecked', 'do not fail because of replicas that are dead or paused')
     .action(async (options: ClientOptions & VerifySettings) => {
@@ -286,6 +276,7 @@ export function labProgram(ports: ProgramPorts): Command {
   clientCommand('down', 'stop the store, as Ctrl-C in its terminal does').action((options: ClientOptions) =>
     sendAndPrint<{ pid: number }>(options, { kind: 'down' }, () => 'The store has stopped.'),
   );
+  addHelpNotes(program);
   return program;
 }
 

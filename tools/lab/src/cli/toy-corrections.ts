@@ -45,7 +45,7 @@ export function addToyCorrections(toys: Command, { command, send, print }: ToysP
     print(options, report, (result) => correctionLines(result, { warnOfRollback }));
   };
   command(toys, 'set <name>', 'set the stock of a toy, its price, or both')
-    .option('--quantity <n>', 'how many are in stock from now on', parseQuantity)
+    .option('--quantity <n>', 'how many are in stock from now on, 0 to 999,999,999', parseQuantity)
     .option('--price <amount>', 'the unit price, such as 25.99', parsePrice)
     .option('--key <key>', keyHelp, parseKey)
     .action((name: string, options: CorrectionOptions) => correct('set', name, options));

@@ -34,6 +34,17 @@ interface EvaluateArguments extends RecordingOptions {
 const seedMax = 0xffff_ffff;
 const clientsMax = 100;
 
+const notes = `
+A percentile or ratio needs at least 20 samples, and p99 needs 100. With fewer, the report shows
+"too few samples", and the JSON has the raw value with its count. The report begins with a warning
+if the machine was busy before the run.
+
+Exit codes:
+  0    Every order matches its record, and every invariant holds.
+  1    An order does not match its record, or an invariant is violated.
+  2    The command line is invalid.
+  130  Ctrl-C interrupted the run before any failure was found. The report is still written.`;
+
 export function defineEvaluate(command: Command): Command {
   return withRecordingOptions(command)
     .option(
@@ -45,10 +56,7 @@ export function defineEvaluate(command: Command): Command {
     .option('--html <file>', 'path of the HTML report', 'data/var/evaluation/report.html')
     .option('--json <file>', 'path of the JSON figures (default: next to the report, as .json)')
     .option('--toys <file>', 'sell the toys in this list')
-    .addHelpText(
-      'after',
-      '\nExit code: 0 when every order matches its record and every invariant holds; 1 when one does not; 2 for an invalid command line; 130 when interrupted (Ctrl-C) with nothing wrong until then, which also writes the report.',
-    )
+    .addHelpText('after', notes)
     .showHelpAfterError('(see: --help)')
     .action(run);
 }

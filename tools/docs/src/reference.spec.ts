@@ -1,0 +1,45 @@
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+
+const committed = fileURLToPath(new URL('../../../docs/reference', import.meta.url));
+const generator = fileURLToPath(new URL('../dist/reference/main.js', import.meta.url));
+const read = (folder: string, page: string): string =>
+  readFileSync(join(folder, page), 'utf8').replaceAll('\r\n', '\n');
+
+describe('the reference', () => {
+  const generated = mkdtempSync(join(tmpdir(), 'reference-'));
+
+  beforeAll(() => {
+    // The settings of the person who runs the generator must not appear as defaults.
+    const env = { ...process.env, HOST: '::1', PORT: '9000', CURRENCY: 'EUR', COLUMNS: '40' };
+    execFileSync(process.execPath, [generator, generated], { env });
+  });
+  afterAll(() => rmSync(generated, { recursive: true }));
+
+  it('is up to date', () => {
+    const pages = readdirSync(generated);
+    expect(readdirSync(committed)).toEqual(pages);
+
+    const stale = pages.filter((page) => read(committed, page) !== read(generated, page));
+
+    if (stale.length > 0)
+      throw new Error(`Out of date in docs/reference: ${stale.join(', ')}. Run: npx nx run docs:reference`);
+  });
+
+  it.each(['leader', 'cache', 'raft'])('has a heading for every supported export of %s', (name) => {
+    const supported = JSON.parse(read(committed, '../../tools/packing/src/public-api/supported.json')) as object;
+    const names = Object.entries(supported).flatMap(([entry, list]) => (entry.split('/')[1] === name ? list : []));
+
+    const headings = read(generated, `${name}.md`).match(/(?<=^### )\w+/gm);
+
+    expect(headings).toEqual(expect.arrayContaining(names));
+  });
+
+  it('names no path of this machine', () => {
+    expect(read(generated, 'commands.md')).not.toContain(join(committed, '../..'));
+  });
+});

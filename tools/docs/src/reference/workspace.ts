@@ -1,0 +1,30 @@
+import { execFile } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+
+export const workspace = join(import.meta.dirname, '../../../..');
+
+export function readText(path: string): string {
+  return readFileSync(join(workspace, path), 'utf8').replaceAll('\r\n', '\n');
+}
+
+/** Runs Node.js in the workspace, and returns the value that the program passes to {@link exitWith}. */
+export async function jsonFromNode<T>(args: readonly string[]): Promise<T> {
+  const folder = mkdtempSync(join(tmpdir(), 'reference-'));
+  // HOST and PORT would change the client's default URL. An empty variable also hides the line in `.env.local`.
+  const env = { ...process.env, HOST: '', PORT: '', RESULT_FILE: join(folder, 'result.json') };
+  try {
+    await promisify(execFile)(process.execPath, args, { cwd: workspace, env });
+    return JSON.parse(readFileSync(env.RESULT_FILE, 'utf8')) as T;
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}
+
+/** Ends the process immediately. The value goes to a file, because the exit could truncate a write to a pipe. */
+export function exitWith(value: unknown): never {
+  writeFileSync(process.env['RESULT_FILE'] ?? '', JSON.stringify(value));
+  process.exit(0);
+}

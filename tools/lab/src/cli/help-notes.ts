@@ -1,0 +1,178 @@
+import type { Command } from 'commander';
+
+const processJson = 'JSON output: {"name","pid"}';
+const partitionsJson = 'JSON output, with all active partitions: {"cut":[{"a","b","oneWay","refuse"}]}';
+const correctionNotes = `The name must match exactly. Put a name that starts with a hyphen last, after --.
+The catalog remembers a --key for at least 24 hours. A script can pass its own key, with a new
+value for each correction.`;
+
+const labNotes = `Exit codes:
+  0  The command succeeded.
+  1  The command failed, or an invariant is violated.
+  2  The command line or the toy list is invalid, or the command injects a fault into a store
+     without --faults. Nothing was changed.
+
+With --json, a failure has the form {"error":{"code","message"}}. Pass --silent to npm to get only
+the JSON.
+
+Only status, verify, export and toys accept --env. Its file has NAME=value lines with
+CLUSTER_SECRET or CLUSTER_SECRET_FILE, MEMBERS, and CATALOG_MEMBERS or CATALOG_URL. It is UTF-8, or
+UTF-16 with a byte-order mark. "export" and quotes are optional, and variables are not expanded. A
+quoted value may span lines, and within double quotes a backslash escapes ", \\, $ and a backtick.
+A comment starts with # or ;, and a comment after a value needs a space before the #. If systemd
+reads the same file, leave out "export" and comments after values.`;
+
+const commandNotes: Readonly<Record<string, string>> = {
+  status: `With --env, a process is running, silent (unreachable from this machine) or rejected. Its
+"rejection" is wrong-secret, wrong-address (a process with another id has this address) or
+unexplained (another 401, such as a proxy's). The exit code is 1 if a process rejects the lab.
+
+JSON output: {"leader","catalogLeader","services":[{"name","kind","pid","state","url","role",
+"term","lastLogIndex","commitIndex","appliedIndex","orders","hash","logVersion","obstacle"}],"cut"}
+It also has "ordersRefused" while the store rejects orders, "ordersUnknown" if the lab cannot
+determine that, and "hasEarlierRelease", which is true for an upgraded store.`,
+
+  explain: `JSON output: {"product","frontends":[…]}, where a frontend is {"name","kind":"silent","why"} or
+{"name","kind":"explained","wouldServe","version","ageMs","leaseRemainingMs","because",
+"pastRequests":[{"outcome","because","count","lastAgoMs"}]}`,
+
+  kill: `On Windows, the signal must be KILL, TERM or INT.
+
+${processJson}`,
+
+  start: `The command waits until each process responds on its port, but not until it is ready. It fails with
+start-failed if a process exits, and with not-ready after 45 s, which leaves the process running.
+
+${processJson}, or {"started":[…]} without a name`,
+
+  pause: processJson,
+  resume: processJson,
+
+  cut: `Without options, connections stay open and new ones are accepted, but no data arrives, so a
+partition also hides a crash. With --one-way, requests from <b> are executed and their responses
+are lost. With both --one-way and --refuse, only the connections that <a> opens are reset.
+
+Partitions accumulate, and a second cut of the same direction replaces the first. Data that was
+sent on a connection that is still open arrives after heal. The lab buffers 64 KiB per connection
+and holds 1,024 connections per link. Beyond that, the sender blocks.
+
+Several catalogs share one link to each frontend. To cut it, use the name "catalog", whichever
+catalog is the leader.
+
+${partitionsJson}`,
+
+  heal: partitionsJson,
+
+  fault: `Kinds:
+  show           list the armed faults and their effects so far (default)
+  clear          disarm all faults of the process
+  kill           kill the process (SIGKILL) when it reaches the point --at for the --hit'th time
+  block          block the event loop for --ms milliseconds
+  lose-unsynced  keep writes in memory until they are synced, so that a kill loses them
+  disk-full      fail writes with ENOSPC after --bytes more bytes
+  sync-error     fail syncs with EIO
+  slow-sync      delay every sync by --ms milliseconds
+
+Points, with the state of the order at each:
+  after-intent-commit  the leader has it only in memory, and has not called the catalog
+  after-debit-answer   the catalog has recorded the sale, but no order replica has the result
+  before-send          its log entry is durable on the leader, but on no follower
+  before-commit        a follower has acknowledged the entry, but the leader has not processed that
+  before-reply         it is placed, but the leader has not responded to the frontend
+  after-reply          the leader has responded to the frontend
+  before-sync          data was written to the log but not synced; followers and catalogs reach
+                       only this point
+
+A fault replaces an earlier fault of the same kind, and faults of different kinds combine. A
+restart clears all faults of the process.
+
+JSON output: {"name","pid","faults":{"armed","passages":[{"point","count"}],"blocks",
+"refusedWrites","failedSyncs","delayedSyncs","unsyncedBytes"}}`,
+
+  'toys import': `A column is a header, or a position such as #4. Headers and values are compared without regard to
+case and accents, and * matches any text. "Discontinued=" matches an empty cell.
+
+--column, --ignore, --only and --skip can be repeated. A row must match one --only value in each
+column that has any. --only replaces the automatic reading of a status column, and --skip adds to
+it. --ignore-others also turns off the check for suspected parent rows. --long-names shorten cuts a
+name at a word, and adds a tag to names that would become equal.
+
+Roles for --column:
+  name, price  the name and the regular price
+  quantity     the stock; several columns are added up
+  sale-price   replaces the price where it is neither empty nor 0
+  discount     is subtracted from the price; a percentage if its cell, its header or Wix's
+               discountMode says so
+  surcharge    is added to the price
+  option       is appended to the name, as in "Kite (red)"; can be repeated
+  product      has the same value in all variants of a product, or the id of their parent row
+  currency     the currency of the row's price
+
+File format:
+  Encoding   UTF-8 or UTF-16, with or without a byte-order mark; a code page is detected if only
+             one reading is plausible
+  Separator  comma, semicolon, tab, or the one that a first line sep=… names; any line endings
+  Header     in one of the first 20 rows, in any order and letter case
+  Numbers    decimal point or comma, thousands separators, one currency sign or code; 1.000 is read
+             like the other numbers
+  Names      1 to 64 characters without control or invisible characters, and neither . nor ..
+  Size       4 MiB, 10,000 toys, 50,000 rows and 500 columns
+
+Empty rows are ignored, and a last row that looks like a total is rejected. Unless the list has
+only the columns name, quantity and price, HTML entities in names are decoded and a negative stock
+becomes 0.
+
+Over HTTP, the options are query parameters of the catalog's POST /toys/imports, such as
+?apply=true&ignore=Notes, with up to 4,000 characters.
+
+JSON output: {"applied","added","repriced","unchanged","unlisted","reading"}
+"reading" has "columnsUsed", "columnsIgnored", up to 1,000 rows in "skipped" and "adjusted",
+"skippedCount", "adjustedCount", the list's "currency" or "currencySign", and "storeCurrency" if
+that differs.`,
+
+  'toys export': 'JSON output: {"file"}',
+
+  'toys set': `${correctionNotes}
+
+JSON output: {"before","after","replayed","endedRollback"}, where a toy is
+{"name","quantity","priceCents"}`,
+
+  'toys remove': `${correctionNotes}
+
+Removed toys do not count towards the limit of 10,000 toys, and have a separate limit of 50,000.
+
+JSON output: {"before","replayed","endedRollback"}`,
+
+  mend: 'JSON output: {"resumed":[{"name","pid"}],"started":[…]}',
+
+  export: `The file starts with a line of JSON that describes the store. For each group (orders and catalog),
+it then has a line with the size in "bytes", followed by the group's state. The last line has the
+"sha256" of everything before it. The file gets its final name only when it is complete, and later
+releases can read it.
+
+JSON output: {"file","orders","products"}`,
+
+  import: `An import into an existing store is rejected. A store whose import was interrupted does not start.
+
+JSON output: {"dataDir","orders","products","currency"}`,
+
+  verify: `JSON output: {"ok","orders","replicas","products","violations"}
+It also has "unchecked":[{"name","state"}] if some processes could not be checked.`,
+
+  down: `The command returns when the processes have exited.
+
+JSON output: {"pid"}`,
+};
+
+/** Adds the text that follows the options in the help of the lab and of each of its commands. */
+export function addHelpNotes(program: Command): void {
+  program.addHelpText('after', `\n${labNotes}`);
+  for (const [path, notes] of Object.entries(commandNotes))
+    path.split(' ').reduce(subcommand, program).addHelpText('after', `\n${notes}`);
+}
+
+function subcommand(parent: Command, name: string): Command {
+  const found = parent.commands.find((command) => command.name() === name);
+  if (found === undefined) throw new Error(`There are help notes for "${name}", which is not a command.`);
+  return found;
+}
