@@ -24,7 +24,7 @@ export async function expectThreeToShowEachChange(application: string, program: 
   }
 }
 
-/** Tests every example of `docs/cache-instances.md` in one application. */
+/** Tests every example of `docs/cache/instances.md` in one application. */
 export function describeEqualInstances(orms: () => string): void {
   let application: string;
   let shop: Shop;

@@ -9,7 +9,7 @@ const secret = 'known-to-three-instances';
 
 type Settings = Readonly<Record<string, string>>;
 
-/** Instances of a program like that of `docs/cache-instances.md`, on their own PostgreSQL server with one toy. */
+/** Instances of a program like that of `docs/cache/instances.md`, on their own PostgreSQL server with one toy. */
 export class Shop {
   private readonly running = new Map<string, RunningProgram>();
 

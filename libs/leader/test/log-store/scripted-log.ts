@@ -79,12 +79,12 @@ function someEntries(from: number, count: number, term: number, random: () => nu
     index: (from + at) as LogIndex,
     term: term as Term,
     kind: (['command', 'noop', 'membership'] as const)[Math.floor(random() * 3)]!,
-    data: Buffer.from(`${term}/${from + at}`.padEnd(Math.floor(random() * 60), '../../src/log-store/testing')),
+    data: Buffer.from(`${term}/${from + at}`.padEnd(Math.floor(random() * 60), '.')),
   }));
 }
 
 function snapshotAt(index: number, term: number, random: () => number): Snapshot {
-  const data = Buffer.from(`s${index}`.padEnd(Math.floor(random() * 200), '../../src/log-store/testing'));
+  const data = Buffer.from(`s${index}`.padEnd(Math.floor(random() * 200), '.'));
   return { index: index as LogIndex, term: term as Term, data };
 }
 

@@ -98,7 +98,7 @@ function totalsOfSimilarRows(columns: ToyColumns, sold: readonly ProductRow[]): 
       const stock = stockOf(parent, columns) ? 'their total stock' : 'no stock';
       problems.set(parent, {
         where: `${describe(parent, columns)} looks like the parent of ${linesOf(rows.filter((row) => row !== parent))}, and has ${stock}`,
-        wanted: 'left out of the list, unless it is a toy of its own (docs/toy-lists.md#variants)',
+        wanted: 'left out of the list, unless it is a toy of its own (docs/store/catalog.md#variants)',
       });
     }
   }

@@ -99,7 +99,7 @@ function contents(orders: number, products: number): string {
 
 /** Order numbers start at 0 and have no gaps, so the count of orders is the next number. */
 function reissueWarning(orders: number): string {
-  return `The next order gets number ${orders}. If the old store accepted orders after the export, they are lost and their numbers are issued again. A retry with one of their idempotency keys places a new order (docs/operations.md#restore).`;
+  return `The next order gets number ${orders}. If the old store accepted orders after the export, they are lost and their numbers are issued again. A retry with one of their idempotency keys places a new order (docs/store/deploy.md#restore).`;
 }
 
 function engineHint(engine: string): string {
