@@ -3,6 +3,9 @@ import { join } from 'node:path';
 import { slug } from 'github-slugger';
 import { defineConfig } from 'vitepress';
 
+// VitePress would treat links to these configuration files as links to pages.
+process.env.VITE_EXTRA_EXTENSIONS = 'env,service';
+
 const dist = join(import.meta.dirname, '../dist');
 
 /** Vue would evaluate `{{ … }}` as an expression. */

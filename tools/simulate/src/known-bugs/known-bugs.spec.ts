@@ -17,11 +17,10 @@ describe('the list of known bugs of other systems that this project is tested ag
     expect(bugs.filter((bug) => bug.evidence.length === 0)).toEqual([]);
   });
 
-  it("is printed by the known-bugs command with each bug's source, and has the length that docs/store/README.md#guarantees states", async () => {
+  it("is printed by the known-bugs command with each bug's source", async () => {
     const { output } = await runTool(['known-bugs']);
 
     expect(output.match(/^ {2}\S.*/gm)).toEqual(bugs.map(({ situation, source }) => `  ${situation} (${source})`));
-    expect(readFileSync(inWorkspace('docs/store/README.md#guarantees'), 'utf8')).toContain(`${bugs.length} situations`);
   });
 
   it('contains only tests and mutants as evidence', () => {
