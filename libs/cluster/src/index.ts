@@ -4,8 +4,7 @@ export { IncomingCallsModule } from './peers/incoming-calls.module.js';
 export { type Peer, PeerConnections } from './peers/peer-connections.js';
 export { PeersModule } from './peers/peers.module.js';
 export { CoarseClock } from './streams/coarse-clock.js';
-export { StreamTransport } from './streams/stream-transport.js';
 export { traceRequests } from './tracing/call-spans.js';
 
 // The services need these, and the package has no supported equivalent.
-export { type Leader, nodeFileOps, type PortDecorators, writeFileAtomically } from '@quorumkit/leader/internal';
+export { nodeFileOps, writeFileAtomically } from '@quorumkit/leader/internal';

@@ -1,4 +1,4 @@
-import type { Leader } from '@toystore/cluster';
+import type { Leader } from '@quorumkit/leader';
 import type { ReadinessResult } from '@toystore/service';
 
 /** The state of `LeaderWatch` on which readiness depends. */

@@ -1,8 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { ScheduleModule, SchedulerRegistry } from '@nestjs/schedule';
 import { Test } from '@nestjs/testing';
-import { LeaderDirectory } from '@quorumkit/leader';
-import type { Leader } from '@quorumkit/leader/internal';
+import { type Leader, LeaderDirectory } from '@quorumkit/leader';
 import { createJsonLogger, JsonLogger, Readiness } from '@toystore/service';
 import { BehaviorSubject } from 'rxjs';
 import { frontendConfig } from '../config/frontend.config.js';

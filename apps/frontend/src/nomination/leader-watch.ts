@@ -1,7 +1,6 @@
 import { Inject, Injectable, type OnApplicationBootstrap, type OnApplicationShutdown } from '@nestjs/common';
 import { Interval, SchedulerRegistry } from '@nestjs/schedule';
-import { LeaderDirectory } from '@quorumkit/leader';
-import type { Leader } from '@toystore/cluster';
+import { type Leader, LeaderDirectory } from '@quorumkit/leader';
 import { JsonLogger, Readiness } from '@toystore/service';
 import type { Subscription } from 'rxjs';
 import { type FrontendConfig, frontendConfig, heartbeatIntervalMsDefault } from '../config/frontend.config.js';

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { HttpService } from '@nestjs/axios';
-import type { Attempt, GroupMember, Leader } from '@quorumkit/leader/internal';
+import type { Attempt, GroupMember, Leader } from '@quorumkit/leader';
 import { PeerConnections } from '@toystore/cluster';
 import { LoopbackPeer } from '@toystore/contracts/testing';
 import { OrderGroupClient } from './order-group.client.js';

@@ -1,6 +1,6 @@
 import { Injectable, type OnApplicationShutdown } from '@nestjs/common';
-import { LeaderDirectory } from '@quorumkit/leader';
-import { type Leader, PeerConnections } from '@toystore/cluster';
+import { type Leader, LeaderDirectory } from '@quorumkit/leader';
+import { PeerConnections } from '@toystore/cluster';
 import { type HttpTransport, OrderClient, orderRoutes, type TransportCall } from '@toystore/contracts';
 import type { OrderGroup, OrderReplica } from '@toystore/domain/frontend';
 

@@ -1,7 +1,6 @@
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { Test, type TestingModuleBuilder } from '@nestjs/testing';
-import { LeaderDirectory } from '@quorumkit/leader';
-import type { MemberReport } from '@quorumkit/leader/internal';
+import { LeaderDirectory, type MemberReport } from '@quorumkit/leader';
 import {
   CatalogClient,
   type ListCallOptions,

@@ -1,6 +1,7 @@
 import { Global, Module } from '@nestjs/common';
 import { APP_INTERCEPTOR } from '@nestjs/core';
-import { type InjectedFaults, injectedFaults, type PortDecorators } from '@toystore/cluster';
+import type { PortDecorators } from '@quorumkit/leader';
+import { type InjectedFaults, injectedFaults } from '@toystore/cluster';
 import { killPoints } from '@toystore/contracts';
 import { FaultBoard, FaultsController, JsonLogger } from '@toystore/service';
 import type { TransportDecorator } from '../catalog/catalog-connection.js';

@@ -1,6 +1,5 @@
 import { beforeEach, describe, expect, it } from '@jest/globals';
-import type { LogStore, PeerTransport } from '@quorumkit/leader';
-import type { PeerReceiver } from '@quorumkit/leader/internal';
+import type { LogStore, PeerReceiver, PeerTransport } from '@quorumkit/leader';
 import { FaultDisk } from '@quorumkit/leader/internal/testing';
 import { type KillPoint, killPoints } from '@toystore/contracts';
 import { MemoryTransport } from '@toystore/contracts/testing';

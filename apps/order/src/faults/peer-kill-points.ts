@@ -1,5 +1,4 @@
-import type { LogStore, PeerTransport } from '@quorumkit/leader';
-import type { PortDecorators } from '@toystore/cluster';
+import type { LogStore, PeerTransport, PortDecorators } from '@quorumkit/leader';
 import type { FaultBoard } from '@toystore/service';
 import { withMethods } from '../replication/with-methods.js';
 

@@ -1,6 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import type { LogStore, PeerTransport } from '@quorumkit/leader';
-import type { PeerReceiver } from '@quorumkit/leader/internal';
+import type { LogStore, PeerReceiver, PeerTransport } from '@quorumkit/leader';
 import { MessageTracer } from '@toystore/demo/message-trace';
 import { observedPorts } from './observed-ports.js';
 

@@ -1,5 +1,4 @@
-import type { LogStore, PeerTransport } from '@quorumkit/leader';
-import type { PortDecorators } from '@toystore/cluster';
+import type { LogStore, PeerTransport, PortDecorators } from '@quorumkit/leader';
 import type { Observer } from '@toystore/domain/observer';
 import { withMethods } from './with-methods.js';
 

@@ -1,6 +1,5 @@
 import { Module } from '@nestjs/common';
-import { LeaderModule, type LeaderModuleOptions, raft } from '@quorumkit/leader';
-import type { PortDecorators } from '@toystore/cluster';
+import { LeaderModule, type LeaderModuleOptions, type PortDecorators, raft } from '@quorumkit/leader';
 import { engineOfMember } from '@toystore/cluster/engine';
 import { OBSERVER, type Observer } from '@toystore/domain/observer';
 import { HmacAuthenticator, METRICS_REGISTRY } from '@toystore/service';

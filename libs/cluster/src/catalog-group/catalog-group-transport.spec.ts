@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
-import { type LeaderDirectory, NoLeaderError } from '@quorumkit/leader';
-import { type Attempt, classifyFailure, type Leader } from '@quorumkit/leader/internal';
+import { type Attempt, type Leader, type LeaderDirectory, NoLeaderError } from '@quorumkit/leader';
+import { classifyFailure } from '@quorumkit/leader/internal';
 import { ConnectionFailedError, type TransportAnswer, type TransportCall } from '@toystore/contracts';
 import { CatalogGroupTransport } from './catalog-group-transport.js';
 

@@ -1,5 +1,11 @@
-import { type LeaderDirectory, NotLeaderError } from '@quorumkit/leader';
-import { type CallOptions, classifyFailure, type FailureKind, type Leader } from '@quorumkit/leader/internal';
+import {
+  type CallOptions,
+  type FailureKind,
+  type Leader,
+  type LeaderDirectory,
+  NotLeaderError,
+} from '@quorumkit/leader';
+import { classifyFailure } from '@quorumkit/leader/internal';
 import {
   CallAbortedError,
   type CallTarget,

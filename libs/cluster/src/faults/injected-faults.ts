@@ -1,4 +1,4 @@
-import type { PortDecorators } from '@quorumkit/leader/internal';
+import type { PortDecorators } from '@quorumkit/leader';
 import type { KillPoint } from '@toystore/contracts';
 import { FaultBoard, type JsonLogger } from '@toystore/service';
 

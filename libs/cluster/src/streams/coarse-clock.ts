@@ -1,4 +1,5 @@
-import { SystemClock, type Timer } from '@quorumkit/leader/internal';
+import type { Timer } from '@quorumkit/leader';
+import { SystemClock } from '@quorumkit/leader/internal';
 import { Deadlines } from './deadlines.js';
 
 /** Delays below this value use exact timers. They belong to leader discovery, during which no order can be placed. */

@@ -1,6 +1,6 @@
 import type { CacheExplanation, CacheStats } from '@quorumkit/cache';
 import { formatVersion } from '@quorumkit/cache/internal';
-import type { MemberReport } from '@quorumkit/leader/internal';
+import type { MemberReport } from '@quorumkit/leader';
 import type { CachedProductView, CacheView, ExplanationView, MemberView } from '@toystore/contracts';
 import { productNameIn } from '@toystore/domain/products';
 

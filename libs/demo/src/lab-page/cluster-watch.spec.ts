@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import type { CacheExplanation, CacheStats } from '@quorumkit/cache';
-import type { Leader, MemberReport } from '@quorumkit/leader/internal';
+import type { Leader, MemberReport } from '@quorumkit/leader';
 import { ClusterAnswer, parseDto } from '@toystore/contracts';
 import { ClusterWatch, viewIntervalMs } from './cluster-watch.js';
 

@@ -1,5 +1,4 @@
 import type { CacheKey } from '@quorumkit/cache';
-import { cacheKey } from '@quorumkit/cache/internal';
 import { parseProductName } from '@toystore/contracts';
 
 /** The name of the cache collection that contains all products. */
@@ -7,7 +6,7 @@ export const productCollection = 'products';
 
 /** Returns the key under which the frontends cache a product, and which the catalog uses to invalidate it. */
 export function productKey(name: string): CacheKey {
-  return cacheKey(productCollection, name);
+  return `${productCollection}/${name}`;
 }
 
 /** Returns the cache key for the product name in a URL path, or undefined if it is not a valid product name. */

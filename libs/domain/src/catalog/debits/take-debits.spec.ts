@@ -1,6 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import type { CacheKey, CachePublisher } from '@quorumkit/cache';
-import type { Committed } from '@quorumkit/cache/internal';
+import type { CacheKey, CachePublisher, Committed } from '@quorumkit/cache';
 import type { Outcome, ReplicatedLog } from '@quorumkit/leader';
 import type { StockCommand, StockResult } from '../stock/stock-command.js';
 import { StockStateMachine } from '../stock/stock-state-machine.js';

@@ -1,5 +1,4 @@
-import { NotLeaderError } from '@quorumkit/leader';
-import type { FailureKind } from '@quorumkit/leader/internal';
+import { type FailureKind, NotLeaderError } from '@quorumkit/leader';
 import { UnexpectedAnswerError } from '@toystore/contracts';
 
 /**

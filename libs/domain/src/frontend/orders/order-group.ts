@@ -1,5 +1,4 @@
-import { NotLeaderError } from '@quorumkit/leader';
-import type { Attempt, CallOptions, Leader } from '@quorumkit/leader/internal';
+import { type Attempt, type CallOptions, type Leader, NotLeaderError } from '@quorumkit/leader';
 import type { NotLeader, OrderClient } from '@toystore/contracts';
 
 /** The methods of an order replica's client that shoppers' requests use. */

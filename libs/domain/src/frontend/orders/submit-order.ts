@@ -1,5 +1,4 @@
-import { BackpressureError } from '@quorumkit/leader';
-import type { Attempt, Leader } from '@quorumkit/leader/internal';
+import { type Attempt, BackpressureError, type Leader } from '@quorumkit/leader';
 import type { OrderOutcome, OrderRequest } from '@toystore/contracts';
 import { failureKindOf, UnsettledAttemptError } from './attempt-failure.js';
 import { notLeaderError, type OrderGroup } from './order-group.js';

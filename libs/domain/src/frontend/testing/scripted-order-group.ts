@@ -1,5 +1,4 @@
-import { NoLeaderError } from '@quorumkit/leader';
-import type { Attempt, CallOptions, Leader } from '@quorumkit/leader/internal';
+import { type Attempt, type CallOptions, type Leader, NoLeaderError } from '@quorumkit/leader';
 import type { OrderResult, OrderToPlace, PlaceOrderResult } from '@toystore/contracts';
 import type { OrderGroup, OrderReplica } from '../orders/order-group.js';
 

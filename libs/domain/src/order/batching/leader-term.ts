@@ -1,6 +1,5 @@
 import type { Logger } from '@nestjs/common';
-import { LeaderError, NotLeaderError, type ReplicatedLog } from '@quorumkit/leader';
-import type { ProposeOptions } from '@quorumkit/leader/internal';
+import { LeaderError, NotLeaderError, type ProposeOptions, type ReplicatedLog } from '@quorumkit/leader';
 import { type CatalogClient, DeadlineExceededError, type Unavailable } from '@toystore/contracts';
 import type { CatalogReachability } from './catalog-reachability.js';
 import type { CatalogCallOptions } from './catalog-call-options.js';

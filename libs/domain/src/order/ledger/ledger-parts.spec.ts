@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import type { SnapshotParts } from '@quorumkit/leader/internal';
+import type { SnapshotParts } from '@quorumkit/leader';
 import { OrderLedger } from './order-ledger.js';
 
 /** Enough orders to fill whole blocks of orders and of keys. */

@@ -1,4 +1,4 @@
-import type { SnapshotParts } from '@quorumkit/leader/internal';
+import type { SnapshotParts } from '@quorumkit/leader';
 import { addToSoldDigest, emptySoldDigest, keyedOrderOf } from '@toystore/contracts';
 import { decodeFirstFormat, encodeFirstFormat, type FirstFormat } from './first-snapshot-format.js';
 import { factOfIntent, factOfKey, factOfOrder } from './hashed-facts.js';

@@ -1,4 +1,4 @@
-import type { SnapshotParts } from '@quorumkit/leader/internal';
+import type { SnapshotParts } from '@quorumkit/leader';
 import type { FirstFormat } from './first-snapshot-format.js';
 import { invariant } from './invariant.js';
 import type { KeyContents } from './key-memory.js';

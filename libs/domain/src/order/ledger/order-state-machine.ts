@@ -1,5 +1,4 @@
-import { ReplicatedStateMachine, type CommittedEntry, type StateMachine } from '@quorumkit/leader';
-import type { SnapshotParts } from '@quorumkit/leader/internal';
+import { type CommittedEntry, ReplicatedStateMachine, type SnapshotParts, type StateMachine } from '@quorumkit/leader';
 import { logVersionMax } from '@toystore/contracts';
 import { type Observable, Subject } from 'rxjs';
 import type { OrderCommand, OrderCommandResult, Settlement } from './order-command.js';

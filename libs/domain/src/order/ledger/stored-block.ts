@@ -1,4 +1,4 @@
-import type { SnapshotParts } from '@quorumkit/leader/internal';
+import type { SnapshotParts } from '@quorumkit/leader';
 
 /**
  * A block of the ledger in a snapshot: either the name of a separately stored snapshot part, or the block's bytes in

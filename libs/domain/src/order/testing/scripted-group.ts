@@ -6,9 +6,10 @@ import {
   IndeterminateError,
   NotLeaderError,
   type Outcome,
+  type ProposeOptions,
+  type ReadConsistency,
   ReplicatedLog,
 } from '@quorumkit/leader';
-import type { ProposeOptions, ReadConsistency } from '@quorumkit/leader/internal';
 import { Logger } from '@nestjs/common';
 import { EMPTY } from 'rxjs';
 import { LogVersion } from '../../upgrade/log-version.js';

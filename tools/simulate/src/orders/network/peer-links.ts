@@ -1,5 +1,4 @@
-import type { PeerTransport } from '@quorumkit/leader';
-import type { PeerReceiver } from '@quorumkit/leader/internal';
+import type { PeerReceiver, PeerTransport } from '@quorumkit/leader';
 import type { Message, ReplicaId } from '@quorumkit/raft';
 import { describeRaftMessage } from '../../recording/describe-raft-message.js';
 import type { VirtualProcess } from '../../world/virtual-process.js';

@@ -6,8 +6,13 @@ import {
   type HttpCall,
   type HttpCaller,
 } from '@quorumkit/cache/internal/testing';
-import { type CommittedEntry, LeaderError, type ReplicatedLog } from '@quorumkit/leader';
-import type { ProposeOptions, ReplicaStatus } from '@quorumkit/leader/internal';
+import {
+  type CommittedEntry,
+  LeaderError,
+  type ProposeOptions,
+  type ReplicaStatus,
+  type ReplicatedLog,
+} from '@quorumkit/leader';
 import type {
   CatalogAuditResult,
   DebitBatch,
@@ -173,9 +178,8 @@ export class Catalog implements Service {
         const restockLog = this.watched(log, { after: 'restock logged' });
         const epoch = new CatalogEpoch();
         const leases = new LoggedLeases(machine, log);
-        const logVersion = logVersionOf(store, process, hosted);
         this.run = {
-          logVersion,
+          logVersion: logVersionOf(store, process, hosted),
           hosted,
           machine,
           epoch,
@@ -185,7 +189,7 @@ export class Catalog implements Service {
           readStock: new ReadStock(machine, epoch),
           restock: new Restock(machine, restockLog, publisher, epoch),
           takeDebits: new TakeDebits(machine, debitLog, publisher),
-          takeSales: new TakeSales(machine, salesLog, publisher, logVersion),
+          takeSales: new TakeSales(machine, salesLog, publisher),
           subscribers: endpoint,
         };
       },
@@ -226,7 +230,6 @@ export class Catalog implements Service {
     return this.orLater(async () => {
       const opened = await run.takeSales.openSession(term);
       if (opened.kind === 'fenced') return { kind: 'stale_term', term: opened.term };
-      if (opened.kind === 'too_old') return { kind: 'no_tills' };
       const { till, first, open, version } = opened;
       return { kind: 'till', till: { till, first, open: [...open] }, version: `${version.epoch};${version.sequence}` };
     });

@@ -1,5 +1,4 @@
-import { type LogStore, StorageFailedError } from '@quorumkit/leader';
-import type { StoreCondition } from '@quorumkit/leader/internal';
+import { type LogStore, StorageFailedError, type StoreCondition } from '@quorumkit/leader';
 import { MemoryLogStore } from '@quorumkit/leader/internal/testing';
 import type { VirtualProcess } from '../../world/virtual-process.js';
 import { timing } from './timing.js';

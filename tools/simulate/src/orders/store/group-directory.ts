@@ -1,5 +1,4 @@
-import { LeaderDirectory } from '@quorumkit/leader';
-import type { DirectoryPorts, ReplicaStatus } from '@quorumkit/leader/internal';
+import { type DirectoryPorts, LeaderDirectory, type ReplicaStatus } from '@quorumkit/leader';
 import { carry } from '../network/calls.js';
 import type { VirtualProcess } from '../../world/virtual-process.js';
 import { memberOptions } from './group-host.js';

@@ -3,6 +3,7 @@ import { Injectable, Module, type Provider } from '@nestjs/common';
 import { randomStringGenerator } from '@nestjs/common/utils/random-string-generator.util.js';
 import { NestFactory } from '@nestjs/core';
 import {
+  type Clock,
   type Election,
   type Fence,
   type GroupOptions,
@@ -18,7 +19,6 @@ import {
   ReplicatedStateMachine,
   type StateMachine,
 } from '@quorumkit/leader';
-import type { Clock } from '@quorumkit/leader/internal';
 import type { GroupTuning } from './group-tuning.js';
 
 /**

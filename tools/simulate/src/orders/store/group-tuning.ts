@@ -1,4 +1,4 @@
-import type { GroupLimits, RaftTuning } from '@quorumkit/leader/internal';
+import type { GroupLimits, RaftTuning } from '@quorumkit/leader';
 
 /** The timeouts and limits of one replicated group. Times are in ms. */
 export interface GroupTuning {

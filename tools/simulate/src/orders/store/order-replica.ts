@@ -1,5 +1,12 @@
-import type { CommittedEntry, Election, Fence, Outcome } from '@quorumkit/leader';
-import type { ProposeOptions, ReadConsistency, ReplicaStatus } from '@quorumkit/leader/internal';
+import type {
+  CommittedEntry,
+  Election,
+  Fence,
+  Outcome,
+  ProposeOptions,
+  ReadConsistency,
+  ReplicaStatus,
+} from '@quorumkit/leader';
 import { NotLeaderError, ReplicatedLog } from '@quorumkit/leader';
 import {
   type OrderNumber,
