@@ -1,2 +1,2 @@
-export { Lessons, type RuleSource } from './lessons.js';
+export { Lessons } from './lessons.js';
 export { simulatorRules } from './simulator-rules.js';

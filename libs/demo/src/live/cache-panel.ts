@@ -1,5 +1,5 @@
 import type { CachedProductView, CacheView } from '@toystore/contracts';
-import { arrange, flash, part, showText } from '../picture/page-elements.js';
+import { arrange, element, figureRow, flash, part, showText } from '../picture/page-elements.js';
 import { ago, leaseLine, leaseTerm } from './words.js';
 
 interface CacheElements {
@@ -65,31 +65,17 @@ export class CachePanel {
   }
 
   private newTile(name: string): Tile {
-    const button = document.createElement('button');
+    const button = element('button', 'slot', element('span', 'slot-name', name), element('span', 'slot-age'));
     button.type = 'button';
-    button.className = 'slot';
-    for (const line of ['slot-name', 'slot-age']) {
-      const span = document.createElement('span');
-      span.className = line;
-      button.append(span);
-    }
-    showText(part(button, '.slot-name'), name);
     button.setAttribute('aria-pressed', String(name === this.picked));
     button.addEventListener('click', () => this.onPick(name));
-    const element = document.createElement('li');
-    element.append(button);
-    const tile: Tile = { element, button, version: '' };
+    const tile: Tile = { element: element('li', '', button), button, version: '' };
     this.tiles.set(name, tile);
     return tile;
   }
 
   private emptySlots(count: number): readonly HTMLElement[] {
-    while (this.empty.length < count) {
-      const slot = document.createElement('li');
-      slot.className = 'slot empty';
-      slot.textContent = 'empty';
-      this.empty.push(slot);
-    }
+    while (this.empty.length < count) this.empty.push(element('li', 'slot empty', 'empty'));
     return this.empty.slice(0, count);
   }
 }
@@ -106,13 +92,4 @@ function showFigures(list: HTMLElement, cache: CacheView): void {
   ];
   if (list.childElementCount === 0) list.append(...figures.map(([name, , term]) => figureRow(name, term)));
   figures.forEach(([, count], position) => showText(part(list.children[position] as Element, 'dd'), String(count)));
-}
-
-function figureRow(name: string, meaning: string): HTMLElement {
-  const row = document.createElement('div');
-  row.title = meaning;
-  const term = document.createElement('dt');
-  term.textContent = name;
-  row.append(term, document.createElement('dd'));
-  return row;
 }

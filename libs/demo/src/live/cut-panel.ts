@@ -1,5 +1,5 @@
 import type { LabView } from '@toystore/contracts';
-import { byId, showText } from '../picture/page-elements.js';
+import { byId, element } from '../picture/page-elements.js';
 import { whenPressed } from './process-buttons.js';
 
 /** The commands that create and heal a partition. */
@@ -29,15 +29,11 @@ export class CutPanel {
     this.cuts = now;
     byId('cuts-in-force').replaceChildren(
       ...cuts.map(({ a, b, oneWay }) => {
-        const row = document.createElement('li');
-        const heal = document.createElement('button');
+        const heal = element('button', 'button quiet small', 'Reconnect');
         heal.type = 'button';
-        heal.className = 'button quiet small';
         heal.setAttribute('aria-label', `Reconnect ${a} and ${b}`);
-        showText(heal, 'Reconnect');
         whenPressed(heal, () => this.onCut({ kind: 'heal', pair: { a, b } }));
-        row.append(`${a} ${oneWay ? '→' : '↔'} ${b}`, heal);
-        return row;
+        return element('li', '', `${a} ${oneWay ? '→' : '↔'} ${b}`, heal);
       }),
     );
   }

@@ -1,6 +1,6 @@
 import type { ExplanationView } from '@toystore/contracts';
 import { type ProductProbe, probeProduct, fetchExplanation, fetchToyNames } from './lab-api.js';
-import { showText } from '../picture/page-elements.js';
+import { element, showText } from '../picture/page-elements.js';
 import { ago, servingLine } from './words.js';
 
 interface ExplanationElements {
@@ -85,7 +85,8 @@ export class ExplanationPanel {
       because,
       `${ago(lastAgoMs)} ago`,
     ]);
-    if (past.childElementCount !== rows.length) past.replaceChildren(...rows.map(newRow));
+    if (past.childElementCount !== rows.length)
+      past.replaceChildren(...rows.map((texts) => element('tr', '', ...texts.map(() => element('td', '')))));
     rows.forEach((texts, position) =>
       texts.forEach((text, column) => showText(past.children[position]?.children[column] as HTMLElement, text)),
     );
@@ -96,10 +97,4 @@ function describeProbe(name: string, response: ProductProbe | undefined): string
   if (response === undefined) return 'This frontend does not respond.';
   const { status, cacheStatus, quantity } = response;
   return `${quantity === undefined ? `HTTP status ${status}` : `${quantity} × ${name}`}. Cache-Status: ${cacheStatus}`;
-}
-
-function newRow(): HTMLTableRowElement {
-  const element = document.createElement('tr');
-  element.append(...Array.from({ length: 3 }, () => document.createElement('td')));
-  return element;
 }

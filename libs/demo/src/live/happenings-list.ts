@@ -1,3 +1,4 @@
+import { element } from '../picture/page-elements.js';
 import type { ClusterEvent } from './cluster-story.js';
 
 const shownMax = 60;
@@ -12,14 +13,10 @@ export class HappeningsList {
 
   add(happenings: readonly ClusterEvent[], at: Date): void {
     for (const { tone, text } of happenings) {
-      const item = document.createElement('li');
-      const time = document.createElement('time');
+      const time = element('time', '', at.toLocaleTimeString('en-GB'));
       time.dateTime = at.toISOString();
-      time.textContent = at.toLocaleTimeString('en-GB');
-      const what = document.createElement('span');
-      what.textContent = text;
+      const item = element('li', '', time, element('span', '', text));
       item.dataset['happening'] = tone;
-      item.append(time, what);
       this.list.prepend(item);
       this.latest.replaceChildren(item.cloneNode(true));
     }

@@ -1,4 +1,5 @@
 import { type ProcessCommand, processCommands } from '../control/lab-control.js';
+import { element } from '../picture/page-elements.js';
 
 /** Executes a button's command. Resolves when the command has completed or was rejected. */
 export type OnCommand = (kind: ProcessCommand, id: string) => Promise<void>;
@@ -13,11 +14,9 @@ const captions: Readonly<Record<ProcessCommand, string>> = {
 /** Creates a button for every process command. {@link offer} shows those that currently apply. */
 export function processButtons(id: string, onCommand: OnCommand): HTMLButtonElement[] {
   return processCommands.map((kind) => {
-    const button = document.createElement('button');
+    const button = element('button', 'button quiet small', captions[kind]);
     button.type = 'button';
-    button.className = 'button quiet small';
     button.dataset['command'] = kind;
-    button.textContent = captions[kind];
     button.setAttribute('aria-label', `${captions[kind]} ${id}`);
     whenPressed(button, () => onCommand(kind, id));
     return button;

@@ -1,6 +1,6 @@
 import type { MessageTrace } from '@toystore/contracts';
 import { sendCommand, type LabAccess } from '../control/lab-control.js';
-import { byId, part, showText } from '../picture/page-elements.js';
+import { byId, element, part, showText } from '../picture/page-elements.js';
 import { drawTrace } from '../picture/trace-chart.js';
 import { TraceMemory } from './trace-memory.js';
 
@@ -96,13 +96,7 @@ export class TracePanel {
     drawTrace(this.chart, arrows, { lanes: this.replicas, laneHeightPx: 62, fromAt: fromMs, toAt: toMs });
     const names = byId('trace-replicas');
     if (names.childElementCount !== this.replicas.length)
-      names.replaceChildren(
-        ...this.replicas.map((id) => {
-          const name = document.createElement('li');
-          name.textContent = id;
-          return name;
-        }),
-      );
+      names.replaceChildren(...this.replicas.map((id) => element('li', '', id)));
     const votes = deliveries.filter(({ kind, heardMs }) => kind === 'vote' && heardMs !== undefined).slice(-linesMax);
     showText(byId('trace-votes'), votes.map(({ from, to, text }) => `${from} to ${to}: “${text}”`).join('\n'));
   }

@@ -1,5 +1,5 @@
 import type { TrafficMark, TrafficView } from '@toystore/contracts';
-import { part } from '../picture/page-elements.js';
+import { element, part } from '../picture/page-elements.js';
 import {
   areaPath,
   ceiling,
@@ -86,16 +86,11 @@ export class TrafficChart {
         const place = places[offset];
         if (place === undefined) return [line];
         const { what = '', silent = '' } = texts[offset] ?? {};
-        const label = document.createElement('span');
+        const label = element('span', '', what);
         label.dataset['mark'] = kind;
         label.style.left = `${100 * place.left}%`;
         label.style.top = `${place.row * 1.35}rem`;
-        label.append(what);
-        if (silent !== '') {
-          const time = document.createElement('strong');
-          time.textContent = silent;
-          label.append(' ', time);
-        }
+        if (silent !== '') label.append(' ', element('strong', '', silent));
         return [line, label];
       }),
     );

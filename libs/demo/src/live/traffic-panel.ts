@@ -1,5 +1,5 @@
 import type { TrafficView, TrafficWish } from '@toystore/contracts';
-import { byId, part, showText } from '../picture/page-elements.js';
+import { byId, figureRow, part, showText } from '../picture/page-elements.js';
 import { TrafficChart } from './traffic-chart.js';
 import { checkLine, trafficFigures } from './traffic-words.js';
 
@@ -37,7 +37,7 @@ export class TrafficPanel {
     this.chart.show(view);
     const figures = byId('traffic-figures');
     trafficFigures(view).forEach(({ name, value, term }, position) => {
-      const figure = figures.children[position] ?? figures.appendChild(newFigure(name, term));
+      const figure = figures.children[position] ?? figures.appendChild(figureRow(name, term));
       showText(part(figure, 'dd'), value);
     });
     const verdict = byId('traffic-check');
@@ -58,13 +58,4 @@ function stateLine({ state, remainingMs, wish: settings }: TrafficView): string 
         ? 'No shoppers are running. Start them, then break something.'
         : 'The shoppers have stopped.';
   }
-}
-
-function newFigure(name: string, term: string): HTMLElement {
-  const row = document.createElement('div');
-  row.title = term;
-  const caption = document.createElement('dt');
-  caption.textContent = name;
-  row.append(caption, document.createElement('dd'));
-  return row;
 }

@@ -63,3 +63,10 @@ export function element<Tag extends keyof HTMLElementTagNameMap>(
   made.append(...children);
   return made;
 }
+
+/** A row of a description list, whose value is still empty. `meaning` is its tooltip. */
+export function figureRow(name: string, meaning: string): HTMLElement {
+  const row = element('div', '', element('dt', '', name), element('dd', ''));
+  row.title = meaning;
+  return row;
+}

@@ -1,1 +1,1 @@
-export { type PlayerOptions, type ServedPlayer, servePlayer } from './serve-player.js';
+export { servePlayer } from './serve-player.js';

@@ -1,1 +1,1 @@
-export { productCollection, productKey, productKeyInPath, productNameIn } from './product-key.js';
+export { productKey, productKeyInPath, productNameIn } from './product-key.js';

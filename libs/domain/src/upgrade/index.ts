@@ -1,1 +1,1 @@
-export { LogVersion, logVersionProvider, type VersionedGroup } from './log-version.js';
+export { LogVersion, logVersionProvider } from './log-version.js';

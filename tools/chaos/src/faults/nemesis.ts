@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { TestServer } from '@quorumkit/leader/internal/testing';
 import { LabError, type LocalStore } from '@toystore/lab';
+import { pause } from '../pause.js';
 import type { ProcessFaults } from './process-faults.js';
 import type { Fault } from './fault-plan.js';
 import type { Outage } from './outage.js';
@@ -23,7 +24,7 @@ export async function injectFaults(
   const done: Outage[] = [];
   for (;;) {
     const { value: fault } = faults.next() as IteratorYieldResult<Fault>;
-    await pass(fault.gapMs, stop);
+    await pause(fault.gapMs, stop);
     if (stop.aborted) return done;
     if (fault.victim === 'server') {
       done.push(await crashServer(store, fault, { stop, server }));
@@ -48,7 +49,7 @@ async function crashServer(
     throw new TypeError('This store keeps its log on local disk, so there is no server to crash.');
   const fromMs = performance.now();
   await server.crash();
-  await pass(fault.downMs, stop);
+  await pause(fault.downMs, stop);
   await server.restart();
   await store.waitUntilReady({ limitMs: recoveryLimitMs });
   return { fault, names: ['server'], counterparts: [], fromMs, untilMs: performance.now() };
@@ -65,17 +66,17 @@ async function inflict(store: LocalStore, fault: Fault, { names, counterparts, s
   switch (fault.kind) {
     case 'kill':
       await Promise.all(names.map((name) => store.kill(name, 'SIGKILL')));
-      await pass(fault.downMs, stop);
+      await pause(fault.downMs, stop);
       for (const name of names) store.start(name);
       return;
     case 'pause':
       for (const name of names) await store.pause(name);
-      await pass(fault.downMs, stop);
+      await pause(fault.downMs, stop);
       for (const name of names) store.resume(name);
       return;
     case 'suffer':
       await Promise.all(names.map((name) => armFaults(store, name, fault.ailment)));
-      await pass(fault.downMs, stop);
+      await pause(fault.downMs, stop);
       await Promise.all(names.map((name) => disarmFaults(store, name)));
       return;
     case 'cut': {
@@ -86,7 +87,7 @@ async function inflict(store: LocalStore, fault: Fault, { names, counterparts, s
           await store.cut(a, b, { oneWay: loss !== 'both-ways', refuse });
         }
       }
-      await pass(fault.downMs, stop);
+      await pause(fault.downMs, stop);
       await store.heal();
       return;
     }
@@ -121,16 +122,6 @@ async function unlessItDies(request: () => Promise<unknown>): Promise<boolean> {
   } catch (error) {
     if (error instanceof LabError && signsOfDeath.has(error.code)) return false;
     throw error;
-  }
-}
-
-/** Waits for `ms`, or until `stop` fires. */
-async function pass(ms: number, stop: AbortSignal): Promise<void> {
-  if (stop.aborted) return;
-  try {
-    await sleep(ms, undefined, { signal: stop });
-  } catch (error) {
-    if ((error as Error).name !== 'AbortError') throw error;
   }
 }
 

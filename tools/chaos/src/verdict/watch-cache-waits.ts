@@ -1,5 +1,5 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { CacheWaits, LocalStore } from '@toystore/lab';
+import { pause } from '../pause.js';
 
 /** The poll interval. If a catalog is killed, its measurements since the last poll are lost. */
 const pollEveryMs = 250;
@@ -29,16 +29,8 @@ async function watch(store: Polled, over: AbortSignal): Promise<readonly CacheWa
   };
   while (!over.aborted) {
     await poll();
-    await pause(over);
+    await pause(pollEveryMs, over);
   }
   await poll();
   return [...lastOf.values()];
-}
-
-async function pause(over: AbortSignal): Promise<void> {
-  try {
-    await sleep(pollEveryMs, undefined, { signal: over });
-  } catch (error) {
-    if ((error as Error).name !== 'AbortError') throw error;
-  }
 }

@@ -44,7 +44,7 @@ export const simulation: Simulation<OrderPlan> = {
       sequence,
     };
   },
-  shrink: async (plan) => (await shrinkOrderPlan(plan, (candidate) => runOrderPlan(candidate))).plan,
+  shrink: shrinkOrderPlan,
   describe: ({ faults }) => faults.map(describeOrderFault),
   lastResort: (seed) =>
     allDirectedRuns({ seed }).map((run) => ({

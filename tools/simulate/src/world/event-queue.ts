@@ -8,10 +8,6 @@ export interface Scheduled {
 export class EventQueue<E extends Scheduled> {
   private readonly heap: E[] = [];
 
-  get size(): number {
-    return this.heap.length;
-  }
-
   peek(): E | undefined {
     return this.heap[0];
   }

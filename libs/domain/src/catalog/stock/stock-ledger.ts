@@ -111,11 +111,6 @@ export class StockLedger {
     return this.lastIndex;
   }
 
-  /** The number of sales that are not yet known to be in the order log. */
-  get openSales(): number {
-    return this.sessions.openCount;
-  }
-
   /** The highest term of a leader that sent debits or opened a session. */
   get term(): number {
     return this.highestTerm;

@@ -1,4 +1,6 @@
 import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import type { FleetReport, RunReport } from '@toystore/report';
 
@@ -50,7 +52,7 @@ export async function runShoppers({
   stop.addEventListener('abort', interrupt, { once: true });
   if (stop.aborted) interrupt();
   try {
-    const [output, errorOutput] = await Promise.all([textOf(child.stdout), textOf(child.stderr), ended(child)]);
+    const [output, errorOutput] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]);
     const report = output === '' ? undefined : (JSON.parse(output) as FleetReport | { readonly error: object });
     if (report !== undefined && 'runs' in report) return report.runs;
     // A client that is stopped during startup has no results.
@@ -59,17 +61,4 @@ export async function runShoppers({
   } finally {
     stop.removeEventListener('abort', interrupt);
   }
-}
-
-async function textOf(stream: AsyncIterable<Buffer>): Promise<string> {
-  const chunks: Buffer[] = [];
-  for await (const chunk of stream) chunks.push(chunk);
-  return Buffer.concat(chunks).toString('utf8');
-}
-
-function ended(child: ReturnType<typeof spawn>): Promise<void> {
-  return new Promise((resolve, reject) => {
-    child.once('error', reject);
-    child.once('close', () => resolve());
-  });
 }

@@ -224,11 +224,6 @@ export class Truth {
     return cents === undefined ? undefined : cents / 100;
   }
 
-  /** The number of order log entries that any replica has applied. */
-  get orderEntries(): number {
-    return this.orderLog.size;
-  }
-
   private sold(sale: Sale, taken: Map<string, number>): void {
     const known = this.sales.get(sale.intent);
     if (known === undefined) {
