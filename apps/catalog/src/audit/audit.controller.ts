@@ -1,9 +1,8 @@
-import { Controller, Get, Header, Headers } from '@nestjs/common';
+import { Controller, Get, Header } from '@nestjs/common';
 import { LeaderGroups } from '@quorumkit/leader';
-import { type CatalogAudit, catalogRoutes, headerNames } from '@toystore/contracts';
-import { CatalogEpoch, StockStateMachine } from '@toystore/domain/catalog';
+import { type CatalogAudit, catalogRoutes, type ProductAudit } from '@toystore/contracts';
+import { CatalogEpoch, type ProductFigures, StockStateMachine } from '@toystore/domain/catalog';
 import { openEpoch } from '../stock/open-epoch.js';
-import { productAudits } from './product-audits.js';
 
 /**
  * Serves the stock accounts of every product, for the checks that compare them with the orders and between catalogs.
@@ -17,8 +16,8 @@ export class AuditController {
   ) {}
 
   @Get()
-  audit(@Headers(headerNames.logVersion) callerVersion: string | undefined): CatalogAudit {
-    return this.booksIn(openEpoch(this.epoch), callerVersion);
+  audit(): CatalogAudit {
+    return this.booksIn(openEpoch(this.epoch));
   }
 
   /**
@@ -26,8 +25,8 @@ export class AuditController {
    * is 0 if this process is not the leader.
    */
   @Get('copy')
-  copy(@Headers(headerNames.logVersion) callerVersion: string | undefined): CatalogAudit {
-    return this.booksIn(this.epoch.current ?? 0, callerVersion);
+  copy(): CatalogAudit {
+    return this.booksIn(this.epoch.current ?? 0);
   }
 
   /** Exports the group's complete state, from which another store can be started. */
@@ -38,14 +37,21 @@ export class AuditController {
   }
 
   /** This method is synchronous, so that all figures describe the same moment. */
-  private booksIn(epoch: number, callerVersion: string | undefined): CatalogAudit {
+  private booksIn(epoch: number): CatalogAudit {
     const { ledger } = this.machine;
     return {
       epoch,
       sequence: ledger.sequence,
-      products: productAudits(ledger, callerVersion),
+      products: [
+        ...ledger.list().map(auditOf),
+        ...ledger.listRemoved().map((product) => ({ ...auditOf(product), removed: true })),
+      ],
       soldDebits: ledger.soldDebits,
       soldDigest: ledger.soldDigest,
     };
   }
+}
+
+function auditOf({ name, initial, restocked, sold, current, adjusted }: ProductFigures): ProductAudit {
+  return { name, initial, restocked, sold, current, ...(adjusted !== undefined && { adjusted }) };
 }

@@ -149,21 +149,14 @@ describe('corrections', () => {
     expect((await catalog.call({ method: 'GET', url: '/toys' })).body.trim()).toBe('name,quantity,price');
   });
 
-  it('appear in the audit, and balance without new fields for callers of earlier releases', async () => {
+  it('appear in the audit', async () => {
     await catalog.debit([{ intent: 1, name: 'tux', quantity: 3 }]);
     await correct(removeTux);
     await correct({ ...setTux, name: 'ball/bat? 50% #1' });
 
-    const current = await catalog.call({ method: 'GET', url: '/audit', headers: { 'log-version': '5' } });
-    const earlier = await catalog.get('/audit');
-
-    expect(current.json<{ products: unknown }>().products).toEqual([
+    expect((await catalog.get('/audit')).body['products']).toEqual([
       { name: 'ball/bat? 50% #1', initial: 1, restocked: 0, adjusted: 49, sold: 0, current: 50 },
       { name: 'tux', initial: 10, restocked: 0, adjusted: -7, sold: 3, current: 0, removed: true },
-    ]);
-    expect(earlier.body['products']).toEqual([
-      { name: 'ball/bat? 50% #1', initial: 1, restocked: 49, sold: 0, current: 50 },
-      { name: 'tux', initial: 3, restocked: 0, sold: 3, current: 0 },
     ]);
   });
 });

@@ -30,16 +30,8 @@ export class SalesService {
   /** Opens the session of the leader of `term`, which closes all earlier sessions. */
   async openSession(term: number): Promise<Extract<OpenedSession, { kind: 'till' }>> {
     const opened = await this.write('The session is not open yet', () => this.takeSales.openSession(term));
-    switch (opened.kind) {
-      case 'till':
-        return opened;
-      case 'too_old':
-        throw new ProblemError('not-implemented', `No session was opened: ${opened.why}.`);
-      case 'fenced':
-        throw this.fenced(opened.term, term);
-      default:
-        return unreachable(opened);
-    }
+    if (opened.kind === 'fenced') throw this.fenced(opened.term, term);
+    return opened;
   }
 
   /** Resolves when the batch is durable and no cache can serve the stock from before it. */

@@ -18,7 +18,7 @@ export class LeaderFitness {
 
   @FitToLead('orders')
   noMemberIsTooOld(): boolean {
-    return this.logVersion.tooOld === undefined;
+    return this.logVersion.readiness.ready;
   }
 
   @FitToLead('orders')

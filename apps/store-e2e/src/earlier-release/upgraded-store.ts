@@ -35,10 +35,9 @@ export class UpgradedStore {
     release: number,
     processes: readonly string[],
     env: Readonly<Record<string, string>> = {},
-    { catalogs = 1 } = {},
   ): Promise<UpgradedStore> {
     earlier = await EarlierRelease.install(release, processes);
-    under = await startStoreUnderTest({ stock: 1_000_000, catalogs, env: { ...earlier.env, ...env } });
+    under = await startStoreUnderTest({ stock: 1_000_000, env: { ...earlier.env, ...env } });
     return new UpgradedStore(under, earlier);
   }
 
@@ -77,14 +76,6 @@ export class UpgradedStore {
   async logVersion(): Promise<number> {
     const { services } = await this.under.store.status();
     return Math.max(...services.map(({ logVersion }) => logVersion ?? 0));
-  }
-
-  /** Polls, because the field is absent while the processes are too slow to respond. */
-  untilStatusReports({ hasEarlierRelease }: { readonly hasEarlierRelease: boolean }): Promise<void> {
-    return until(
-      `hasEarlierRelease is ${hasEarlierRelease}`,
-      async () => (await this.under.store.condition()).hasEarlierRelease === hasEarlierRelease,
-    );
   }
 
   /** Kills all of these processes, and then starts them with the given release. */

@@ -1,11 +1,10 @@
-import { randomUUID } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import type { OrderRequest } from '@toystore/contracts';
 import { release0bb942a } from '../earlier-release/earlier-release.js';
 import { allProcesses, stopUpgradedStore, UpgradedStore } from '../earlier-release/upgraded-store.js';
-import { toys, until } from '../store-under-test.js';
+import { until } from '../store-under-test.js';
 
 afterEach(stopUpgradedStore, 60_000);
 
@@ -57,98 +56,30 @@ describe('a store of the first release', () => {
 });
 
 describe('a store of 0bb942a', () => {
-  it('is upgraded process by process, the frontend first, and rolled back: no order is lost or duplicated', async () => {
+  it('makes a new replica report how to upgrade, and records costs once it is stopped and upgraded', async () => {
     const store = await UpgradedStore.start(release0bb942a, allProcesses);
-
-    await store.replaceUnderLoad(allProcesses.slice(0, -1));
-    expect(store.acknowledged.filter(({ cost }) => cost !== undefined)).toEqual([]);
-    await store.replaceUnderLoad(allProcesses.slice(-1));
-    await until('orders have costs', async () => {
-      await store.place({ name: 'tux', quantity: 3, key: randomUUID() });
-      return store.acknowledged.at(-1)?.cost === 29.97;
-    });
-    await store.expectEveryOrderOnce();
-    expect(await store.logVersion()).toBe(2);
-    await store.untilStatusReports({ hasEarlierRelease: true });
-    await store.replaceUnderLoad(allProcesses.toReversed(), 'earlier');
-
-    await store.expectEveryOrderOnce({ wasRolledBack: true });
-    const wrong = store.acknowledged.filter(
-      ({ cost, quantity }) => cost !== undefined && cost !== (999 * quantity) / 100,
-    );
-    expect(wrong).toEqual([]);
-  }, 600_000);
-});
-
-describe('a store of 5c0d30e', () => {
-  it('accepts order notes once its replicas and its catalog are upgraded, and an old frontend still finds those orders', async () => {
-    const store = await UpgradedStore.start(2, ['order-1', 'catalog']);
-    const { rawShop, shop } = store.under;
-    const order = { name: 'tux', quantity: 1, key: 'noted', note: 'for Ada' };
-    const isRejectedFor = async (why: RegExp): Promise<boolean> => {
-      const result = await rawShop.placeOrder({ ...order, deadlineMs: 30_000 });
-      if (result.kind === 'placed') throw new Error('The note was taken too early.');
-      return why.test(result.detail);
-    };
-
-    await until('the rejection names the old replica', () => isRejectedFor(/order-1 is of an earlier release/));
-    await store.replaceUnderLoad(['order-1']);
-    await until('the rejection names the old catalog', () => isRejectedFor(/the catalog is of an earlier release/));
-    await store.replaceUnderLoad(['catalog']);
-    expect(await store.logVersion()).toBe(2);
-    const number = await store.place(order);
-
-    expect(await store.logVersion()).toBe(3);
-    expect(await shop.order(number)).toMatchObject({ order: { note: 'for Ada' } });
-    await store.expectEveryOrderOnce();
-    await store.replaceUnderLoad(['frontend'], 'earlier');
-    expect(await shop.order(number)).toEqual({ kind: 'order', order: { number, name: 'tux', quantity: 1 } });
-  }, 600_000);
-});
-
-describe('a store with corrections', () => {
-  it('accepts the first correction once its last standby catalog is upgraded, alongside a frontend of 0bb942a', async () => {
-    const store = await UpgradedStore.start(release0bb942a, ['catalog-3', 'frontend'], {}, { catalogs: 3 });
-    const { store: lab, shop } = store.under;
-    const removal = { key: 'removal', action: 'remove', name: 'tux' } as const;
-    await expect(lab.correctToy(removal)).rejects.toThrow(/is of an earlier release.*Nothing was changed/);
-    await store.replaceAtOnce(['catalog-3']);
-    await lab.waitUntilReady({ limitMs: 60_000 });
+    const log = (): Promise<string> => readFile(join(store.under.dataDir, 'order-1', 'service.log'), 'utf8');
     await store.place({ name: 'tux', quantity: 3, key: 'before' });
-    expect(await shop.product('tux')).toMatchObject({ kind: 'product' });
-    expect(await store.logVersion()).toBe(2);
 
-    expect(await lab.correctToy(removal)).toMatchObject({ endedRollback: true });
+    await store.replaceAtOnce(['order-1']);
 
-    expect(await shop.product('tux')).toMatchObject({ kind: 'absent' });
-    expect(await store.logVersion()).toBe(5);
+    await until('the new replica logs why it cannot join', async () => /is too old.*stopped first/.test(await log()));
+    await expect(store.under.store.waitUntilReady({ limitMs: 3_000, names: ['order-1'] })).rejects.toThrow('order-1');
+
+    await store.replaceAtOnce(allProcesses.filter((name) => name !== 'order-1'));
+    await store.under.store.waitUntilReady({ limitMs: 60_000 });
+    await store.place({ name: 'tux', quantity: 3, key: 'after' });
+
+    expect(store.acknowledged.map(({ cost }) => cost)).toEqual([undefined, 29.97]);
+    await until(
+      'status reports the old order',
+      async () => (await store.under.store.condition()).hasEarlierRelease === true,
+    );
     await store.expectEveryOrderOnce();
   }, 360_000);
 });
 
 describe('a store with costs', () => {
-  it('works with a catalog, then a frontend, then a leader of 0bb942a', async () => {
-    const store = await UpgradedStore.start(release0bb942a, []);
-    const first = { name: 'tux', quantity: 3, key: 'first' };
-    await store.place(first);
-    await store.untilStatusReports({ hasEarlierRelease: false });
-
-    await store.replaceUnderLoad(['catalog'], 'earlier');
-    await store.untilStatusReports({ hasEarlierRelease: true });
-    await store.setPrices(toys, '1.10');
-    await store.place({ ...first, key: 'sold-by-the-old-catalog' });
-    expect(store.acknowledged.at(-1)).toMatchObject({ cost: undefined });
-    await store.replaceUnderLoad(['catalog']);
-    await store.place({ ...first, key: 'sold-by-the-new-catalog' });
-    expect(store.acknowledged.at(-1)).toMatchObject({ cost: 3.3 });
-    expect(await store.send(first)).toMatchObject({ replayed: true, cost: 29.97 });
-    await store.expectEveryOrderOnce();
-    await store.replaceUnderLoad(['frontend', ...replicas], 'earlier');
-
-    expect(await store.send(first)).not.toHaveProperty('cost');
-    await store.expectEveryOrderOnce({ wasRolledBack: true });
-  }, 600_000);
-
   it('is rolled back through snapshots with open sales, and is upgraded again', async () => {
     const store = await UpgradedStore.start(release0bb942a, []);
     const { store: lab } = store.under;

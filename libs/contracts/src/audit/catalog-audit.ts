@@ -7,10 +7,7 @@ import {
   ProductNameProperty,
 } from '../validation/property.js';
 
-/**
- * The stock accounting of one product: `initial + restocked + adjusted − sold = current ≥ 0`. The optional fields are
- * sent only to callers whose `Log-Version` includes corrections, because earlier releases reject unknown fields.
- */
+/** The stock accounting of one product: `initial + restocked + adjusted − sold = current ≥ 0`. */
 export class ProductAudit {
   @ProductNameProperty()
   name!: string;

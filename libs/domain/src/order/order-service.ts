@@ -52,16 +52,7 @@ export function createOrderService({
 }: OrderServicePorts): OrderService {
   const waiters = new SettlementWaiters(machine);
   const reachability = new CatalogReachability();
-  const leadership = new Leadership({
-    machine,
-    log,
-    election,
-    catalog,
-    reachability,
-    options: catalogCalls,
-    logVersion,
-    waiters,
-  });
+  const leadership = new Leadership({ machine, log, election, catalog, reachability, options: catalogCalls, waiters });
   const fields = new FieldGate(logVersion, catalog);
   const placeOrder = new PlaceOrder({ machine, leadership, waiters, reachability, fields }, admission);
   const findOrder = new FindOrder(machine, log, leadership);

@@ -1,6 +1,6 @@
 import { Logger, type OnApplicationBootstrap, type OnModuleDestroy, type Provider } from '@nestjs/common';
 import { type HostedGroup, LeaderGroups, type ReplicatedLog } from '@quorumkit/leader';
-import { logVersionMax, logVersionMin } from '@toystore/contracts';
+import { logVersionMax, logVersionWithCorrections } from '@toystore/contracts';
 
 /**
  * Raises the log version. After this entry, the log may contain the features of `version`. A member that does not
@@ -15,6 +15,9 @@ export interface VersionCommand {
 export interface VersionedGroup extends Pick<HostedGroup, 'commandsNeeded' | 'commandsOfOthers'> {
   readonly log: Pick<ReplicatedLog<VersionCommand>, 'propose'>;
 }
+
+/** The newest log version of the previous release, which is the oldest release that may run alongside this one. */
+const previousReleaseVersion = logVersionWithCorrections;
 
 /** The interval at which the members are queried until all of them support the newest version, in ms. */
 const retryIntervalMs = 500;
@@ -32,7 +35,6 @@ export class LogVersion implements OnApplicationBootstrap, OnModuleDestroy {
    * The version that each other member last reported, or undefined if it has not responded since this process started.
    */
   private reported = new Map<string, number | undefined>();
-  private hasQueried = false;
   private rejection: string | undefined;
   private timer: NodeJS.Timeout | undefined;
   private isStopped = false;
@@ -45,28 +47,12 @@ export class LogVersion implements OnApplicationBootstrap, OnModuleDestroy {
   }
 
   /**
-   * A message that names the members that were too old for this release at the last query, or undefined if there were
-   * none.
-   */
-  get tooOld(): string | undefined {
-    return this.current < logVersionMin ? this.rejection : undefined;
-  }
-
-  /**
    * Reports this process as not ready while another member is too old, so that a rolling upgrade stops at its first
    * step.
    */
   get readiness(): { readonly ready: true } | { readonly ready: false; readonly reason: string } {
-    return this.tooOld === undefined ? { ready: true } : { ready: false, reason: this.tooOld };
-  }
-
-  /**
-   * Queries the members again and returns `tooOld`. A member that does not respond is not counted as too old, because
-   * it may have been stopped for its upgrade.
-   */
-  async findTooOld(): Promise<string | undefined> {
-    if (this.current < logVersionMin) await this.queryMembers();
-    return this.tooOld;
+    const reason = this.current < previousReleaseVersion ? this.rejection : undefined;
+    return reason === undefined ? { ready: true } : { ready: false, reason };
   }
 
   /**
@@ -81,16 +67,6 @@ export class LogVersion implements OnApplicationBootstrap, OnModuleDestroy {
       .filter(([, known = 0]) => known < version)
       .map(([id, known]) => `${id} ${known === undefined ? 'does not respond' : 'is of an earlier release'}`);
     return lacking.length === 0 ? undefined : lacking.join(', ');
-  }
-
-  /**
-   * Whether the other members know `version`, according to their latest responses. `unknown` means that no member
-   * reported an older version, but that at least one has not responded since this process started.
-   */
-  supportFor(version: number): 'all' | 'not_all' | 'unknown' {
-    const versions = [...this.reported.values()];
-    if (versions.some((known) => known !== undefined && known < version)) return 'not_all';
-    return this.hasQueried && !versions.includes(undefined) ? 'all' : 'unknown';
   }
 
   /**
@@ -121,11 +97,10 @@ export class LogVersion implements OnApplicationBootstrap, OnModuleDestroy {
   }
 
   /** Queries the versions of the other members. Never rejects. */
-  async queryMembers(): Promise<void> {
+  private async queryMembers(): Promise<void> {
     const responses = await this.group.commandsOfOthers();
     this.reported = new Map(responses.map(({ id, commands }) => [id, commands ?? this.reported.get(id)]));
-    this.hasQueried = true;
-    const old = responses.filter(({ commands = Infinity }) => commands < logVersionMin).map(({ id }) => id);
+    const old = responses.filter(({ commands = Infinity }) => commands < previousReleaseVersion).map(({ id }) => id);
     const rejection = old.length === 0 ? undefined : describeTooOld(old.join(' and '));
     if (rejection !== undefined && rejection !== this.rejection)
       this.logger.error(`An upgrade cannot go on: ${rejection}.`);
@@ -149,7 +124,7 @@ export function logVersionProvider(name: string): Provider {
 /** Builds the last part of an error message about a process whose release is too old to run alongside this one. */
 export function describeTooOld(who: string): string {
   return (
-    `the release of ${who} is too old. A rolling upgrade starts from the previous release (0.1.2). ` +
+    `the release of ${who} is too old. A rolling upgrade starts from the previous release (0.2.0). ` +
     'Older stores are upgraded through each release in turn, or are stopped first (docs/upgrading.md)'
   );
 }

@@ -41,7 +41,7 @@ export function addToysCommand(program: Command, { command, send, print }: ToysP
     const list = readList(typedPath(file)).toString('base64');
     const listOptions = listOptionsGiven();
     const kind = listOptions === undefined ? 'import-toys' : 'import-toys-with-options';
-    const sent = send(options, { kind, list, apply: dryRun !== true, encoding, listOptions }).catch(explainEarlierLab);
+    const sent = send(options, { kind, list, apply: dryRun !== true, encoding, listOptions });
     const report = await (dryRun === true ? sent : unlessInterrupted(sent, unknownImportOutcome));
     print(options, report as ToyImportReport, importLines);
   });
@@ -71,14 +71,6 @@ function addListOptions(command: Command): () => ToyListOptions | undefined {
     });
     return given.length === 0 ? undefined : Object.fromEntries(given);
   };
-}
-
-function explainEarlierLab(cause: unknown): never {
-  if (!(cause instanceof LabError) || !cause.message.startsWith("Unknown command 'import-toys-with-options'"))
-    throw cause;
-  const message =
-    'The store was started by an earlier release, which does not support import options; nothing was changed. Restart it with this release.';
-  throw new LabError('invalid-command', message, { cause });
 }
 
 function readList(path: string): Buffer {

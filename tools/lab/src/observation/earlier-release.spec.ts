@@ -4,8 +4,6 @@ import type { ServicePeer } from './service-peers.js';
 import { reportStatus, unobserved } from './status-report.js';
 
 interface Member {
-  readonly role?: string;
-  readonly commands?: number;
   readonly orders?: readonly { readonly cost?: number }[];
   readonly isDown?: boolean;
 }
@@ -18,11 +16,10 @@ async function find(members: Readonly<Record<string, Member>>): Promise<boolean 
     })),
   );
   const peer = (name: string): ServicePeer => {
-    const { role = 'follower', commands = 5, orders = [], isDown } = members[name] as Member;
-    const request = async ({ path }: { readonly path: string }): Promise<unknown> => {
+    const { orders = [], isDown } = members[name] as Member;
+    const request = async (): Promise<unknown> => {
       if (isDown) throw new Error('connection refused');
-      const body = path === '/leader/status' ? { role, commands } : { orders };
-      return { status: 200, body: Buffer.from(JSON.stringify(body)) };
+      return { status: 200, body: Buffer.from(JSON.stringify({ orders })) };
     };
     return { transport: { request } } as unknown as ServicePeer;
   };
@@ -33,9 +30,7 @@ describe('findEarlierRelease', () => {
   it.each<[string, Record<string, Member>, boolean | undefined]>([
     ['has no orders', { catalog: {}, a: {} }, false],
     ['has the cost of its first order, even if it is 0', { a: { orders: [{ cost: 0 }] }, b: { isDown: true } }, false],
-    ['has a process that is still starting', { catalog: { role: 'stopped', commands: 0 }, a: {} }, false],
     ['lacks that cost on one replica', { a: { orders: [{ cost: 5 }] }, b: { orders: [{}] } }, true],
-    ['has a catalog of an earlier release', { catalog: { commands: 3 }, a: { orders: [{ cost: 5 }] } }, true],
     ['has no responding order replica', { catalog: {}, a: { isDown: true } }, undefined],
   ])('classifies a store that %s', async (_, members, expected) => {
     expect(await find(members)).toBe(expected);

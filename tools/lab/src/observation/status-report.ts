@@ -43,7 +43,7 @@ export interface StatusReport {
   readonly ordersRefused?: string;
   /** Why the lab cannot determine whether orders are accepted. Never present together with `ordersRefused`. */
   readonly ordersUnknown?: string;
-  /** Whether a release before 0.2.0 runs in the store or has stored its orders. Absent if that is not known. */
+  /** Whether a release before 0.2.0 has stored orders in the store. Absent if that is not known. */
   readonly hasEarlierRelease?: boolean;
 }
 

@@ -5,8 +5,6 @@ import type { RetriedImportReport } from './toy-list-transfer.js';
 /** The maximum number of toys listed per kind of change. `--json` lists all of them. */
 const shownMax = 20;
 
-const unchecked =
-  'The store runs an earlier release, which neither reports nor checks ignored columns and skipped rows.';
 const appliedEarlier =
   'The catalog matches the list. An interrupted earlier attempt may have made the changes, which then count as unchanged.';
 
@@ -26,7 +24,7 @@ export function importLines({
   const price = (cents: number): string => priceText(cents, currency);
   const become = (count: number): string => (!applied ? 'would be' : count === 1 ? 'was' : 'were');
   return [
-    ...(reading === undefined ? [unchecked] : toyListReadingLines(reading)),
+    ...(reading === undefined ? [] : toyListReadingLines(reading)),
     `${toys(added.length)} ${become(added.length)} added${added.length > 0 ? ':' : '.'}`,
     ...listed(added.map(({ name, priceCents, quantity }) => `${name}: ${price(priceCents)}, ${quantity} in stock`)),
     `${toys(repriced.length)} ${become(repriced.length)} repriced${repriced.length > 0 ? ':' : '.'}`,

@@ -87,7 +87,6 @@ export function formatPrice(price: number, currency: string = pageCurrency()): s
   return (isExact ? usual : priceFormat(currency, 2)).format(price);
 }
 
-/** During a rolling upgrade, the markup may come from a release that does not name a currency. */
 function pageCurrency(): string {
   return globalThis.document?.documentElement.dataset['currency'] ?? 'USD';
 }

@@ -10,7 +10,7 @@ export class OrderForm {
   readonly element: HTMLFormElement;
   private readonly quantity: HTMLInputElement;
   private readonly buy: HTMLButtonElement;
-  // During a rolling upgrade, the markup may come from a release that lacks these elements or the hint.
+  // During a rolling upgrade, the markup may come from the previous release, which lacks these elements.
   private readonly addNote: HTMLButtonElement | null;
   private readonly noteField: HTMLElement | null;
 
@@ -32,7 +32,7 @@ export class OrderForm {
     this.quantity = part('.quantity');
     this.buy = part('.buy');
     const hintId = `note-hint-${++formCount}`;
-    fragment.querySelector('.note-hint')?.setAttribute('id', hintId);
+    part('.note-hint').id = hintId;
     const note = part<HTMLTextAreaElement>('.note');
     note.setAttribute('aria-describedby', hintId);
     this.noteField = fragment.querySelector('.note-field');

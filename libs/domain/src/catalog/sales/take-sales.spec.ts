@@ -1,13 +1,11 @@
 import { describe, expect, it } from '@jest/globals';
-import type { CacheKey, CachePublisher } from '@quorumkit/cache';
-import type { Committed } from '@quorumkit/cache/internal';
+import type { CacheKey, CachePublisher, Committed } from '@quorumkit/cache';
 import type { Outcome, ReplicatedLog } from '@quorumkit/leader';
-import { LogVersion } from '../../upgrade/log-version.js';
 import type { StockCommand, StockResult } from '../stock/stock-command.js';
 import { StockStateMachine } from '../stock/stock-state-machine.js';
 import { TakeSales } from './take-sales.js';
 
-function newCatalog({ commands = 2 } = {}) {
+function newCatalog() {
   const machine = new StockStateMachine();
   const proposals: StockCommand[] = [];
   const apply = (command: StockCommand): StockResult =>
@@ -28,9 +26,7 @@ function newCatalog({ commands = 2 } = {}) {
     },
   } as unknown as CachePublisher;
   apply({ kind: 'load', products: ['tux', 'fox'].map((name) => ({ name, quantity: 5, priceCents: 100 })) });
-  const commandsOfOthers = async () => [{ id: 'catalog-2', commands }];
-  const logVersion = new LogVersion({ log, commandsNeeded: 0, commandsOfOthers });
-  return { takeSales: new TakeSales(machine, log, publisher, logVersion), machine, proposals, invalidated };
+  return { takeSales: new TakeSales(machine, log, publisher), machine, proposals, invalidated };
 }
 
 const order = (key: string, name = 'tux', quantity = 2) => ({ key, fingerprint: '00000000000000aa', name, quantity });
@@ -101,13 +97,6 @@ describe('a session', () => {
 
     expect(await sell(first, [order('c', 'fox')])).toEqual({ kind: 'closed' });
     expect(catalog.machine.ledger.find('fox')?.sold).toBe(0);
-  });
-
-  it('is not opened while another catalog could not apply it', async () => {
-    const { takeSales, proposals } = newCatalog({ commands: 0 });
-
-    expect(await takeSales.openSession(1)).toEqual({ kind: 'too_old', why: expect.stringContaining('catalog-2') });
-    expect(proposals).toEqual([]);
   });
 
   it('is stored in a snapshot format that earlier releases reject', async () => {

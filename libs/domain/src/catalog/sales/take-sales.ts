@@ -2,7 +2,6 @@ import { Injectable } from '@nestjs/common';
 import { type CacheKey, CachePublisher, type Version } from '@quorumkit/cache';
 import { InjectReplicatedLog, type ReplicatedLog } from '@quorumkit/leader';
 import { logVersionMin, type SaleResult } from '@toystore/contracts';
-import { LogVersion } from '../../upgrade/log-version.js';
 import { productKey } from '../../products/product-key.js';
 import type { OpenSale, RecordedOutcome, SalesCommand, StockCommand, StockResult } from '../stock/stock-command.js';
 import { StockStateMachine } from '../stock/stock-state-machine.js';
@@ -15,7 +14,6 @@ export type OpenedSession =
       readonly open: readonly OpenSale[];
       readonly version: Version;
     }
-  | { readonly kind: 'too_old'; readonly why: string }
   | { readonly kind: 'fenced'; readonly term: number };
 
 export type TakenSales =
@@ -39,7 +37,6 @@ export class TakeSales {
     private readonly machine: StockStateMachine,
     @InjectReplicatedLog('catalog') private readonly log: ReplicatedLog<StockCommand, StockResult>,
     private readonly publisher: CachePublisher,
-    private readonly logVersion: LogVersion,
   ) {}
 
   /**
@@ -48,8 +45,6 @@ export class TakeSales {
    */
   async openSession(term: number): Promise<OpenedSession> {
     const { ledger } = this.machine;
-    const tooOld = await this.logVersion.findTooOld();
-    if (tooOld !== undefined) return { kind: 'too_old', why: tooOld };
     if (term < ledger.term) return { kind: 'fenced', term: ledger.term };
     const { result, version } = await this.commit({ kind: 'till', term }, (opened) =>
       opened.kind === 'till' ? opened.open.filter(({ outcome }) => outcome === 'sold') : [],

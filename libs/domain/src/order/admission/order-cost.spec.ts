@@ -4,8 +4,6 @@ import { FakeCatalog } from '../testing/fake-catalog.js';
 import { ScriptedGroup, type ScriptedReplica } from '../testing/scripted-group.js';
 import { shop } from '../testing/shopper.js';
 
-const previousVersion = 3;
-
 let catalog: FakeCatalog;
 let group: ScriptedGroup;
 let one: ScriptedReplica;
@@ -63,37 +61,8 @@ describe('the cost of an order', () => {
 
     expect([one.isAlive, two.machine.ledger.orderCount]).toEqual([false, 1]);
   });
-});
 
-describe('the leader', () => {
-  it('records no costs while a member runs the previous release', async () => {
-    two.knownVersion = previousVersion;
-    await group.elect(one);
-
-    expect([await costOf('a'), await costOf('b')]).toEqual([undefined, undefined]);
-
-    expect(JSON.stringify(group.entries)).not.toContain('cost');
-  });
-
-  it('records costs from the first order after the last member was upgraded, and none for earlier orders', async () => {
-    two.knownVersion = previousVersion;
-    await group.elect(one);
-    await costOf('old');
-    await group.elect(one);
-
-    two.knownVersion = one.knownVersion;
-
-    expect([await costOf('new'), await costOf('old')]).toEqual([77.97, undefined]);
-  });
-
-  it('records costs in a new store whose other member has never responded', async () => {
-    group.crash(two);
-    await group.elect(one);
-
-    expect([await costOf('a'), await costOf('b')]).toEqual([77.97, 77.97]);
-  });
-
-  it('records no costs in a store with old orders while a member has never responded', async () => {
+  it('is recorded in a store whose old orders have none, even while a member is down', async () => {
     group.crash(two);
     catalog.prices.clear();
     await group.elect(one);
@@ -101,17 +70,6 @@ describe('the leader', () => {
 
     catalog.prices.set('tux', 2_599);
 
-    expect(await costOf('new')).toBeUndefined();
-  });
-
-  it('does not wait for the version of a member that never responds', async () => {
-    two.knownVersion = previousVersion;
-    await group.elect(one);
-    await shop(group, order('a'));
-    await group.elect(one);
-
-    one.logVersion.queryMembers = () => new Promise(() => undefined);
-
-    expect(await shop(group, order('b'))).toMatchObject({ kind: 'placed', orderNumber: 1 });
+    expect([await costOf('new'), await costOf('old')]).toEqual([77.97, undefined]);
   });
 });

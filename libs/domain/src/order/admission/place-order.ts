@@ -115,7 +115,6 @@ export class PlaceOrder {
     const { leadership, reachability, fields } = this.ports;
     const { sales } = leadership;
     if (sales === undefined) return leadership.notLeader();
-    if (sales.tooOld !== undefined) return unavailable(sales.tooOld);
     if (!reachability.isReachable && !sales.isPending(order.key)) return unavailable('the catalog cannot be reached');
     if (deadline <= performance.now()) return unavailable('the deadline has passed');
     const version = versionNeededBy(order);

@@ -1,7 +1,6 @@
 import { Logger } from '@nestjs/common';
 import { type Election, type Fence, OnDeposed, OnElected } from '@quorumkit/leader';
 import type { NotLeader } from '@toystore/contracts';
-import type { LogVersion } from '../../upgrade/log-version.js';
 import type { OrderStateMachine } from '../ledger/order-state-machine.js';
 import type { SettlementWaiters } from '../replies/settlement-waiters.js';
 import { LeaderTerm, type LeaderTermPorts } from './leader-term.js';
@@ -22,7 +21,6 @@ export interface LeadershipPorts extends Omit<LeaderTermPorts, 'ledger' | 'logge
   readonly machine: OrderStateMachine;
   readonly election: Election;
   readonly waiters: SettlementWaiters;
-  readonly logVersion: LogVersion;
 }
 
 /** Runs a `SalesBatcher` for each term in which this replica is the leader. */
@@ -82,11 +80,11 @@ export class Leadership {
   take({ term: number }: Fence): void {
     this.abort();
     const { logger, ports } = this;
-    const { machine, logVersion, waiters } = ports;
+    const { machine, waiters } = ports;
     const over = new AbortController();
     const onFenced = (seen: number): void => this.stepDown({ own: number, seen });
     const term = new LeaderTerm(number, over.signal, { ...ports, ledger: machine.ledger, logger, onFenced });
-    const sales = new SalesBatcher(term, { logVersion, onGivenUp: (keys) => waiters.giveUp(keys) });
+    const sales = new SalesBatcher(term, (keys) => waiters.giveUp(keys));
     this.current = { sales, over };
     this.isElected = true;
     void settleIntents(term);

@@ -7,14 +7,11 @@ import {
   type SessionView,
   UnexpectedAnswerError,
   unreachable,
-  withoutCost,
 } from '@toystore/contracts';
 import { BatchSpans } from '../../tracing/batch-spans.js';
-import { describeTooOld, type LogVersion } from '../../upgrade/log-version.js';
-import { pause } from './pause.js';
+import { describeTooOld } from '../../upgrade/log-version.js';
 import type { CatalogCall, LeaderTerm } from './leader-term.js';
 import { Condition } from './condition.js';
-import { CostGate } from './cost-gate.js';
 import { type PendingOrder, PendingOrders } from './pending-orders.js';
 import { SalesHold } from './sales-hold.js';
 
@@ -24,21 +21,8 @@ import { SalesHold } from './sales-hold.js';
  */
 const unrecordedMax = 4 * salesPerBatchMax;
 
-/** The interval at which a process whose release is too old is checked again, in ms. */
-const retryIntervalMs = 1_000;
-
 /** The interval at which `hold` checks whether all sales are recorded, in ms. */
 const holdPollMs = 2;
-
-/** The dependencies of a `SalesBatcher` in addition to its `LeaderTerm`. */
-export interface SalesBatcherPorts {
-  readonly logVersion: LogVersion;
-  /**
-   * Called with the keys of orders that the catalog has not sold, and that this leader will not send soon or at all.
-   * Those orders had no effect.
-   */
-  readonly onGivenUp: (keys: readonly string[]) => void;
-}
 
 /**
  * Places orders during one term, with one consensus round of the order log per order. It first sells the stock at the
@@ -59,25 +43,26 @@ export class SalesBatcher {
   /** Notified when the session opens, and when it becomes clear that it will not open soon. */
   private readonly opening = new Condition();
   private readonly salesHold = new SalesHold(() => this.work.notify());
-  private readonly costs: CostGate;
   private session: number | undefined;
   /** The catalog's version after the last sale. */
   private version: string | undefined;
   private isRecording = false;
-  private rejection: string | undefined;
 
   constructor(
     private readonly term: LeaderTerm,
-    private readonly ports: SalesBatcherPorts,
+    /**
+     * Called with the keys of orders that the catalog has not sold, and that this leader will not send soon or at all.
+     * Those orders had no effect.
+     */
+    private readonly onGivenUp: (keys: readonly string[]) => void,
   ) {
-    this.costs = new CostGate(term.ports.ledger, ports.logVersion);
     term.signal.addEventListener('abort', () => this.end(), { once: true });
   }
 
   /** Opens a session and sends batches until the term is over. */
   async run(): Promise<void> {
     while (!this.term.isOver) {
-      if (this.session === undefined) await this.openSession();
+      if (this.session === undefined) await this.call((call) => this.requestSession(call));
       else if (this.isWorthACall) await this.sellBatch(this.session);
       else await this.work.wait();
     }
@@ -88,14 +73,6 @@ export class SalesBatcher {
    */
   get isOpen(): boolean {
     return this.session !== undefined;
-  }
-
-  /**
-   * Describes a process whose release does not support sales sessions, and which therefore prevents this session from
-   * opening.
-   */
-  get tooOld(): string | undefined {
-    return this.rejection;
   }
 
   /**
@@ -174,7 +151,7 @@ export class SalesBatcher {
     this.opening.notify();
     this.salesHold.end();
     this.work.notify();
-    this.ports.onGivenUp(this.pending.waitingKeys);
+    this.onGivenUp(this.pending.waitingKeys);
   }
 
   /**
@@ -188,12 +165,6 @@ export class SalesBatcher {
     return unsoldCount > 0 && unsoldCount >= soldCount / 2 && soldCount < unrecordedMax;
   }
 
-  private async openSession(): Promise<void> {
-    const tooOld = await this.ports.logVersion.findTooOld();
-    if (this.term.isOver) return;
-    await (tooOld === undefined ? this.call((call) => this.requestSession(call)) : this.rejectOrders(tooOld));
-  }
-
   private async requestSession(call: CatalogCall): Promise<boolean> {
     const reply = await this.term.ports.catalog.openSession(this.term.number, call);
     switch (reply.kind) {
@@ -201,12 +172,8 @@ export class SalesBatcher {
         this.version = reply.version;
         await this.begin(reply.till);
         return true;
-      case 'no_tills': {
-        const tooOld = describeTooOld('a catalog');
-        if (tooOld !== this.rejection) this.term.ports.logger.error(`An upgrade cannot go on: ${tooOld}.`);
-        await this.rejectOrders(tooOld);
-        return true;
-      }
+      case 'no_tills':
+        throw new Error(describeTooOld('a catalog'));
       case 'stale_term':
       case 'unavailable':
         return this.term.rejected(reply);
@@ -217,7 +184,6 @@ export class SalesBatcher {
 
   private async begin({ till, first, open }: SessionView): Promise<void> {
     const { ledger } = this.term.ports;
-    this.rejection = undefined;
     // The first `sales` entry is empty, and records the number at which sales start. A member that is too old to
     // support sales stops at this entry.
     if (ledger.salesThrough === undefined)
@@ -287,13 +253,7 @@ export class SalesBatcher {
   private giveUp(): void {
     this.session = undefined;
     this.opening.notify();
-    this.ports.onGivenUp(this.pending.waitingKeys);
-  }
-
-  private rejectOrders(why: string): Promise<void> {
-    this.rejection = why;
-    this.opening.notify();
-    return pause(retryIntervalMs, this.term.signal);
+    this.onGivenUp(this.pending.waitingKeys);
   }
 
   /**
@@ -305,10 +265,8 @@ export class SalesBatcher {
     this.isRecording = true;
     while (this.pending.soldCount > 0 && !this.term.isOver) {
       const { first, items } = this.pending.unrecorded(this.term.ports.options.batchMax);
-      const hasCosts = this.costs.isOpen || (await this.costs.tryToOpen());
-      const sales = hasCosts ? items : items.map(withoutCost);
       await this.spans.around('record', items, () =>
-        this.term.commit({ kind: 'sales', first, sales, version: this.version }, `${items.length} sales`),
+        this.term.commit({ kind: 'sales', first, sales: items, version: this.version }, `${items.length} sales`),
       );
       this.pending.recordedThrough(this.term.ports.ledger.salesThrough ?? 0);
       this.work.notify();

@@ -1,4 +1,6 @@
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { Logger } from '@nestjs/common';
+import { logVersionMax } from '@toystore/contracts';
 import { FakeCatalog } from '../testing/fake-catalog.js';
 import { ScriptedGroup, type ScriptedReplica } from '../testing/scripted-group.js';
 import { shop, until } from '../testing/shopper.js';
@@ -79,33 +81,34 @@ describe('intents that an earlier release has left open', () => {
   });
 });
 
-describe('a process that is too old', () => {
-  it.each(['order-2', 'a catalog'])('is named, and nothing is written until it is upgraded: %s', async (who) => {
-    const old = who === 'order-2' ? two : catalog;
-    old.knownVersion = 0;
+describe('a catalog that does not support sales sessions', () => {
+  it('is named in the log, and nothing is written until it is upgraded', async () => {
+    const warn = jest.spyOn(Logger.prototype, 'warn');
+    catalog.knownVersion = 0;
     await group.elect(one);
 
     const result = await one.service.placeOrder.place({ ...orderOf('a'), deadline: performance.now() + 600_000 });
 
-    expect(result).toMatchObject({
-      kind: 'unavailable',
-      detail: expect.stringMatching(`${who} is too old.*or are stopped first`),
-    });
+    expect(result).toMatchObject({ kind: 'unavailable' });
+    expect(warn).toHaveBeenCalledWith(expect.stringMatching('a catalog is too old.*or are stopped first'));
     expect(group.entries).toEqual([]);
-    old.knownVersion = 2;
+    catalog.knownVersion = 5;
     await until(() => one.service.leadership.sales?.isOpen === true, 'the session is open');
     expect(await shop(group, orderOf('a'))).toMatchObject({ kind: 'placed' });
   });
+});
 
-  it('no longer blocks orders once it is stopped', async () => {
-    two.knownVersion = 0;
-    await one.logVersion.findTooOld();
-    expect(one.logVersion.readiness.ready).toBe(false);
+describe('a replica', () => {
+  it.each([0, 2, 3])('is not ready until a member that supports only log version %d is stopped', async (version) => {
+    await group.elect(one);
+    await shop(group, orderOf('a'));
+    two.knownVersion = version;
+
+    await one.logVersion.obstacleTo(logVersionMax);
+    expect(one.logVersion.readiness).toEqual({ ready: false, reason: expect.stringMatching('order-2 is too old') });
 
     group.crash(two);
-    await group.elect(one);
-
-    expect(await shop(group, orderOf('a'))).toMatchObject({ kind: 'placed' });
-    expect(one.logVersion.readiness.ready).toBe(true);
+    await one.logVersion.obstacleTo(logVersionMax);
+    expect(one.logVersion.readiness).toEqual({ ready: true });
   });
 });
